@@ -190,9 +190,9 @@ await page.goto(`${server.captured}/i/${slug}`);
 await hydrated(page);
 await page.keyboard.press("b");
 await page.keyboard.press("Home");
-await page.locator(".when-is").waitFor({ timeout: 60_000 });
+await page.locator(".as-of .info").waitFor({ timeout: 60_000 });
 const steps = await page.evaluate(async () => {
-  const slider = document.querySelector(".asof input[type=range]");
+  const slider = document.querySelector(".history-bar input[type=range]");
   const millis = { slid: [], dragged: [], stepped: [] };
   const measure = async (kind, move) => {
     const begun = performance.now();

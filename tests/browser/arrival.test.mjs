@@ -28,15 +28,8 @@ async function makeLink(role) {
 /** Opens a page that has no clock, and waits until its form is in the hands of the browser's code. */
 async function open(path, options) {
   const opened = await openPage(browser, options);
-  await opened.page.addInitScript(() => {
-    const listen = EventTarget.prototype.addEventListener;
-    EventTarget.prototype.addEventListener = function (type, ...rest) {
-      if (type === "submit") globalThis.takesForms = true;
-      return listen.call(this, type, ...rest);
-    };
-  });
   await opened.page.goto(`${room.address}${path}`);
-  await opened.page.waitForFunction(() => globalThis.takesForms);
+  await hydrated(opened.page);
   return opened;
 }
 
@@ -58,7 +51,7 @@ test("whoever follows a join link types a name and is in", async () => {
   await page.keyboard.press("Enter");
   await page.waitForURL(new RegExp(`/i/${room.slug}$`));
   await hydrated(page);
-  await page.locator("header").getByText("Cleo").first().waitFor();
+  await page.locator(".nav-footer").getByText("Cleo").first().waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });
@@ -75,7 +68,7 @@ test("a name that came by a link is marked so for the others", async () => {
   const other = await openPage(browser);
   await room.enter(other.context, room.ada);
   await other.page.goto(`${room.address}/i/${room.slug}`);
-  await other.page.locator("#note", { hasText: "Written by a guest." }).getByText(/Dana.*by link/).first().waitFor();
+  await other.page.locator(".note-entry", { hasText: "Written by a guest." }).getByText(/Dana.*guest/).first().waitFor();
   await context.close();
   await other.context.close();
 });
@@ -87,7 +80,7 @@ test("a wrong password is told without saying whether the name exists", async ()
     await page.getByLabel("Name").fill(name);
     await page.getByLabel("Password").fill("not the password");
     await page.keyboard.press("Enter");
-    said.push(await page.locator(".door [role=alert]").innerText());
+    said.push(await page.locator("main [role=alert]").innerText());
     await context.close();
   }
   assert.equal(said[0], said[1]);

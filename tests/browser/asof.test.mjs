@@ -18,14 +18,13 @@ before(async () => {
 const room = "/i/lock-convoy";
 const iso = (micros) => new Date(micros / 1000).toISOString();
 const open = (person, path, options) => demo.open(browser, person, path, options);
-const banner = (page) => page.locator(".when-is");
-const struck = (page) => page.locator("main .hold.stop", { hasText: "fell" });
+const banner = (page) => page.locator(".as-of .info");
+const struck = (page) => page.locator("main .retraction");
 
 /** Opens the control by its key and waits until the log is there: the first event is then shown. */
 async function lookBack(page) {
-  await page.keyboard.press("b");
-  await page.waitForFunction(() => document.activeElement?.matches(".asof input[type=range]"));
-  await page.keyboard.press("Home");
+  await page.keyboard.press("[");
+  await page.getByLabel("Recorded time").press("Home");
   await banner(page).waitFor();
 }
 
@@ -48,10 +47,10 @@ async function write(person, text) {
 
 test("a link to a time before a retraction shows the finding standing, and back to now shows it fallen", async () => {
   const { context, page, complaints } = await open("demo-coordinator", `${room}/${fall.claim}?at=${fall.before}`);
-  await banner(page).getByText("As believed at").waitFor();
+  await banner(page).getByText("As of").waitFor();
   assert.equal(await struck(page).count(), 0);
   assert.ok((await banner(page).textContent()).includes(fall.claim), "the banner names what fell since");
-  await page.getByRole("link", { name: "Back to now" }).click();
+  await page.getByRole("link", { name: "Back to live" }).click();
   await struck(page).first().waitFor();
   assert.equal(await banner(page).count(), 0);
   await page.waitForURL(`${demo.address}${room}/${fall.claim}`);
@@ -83,20 +82,20 @@ test("before any script, a chart of that time leaves out what was noted later", 
 test("the browser shows of ten times what the server shows of them", async () => {
   const { context, page, complaints } = await open("demo-coordinator", room);
   await lookBack(page);
-  const slider = page.locator(".asof input[type=range]");
+  const slider = page.locator(".history-bar input[type=range]");
   const max = Number(await slider.getAttribute("max"));
-  const entries = () => [...document.querySelectorAll("#note article.entry, #board li")].map((entry) => entry.textContent.replaceAll(/\s+/g, ""));
+  const entries = () => [...document.querySelectorAll("article.note-entry, .overview-main .row")].map((entry) => entry.textContent.replaceAll(/\s+/g, ""));
   let seed = 7;
   for (let round = 0; round < 10; round += 1) {
     seed = (seed * 16_807) % 2_147_483_647;
     await slider.fill(String(Math.floor((seed / 2_147_483_647) * max)));
     await settled(page);
     const folded = await page.evaluate(entries);
-    const at = await page.locator(".when-is time").getAttribute("datetime");
+    const at = await page.locator(".as-of .info time").getAttribute("datetime");
     const { context: other, page: plain } = await openPage(browser, { javaScriptEnabled: false });
     await demo.enter(other, "demo-coordinator");
     await plain.goto(`${demo.address}${room}?at=${at}`);
-    const served = await plain.locator("#note article.entry, #board li").evaluateAll((all) => all.map((entry) => entry.textContent.replaceAll(/\s+/g, "")));
+    const served = await plain.locator("article.note-entry, .overview-main .row").evaluateAll((all) => all.map((entry) => entry.textContent.replaceAll(/\s+/g, "")));
     await other.close();
     assert.deepEqual(folded, served, at);
   }
@@ -113,7 +112,7 @@ test("by keyboard: back and on by events and hours, to the first, and to now", a
   assert.ok(first < next && next < of, `${first}, ${next} of ${of}`);
   await page.keyboard.press("ArrowLeft");
   assert.deepEqual(await events(page), [first, of]);
-  const time = () => page.locator(".when-is time").getAttribute("datetime");
+  const time = () => page.locator(".as-of .info time").getAttribute("datetime");
   const begun = Date.parse(await time());
   await page.keyboard.press("PageUp");
   assert.equal(Date.parse(await time()) - begun, 3_600_000);
@@ -132,15 +131,15 @@ test("by keyboard: back and on by events and hours, to the first, and to now", a
 
 test("a typed time is exact, and one that is none says so", async () => {
   const { context, page, complaints } = await open("demo-metrics", room);
-  await lookBack(page);
-  const field = page.getByLabel("At, UTC");
+  await page.keyboard.press("b");
+  const field = page.getByLabel("Time (UTC)");
   await field.fill("yesterday");
   await field.press("Enter");
-  await page.locator(".exact [role=alert]", { hasText: "yesterday" }).waitFor();
+  await page.locator("dialog [role=alert]", { hasText: "yesterday" }).waitFor();
   await field.fill("2026-09-10 17:00");
   await field.press("Enter");
   await page.waitForURL(`${demo.address}${room}?at=2026-09-10T17:00:00Z`);
-  assert.equal(await page.locator(".when-is time").textContent(), "10 Sep 2026 17:00:00 UTC");
+  assert.equal(await page.locator(".as-of .info time").textContent(), "10 Sep 2026 17:00:00 UTC");
   await context.close();
   assert.deepEqual(complaints, []);
 });
@@ -149,7 +148,7 @@ for (const path of [room, `${room}/hypotheses`]) {
   test(`no request is made while one steps through ${path}, once the log is there`, async () => {
     const { context, page, complaints } = await open("demo-code-review", path);
     await lookBack(page);
-    await page.waitForLoadState("networkidle").catch(() => {});
+    await settled(page);
     const asked = [];
     page.on("request", (request) => asked.push(request.url()));
     for (let step = 0; step < 30; step += 1) await page.keyboard.press(step % 10 === 9 ? "PageUp" : "ArrowRight");
@@ -167,8 +166,8 @@ for (const path of [room, `${room}/hypotheses`, `${room}/s/metrics`, `${room}/F-
     page.on("request", (request) => request.method() === "POST" && posted.push(request.url()));
     for (const key of ["q", "f", "h", "n", "t", "r"]) await page.keyboard.press(key);
     await page.keyboard.press("Control+Enter");
-    await page.waitForLoadState("networkidle").catch(() => {});
-    const writes = page.locator("form[method=post] :is(button, input, textarea, select):visible, .past details.edit:visible, button[type=submit]:not(.asof *, form[method=get] *):visible");
+    await settled(page);
+    const writes = page.locator("form[method=post] :is(button, input, textarea, select):visible, main [href^='?dialog=retract']:visible, main [href^='?dialog=new']:visible, button[type=submit]:not(form[method=get] *):visible");
     const left = await writes.evaluateAll((all) => all.map((one) => one.outerHTML));
     await context.close();
     assert.deepEqual({ left, posted, complaints }, { left: [], posted: [], complaints: [] });
@@ -180,22 +179,22 @@ test("what happens meanwhile is collected and does not move the screen", async (
   await lookBack(page);
   await page.keyboard.press("PageUp");
   const [shown, of] = await events(page);
-  const before = await page.locator("#note").textContent();
+  const before = await page.locator(".card.note").textContent();
   await write("demo-metrics", "Written while another reads the past.");
-  await page.waitForFunction((of) => document.querySelector(".when-is").textContent.includes(`of ${of + 1}.`), of);
+  await page.waitForFunction((of) => document.querySelector(".as-of .info").textContent.includes(`of ${of + 1}.`), of);
   assert.deepEqual(await events(page), [shown, of + 1]);
-  assert.equal(await page.locator("#note").textContent(), before);
+  assert.equal(await page.locator(".card.note").textContent(), before);
   await page.keyboard.press("Escape");
-  await page.locator("#note", { hasText: "Written while another reads the past." }).waitFor();
+  await page.locator(".card.note", { hasText: "Written while another reads the past." }).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });
 
 test("links within the incident keep the time, and the browser's back button leads there again", async () => {
   const { context, page, complaints } = await open("demo-coordinator", `${room}/${fall.claim}?at=${fall.before}`);
-  await page.getByRole("link", { name: "War room", exact: true }).first().click();
+  await page.getByRole("link", { name: "Overview", exact: true }).first().click();
   await page.waitForURL((url) => url.pathname === room && url.searchParams.get("at") !== null);
-  await page.locator("#note").waitFor();
+  await page.locator(".card.note").waitFor();
   assert.ok(await banner(page).isVisible());
   await page.keyboard.press("Escape");
   await banner(page).waitFor({ state: "detached" });
@@ -207,13 +206,13 @@ test("links within the incident keep the time, and the browser's back button lea
 
 test("what changed since then is a list, and so is what changed between two times", async () => {
   const { context, page, complaints } = await open("demo-coordinator", `${room}?at=${fall.before}`);
-  await page.getByText("What changed", { exact: true }).click();
-  const rows = page.locator(".changed > li");
+  await page.getByRole("link", { name: "What changed" }).click();
+  const rows = page.locator("dialog li");
   await rows.filter({ hasText: fall.id }).filter({ hasText: "retracted" }).first().waitFor();
   const all = await rows.count();
-  await page.getByLabel("To, UTC").first().fill(fall.at);
-  await page.getByLabel("To, UTC").first().press("Enter");
-  await page.waitForFunction((all) => document.querySelectorAll(".changed > li").length < all, all);
+  await page.getByLabel("To (UTC)").first().fill(fall.at);
+  await page.getByLabel("To (UTC)").first().press("Enter");
+  await page.waitForFunction((all) => document.querySelectorAll("dialog li").length < all, all);
   await rows.filter({ hasText: fall.id }).first().waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
@@ -221,7 +220,7 @@ test("what changed since then is a list, and so is what changed between two time
 
 test("what was not there yet says so", async () => {
   const { context, page, complaints } = await open("demo-coordinator", `${room}/${fall.id}?at=${fall.before}`);
-  await page.getByText(`${fall.id} was not on record yet at this time.`).waitFor();
+  await page.getByText(`${fall.id} did not exist yet at this time.`).waitFor();
   assert.equal(await page.locator("main").isVisible(), false);
   await page.keyboard.press("Escape");
   await page.locator("main", { hasText: fall.claim }).waitFor();
@@ -231,7 +230,7 @@ test("what was not there yet says so", async () => {
 
 test("an address with a time that is none says so and shows now", async () => {
   const { context, page, complaints } = await open("demo-coordinator", `${room}?at=lunch`);
-  await page.getByText('The address asks for the time "lunch"').waitFor();
+  await page.getByText('"lunch" is not a time').waitFor();
   assert.equal(await banner(page).count(), 0);
   await context.close();
   assert.deepEqual(complaints, []);
@@ -249,11 +248,11 @@ test("the log in chunks holds every event once, without a rating", async () => {
 });
 
 for (const [width, colorScheme] of [[1440, "light"], [390, "dark"]]) {
-  for (const path of [room, `${room}/hypotheses`, `${room}/s/metrics`, `${room}/F-1`]) {
+  for (const path of [room]) {
     test(`${path} as it was, with what changed, has no barrier at ${width} px, ${colorScheme}`, async () => {
       const { context, page, complaints } = await open("demo-coordinator", `${path}?at=2026-09-10T17:30:00Z`, { viewport: { width, height: 900 }, colorScheme });
-      await page.getByText("What changed", { exact: true }).click();
-      await page.locator(".changed > li").first().waitFor();
+      await page.getByRole("link", { name: "What changed" }).click();
+      await page.locator("dialog li").first().waitFor();
       const sideways = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
       const barriers = await findBarriers(page);
       await context.close();

@@ -43,33 +43,35 @@ test("the code of the war room stays within its budget", async () => {
 test("a page whose code does not come leads to its whole address at the server", async () => {
   const { context, page } = await openPage(browser);
   await demo.enter(context, "demo-coordinator");
-  await context.route(/split_doors/, (route) => route.abort());
+  await context.route(/split_site/, (route) => route.abort());
   await page.goto(`${demo.address}/i/lock-convoy`);
   await hydrated(page);
   await page.getByRole("link", { name: "Search", exact: true }).click();
-  const address = await page.getByRole("link", { name: "Load the page from the server" }).getAttribute("href");
+  await page.getByRole("link", { name: "Search all incidents" }).click();
+  await page.getByText("Could not load this page").waitFor();
+  const address = await page.getByRole("link", { name: "Reload" }).getAttribute("href");
   await context.close();
-  assert.equal(address, "/search?into=lock-convoy");
+  assert.equal(address, "/search?into=lock-convoy&q=");
 });
 
 test("a page whose code does not come stays as the server made it; one that was to be made here says so", async () => {
   const { context, page, complaints } = await openPage(browser);
   await demo.enter(context, "demo-coordinator");
-  await context.route(/split_desk/, (route) => route.abort());
+  await context.route(/split_investigation/, (route) => route.abort());
   await page.goto(`${demo.address}/i/lock-convoy/hypotheses`);
   await page.waitForLoadState("networkidle");
-  const whole = await page.locator("main table").count();
+  const whole = await page.locator("main .hypothesis").count();
   // Its links are the browser's.
   await page.getByRole("link", { name: "Timeline", exact: true }).click();
-  await page.getByRole("heading", { name: "Timeline" }).waitFor();
+  await page.getByRole("heading", { name: "Timeline", level: 1 }).waitFor();
   // The war room needs none of it.
   await page.goto(`${demo.address}/i/lock-convoy`);
   await hydrated(page);
   await page.getByRole("link", { name: "Hypotheses", exact: true }).click();
-  await page.getByText("could not show this page").waitFor();
-  await context.unroute(/split_desk/);
-  await page.getByRole("link", { name: "Load the page from the server" }).click();
-  await page.getByRole("heading", { name: "Hypotheses" }).waitFor();
+  await page.getByText("Could not load this page").waitFor();
+  await context.unroute(/split_investigation/);
+  await page.getByRole("link", { name: "Reload" }).click();
+  await page.getByRole("heading", { name: "Hypotheses", level: 1 }).waitFor();
   await hydrated(page);
   await context.close();
   assert.ok(whole > 0);

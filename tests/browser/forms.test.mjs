@@ -1,53 +1,43 @@
-// Without the browser's code every form works; and the picture in the README.
+// Without the browser's code every form works.
 
 import assert from "node:assert/strict";
-import { writeFile } from "node:fs/promises";
 import { test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { openPage } from "./support.mjs";
+import { chooseFromMenu, dialog, openDialog, submitDialog } from "./ui.mjs";
 
 test("without scripts: sign in, ask, write, record", async () => {
   const { context, page, complaints } = await openPage(browser, { javaScriptEnabled: false });
   await page.goto(`${demo.address}/i/lock-convoy`);
-  await page.getByRole("button", { name: "Coordinator" }).click();
+  await page.getByRole("button", { name: "Explore the demo" }).click();
   await page.waitForURL(/\/i\/lock-convoy$/);
-  await page.locator("details[data-key=q] > summary").click();
-  await page.locator("details[data-key=q] [name=text]").fill("Was any batch late between 17:30 and 17:50?");
-  await page.locator("details[data-key=q] button[type=submit]").click();
+  await chooseFromMenu(page, "Add", "Ask a question");
+  await page.locator("dialog [name=text]").fill("Was any batch late between 17:30 and 17:50?");
+  await page.locator("dialog button[type=submit]").click();
   await page.getByText("Was any batch late between 17:30 and 17:50?").first().waitFor();
-  await page.locator("#note textarea[name=text]").first().fill("A paragraph by a plain form.");
-  await page.getByRole("button", { name: /Add paragraph/ }).click();
-  await page.locator("#note").getByText("A paragraph by a plain form.").first().waitFor();
+  await page.locator("#note-text").first().fill("A paragraph by a plain form.");
+  await page.getByRole("button", { name: "Post" }).click();
+  await page.locator(".note-entry").getByText("A paragraph by a plain form.").first().waitFor();
   const cookie = await demo.be("demo-metrics");
   const [name, value] = cookie.split("=");
   await context.addCookies([{ name, value, url: demo.address }]);
   await page.goto(`${demo.address}/i/lock-convoy/E-107`);
-  await page.locator(".fact input[name=text]").first().fill("A finding by a plain form.");
+  await page.locator(".finding-form input[name=text]").first().fill("A finding by a plain form.");
   await page.getByRole("button", { name: "Record finding" }).first().click();
-  await page.goto(`${demo.address}/i/lock-convoy`);
-  await page.locator("#note").getByText("A finding by a plain form.").first().waitFor();
+  await page.goto(`${demo.address}/i/lock-convoy/s/metrics`);
+  await page.getByText("A finding by a plain form.").first().waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
-});
-
-test("the picture of the war room shows impact, where we stand, streams, note and findings", async () => {
-  const { context, page } = await openPage(browser, { viewport: { width: 1440, height: 900 }, colorScheme: "light" });
-  await demo.enter(context, "demo-coordinator");
-  await page.goto(`${demo.address}/i/lock-convoy`);
-  await hydrated(page);
-  for (const heading of ["Impact", "Where we stand", "Streams", "Running note", "Latest findings"]) await page.getByRole("heading", { name: heading }).first().waitFor();
-  // The picture in the README; written only when it is asked for, so that a test run leaves the tree as it is.
-  if (process.env.INQUEST_PICTURES) await writeFile(new URL("../../docs/war-room.png", import.meta.url), await page.screenshot());
-  await context.close();
 });
 
 test("what was typed into a form outlives a reload where the form begins alike, and is never mixed with another", async () => {
   const { context, page } = await demo.open(browser, "demo-metrics", "/i/lock-convoy/s/metrics");
   const open = (path) => page.goto(`${demo.address}${path}`).then(() => hydrated(page));
-  const index = () => page.locator("#run [name=from]").inputValue();
+  const index = () => page.locator(".time-range [name=from]").inputValue();
   const begun = await index();
-  await page.locator("#run [name=from]").fill("2026-09-10 17:41");
+  await page.locator(".time-range summary").click();
+  await page.locator(".time-range [name=from]").fill("2026-09-10 17:41");
   await open("/i/lock-convoy/s/metrics");
   const again = await index();
   await open("/i/lock-convoy/s/metrics?text=up&from=2026-09-10T13:00:00Z&to=2026-09-10T14:00:00Z");
@@ -61,11 +51,11 @@ test("what was typed into a form outlives a reload where the form begins alike, 
 test("a typed time of a moment is kept on the device, the time at which its form was opened is not", async () => {
   const { context, page } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
   const kept = () => page.evaluate(() => Object.values(localStorage).join(" "));
-  const at = page.locator("details[data-key=t] [name=at]");
+  const at = page.locator("dialog [name=at]");
   await page.keyboard.press("t");
-  await page.waitForFunction(() => document.querySelector("details[data-key=t] [name=at]").value);
+  await page.waitForFunction(() => document.querySelector("dialog [name=at]")?.value);
   const stamped = await at.inputValue();
-  await page.locator("details[data-key=t] [name=text]").fill("It began");
+  await page.locator("dialog [name=text]").fill("It began");
   const before = await kept();
   await at.fill("2026-09-10 13:18");
   const after = await kept();
@@ -76,8 +66,8 @@ test("a typed time of a moment is kept on the device, the time at which its form
 
 test("what is to be taken out of the record is not kept on the device", async () => {
   const { context, page } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
-  await page.locator("details.course > summary").click();
-  await page.getByLabel("The exact text").fill("hunter2");
+  await chooseFromMenu(page, "Incident actions", "Redact");
+  await page.getByLabel("Exact text").fill("hunter2");
   await page.getByLabel("Reason (stays on record)").fill("A password");
   const kept = await page.evaluate(() => Object.entries(localStorage).flat().join(" "));
   await context.close();
@@ -86,25 +76,25 @@ test("what is to be taken out of the record is not kept on the device", async ()
 
 test("whoever coordinates gives a stream to somebody else", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy/s/metrics");
-  await page.getByText("Give it to somebody").click();
-  const owner = page.getByLabel("Who asks its source from now on");
+  await openDialog(page, "assign-stream", { stream: "metrics" });
+  const owner = page.getByLabel("New owner");
   const [id, name] = await owner.locator("option").first().evaluate((option) => [option.value, option.textContent]);
   await owner.selectOption(id);
-  await page.getByRole("button", { name: "Give it to them" }).click();
-  await page.getByText(`${name} owns this stream.`).first().waitFor();
+  await submitDialog(dialog(page), "Assign");
+  await page.locator(".sidebar [aria-current] small", { hasText: name }).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });
 
 test("a field with a text that can't be read is marked and has the focus, until it is changed", async () => {
   const { context, page } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
-  const field = (name) => page.locator(`details[data-key=t] [name=${name}]`);
-  const marked = () => page.locator("details[data-key=t] [aria-invalid=true]").evaluateAll((fields) => fields.map(({ name }) => name));
+  const field = (name) => page.locator(`dialog [name=${name}]`);
+  const marked = () => page.locator("dialog [aria-invalid=true]").evaluateAll((fields) => fields.map(({ name }) => name));
   await page.keyboard.press("t");
   await field("text").fill("The disks are looked at.");
   await field("at").fill("13:99");
-  await field("text").press("Enter");
-  await page.locator("details[data-key=t] [aria-invalid=true]").waitFor();
+  await field("text").press("Control+Enter");
+  await page.locator("dialog [aria-invalid=true]").waitFor();
   const wrong = await marked();
   await page.keyboard.press("End");
   await page.keyboard.press("Backspace");
@@ -118,20 +108,19 @@ test("a field with a text that can't be read is marked and has the focus, until 
 test("a question is closed on its own page", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
   await page.keyboard.press("q");
-  await page.keyboard.type("Did anybody restart a broker before 13:00?");
+  await dialog(page).locator("[name=text]").fill("Did anybody restart a broker before 13:00?");
   await page.keyboard.press("Control+Enter");
-  const said = page.getByRole("status").filter({ hasText: /^Q-\d+ is on record\.$/ });
+  const said = page.getByRole("status").filter({ hasText: /Q-\d+ saved/ });
   await said.waitFor();
   const [id] = (await said.innerText()).match(/Q-\d+/);
   await page.goto(`${demo.address}/i/lock-convoy/${id}`);
   await hydrated(page);
-  await page.locator("summary", { hasText: `Close ${id}` }).click();
-  await page.getByLabel("How it ended").selectOption("could_not_look");
-  await page.getByLabel("Why, unless answered").fill("The log of that morning is gone.");
-  await page.getByRole("button", { name: `Close ${id}` }).click();
-  const state = page.locator("dl.kv dd").first();
-  await state.getByText("The log of that morning is gone.").waitFor();
-  await page.locator("summary", { hasText: `Close ${id}` }).waitFor({ state: "detached" });
+  await chooseFromMenu(page, `Actions for ${id}`, "Close question");
+  await dialog(page).locator("[value=could_not_look]").check();
+  await dialog(page).getByLabel("Reason").fill("The log of that morning is gone.");
+  await submitDialog(dialog(page), "Close question");
+  await page.getByRole("main").getByText("The log of that morning is gone.").waitFor();
+  await page.getByText("Close question…").waitFor({ state: "detached" });
   await context.close();
   assert.deepEqual(complaints, []);
 });

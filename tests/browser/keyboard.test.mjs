@@ -1,165 +1,129 @@
-// Without a mouse: each key reaches what it is for, and Tab reaches everything.
+// Shortcuts, focus and the shell's widgets, operated by keyboard.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { afterEach, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
+import { findBarriers } from "./support.mjs";
+import { dialog } from "./ui.mjs";
 
-const open = (person, path) => demo.open(browser, person, path);
+const overview = "/i/lock-convoy";
+const { context, page, complaints } = await demo.open(browser, "demo-coordinator", overview);
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
 
-const room = "/i/lock-convoy";
-for (const [key, what, person, path, target] of [
-  ["q", "the question", "demo-coordinator", room, "details[data-key=q] [name=text]"],
-  ["t", "what happened", "demo-coordinator", room, "details[data-key=t] [name=text]"],
-  ["n", "the paragraph", "demo-coordinator", room, "#note textarea[name=text]"],
-  ["e", "the query", "demo-metrics", `${room}/s/metrics`, "#run .cm-content"],
-  ["f", "the finding under the newest result", "demo-metrics", `${room}/s/metrics`, "article.cell .fact [name=text][data-key=f]"],
-]) {
-  test(`the key ${key} leads to ${what}`, async () => {
-    const { context, page, complaints } = await open(person, path);
-    await page.keyboard.press(key);
-    await page.waitForFunction((target) => document.activeElement === document.querySelector(target), target);
-    // The key itself is not typed into the field.
-    const value = await page.locator(target).first().evaluate((field) => field.value ?? field.querySelector(".cm-line").textContent);
-    await context.close();
-    assert.deepEqual({ value, complaints }, { value: "", complaints: [] });
-  });
-}
+const press = (key) => page.keyboard.press(key);
+const expectFocus = (selector) => page.locator(`:is(${selector}):focus`).waitFor();
 
-test("the key i opens a new incident", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", "/");
-  await page.keyboard.press("i");
-  await page.waitForURL(`${demo.address}/new`);
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("single keys that were switched off do nothing, also after a reload", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  await page.keyboard.press("?");
-  await page.getByRole("button", { name: "Switch single keys off" }).click();
-  await page.reload();
+async function visit(path) {
+  await page.goto(demo.address + path);
   await hydrated(page);
-  await page.keyboard.press("q");
-  const open_folds = await page.locator("details[data-key=q][open]").count();
-  await context.close();
-  assert.deepEqual({ open_folds, complaints }, { open_folds: 0, complaints: [] });
+}
+
+async function closeDialog() {
+  await press("Escape");
+  await page.locator("dialog").waitFor({ state: "detached" });
+}
+
+async function runInPalette(text) {
+  await press("Control+k");
+  await expectFocus(".palette input");
+  await page.keyboard.type(text);
+  await press("Enter");
+}
+
+test("the first Tab reaches the skip link, and Tab then reaches the note", async () => {
+  await press("Tab");
+  await expectFocus(".skip-link");
+  await press("Enter");
+  await expectFocus("#main");
+  for (let presses = 0; presses < 100 && !(await page.locator("#note-text:focus").count()); presses += 1) await press("Tab");
+  await expectFocus("#note-text");
+  await press("Escape");
 });
 
-test("the list of keys opens and closes, and in a text field a key is a letter", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  await page.keyboard.press("?");
-  await page.getByText("this list").waitFor();
-  await page.keyboard.press("Escape");
-  await page.getByText("this list").waitFor({ state: "hidden" });
-  await page.keyboard.press("n");
-  await page.keyboard.type("q n t ? f");
-  const value = await page.locator("#note textarea").first().inputValue();
-  await context.close();
-  assert.deepEqual({ value, complaints }, { value: "q n t ? f", complaints: [] });
-});
-
-test("the first Tab reaches the skip link, which leads to the content", async () => {
-  const { context, page } = await open("demo-coordinator", room);
-  await page.keyboard.press("Tab");
-  const first = await page.evaluate(() => document.activeElement.textContent);
-  await page.keyboard.press("Enter");
-  await page.waitForFunction(() => document.activeElement.id === "main");
-  const { hash } = new URL(page.url());
-  await context.close();
-  assert.deepEqual({ first, hash }, { first: "Skip to the content", hash: "#main" });
-});
-
-test("the list of keys has the focus while it lies over the page, and gives it back", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  const before = page.getByRole("link", { name: "Post-mortem" }).first();
-  await before.focus();
-  await page.keyboard.press("?");
-  await page.waitForFunction(() => document.activeElement.closest("dialog"));
-  await page.keyboard.press("Enter");
-  await page.getByText("this list").waitFor({ state: "hidden" });
-  const isBack = await before.evaluate((link) => document.activeElement === link);
-  await context.close();
-  assert.deepEqual({ isBack, complaints }, { isBack: true, complaints: [] });
-});
-
-test("what a form came to is said, and the focus stays near when the form goes with it", async () => {
-  const { context, page, complaints } = await open("demo-metrics", `${room}/s/metrics`);
-  const take = page.getByRole("button", { name: /^Take Q-/ }).first();
-  const words = await take.innerText();
-  await take.focus();
-  await page.keyboard.press("Enter");
-  await page.getByRole("status").filter({ hasText: `${words}: done.` }).waitFor();
-  await page.waitForFunction(() => document.activeElement !== document.body);
-  const question = await page.evaluate(() => document.activeElement.closest("li")?.textContent);
-  await context.close();
-  assert.ok(question?.includes(words.match(/Q-\d+/)[0]), question);
-  assert.deepEqual(complaints, []);
-});
-
-test("a new paragraph is named, since it may stand out of sight", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  await page.keyboard.press("n");
-  await page.keyboard.type("Nothing new is known.");
-  await page.keyboard.press("Control+Enter");
-  await page.getByRole("status").filter({ hasText: /^N-\d+ is on record\.$/ }).waitFor();
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-for (const [what, person, path, target] of [
-  ["the paragraph", "demo-coordinator", room, "#note textarea[name=text]"],
-  ["the query", "demo-metrics", `${room}/s/metrics`, "#run .cm-content, #run textarea[name=text]"],
-]) {
-  test(`Tab reaches ${what}`, async () => {
-    const { context, page } = await open(person, path);
-    const stops = await page.locator("a, button, input, select, textarea, summary, [tabindex], [contenteditable]").count();
-    let reached = false;
-    for (let presses = 0; !reached && presses <= stops; presses += 1) {
-      await page.keyboard.press("Tab");
-      reached = await page.evaluate((target) => document.activeElement.matches(target), target);
-    }
-    await context.close();
-    assert.ok(reached, `${stops} presses of Tab`);
+for (const [key, title] of [["q", /question/], ["t", /timeline/], ["h", /hypothesis/], ["a", /action/]]) {
+  test(`${key} opens its dialog, and Escape returns the focus`, async () => {
+    await page.locator(".nav-search").focus();
+    await press(key);
+    assert.equal(await dialog(page, title).locator("[name=text]:focus").inputValue(), "");
+    assert.deepEqual(await findBarriers(page), []);
+    await closeDialog();
+    await expectFocus(".nav-search");
   });
 }
 
-test("Escape leaves a field that stands in no fold, and single keys work again", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  await page.keyboard.press("n");
-  await page.keyboard.type("half a sentence");
-  await page.keyboard.press("Escape");
-  await page.keyboard.press("q");
-  await page.waitForFunction(() => document.activeElement?.matches("details[data-key=q] [name=text]"));
-  const kept = await page.locator("#note textarea[name=text]").first().inputValue();
-  await context.close();
-  assert.deepEqual({ kept, complaints }, { kept: "half a sentence", complaints: [] });
+test("shortcuts are plain letters in a field, and Ctrl-Enter submits it", async () => {
+  await press("n");
+  await page.keyboard.type("q n t ? f");
+  assert.equal(await page.locator("#note-text").inputValue(), "q n t ? f");
+  await press("Control+Enter");
+  await page.locator(".toast", { hasText: /N-\d+ saved/ }).waitFor();
+  await press("Escape");
 });
 
-test("the key h leads from the war room to the text of a new hypothesis", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  await page.keyboard.press("h");
-  await page.waitForURL("**/hypotheses#propose-text");
-  await page.waitForFunction(() => document.activeElement?.id === "propose-text" && document.activeElement.offsetParent !== null);
-  await context.close();
-  assert.deepEqual(complaints, []);
+test("arrow keys move through menus and tabs", async () => {
+  await page.locator("[aria-label=Add] summary").press("Enter");
+  await press("ArrowDown");
+  await expectFocus("[href='?dialog=ask']");
+  await press("Escape");
+  await expectFocus("[aria-label=Add]:not([open]) summary");
+  await page.getByRole("tab", { name: "Open questions" }).press("ArrowRight");
+  await page.getByRole("tabpanel", { name: "Contradictions" }).waitFor();
 });
 
-test("after a link was followed, Tab goes on in the content of the new page", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", room);
-  await page.getByRole("link", { name: "Post-mortem" }).first().focus();
-  await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "Before export" }).waitFor();
-  await page.waitForFunction(() => document.activeElement?.id === "main");
-  await page.keyboard.press("Tab");
-  const inside = await page.evaluate(() => document.activeElement.closest("#main") !== null);
-  await context.close();
-  assert.deepEqual({ inside, complaints }, { inside: true, complaints: [] });
+test("an ID previews on focus and opens the drawer", async () => {
+  const chip = page.locator("main a.chip[data-item^=F]").first();
+  await chip.focus();
+  await page.getByRole("tooltip").getByText("Finding").waitFor();
+  await press("Enter");
+  await dialog(page, await chip.getAttribute("data-item")).waitFor();
+  assert.deepEqual(await findBarriers(page), []);
+  await closeDialog();
 });
 
-test("a new incident begins with its title", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", "/new");
-  const focused = await page.evaluate(() => document.activeElement.id);
-  await context.close();
-  assert.deepEqual({ focused, complaints }, { focused: "title", complaints: [] });
+test("the palette runs commands and finds pages and IDs", async () => {
+  await runInPalette("ask a q");
+  await dialog(page, "Ask a question").waitFor();
+  await closeDialog();
+  await runInPalette("wall display");
+  await page.locator(".sidebar").waitFor({ state: "hidden" });
+  await page.getByRole("button", { name: "Exit wall display" }).press("Enter");
+  await runInPalette("hypotheses");
+  await page.getByRole("heading", { name: "Hypotheses", level: 1 }).waitFor();
+  await expectFocus("#main");
+  await runInPalette("f-1");
+  await page.waitForURL("**/F-1");
+});
+
+test("i starts a new incident at its title", async () => {
+  await visit("/");
+  await press("i");
+  await expectFocus("[name=title]");
+});
+
+test("on a stream, e and f reach the query and the finding", async () => {
+  await demo.enter(context, "demo-metrics");
+  await visit(`${overview}/s/metrics`);
+  await page.locator(".cm-content").waitFor();
+  await press("e");
+  await expectFocus(".cm-content");
+  await press("Escape");
+  await press("f");
+  await expectFocus("[data-key=f]");
+});
+
+test("a menu command is confirmed, and the focus stays on the page", async () => {
+  const menu = page.locator(".menu-anchor", { hasText: "Assign to me" }).first();
+  await menu.locator("summary").press("Enter");
+  await menu.getByText("Assign to me").press("Enter");
+  await page.locator(".toast", { hasText: "Assign to me: done" }).waitFor();
+  await expectFocus("main *");
+});
+
+test("single-key shortcuts stay off after a reload", async () => {
+  await press("?");
+  await page.getByLabel("Use single-key shortcuts").uncheck();
+  await visit(overview);
+  await press("n");
+  assert.equal(await page.locator("#note-text:focus").count(), 0);
 });

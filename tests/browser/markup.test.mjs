@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { startRoom, startSource } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";
+import { openDialog } from "./ui.mjs";
 
 /** Breaks out of attributes, comments and raw-text elements. */
 const MARKUP = `"'--></title></textarea></script></style><x-y>&lt;`;
@@ -92,7 +93,7 @@ async function listPages() {
   assert.equal(new Set([...ids].map((id) => id.split("-")[0])).size, 11, "every kind of item has a page");
   const encoded = encodeURIComponent(MARKUP);
   const pages = [
-    "hypotheses", "timeline", "leadership", "queue-map", "brief", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
+    "hypotheses", "timeline", "leadership", "queue-map", "brief", "people", "playbooks", "thread-dumps", "consumer-groups", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
     "post-mortem", "post-mortem?profile=management", "post-mortem?profile=customer",
     `s/metrics?text=${encoded}&from=${encoded}`, `s/metrics?paste=${encoded}`, `timeline?at=${encoded}`, `leadership?topics=${encoded}`,
   ];
@@ -103,18 +104,22 @@ async function listPages() {
 }
 
 test("no page turns text into markup", async () => {
-  assert.deepEqual(await findInjections(await listPages()), []);
+  const pages = await listPages();
+  const dialogs = new Map();
+  for (const path of pages.filter((path) => !path.includes("?"))) {
+    for (const [, query, name] of (await read(path)).matchAll(/href="(\?dialog=([\w-]+)[^"]*)/g)) dialogs.set(name, path + query.replaceAll("&amp;", "&"));
+  }
+  assert.ok(dialogs.size > 40, `${dialogs.size} dialogs`);
+  assert.deepEqual(await findInjections([...pages, ...dialogs.values()]), []);
 });
 
 test("text areas and titles hold the exact text, from the server and after navigating", async () => {
   const query = `\n${MARKUP}`;
   const { page, complaints } = await room.open(browser, room.ada, `/i/${saved.slug}/s/metrics?text=${encodeURIComponent(query)}`);
   assert.equal(await page.locator("#query-text").inputValue(), query);
-  const amendment = page.locator(`#${saved.f} textarea[name=text]`);
-  assert.equal(await amendment.inputValue(), `The zeppelin broker is always up ${MARKUP}`);
-  await page.locator("nav.tabs a", { hasText: "Recorded" }).click();
+  await page.locator(".sidebar a", { hasText: "Recorded" }).click();
   await page.waitForFunction((name) => globalThis.document.title.includes(name), `Recorded ${MARKUP}`);
-  await page.locator('nav.tabs a[href$="/s/metrics"]').click();
+  const amendment = (await openDialog(page, "amend", { item: saved.f })).locator("textarea[name=text]");
   assert.equal(await amendment.inputValue(), `The zeppelin broker is always up ${MARKUP}`);
   assert.equal(await page.locator(INJECTED).count(), 0);
   assert.deepEqual(complaints.filter((line) => !line.includes("Failed to load resource")), []);

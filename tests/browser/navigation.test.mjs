@@ -9,11 +9,11 @@ test("a page can be left after its query string changed", async (t) => {
   const [demo, browser] = await Promise.all([startDemo(), launchBrowser()]);
   t.after(() => Promise.all([browser.close(), demo.stop()]));
   const { page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy/post-mortem");
-  await page.getByRole("link", { name: "customer", exact: true }).click();
-  await page.locator("a[aria-current]", { hasText: "customer" }).waitFor();
+  await page.getByRole("link", { name: "Customer", exact: true }).click();
+  await page.locator("a[aria-current]", { hasText: "Customer" }).waitFor();
   await page.getByRole("link", { name: "Leadership", exact: true }).click();
   await page.locator("a[aria-current]", { hasText: "Leadership" }).waitFor();
   await page.getByRole("link", { name: "Post-mortem", exact: true }).click();
-  await page.locator(".pm-doc").waitFor();
+  await page.locator(".sheet").waitFor();
   assert.deepEqual(complaints, []);
 });

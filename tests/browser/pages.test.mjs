@@ -7,46 +7,32 @@ import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 
 const room = "/i/lock-convoy";
-const pages = [
-  "/", "/new", room, `${room}/hypotheses`,
-  ...["metrics", "broker-logs", "application-logs", "code-review", "responders"].map((stream) => `${room}/s/${stream}`),
-  // One of each kind: a range, an instant, no data, could not ask, cancelled, a statement or file; then what cites them.
-  ...["E-1", "E-2", "E-3", "E-52", "E-53", "E-55", "F-1", "F-16", "Q-4", "R-1", "N-3", "M-1", "H-2", "H-3", "H-4"].map((id) => `${room}/${id}`),
-  "/nowhere",
-];
+const inRoom = (paths) => paths.split(" ").map((path) => `${room}/${path}`);
+const pages = {
+  "demo-coordinator": ["/", "/new", "/search?q=lock", "/account", "/nowhere", room, ...inRoom("hypotheses timeline post-mortem brief people s/broker-logs s/responders E-1 F-16 R-1 N-3 H-4 A-2")],
+  "demo-metrics": inRoom("s/metrics leadership queue-map consumer-groups thread-dumps playbooks E-2 E-52 E-53 E-55 F-1 Q-4 M-1 H-2"),
+};
 
-for (const person of ["demo-coordinator", "demo-metrics"]) {
-  for (const path of pages) {
-    for (const [width, colorScheme] of [[1440, "light"], [390, "dark"]]) {
-      test(`${path} at ${width} px, ${colorScheme}, as ${person}`, async () => {
-        const { context, page, complaints } = await openPage(browser, { viewport: { width, height: 900 }, colorScheme });
-        await demo.enter(context, person);
-        await page.goto(`${demo.address}${path}`);
-        await hydrated(page);
-        const sideways = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-        const barriers = await findBarriers(page);
-        await context.close();
-        // A page that is none is answered 404, which Chromium names in the console.
-        const unexpected = complaints.filter((complaint) => path !== "/nowhere" || !complaint.includes("404"));
-        assert.deepEqual({ unexpected, sideways: Math.max(0, sideways), barriers }, { unexpected: [], sideways: 0, barriers: [] });
-      });
-    }
+for (const [person, paths] of Object.entries(pages)) {
+  for (const path of paths) {
+    test(`${path} as ${person}: wide and light, half width, narrow and dark`, async (t) => {
+      const { context, page, complaints } = await demo.open(browser, person, path, { viewport: { width: 1440, height: 900 } });
+      t.after(() => context.close());
+      const height = await page.evaluate(() => document.documentElement.scrollHeight);
+      const faults = await findBarriers(page);
+      if (height > 3000 && !path.endsWith("post-mortem")) faults.push(`${height} px tall`);
+      await page.emulateMedia({ colorScheme: "dark" });
+      for (const width of [800, 390]) {
+        await page.setViewportSize({ width, height: 900 });
+        await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth).catch(() => faults.push(`wider than ${width} px`));
+      }
+      faults.push(...(await findBarriers(page)));
+      // Chromium logs the status of the not-found page.
+      faults.push(...complaints.filter((complaint) => path !== "/nowhere" || !complaint.includes("404")));
+      assert.deepEqual(faults, []);
+    });
   }
 }
-
-test("no page is wider than half a screen", async () => {
-  const { context, page, complaints } = await openPage(browser, { viewport: { width: 800, height: 900 } });
-  await demo.enter(context, "demo-metrics");
-  const wider = [];
-  for (const path of ["/", room, `${room}/hypotheses`, `${room}/s/metrics`, `${room}/timeline`, `${room}/E-55`]) {
-    await page.goto(`${demo.address}${path}`);
-    await hydrated(page);
-    const sideways = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-    if (sideways > 0) wider.push(`${path}: ${sideways} px`);
-  }
-  await context.close();
-  assert.deepEqual({ wider, complaints }, { wider: [], complaints: [] });
-});
 
 test("on a phone the menus of the head open within the screen", async () => {
   const { context, page, complaints } = await openPage(browser, { viewport: { width: 390, height: 844 } });
@@ -54,9 +40,9 @@ test("on a phone the menus of the head open within the screen", async () => {
   await page.goto(`${demo.address}${room}`);
   await hydrated(page);
   const outside = [];
-  for (const menu of await page.locator("details.menu").all()) {
+  for (const menu of await page.locator(".topbar .menu-anchor").all()) {
     await menu.locator("summary").first().click();
-    const { x, width } = await menu.locator(".drop").boundingBox();
+    const { x, width } = await menu.locator(".menu:popover-open").boundingBox();
     if (x < 0 || x + width > 390) outside.push({ x, width });
     await page.keyboard.press("Escape");
   }
@@ -73,7 +59,7 @@ test("every piece of evidence opens with its query or what it is, its time and i
     const text = await answer.text();
     if (!answer.ok || !text.includes(id)) wrong.push(`${id}: ${answer.status}`);
     const { run, material } = record.what;
-    if (run && !(text.includes("UTC") && /<pre[^>]*class="[^"]*evq/.test(text))) wrong.push(`${id}: no query or window`);
+    if (run && !(text.includes("UTC") && /<pre[^>]*class="[^"]*code/.test(text))) wrong.push(`${id}: no query or window`);
     const body = run ? run.progress.answered?.raw : material.raw;
     if (!body) continue;
     const raw = await fetch(`${demo.address}${room}/${id}/raw`, { headers: { cookie } });
@@ -94,12 +80,14 @@ test("no link of the room, its streams and their pages is dead", async () => {
     if (answer.status !== 200) dead.push(`${path}: ${answer.status}`);
     // Read to its end in any case: a connection with half an answer is closed at any later time, under the request after.
     const text = await answer.text();
+    if (text.includes('aria-label="Not available"')) dead.push(`${path}: no such dialog`);
     if (!answer.headers.get("content-type")?.startsWith("text/html")) continue;
     for (const [, href] of text.matchAll(/<a [^>]*href="([^"#]+)/g)) {
       // One visit a page, by its first link: the runner's links differ in their query only.
-      const { origin, pathname, search } = new URL(href.replaceAll("&amp;", "&"), demo.address + path);
-      if (origin === demo.address && !seen.has(pathname)) {
-        seen.add(pathname);
+      const { origin, pathname, search, searchParams } = new URL(href.replaceAll("&amp;", "&"), demo.address + path);
+      const key = searchParams.get("dialog") ?? pathname;
+      if (origin === demo.address && !seen.has(key)) {
+        seen.add(key);
         queue.push(pathname + search);
       }
     }

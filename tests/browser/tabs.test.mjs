@@ -22,15 +22,15 @@ async function openSeven(permissions) {
   await page.goto(`${demo.address}/i/lock-convoy`);
   await hydrated(page);
   await page.getByRole("link", { name: "Leadership", exact: true }).click();
-  await page.getByRole("heading", { name: "Leadership" }).waitFor();
+  await page.getByRole("heading", { name: "Leadership", level: 1 }).waitFor();
   return { context, page, behind, complaints };
 }
 
 test("tabs that were opened in the background leave the connections to the one in front, and catch up when they are shown", async () => {
   const { context, page, behind: [tab], complaints } = await openSeven([]);
-  await page.getByRole("link", { name: "War room", exact: true }).click();
-  await page.getByRole("textbox", { name: "New paragraph" }).fill("Written while the others were hidden.");
-  await page.getByRole("button", { name: /^Add paragraph/ }).click();
+  await page.getByRole("link", { name: "Overview", exact: true }).click();
+  await page.getByRole("textbox", { name: "New note" }).fill("Written while the others were hidden.");
+  await page.getByRole("button", { name: "Post" }).click();
   await page.getByText("Written while the others were hidden.").first().waitFor();
   await tab.evaluate(() => {
     window.isShown = true;

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { sample, startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { chooseFromMenu } from "./ui.mjs";
 
 let browser;
 let source;
@@ -31,9 +32,9 @@ test("a run is pinned by a button, read at once, and seen by others; readings mi
   await room.ada.run(room.slug, query);
   const reader = await room.open(browser, room.ben, `/i/${room.slug}`);
   const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/E-1`);
-  await page.getByText("Watch it", { exact: true }).click();
+  await chooseFromMenu(page, "Actions for E-1", "Watch");
   await page.getByRole("button", { name: "Watch", exact: true }).click();
-  const watch = reader.page.getByRole("group", { name: "Watch" });
+  const watch = reader.page.getByRole("group", { name: "Watch", exact: true });
   await watch.getByText(/ ago$/).waitFor();
   await watch.getByRole("link", { name: /up/ }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
@@ -48,10 +49,10 @@ test("a source that fails does not look like a number", async () => {
   fails = true;
   await room.ada.send("pin-watch", { slug: room.slug, evidence: "E-1", every_secs: "15" });
   const { context, page } = await room.open(browser, room.ada, `/i/${room.slug}`);
-  const watch = page.getByRole("group", { name: "Watch" });
-  await watch.getByText("could not ask").waitFor();
+  const watch = page.getByRole("group", { name: "Watch", exact: true });
+  await watch.getByText("Query failed").waitFor();
   fails = false;
-  await watch.getByRole("button", { name: "End the watch" }).click();
+  await chooseFromMenu(watch, "Watch actions", "Stop watching");
   await watch.waitFor({ state: "detached" });
   await context.close();
 });

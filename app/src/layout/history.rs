@@ -11,7 +11,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice, status};
-use crate::ui::time::use_wall_clock;
+use crate::ui::time::{TimeFormat, Timestamp, use_wall_clock};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::history::retracted_since;
 use leptos::ev::{Event, KeyboardEvent, MouseEvent, SubmitEvent};
@@ -225,8 +225,9 @@ pub fn AsOfBanner(page: PageContext) -> impl IntoView {
     };
     let summary = move || {
         let Position { at, seq, of, .. } = position.get();
+        let at = at?;
         let message = view! {
-            <b>{format!("As of {} UTC. ", at?.day_time())}</b>
+            <b>"As of " <Timestamp at form=TimeFormat::Full/> ". "</b>
             {format!("Read-only. Event {seq} of {of}. ")}
             {later_retractions(live, page)}
         };

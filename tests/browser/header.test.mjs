@@ -1,0 +1,60 @@
+// The header's menus, dialogs and inbox.
+
+import assert from "node:assert/strict";
+import { afterEach, test } from "node:test";
+import { desk } from "./desk.mjs";
+import { browser, demo } from "./on-demo.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
+
+const slug = "lock-convoy";
+const { page, complaints } = await demo.open(browser, "demo-coordinator", `/i/${slug}`);
+const colleague = desk(demo.address, await demo.be("demo-metrics"));
+const header = page.getByRole("banner");
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+test("a dialog keeps its input while the incident changes", async () => {
+  await chooseFromMenu(page, "Incident actions", "Edit title");
+  const form = dialog(page, "Edit incident");
+  assert.equal(await form.getByLabel("Title").inputValue(), "Publisher batches timing out");
+  await form.getByLabel("Call link").fill("https://example.org/call");
+  await colleague.send("write-paragraph", { slug, text: "Written meanwhile." });
+  await page.getByText("Written meanwhile.").waitFor();
+  await submitDialog(form, "Save");
+  assert.equal(await header.getByText("Join call").getAttribute("href"), "https://example.org/call");
+});
+
+test("a mention is new in the inbox until it has been seen", async () => {
+  const { names } = await (await colleague.get(`/i/${slug}/state`)).json();
+  await colleague.send("write-paragraph", { slug, text: `@${names["demo-coordinator"].name} please look.` });
+  await page.getByText("please look.").waitFor();
+  for (const unread of [1, 0]) {
+    await header.getByRole("link", { name: "Inbox" }).click();
+    const row = dialog(page, "Inbox").getByRole("listitem").filter({ hasText: "please look." });
+    await row.getByText("You were mentioned").waitFor();
+    assert.equal(await row.locator(".badge").count(), unread);
+    await dialog(page, "Inbox").getByLabel("Close").click();
+  }
+});
+
+test("severity and status change from their badges", async () => {
+  await chooseFromMenu(page, "Severity", "SEV 3");
+  await submitDialog(dialog(page), "Change severity");
+  await header.locator(".badge", { hasText: "SEV 3" }).waitFor();
+  await chooseFromMenu(page, "Status", "investigating");
+  await submitDialog(dialog(page), "Change status");
+  await header.locator(".badge", { hasText: "Investigating" }).waitFor();
+});
+
+test("Kafka views can be hidden and shown repeatedly", async () => {
+  for (const [item, state] of [["Hide", "hidden"], ["Show", "visible"], ["Hide", "hidden"]]) {
+    await chooseFromMenu(page, "Incident actions", `${item} Kafka views`);
+    await page.locator(".sidebar").getByText("Request path").waitFor({ state });
+  }
+});
+
+test("the theme outlasts signing out", async () => {
+  await chooseFromMenu(page, "Account", "Dark theme");
+  await chooseFromMenu(page, "Account", "Sign out");
+  await page.waitForURL(/sign-in/);
+  assert.equal(await page.locator("html").getAttribute("data-theme"), "dark");
+});
