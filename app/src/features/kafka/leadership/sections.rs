@@ -4,7 +4,7 @@ use super::Data;
 use super::slider::time_slider;
 use crate::features::charts::chart::Chart;
 use crate::features::charts::menu::chart_menu;
-use crate::features::evidence::result::value_table;
+use crate::features::evidence::tables::render_table;
 use crate::features::kafka::controls::{select_part, write_button};
 use crate::features::kafka::panels::{
     card, chart_columns, disclosure, finding_button, join_ids, note_list,
@@ -61,7 +61,7 @@ impl Sections {
         let details = move || {
             let mut section = section.get()?;
             section.notes.insert(0, section.said.clone());
-            Some((section.table.take().map(value_table), self.notes(&section)))
+            Some((section.table.take().map(|table| render_table(&table, 0)), self.notes(&section)))
         };
         view! {
             <section class="card" aria-label="Snapshot">
@@ -96,7 +96,9 @@ impl Sections {
             write_button("Record contradiction", "kafka-contradiction", &params)
         });
         let tools = (chip_list(section.cites.clone(), self.chips), contradiction, menu).into_any();
-        let table = (section.table.take().map(value_table), self.notes(&section)).into_any();
+        let table =
+            (section.table.take().map(|table| render_table(&table, 0)), self.notes(&section))
+                .into_any();
         let LeadershipSection { title, about, charts, said, remarks, marked, .. } = section;
         let body = view! {
             <div class="card-body stack tight">
