@@ -14,7 +14,7 @@ pub mod panels {
 }
 
 mod wrappers {
-    use crate::features::questions::list::StreamQuestions;
+    use crate::features::questions::list::{QuestionList, mark_as_seen};
     use crate::features::questions::row::render_question;
     use crate::ui::page::PageContext;
     use ledger::id::QuestionId;
@@ -28,11 +28,15 @@ mod wrappers {
         #[prop(into)] page: Signal<StreamPage>,
         #[prop(into)] at_hand: Signal<Option<QuestionId>>,
     ) -> impl IntoView {
-        let open = Signal::derive(move || page.get().card.open);
-        let resolved = Signal::derive(move || [page.get().answered, page.get().closed].concat());
+        let rows = Signal::derive(move || {
+            let page = page.get();
+            [page.card.open, page.answered, page.closed].concat()
+        });
         let chips = Signal::derive(move || page.get().chips);
-        use_context::<PageContext>()
-            .map(|page| view! { <StreamQuestions page open resolved selected=at_hand chips/> })
+        use_context::<PageContext>().map(|page| {
+            mark_as_seen(page, rows);
+            view! { <QuestionList page rows selected=at_hand chips limit=usize::MAX/> }
+        })
     }
 
     #[component]

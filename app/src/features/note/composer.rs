@@ -1,7 +1,7 @@
 //! Adds citations, mentions and attachments to a text area.
 
 use super::suggestions::{Suggestion, suggest, word_before};
-use crate::features::files::upload::send;
+use crate::features::files::transfer::post_file;
 use crate::live::Live;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
@@ -221,9 +221,9 @@ impl Editor {
 /// Returns the Markdown that cites the stored file.
 async fn upload(url: &str, file: &File) -> Result<String, String> {
     if IMAGE_TYPES.contains(&file.type_().as_str()) {
-        let id = send(&format!("{url}?kind=picture&title=Screenshot"), file).await?;
+        let id = post_file(&format!("{url}?kind=picture&title=Screenshot"), file, |_| ()).await?;
         return Ok(format!("![Screenshot]({id}) "));
     }
-    let id = send(&format!("{url}?name={}", Url::escape(&file.name())), file).await?;
+    let id = post_file(&format!("{url}?name={}", Url::escape(&file.name())), file, |_| ()).await?;
     Ok(format!("{id} "))
 }

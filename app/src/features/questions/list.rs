@@ -8,7 +8,6 @@ use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::page::PageContext;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use crate::ui::tabs::{TabPanel, Tabs};
 use ledger::id::QuestionId;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
@@ -58,32 +57,6 @@ pub(crate) fn QuestionList(
         <ul><For each=ids key=|id| *id children=row/></ul>
         {move || rows.read().is_empty().then(|| view! { <p class="row meta">{placeholder}</p> })}
         <div class="card-footer question-footer">{ask} {view_all}</div>
-    }
-}
-
-#[component]
-pub(crate) fn StreamQuestions(
-    page: PageContext,
-    #[prop(into)] open: Signal<Vec<QuestionRow>>,
-    #[prop(into)] resolved: Signal<Vec<QuestionRow>>,
-    #[prop(into)] selected: Signal<Option<QuestionId>>,
-    #[prop(into)] chips: Signal<Chips>,
-) -> impl IntoView {
-    mark_as_seen(page, open);
-    let panel = |key, label, rows: Signal<Vec<QuestionRow>>, placeholder: &'static str| {
-        let list = move || {
-            view! { <QuestionList page rows chips selected limit=8 placeholder/> }.into_any()
-        };
-        TabPanel::new(key, label, list).count(Signal::derive(move || rows.read().len()))
-    };
-    let panels = vec![
-        panel("open", "Open questions", open, "No open questions."),
-        panel("resolved", "Resolved", resolved, "No resolved questions."),
-    ];
-    view! {
-        <section class="card" aria-label="Questions">
-            <Tabs label="Questions" param="status" panels/>
-        </section>
     }
 }
 
