@@ -239,7 +239,7 @@ const opened = await page.evaluate(async () => {
   };
   for (let round = 0; round < 20; round += 1) {
     await follow("War room", "#note-text", "#note-text");
-    millis.push(await follow("Timeline", ".timeline svg", "table.moments"));
+    millis.push(await follow("Timeline", ".timeline svg", ".entries"));
   }
   return millis;
 });

@@ -103,7 +103,7 @@ responders by demo-responders
 2026-09-10T17:43:10Z statement E-89 by Ops on-call said 2026-09-10T17:43:00Z first-hand
     We stopped the 8 replication consumers between 17:41:14 and 17:42:55.
 
-2026-09-10T17:43:30Z done A-2 by Ops on-call at 2026-09-10T17:41:14Z
+2026-09-10T17:43:30Z done A-2 at 2026-09-10T17:41:14Z
 
 2026-09-10T17:47:30Z statement E-90 by Ops on-call said 2026-09-10T17:47:00Z relayed
     Produce p99 stayed between 354 and 368 ms through 17:43, then fell.

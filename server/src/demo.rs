@@ -74,16 +74,16 @@ const STRESSED_SOURCE: (&str, u32) = ("app-logs", 24);
 
 /// ID, name and description of each demo user.
 const PEOPLE: [(&str, &str, &str); 6] = [
-    ("demo-coordinator", "Coordinator", "asks the questions, owns the note, and cannot query"),
-    ("demo-metrics", "Metrics", "owns the stream that queries Prometheus"),
-    ("demo-broker-logs", "Broker logs", "owns the stream that queries the brokers' logs"),
+    ("demo-coordinator", "SRE lead", "coordinates the incident and cannot run queries"),
+    ("demo-metrics", "Kafka on-call", "queries Prometheus"),
+    ("demo-broker-logs", "Platform on-call", "queries the brokers' logs"),
     (
         "demo-application-logs",
-        "Application logs",
-        "owns the stream that queries the publisher's logs, one narrow query at a time",
+        "Publisher on-call",
+        "queries the publisher's logs, one narrow query at a time",
     ),
-    ("demo-code-review", "Code review", "reads the publisher's and Kafka's sources"),
-    ("demo-responders", "Responders", "takes thread dumps, stops consumers and deploys changes"),
+    ("demo-code-review", "Publisher developer", "reads the publisher's and Kafka's sources"),
+    ("demo-responders", "Ops on-call", "takes thread dumps, stops consumers and deploys changes"),
 ];
 
 /// Errors that do not come from the data folder indicate a bug in the embedded demo.

@@ -10,6 +10,7 @@ use ledger::refusal::{Refusal, RefusalKind};
 use ledger::rules::{HypothesisState, leading_hypothesis, state_of};
 use ledger::view::chip::{ItemStatus, chip};
 use ledger::view::hypothesis::{NextQuestionReason, hypotheses_page};
+use ledger::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);
@@ -483,4 +484,29 @@ fn a_finding_without_a_verdict_leaves_the_test_open() {
     assert_eq!(ids(&result), ["F-1"]);
     assert!(result.hint.expect("a hint").starts_with("Q-1 stays open"));
     assert_eq!(fixture.state.questions[&Q1].answers, []);
+}
+
+#[test]
+fn the_board_ranks_tested_hypotheses_above_untested_and_ruled_out_ones() {
+    use HypothesisStatus::{Leading, RootCause, RuledOut, Untested};
+
+    let mut fixture = proposed();
+    fixture.execute(&person("carla"), propose("A lock convoy."));
+    fixture.execute(&person("carla"), propose("Slow disks."));
+    let evidence = fixture.run_query(Outcome::Value, "1");
+    fixture.execute(&person("max"), test_refuter(Q1, Observed::Yes, vec![evidence]));
+    fixture.execute(&person("max"), test_refuter(QuestionId(2), Observed::No, vec![evidence]));
+    let ranking = |fixture: &Fixture| -> Vec<_> {
+        hypothesis_summaries(&fixture.state)
+            .iter()
+            .map(|row| (row.id.0, row.status, row.passed))
+            .collect()
+    };
+    assert_eq!(ranking(&fixture), [(2, Leading, 1), (3, Untested, 0), (1, RuledOut, 0)]);
+
+    fixture.execute(
+        &person("carla"),
+        Command::ProposeCause { hypothesis: H2, rival: H1, text: "It is H-2.".into() },
+    );
+    assert_eq!(ranking(&fixture)[0], (2, RootCause, 1));
 }

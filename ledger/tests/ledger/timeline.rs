@@ -13,6 +13,7 @@ use ledger::state::Moment;
 use ledger::timeline::{Axis, Lanes, Links, Revision, items, layout, svg};
 use ledger::view::moment::moment_page;
 use ledger::view::timeline::{Gap, TimelineParams, entries, timeline_page};
+use ledger::view::timeline_list::{timeline_strip, timeline_view};
 
 #[test]
 fn the_recorded_axis_shows_every_version_of_an_entry() {
@@ -531,4 +532,49 @@ fn a_feed_follows_the_latest_completed_rerun() {
     assert_eq!(fed(&fixture), [(first, MomentKind::Alert)], "until there is an answer");
     let again = fixture.answer_latest_query("max");
     assert_eq!(fed(&fixture), [(again, MomentKind::Alert)]);
+}
+
+/// Opened at 13:00, with an entry every minute from 14:00 to 14:19, and resolved the next day.
+fn resolved_incident() -> Fixture {
+    let mut fixture = Fixture::open();
+    fixture.now = NOON.plus_secs(86_400);
+    let moments = (0..20).map(|number| moment(120 + number, "A step.")).collect();
+    fixture.execute(&person("max"), Command::AddMoments { moments });
+    fixture.execute(
+        &person("carla"),
+        Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
+    );
+    fixture
+}
+
+#[test]
+fn the_list_merges_automatic_entries_before_applying_its_limit() {
+    let state = resolved_incident().state;
+    let items = items(&state, &names(), Lanes::Kind, Axis::Occurred);
+    let params = TimelineParams { from: Some(NOON.plus_secs(7_200)), ..TimelineParams::default() };
+    let view = timeline_view(&state, &names(), &items, params, 2);
+    let ids: Vec<_> = view.entries.iter().map(|entry| entry.id).collect();
+    assert_eq!((ids, view.total), (vec![None, Some(MomentId(20).into())], 21));
+    assert!(view.entries[0].milestones.contains(&Milestone::Resolved));
+}
+
+#[test]
+fn the_strip_prefers_milestones_to_recent_entries() {
+    let mut fixture = resolved_incident();
+    let onset = MomentCommand::Name { milestone: Milestone::Onset, moment: Some(MomentId(1)) };
+    fixture.execute(&person("max"), Command::Moment(onset));
+    let ids: Vec<_> = timeline_strip(&fixture.state).iter().map(|entry| entry.id).collect();
+    let expected = [None, Some(1), Some(17), Some(18), Some(19), Some(20), None];
+    assert_eq!(ids, expected.map(|id| id.map(|id| AnyId::from(MomentId(id)))));
+}
+
+#[test]
+fn the_default_window_includes_a_change_shortly_before_the_onset() {
+    let mut fixture = Fixture::open();
+    let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "Errors began.") };
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![moment(-20, "Deployed."), onset] },
+    );
+    assert_eq!(entries(&fixture.state, &names(), TimelineParams::default()).len(), 2);
 }
