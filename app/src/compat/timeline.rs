@@ -9,7 +9,7 @@ use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use ledger::event::MomentKind;
-use ledger::id::Slug;
+use ledger::id::{EvidenceId, Slug};
 use ledger::rules::MilestoneTime;
 use ledger::view::chip::Chips;
 use ledger::view::moment::MomentView;
@@ -46,7 +46,7 @@ pub mod panels {
         pub use crate::features::timeline::rail::{Feeds, FeedsProps, Gaps, GapsProps};
     }
     pub mod take_over {
-        pub use crate::features::timeline::import::{TakeOverForm, TakeOverFormProps};
+        pub use crate::compat::timeline::{TakeOverForm, TakeOverFormProps};
     }
     pub mod then {
         pub use crate::features::timeline::under_chart::{WhatHappened, WhatHappenedProps};
@@ -93,6 +93,11 @@ pub fn Correct(moment: MomentView) -> impl IntoView {
 #[component]
 pub fn NameIt(moment: MomentView) -> impl IntoView {
     render_menu(&moment)
+}
+
+#[component]
+pub fn TakeOverForm(evidence: EvidenceId) -> impl IntoView {
+    dialog_button("Add to timeline", "button", "import-entries", &[("item", &evidence.to_string())])
 }
 
 pub fn kind_field() -> impl IntoView {

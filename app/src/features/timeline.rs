@@ -4,7 +4,7 @@ mod bulk_entry;
 mod category;
 mod chart;
 pub(crate) mod dialogs;
-pub(crate) mod import;
+mod import;
 pub(crate) mod item;
 pub(crate) mod page;
 pub(crate) mod rail;

@@ -2,6 +2,7 @@
 
 use super::{Category, Item, Kind, Lane, Layout, Mark, Tick};
 use crate::event::{Occurred, Precision};
+use crate::id::AnyId;
 use crate::state::State;
 use crate::text::{escape_html, one_line};
 use evidence::time::{Micros, Window, Zone};
@@ -206,7 +207,7 @@ impl Painter<'_> {
         });
         let width = 21.0 + 7.0 * f64::from(count.checked_ilog10().unwrap_or(0));
         let (left, top) = (x - width / 2.0, y - 8.0);
-        open_link(&mut layers.marks, url.as_deref(), mark.window, &name);
+        open_link(&mut layers.marks, url.as_deref(), None, mark.window, &name);
         let _ = write!(
             layers.marks,
             r#"<rect x="{left:.1}" y="{top:.1}" width="{width}" height="16" rx="8"/>"#
@@ -231,7 +232,7 @@ impl Painter<'_> {
             (point_shape(item.kind, place), if is_hollow { background } else { color })
         };
         let dashed = if item.fallen { r#" stroke-dasharray="3 2""# } else { "" };
-        open_link(out, url.as_deref(), mark.window, &name);
+        open_link(out, url.as_deref(), Some(item.id), mark.window, &name);
         let _ = write!(out, r#"<{shape} fill="{fill}" stroke="{color}"{dashed}/>"#);
         write_label(out, self.state.title(item.id).unwrap_or(&text), item, mark.width, place);
         close_link(out, url.is_some());
@@ -292,12 +293,19 @@ fn fit_label(text: &str, width: f64) -> String {
 
 /// Opens a mark's element. `data-at` holds its midpoint, so that zooming centers on the focused
 /// link.
-fn open_link(out: &mut String, url: Option<&str>, window: Window, label: &str) {
+fn open_link(
+    out: &mut String,
+    url: Option<&str>,
+    item: Option<AnyId>,
+    window: Window,
+    label: &str,
+) {
     let label = escape_html(label);
     match url {
         Some(url) => {
             let at = window.start.millis().midpoint(window.end.millis());
-            let _ = write!(out, "<a href=\"{url}\" data-at=\"{at}\"><title>{label}</title>");
+            let item = item.map(|id| format!(" data-item=\"{id}\"")).unwrap_or_default();
+            let _ = write!(out, "<a href=\"{url}\" data-at=\"{at}\"{item}><title>{label}</title>");
         }
         None => {
             let _ = write!(out, "<g role=\"img\"><title>{label}</title>");

@@ -23,6 +23,8 @@ use ledger::view::chip::Chips;
 use leptos::context::Provider;
 use leptos::prelude::*;
 
+const END_HINT: &str = "Enter “open” if ongoing.";
+
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let (state, page) = (request.state, request.page);
     Some(match request.name {
@@ -112,7 +114,9 @@ fn render_form(page: PageContext, draft: Draft) -> AnyView {
         Some(id) => (format!("edit-{id}"), "Save"),
         None => (format!("entry{milestone}"), "Add entry"),
     };
-    let hint = local_zone_name().map(|zone| format!("Add “local” for {zone}.")).unwrap_or_default();
+    let hint = local_zone_name().map(|zone| format!("Add “local” for {zone}."));
+    // Marks a default that changes each time, so that a saved draft still applies.
+    let stamped = id.is_none().then(|| at.clone());
     let milestone = id.is_none().then(|| {
         let options = or_none(milestone_choices());
         view! { <SelectField name="milestone" label="Milestone" options value=milestone/> }
@@ -125,8 +129,12 @@ fn render_form(page: PageContext, draft: Draft) -> AnyView {
             {id.map(|id| hidden("entry", id))}
             <TextAreaField name="text" label="What happened?" value=text rows=2 required=true/>
             <div class="columns">
-                <TextField name="at" label="Time (UTC)" value=at hint required=true/>
-                <TextField name="until" label="End (optional)" value=until placeholder="Time, or “open”"/>
+                <label class="field">
+                    <b>"Time (UTC)"</b>
+                    <input class="input" name="at" value=at data-stamped=stamped required/>
+                    {hint.map(|text| view! { <span class="meta">{text}</span> })}
+                </label>
+                <TextField name="until" label="End (optional)" value=until hint=END_HINT/>
             </div>
             <div class="columns">
                 <SelectField name="entry_type" label="Type" options=type_choices() value=entry_type/>

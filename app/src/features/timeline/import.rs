@@ -3,7 +3,7 @@
 use super::dialogs::kind_choice;
 use crate::api::timeline::{TakeOver, timed};
 use crate::ui::chip::id_chip;
-use crate::ui::dialog::{DialogForm, Overlays, dialog_url};
+use crate::ui::dialog::DialogForm;
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::submission::Submission;
@@ -15,19 +15,6 @@ use std::collections::BTreeSet;
 
 /// Line numbers. The selection survives a change of the filter.
 type Selection = RwSignal<BTreeSet<u32>>;
-
-/// Opens the import dialog on a click, or at once if the URL ends in `#timeline`.
-#[component]
-pub fn TakeOverForm(evidence: EvidenceId) -> impl IntoView {
-    let url = move || dialog_url("import-entries", &[("item", &evidence.to_string())]);
-    let (overlays, hash) = (Overlays::current(), leptos_router::hooks::use_location().hash);
-    Effect::new(move |_| {
-        if hash.get_untracked() == "#timeline" {
-            request_animation_frame(move || overlays.open(&url()));
-        }
-    });
-    view! { <div><a class="button needs-script" href=url()>"Add entries to the timeline"</a></div> }
-}
 
 #[component]
 pub(super) fn ImportForm(evidence: EvidenceId, stream: StreamKey) -> impl IntoView {
