@@ -142,11 +142,10 @@ impl SourceDriver for PrometheusDriver {
     }
 
     fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
-        if self.parse_version(response.body).is_some() {
-            None
-        } else {
-            parse(Endpoint::Query, response).reason
-        }
+        // A server built from source reports an empty version.
+        let is_build_info = serde_json::from_slice::<serde_json::Value>(response.body)
+            .is_ok_and(|body| body.pointer("/data/version").is_some());
+        if is_build_info { None } else { parse(Endpoint::Query, response).reason }
     }
 
     fn parse_version(&self, body: &[u8]) -> Option<String> {
