@@ -85,6 +85,15 @@ pub fn state_class(state: IncidentState) -> &'static str {
     }
 }
 
+/// The CSS classes of a severity's badge.
+pub(crate) fn severity_class(severity: u8) -> &'static str {
+    match severity {
+        1 => "badge solid danger",
+        2 => "badge solid warning",
+        _ => "badge solid neutral",
+    }
+}
+
 /// The label of a role.
 pub fn role_word(role: Role) -> &'static str {
     match role {

@@ -16,6 +16,7 @@ use ledger::event::{Event, Role};
 use ledger::id::ActorId;
 use ledger::may::{Act, may};
 use ledger::state::State;
+use sources::clock::Clock;
 use std::sync::Arc;
 
 const MAX_HOURS: u32 = 365 * 24;
@@ -59,7 +60,9 @@ impl Engine {
             let reason = format!("a token is valid for 1 to {MAX_HOURS} hours");
             return Err(refuse(CREATE, reason, "Choose another duration."));
         }
-        let issued = self.auth.issue_token(new, &issuer.id, self.clock.now()).await;
+        // In a demo's data folder, the command line's clock can be far behind the server's.
+        let now = if self.0.is_server { self.clock.now() } else { Clock::system().now() };
+        let issued = self.auth.issue_token(new, &issuer.id, now).await;
         let (secret, info) = issued.map_err(|error| error.into_api_error(CREATE))?;
         if let Err(error) = self.admit_agent(&info).await {
             self.auth.people.revoke_token(&info.id).await.map_err(failed)?;

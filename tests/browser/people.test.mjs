@@ -31,7 +31,7 @@ after(async () => {
 const cli = (...args) => inquest([...args, "--data", room.data]);
 const row = (name) => page.getByRole("row", { name });
 const loadState = async (slug) => (await (await room.ben.get(`/i/${slug}/state`)).json()).state;
-const statusWith = async (token) => (await fetch(`${room.address}/api/v1/incidents`, { headers: { authorization: `Bearer ${token}` } })).status;
+const statusWith = async (token) => (await fetch(`${room.address}/api/v1/incidents`, { redirect: "manual", headers: { authorization: `Bearer ${token}` } })).status;
 
 async function visit(path) {
   await page.goto(`${room.address}${path}`);

@@ -1,9 +1,10 @@
-// Searching across incidents, and the demo's sign-in page.
+// Searching across incidents, and access to the demo.
 
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
+import { inquest } from "./operator.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 
 const { page, complaints } = await openPage(browser);
@@ -58,10 +59,18 @@ test("an ID in any case leads to its item", async () => {
 test("a claim of another incident is copied as a hunch", async () => {
   const form = { command_id: "search-test", title: "Again", severity: 2, onset: "", description: "", labels: "" };
   await page.request.post(`${demo.address}/rpc/create-incident`, { form, headers: { "sec-fetch-site": "same-origin" } });
-  await visit("/search?q=leadership&into=again");
+  await visit("/search?q=F-21&into=again");
   await page.getByRole("button", { name: "Add as a hunch" }).first().click();
   await page.getByText("H-1 saved").waitFor();
   const { state } = await (await page.request.get(`${demo.address}/i/again/state`)).json();
   assert.match(state.hypotheses["H-1"].text, /^As in `lock-convoy\/[FH]-\d+`/);
   assert.deepEqual(state.findings, {});
+});
+
+test("a token from the command line keeps the demo at the time of its story", async () => {
+  const { stdout } = inquest(["token", "create", "--data", demo.data, "--incident", "lock-convoy", "--name", "Robot", "--stream", "metrics"]);
+  const response = await fetch(`${demo.address}/api/v1/incidents`, { redirect: "manual", headers: { authorization: `Bearer ${stdout.trim()}` } });
+  assert.equal(response.status, 200);
+  const { state } = await (await page.request.get(`${demo.address}/i/lock-convoy/state`)).json();
+  assert.match(new Date(state.at / 1000).toISOString(), /^2026-09-11/);
 });

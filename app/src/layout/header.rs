@@ -100,11 +100,7 @@ fn document_title(page: PageContext, tab: Tab) -> impl IntoView {
 
 fn severity_badge(page: PageContext) -> AnyView {
     let current = page.header.read().severity;
-    let class = match current {
-        1 => "badge solid danger",
-        2 => "badge solid warning",
-        _ => "badge solid neutral",
-    };
+    let class = crate::format::severity_class(current);
     let items = (1..=5).filter(|level| *level != current && page.coordinates()).map(|level| {
         MenuItem::dialog(
             &format!("SEV {level}"),

@@ -2,6 +2,7 @@
 
 use super::EXIT_SUCCESS;
 use super::error::CliError;
+use crate::demo::{self, DemoError};
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, TokenInfo, TokenScope};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
@@ -121,18 +122,32 @@ async fn open_engine(data: &Path) -> Result<Engine, CliError> {
     let explain = |error| CliError::from_store(context, &error);
     let folder = DataFolder::existing(data).map_err(explain)?;
     let store = SqliteStore::open(&folder).await.map_err(explain)?;
-    let sources = Sources::new(&[], Clock::system())
+    let clock = choose_clock(&store)
+        .await
+        .map_err(|error| CliError::new(context, &error, "Check the folder given with --data."))?;
+    let sources = Sources::new(&[], clock.clone())
         .map_err(|error| CliError::new(context, &error, "Try again."))?;
     Ok(Engine::for_command_line(Parts {
         auth: Auth::new(store.people()),
         store: Arc::new(store),
         bodies: Arc::new(FileBlobStore::new(folder.bodies())),
         sources,
-        clock: Clock::system(),
+        clock,
         build: String::new(),
         public_url: String::new(),
         demo: false,
     }))
+}
+
+/// The demo runs at the time of its story. One event at the real time would end that, because
+/// event times never decrease.
+async fn choose_clock(store: &SqliteStore) -> Result<Clock, DemoError> {
+    let names = store.people().list_names().await?;
+    if demo::people().iter().any(|person| names.0.contains_key(&person.actor)) {
+        demo::clock(store).await
+    } else {
+        Ok(Clock::system())
+    }
 }
 
 async fn create(engine: &Engine, arguments: Create) -> Result<String, CliError> {

@@ -40,10 +40,11 @@ fn render(site: Incidents, tokens: Vec<TokenInfo>) -> AnyView {
 }
 
 fn password_card() -> AnyView {
+    let action = Submission::to::<ChangePassword>();
     view! {
         <section class="card" id="password">
             <header class="card-header"><h2>"Password"</h2></header>
-            <CommandForm action={Submission::to::<ChangePassword>()} name="password" class="card-body">
+            <CommandForm action name="password" class="card-body">
                 <div class="stack">
                     <TextField
                         name="current"

@@ -68,7 +68,7 @@ fn title_fields() -> AnyView {
     view! {
         <label class="field">
             <b>"Title"</b>
-            <input class="input" name="title" placeholder=example maxlength="200" required autofocus/>
+            <input class="input" name="title" placeholder=example maxlength=200 required autofocus/>
         </label>
         <SelectField name="severity" label="Severity" options=options(&SEVERITIES) value="2"/>
     }

@@ -3,7 +3,7 @@
 use super::create::new_incident_form;
 use crate::api::people::list_colleagues;
 use crate::api::read;
-use crate::format::{age, capitalize, count, state_class, state_word};
+use crate::format::{age, capitalize, count, severity_class, state_class, state_word};
 use crate::layout::site_page::{SitePage, in_site_frame};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::pager::{Pager, use_page_number};
@@ -45,8 +45,12 @@ fn render(site: Incidents, (page, colleagues): (IncidentPage, Vec<Colleague>)) -
     }
     let only_open = use_open_filter();
     let current = move |filter: bool| move || (only_open.get() == filter).then_some("true");
-    let create = (!site.me.name.by_link).then(|| view! {
-        <a class="button primary push" href="/new" data-key="i">{icon(Icon::Plus)} "New incident"</a>
+    let create = (!site.me.name.by_link).then(|| {
+        view! {
+            <a class="button primary push" href="/new" data-key="i">
+                {icon(Icon::Plus)} "New incident"
+            </a>
+        }
     });
     let empty = incidents.is_empty().then(|| {
         empty_state(Icon::Ok, "No open incidents", "Everything is resolved or closed.", None)
@@ -85,18 +89,21 @@ fn incident_row(IncidentSummary { row, coordinator, ended, chips }: IncidentSumm
         Some(_) => ("badge neutral", "closed"),
         None => (state_class(row.state), state_word(row.state)),
     };
+    let severity = if ended.is_none() { severity_class(row.severity) } else { "badge neutral" };
     let facts = describe_progress(&row, ended);
     let href = format!("/i/{}", row.slug);
     let summary = row.stand.map(|text| status_summary(row.slug, text, chips));
-    let coordinator = coordinator.map(|name| view! {
-        <p title="Coordinator">{icon(Icon::Flag)} <span class="sr-only">"Coordinator:"</span> " " {name}</p>
+    let coordinator = coordinator.map(|name| {
+        view! {
+            <p><span class="meta">"Coordinator"</span> " " {name}</p>
+        }
     });
     view! {
         <li class="row incident-row">
             <div class="stack tight grow">
                 <div class="cluster">
                     <a class="incident-title" href=href>{row.title}</a>
-                    <span class="badge neutral">{format!("SEV {}", row.severity)}</span>
+                    <span class=severity>{format!("SEV {}", row.severity)}</span>
                     <span class=class>{capitalize(state)}</span>
                 </div>
                 {summary}

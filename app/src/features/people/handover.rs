@@ -24,7 +24,8 @@ pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
         options.insert(0, (me.0.clone(), format!("{} (you)", name_of(request, &me))));
     }
     let Some((first, _)) = options.first() else {
-        let link = view! { <a class="button" href=request.page.path("people") rel="external">"People"</a> };
+        let href = request.page.path("people");
+        let link = view! { <a class="button" href=href rel="external">"People"</a> };
         let text = "Add an investigator or a responder first.";
         let empty = empty_state(Icon::People, "Nobody can take over", text, Some(link.into_any()));
         return Some(Dialog::new(title, empty));

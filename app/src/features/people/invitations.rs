@@ -32,7 +32,7 @@ fn show_link(link: JoinLink) -> AnyView {
     let (role, expires) = (role_word(link.role), link.expires.short());
     view! {
         <CopyField text=link.address what="invite link" rows=3/>
-        <p class="meta">{format!("Anyone with this link has {role} access until {expires} UTC.")}</p>
+        <p class="meta">{format!("The link grants {role} access until {expires} UTC.")}</p>
     }
     .into_any()
 }
