@@ -5,6 +5,7 @@ pub use crate::compat::backend::*;
 
 use super::administration::Administration;
 use super::charts::{ChartCards, LeadershipDashboard};
+use super::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use super::error::ApiError;
 use super::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use super::records::{
@@ -243,6 +244,26 @@ pub trait Backend: Send + Sync + 'static {
         _state: &State,
         _params: LeadershipParams,
     ) -> Result<LeadershipDashboard, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Analyses consumer groups from stored evidence.
+    async fn consumer_groups(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+        _params: ConsumerGroupsParams,
+    ) -> Result<ConsumerGroupsPage, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Queries kafka_exporter for lag over time and for a snapshot, which is the run returned.
+    async fn query_consumer_groups(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: CommandId,
+        _query: ConsumerGroupsQuery,
+    ) -> Result<RunStarted, ApiError> {
         Err(ApiError::Missing)
     }
     /// Draws the overview's charts from stored evidence.

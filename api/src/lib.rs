@@ -7,6 +7,7 @@ pub mod administration;
 pub mod backend;
 pub mod charts;
 mod compat;
+pub mod consumer_groups;
 pub mod error;
 pub mod files;
 pub mod plan;

@@ -10,6 +10,7 @@ pub mod admin;
 mod attributes;
 pub mod charts;
 pub mod codec;
+pub mod consumer_groups;
 pub mod document;
 pub mod files;
 pub mod hypotheses;

@@ -68,6 +68,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/i/:slug/post-mortem") view={Lazy::<routes::PostMortem>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/timeline") view={Lazy::<routes::Timeline>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/leadership") view={Lazy::<routes::Leadership>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/consumer-groups") view={Lazy::<routes::ConsumerGroups>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/queue-map") view={Lazy::<routes::QueueMap>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/thread-dumps") view={Lazy::<routes::ThreadDumps>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/brief") view={Lazy::<routes::Brief>::new()} ssr=SsrMode::Async/>

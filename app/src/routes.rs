@@ -12,6 +12,7 @@ use crate::features::incidents::create::NewIncidentPage;
 use crate::features::incidents::list::IncidentsPage;
 use crate::features::incidents::search::SearchPage;
 use crate::features::items::page::ItemPageView;
+use crate::features::kafka::consumer_groups::ConsumerGroupsView;
 use crate::features::kafka::leadership::LeadershipPageView;
 use crate::features::kafka::request_path::QueueMapPageView;
 use crate::features::people::page::PeoplePage;
@@ -70,6 +71,7 @@ lazy_routes! {
     Timeline: TimelinePageView in analyses, timeline_page, fetch_timeline;
     Leadership: LeadershipPageView in analyses, leadership_page, fetch_leadership;
     QueueMap: QueueMapPageView in analyses, queue_map_page, fetch_queue_map;
+    ConsumerGroups: ConsumerGroupsView in analyses, consumer_groups_page, fetch_consumer_groups;
     PostMortem: PostMortemPageView in reports, post_mortem_page, fetch_post_mortem;
     Brief: BriefPageView in reports, brief_page, fetch_brief;
     Playbooks: PlaybooksPage in reports, playbooks_page, fetch_playbooks;

@@ -5,6 +5,7 @@ use super::{Engine, failed};
 use crate::zones::zone;
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::charts::{ChartCards, LeadershipDashboard};
+use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
 use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use api::records::{
@@ -416,6 +417,29 @@ impl Backend for Engine {
     ) -> Result<LeadershipDashboard, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.leadership_page(&ledger, state, params).await
+    }
+
+    async fn consumer_groups(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        params: ConsumerGroupsParams,
+    ) -> Result<ConsumerGroupsPage, ApiError> {
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        self.consumer_groups_page(&ledger, state, params).await
+    }
+
+    async fn query_consumer_groups(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        query: ConsumerGroupsQuery,
+    ) -> Result<RunStarted, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.queue_group_queries(&signed_in(session)?.actor, (&ledger, &state), &command_id, query)
+            .await
     }
 
     async fn chart_cards(

@@ -17,6 +17,7 @@ mod charts;
 mod clusters;
 mod compat;
 mod completion;
+mod consumer_groups;
 pub mod csv;
 mod downloads;
 pub mod drawing;

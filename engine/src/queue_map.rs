@@ -21,7 +21,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::blobs::BlobStore;
 
-const PAGE: &str = "queue map";
+const PAGE: &str = "request path";
 /// The most results offered as client latency.
 const MAX_CLIENT_CHOICES: usize = 40;
 

@@ -169,6 +169,7 @@ async function addFeed() {
 const writes = [
   ["run-query", run, OWNER],
   // The owner gets as far as hearing that the source has none of the names.
+  ["query-consumer-groups", { stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-queue-map", { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" }, [401, 404, 403, 403, 403, 422, 403]],
   ["ask-question", { stream: "prometheus", text: "Is it even?" }, CONTRIBUTORS],
@@ -298,6 +299,7 @@ const writes = [
 // Server functions called with GET: endpoint, query string and statuses.
 const queries = [
   ...["war-room", "overview", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
+  ...["chart-cards", "kafka-stream", "leadership-dashboard", "consumer-groups"].map((name) => [name, "", MEMBERS]),
   ["stream", "stream=people", MEMBERS],
   ["stream-page", "stream=people", MEMBERS],
   ["thing", "id=E-2", MEMBERS],
@@ -349,6 +351,7 @@ const reads = [
   ["/s/prometheus", MEMBERS_PAGE],
   ["/timeline", MEMBERS_PAGE],
   ["/queue-map", MEMBERS_PAGE],
+  ["/consumer-groups", MEMBERS_PAGE],
   ["/leadership", MEMBERS_PAGE],
   ["/leadership/chart.json?part=ranking", MEMBERS],
   ["/leadership/chart.svg?part=ranking", MEMBERS],

@@ -1,5 +1,6 @@
 //! The Kafka pages. They analyse stored evidence, so viewing them runs no query.
 
+pub mod consumer_groups;
 pub mod controls;
 pub mod dialogs;
 pub mod leadership;

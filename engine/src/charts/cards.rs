@@ -1,6 +1,7 @@
 //! The overview's charts: the pinned ones, or else leadership and the most relevant query results.
 
 use super::{is_leadership_snapshot, title_of};
+use crate::consumer_groups::GROUPS_VIEW;
 use crate::{Engine, is_redacted, leadership, raw_of};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use charts::inline::summarize_option;
@@ -96,7 +97,9 @@ impl CardBuilder<'_> {
         let is_leadership = action.is_none()
             && (!pin.view.is_empty() || is_leadership_snapshot(self.state, record.id));
         let mut card = None;
-        if is_leadership {
+        if pin.view.starts_with(GROUPS_VIEW) {
+            card = self.engine.build_groups_card(self.ledger, self.state, pin).await;
+        } else if is_leadership {
             let bodies = self.engine.bodies.as_ref();
             (card, _) = leadership::build_card(bodies, self.ledger, self.state, Some(pin)).await;
         }
@@ -105,6 +108,9 @@ impl CardBuilder<'_> {
             None => self.draw(record, action.map_or(record.id.into(), AnyId::from), pin).await,
         };
         card.links.pin = pin.clone();
+        if let Some(title) = self.state.title(record.id) {
+            title.clone_into(&mut card.title);
+        }
         if self.state.fallen.contains_key(&record.id.into()) {
             card.warning = Some("Retracted".to_owned());
         }

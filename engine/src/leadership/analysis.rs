@@ -262,7 +262,7 @@ impl Loader<'_> {
         }
         if !topics.is_empty() && !reading.has_topics() {
             caveats.push(format!(
-                "{id} counts all topics together. To see only some, take a reading of those topics."
+                "{id} counts all topics together. To see only some, query those topics."
             ));
         } else if let Some(group) = group {
             caveats.push(format!(

@@ -9,7 +9,7 @@ use ledger::event::MomentKind;
 use ledger::id::AnyId;
 use ledger::state::State;
 
-const WIDEN_WINDOW: &str = "Take a reading over a longer window to find the nearest complete time.";
+const WIDEN_WINDOW: &str = "Query a longer window to find the nearest complete time.";
 
 /// Disagreement first, then coverage, then the measurement.
 pub(super) fn summarize(analysis: &Analysis) -> Vec<String> {
@@ -75,7 +75,7 @@ pub(super) fn advise(analysis: &Analysis) -> String {
             "This is the last complete time in the window.".to_owned()
         }
         (None, _) if analysis.ranking.is_none() && analysis.params.signal != NOTHING => {
-            "To see who stalls, take a reading of FetchFollower local time.".to_owned()
+            "To see stalls, query FetchFollower local time.".to_owned()
         }
         (None, _) => String::new(),
     };

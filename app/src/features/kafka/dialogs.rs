@@ -1,5 +1,6 @@
 //! Dialogs that collect data for the Kafka pages and record their results.
 
+use crate::api::consumer_groups::QueryConsumerGroups;
 use crate::api::leadership::TakeLeadership;
 use crate::api::proofs::NoteContradiction;
 use crate::api::queue_map::TakeQueueMap;
@@ -42,6 +43,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
         "query-leadership" => Some(query_leadership(request)),
         "query-request-path" => Some(query_request_path(request)),
+        "query-consumer-groups" => Some(query_consumer_groups(request)),
         "kafka-import" => import_output(request),
         "kafka-finding" => record_finding(request),
         "kafka-contradiction" => record_contradiction(request),
@@ -118,6 +120,18 @@ fn request_path_url(queued: &QueueMapSubmission) -> Option<String> {
         (incident, Some(baseline)) => Some(format!("queue-map?of={incident}&healthy={baseline}")),
         (incident, None) => (queued.said.len() == 1).then(|| format!("queue-map?of={incident}")),
     }
+}
+
+fn query_consumer_groups(request: &DialogRequest<'_>) -> Dialog {
+    let (page, action) = (request.page, Submission::to::<QueryConsumerGroups>());
+    on_answer(action, move |id, _| open_page(page, &format!("consumer-groups?of={id}")));
+    let stream = stream_field(request);
+    let form = view! {
+        <DialogForm action name="query-consumer-groups" submit="Run query">
+            {stream} {range_field("Time range")} {label_filter()} {run_status(action)}
+        </DialogForm>
+    };
+    Dialog::new("Query consumer groups", form)
 }
 
 fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {

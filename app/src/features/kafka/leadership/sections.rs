@@ -61,7 +61,7 @@ impl Sections {
         let details = move || {
             let mut section = section.get()?;
             section.notes.insert(0, section.said.clone());
-            Some((section.table.take().map(|table| render_table(&table, 0)), self.notes(&section)))
+            Some((section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section)))
         };
         view! {
             <section class="card" aria-label="Snapshot">
@@ -86,7 +86,7 @@ impl Sections {
         (move || section.get().map(|section| self.section(section))).into_any()
     }
 
-    fn section(self, mut section: LeadershipSection) -> AnyView {
+    fn section(self, section: LeadershipSection) -> AnyView {
         let links = self.data.read_untracked().history.clone().filter(|_| section.pin.is_some());
         let is_open = links.is_none() && section.clash.is_none() && section.rows <= MAX_OPEN_ROWS;
         let menu = links
@@ -97,7 +97,7 @@ impl Sections {
         });
         let tools = (chip_list(section.cites.clone(), self.chips), contradiction, menu).into_any();
         let table =
-            (section.table.take().map(|table| render_table(&table, 0)), self.notes(&section))
+            (section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section))
                 .into_any();
         let LeadershipSection { title, about, charts, said, remarks, marked, .. } = section;
         let body = view! {

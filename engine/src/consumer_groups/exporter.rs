@@ -1,0 +1,126 @@
+//! Reads consumer groups from kafka_exporter's series.
+
+use super::Reading;
+use crate::results::parse_response;
+use crate::selection::query_of;
+use analysis::groups::{Group, PartitionOffset};
+use evidence::promql;
+use evidence::query::Ask;
+use evidence::reading::{Data, Series};
+use evidence::time::Micros;
+use ledger::state::{Evidence, EvidenceKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) const LAG: &str = "kafka_consumergroup_lag";
+pub(super) const OFFSET: &str = "kafka_consumergroup_current_offset";
+pub(super) const MEMBERS: &str = "kafka_consumergroup_members";
+/// The exporter's offset and lag for a partition without a commit.
+const NO_COMMIT: i64 = -1;
+const MEMBER_CAVEAT: &str =
+    " kafka_exporter can miss the members of groups on the new consumer protocol (KIP-848).";
+
+/// A group, a topic and a partition. The last two are absent for a member count.
+type Key<'a> = (&'a str, Option<(&'a str, u32)>);
+
+/// Whether the evidence selects the exporter's series without aggregating them.
+pub(super) fn is_snapshot(record: &Evidence) -> bool {
+    let EvidenceKind::Run(run) = &record.what else { return false };
+    let first = run.query.ask.text().trim_start().split(['{', '(', ' ', '\n']).next();
+    first.is_some_and(|name| name.ends_with(LAG) || name.ends_with(MEMBERS))
+}
+
+/// Whether the evidence is a sum of lag over time.
+pub(super) fn is_history(record: &Evidence) -> bool {
+    let Some(Ask::PromqlRange { text, .. }) = query_of(record).map(|(query, _)| &query.ask) else {
+        return false;
+    };
+    // A range selector would make it a rate of change.
+    text.starts_with("sum")
+        && !text.contains('[')
+        && matches!(promql::metric_names(text).as_slice(), [name] if name.contains(LAG))
+}
+
+/// Reads the groups at the last time of a response.
+pub(super) fn read(record: &Evidence, bytes: &[u8]) -> Option<Reading> {
+    let (query, response) = parse_response(record, bytes)?;
+    let Data::Series { series } = &response.data else { return None };
+    let at = series.iter().filter_map(|one| one.points.last()).map(|point| point.at).max()?;
+    let mut has_conflicts = false;
+    let [lags, offsets, members] =
+        [LAG, OFFSET, MEMBERS].map(|metric| read_metric(series, metric, at, &mut has_conflicts));
+    let (id, text) = (record.id, query.ask.text());
+    let omissions = response.truncated.iter().chain(&response.missing);
+    let mut warnings: Vec<String> =
+        omissions.map(|reason| format!("{id} is incomplete: {reason}.")).collect();
+    if ["topic", "partition"].iter().any(|label| promql::has_matcher_on(text, label))
+        || text.contains(['<', '>'])
+    {
+        warnings.push(format!("{id} selects only some partitions, so totals may be higher."));
+    }
+    if has_conflicts {
+        warnings
+            .push("Several exporters report different values. The highest is shown.".to_owned());
+    }
+    let (groups, shows_commits) = (build_groups(&lags, &offsets, &members), !offsets.is_empty());
+    Some(Reading {
+        id,
+        at,
+        origin: "kafka_exporter",
+        groups,
+        shows_commits,
+        member_caveat: MEMBER_CAVEAT,
+        warnings,
+    })
+}
+
+fn read_metric<'a>(
+    series: &'a [Series],
+    metric: &str,
+    at: Micros,
+    has_conflicts: &mut bool,
+) -> BTreeMap<Key<'a>, i64> {
+    let sample = |one: &'a Series| {
+        one.label("__name__").filter(|name| name.ends_with(metric))?;
+        let value = one.points.last().filter(|point| point.at == at)?.value.value();
+        let partition = one.label("partition").and_then(|number| number.parse().ok());
+        let key = (one.label("consumergroup")?, one.label("topic").zip(partition));
+        #[expect(clippy::cast_possible_truncation, reason = "offsets and counts are integers")]
+        value.is_finite().then_some((key, value as i64))
+    };
+    let mut values = BTreeMap::new();
+    for (key, value) in series.iter().filter_map(sample) {
+        let known = values.entry(key).or_insert(value);
+        *has_conflicts |= *known != value;
+        *known = value.max(*known);
+    }
+    values
+}
+
+fn build_groups<'a>(
+    lags: &BTreeMap<Key<'a>, i64>,
+    offsets: &BTreeMap<Key<'a>, i64>,
+    members: &BTreeMap<Key<'a>, i64>,
+) -> Vec<Group> {
+    let keys: BTreeSet<_> = lags.keys().chain(offsets.keys()).chain(members.keys()).collect();
+    let mut groups: BTreeMap<&str, Group> = BTreeMap::new();
+    for key in keys {
+        let group = groups.entry(key.0).or_default();
+        let Some((topic, partition)) = key.1 else {
+            group.member_count = members.get(key).and_then(|count| u64::try_from(*count).ok());
+            continue;
+        };
+        let committed = offsets.get(key).copied().filter(|offset| *offset != NO_COMMIT);
+        let lag = lags.get(key).copied().filter(|lag| committed.is_some() || *lag != NO_COMMIT);
+        let end = committed.zip(lag).map(|(offset, lag)| offset.saturating_add(lag));
+        let topic = topic.to_owned();
+        group.partitions.push(PartitionOffset {
+            topic,
+            partition,
+            committed,
+            end,
+            lag,
+            member: None,
+        });
+    }
+    groups.into_iter().map(|(name, group)| Group { name: name.to_owned(), ..group }).collect()
+}
