@@ -4,15 +4,16 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// Characters per text and entries per list, tried in order.
-const LIMITS: [(usize, usize); 9] = [
+const LIMITS: [(usize, usize); 10] = [
     (20_000, 500),
     (4_000, 100),
     (2_000, 40),
     (1_000, 20),
-    (600, 12),
-    (400, 8),
-    (300, 5),
-    (150, 3),
+    (1_000, 12),
+    (600, 8),
+    (600, 5),
+    (300, 3),
+    (150, 2),
     (40, 1),
 ];
 /// An object with more keys is a map, such as a label set, and may lose entries like a list.

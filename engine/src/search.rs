@@ -35,6 +35,8 @@ impl Engine {
         let words: Vec<String> = text
             .chars()
             .take(MAX_QUERY_CHARS)
+            // SQLite would take a NUL for the end of the query.
+            .filter(|letter| *letter != '\0')
             .collect::<String>()
             .split_whitespace()
             .map(str::to_owned)

@@ -35,6 +35,8 @@ const TOOLS = {
   get_evidence: [READERS, { id: "E-1" }],
   search: [READERS, { text: "disks" }],
   analyze_leadership: [READERS],
+  analyze_playbooks: [READERS],
+  analyze_consumer_groups: [READERS],
   analyze_request_path: [READERS],
   describe_source: [OWNER, { stream }],
   run_query: [OWNER, { stream, query: "up", ...window }],

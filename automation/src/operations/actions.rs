@@ -14,10 +14,26 @@ use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
-        Operation::new("propose_action", Route::Post("/actions"), Access::Contribute, propose_action)
-            .describe("Propose a change to production, or a manual step such as taking a thread dump. Nothing is executed: a person decides, acts and records it."),
-        Operation::new("add_timeline_entry", Route::Post("/timeline"), Access::Contribute, add_timeline_entry)
-            .describe("Put an event on the incident's timeline, at the time it happened in the system."),
+        Operation::new(
+            "propose_action",
+            Route::Post("/actions"),
+            Access::Contribute,
+            propose_action,
+        )
+        .describe(
+            "Propose a change to production, or a manual step such as taking a thread dump. \
+                 Nothing is executed: a person decides, acts and records it.",
+        ),
+        Operation::new(
+            "add_timeline_entry",
+            Route::Post("/timeline"),
+            Access::Contribute,
+            add_timeline_entry,
+        )
+        .describe(
+            "Put an event on the incident's timeline, at the time it happened in the \
+                 system.",
+        ),
     ]
 }
 

@@ -2,6 +2,7 @@
 
 mod collect;
 mod leadership;
+mod playbooks;
 mod request_path;
 
 use crate::context::Context;
@@ -14,14 +15,51 @@ const NO_EVIDENCE: &str =
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
-        Operation::new("run_analysis_queries", Route::Post("/analyses/queries"), Access::Query, collect::run)
-            .describe("Collect the evidence for a built-in analysis from Prometheus. Inquest finds the metric names and writes the queries; each counts against your budget. Then call the matching analyze_ tool."),
-        Operation::new("analyze_leadership", Route::Get("/analyses/leadership"), Access::Read, leadership::analyze)
-            .describe("Show how many Kafka partitions each broker led, when leadership shifted, and which broker stalled, from recorded evidence. Set `at` and `compare_at` to see where leadership moved.")
-            .sized(),
-        Operation::new("analyze_request_path", Route::Get("/analyses/request-path"), Access::Read, request_path::analyze)
-            .describe("Find the first stage at which a Kafka broker's requests were slower than in a healthy window, from recorded evidence.")
-            .sized(),
+        Operation::new(
+            "run_analysis_queries",
+            Route::Post("/analyses/queries"),
+            Access::Query,
+            collect::run,
+        )
+        .describe(
+            "Collect the evidence for a built-in analysis from Prometheus. Inquest finds \
+                 the metric names and writes the queries; each counts against your budget. Then \
+                 call the matching analyze_ tool.",
+        ),
+        Operation::new(
+            "analyze_leadership",
+            Route::Get("/analyses/leadership"),
+            Access::Read,
+            leadership::analyze,
+        )
+        .describe(
+            "Show how many Kafka partitions each broker led, when leadership shifted, and \
+                 which broker stalled, from recorded evidence. Set `at` and `compare_at` to see \
+                 where leadership moved.",
+        )
+        .sized(),
+        Operation::new(
+            "analyze_request_path",
+            Route::Get("/analyses/request-path"),
+            Access::Read,
+            request_path::analyze,
+        )
+        .describe(
+            "Find the first stage at which a Kafka broker's requests were slower than in a \
+                 healthy window, from recorded evidence.",
+        )
+        .sized(),
+        Operation::new(
+            "analyze_playbooks",
+            Route::Get("/analyses/playbooks"),
+            Access::Read,
+            playbooks::analyze,
+        )
+        .describe(
+            "Evaluate the checks for known failure modes against recorded metrics and \
+                 files. A match suggests hypotheses to test; it is not a conclusion.",
+        )
+        .paged(),
     ]
 }
 

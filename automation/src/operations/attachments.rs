@@ -14,8 +14,17 @@ use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
-        Operation::new("attach_evidence", Route::Post("/evidence"), Access::Contribute, attach_evidence)
-            .describe("Record text, a file, a code reference or a link as evidence. Give one of `text`, `base64`, `code` or `url`. Thread dumps, logs and Kafka tool output are analyzed: read the result with get_evidence."),
+        Operation::new(
+            "attach_evidence",
+            Route::Post("/evidence"),
+            Access::Contribute,
+            attach_evidence,
+        )
+        .describe(
+            "Record text, a file, a code reference or a link as evidence. Give one of \
+                 `text`, `base64`, `code` or `url`. Thread dumps, logs and Kafka tool output \
+                 are analyzed: read the result with get_evidence.",
+        ),
     ]
 }
 

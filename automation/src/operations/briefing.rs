@@ -21,7 +21,11 @@ const MAX_PREVIEW_CHARS: usize = 160;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("get_briefing", Route::Get("/briefing"), Access::Read, get_briefing)
-            .describe("Start here. Returns your role and query budget, the incident, its streams, your open questions, and the latest hypotheses, findings and actions. list_items has the rest.")
+            .describe(
+                "Start here. Returns your role and query budget, the incident, its streams, \
+                 your open questions, and the latest hypotheses, findings and actions. \
+                 list_items has the rest.",
+            )
             .sized(),
     ]
 }

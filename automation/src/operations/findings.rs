@@ -11,10 +11,28 @@ use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
-        Operation::new("record_finding", Route::Post("/findings"), Access::Contribute, record_finding)
-            .describe("Record one measured fact with its evidence, and optionally answer a question with it. Give the raw number and the UTC time. A cause belongs in propose_hypothesis."),
-        Operation::new("retract_claim", Route::Post("/retractions"), Access::Contribute, retract_claim)
-            .describe("Retract a finding, hypothesis, timeline entry or piece of evidence that other evidence refutes. It stays visible, and everything that depends on it is flagged."),
+        Operation::new(
+            "record_finding",
+            Route::Post("/findings"),
+            Access::Contribute,
+            record_finding,
+        )
+        .describe(
+            "Record one measured fact with its evidence, and optionally answer a question \
+                 with it. Give the raw number and the UTC time. A cause belongs in \
+                 propose_hypothesis.",
+        ),
+        Operation::new(
+            "retract_claim",
+            Route::Post("/retractions"),
+            Access::Contribute,
+            retract_claim,
+        )
+        .describe(
+            "Retract a finding, hypothesis, timeline entry or piece of evidence that other \
+                 evidence refutes. It stays visible, and everything that depends on it is \
+                 flagged.",
+        ),
     ]
 }
 

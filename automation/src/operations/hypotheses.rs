@@ -14,12 +14,37 @@ use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
-        Operation::new("propose_hypothesis", Route::Post("/hypotheses"), Access::Contribute, propose_hypothesis)
-            .describe("Propose a possible cause with at least one test that could refute it, or add tests to an existing hypothesis. Each test becomes a question to its stream."),
-        Operation::new("record_test_result", Route::Post("/questions/{id}/test-result"), Access::Contribute, record_test_result)
-            .describe("Answer a question that tests a hypothesis. `observed` means that you saw the refuting observation, so the hypothesis is refuted. Returns the hypothesis with its new status."),
-        Operation::new("record_prediction", Route::Post("/predictions"), Access::Contribute, record_prediction)
-            .describe("Record what you expect a measurement to show, before anyone looks. A person scores it against later evidence."),
+        Operation::new(
+            "propose_hypothesis",
+            Route::Post("/hypotheses"),
+            Access::Contribute,
+            propose_hypothesis,
+        )
+        .describe(
+            "Propose a possible cause with at least one test that could refute it, or add \
+                 tests to an existing hypothesis. Each test becomes a question to its stream.",
+        ),
+        Operation::new(
+            "record_test_result",
+            Route::Post("/questions/{id}/test-result"),
+            Access::Contribute,
+            record_test_result,
+        )
+        .describe(
+            "Answer a question that tests a hypothesis. `observed` means that you saw the \
+                 refuting observation, so the hypothesis is refuted. Returns the hypothesis \
+                 with its new status.",
+        ),
+        Operation::new(
+            "record_prediction",
+            Route::Post("/predictions"),
+            Access::Contribute,
+            record_prediction,
+        )
+        .describe(
+            "Record what you expect a measurement to show, before anyone looks. A person \
+                 scores it against later evidence.",
+        ),
     ]
 }
 

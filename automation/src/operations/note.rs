@@ -12,9 +12,15 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("write_note", Route::Post("/note"), Access::Coordinate, write_note)
-            .describe("Add or revise a paragraph of the running note, or replace the summary, impact or next step that the war room sees first."),
+            .describe(
+                "Add or revise a paragraph of the running note, or replace the summary, impact \
+                 or next step that the war room sees first.",
+            ),
         Operation::new("start_pass", Route::Post("/passes"), Access::Coordinate, start_pass)
-            .describe("Start the next round of questions. New questions, findings and paragraphs belong to it."),
+            .describe(
+                "Start the next round of questions. New questions, findings and paragraphs \
+                 belong to it.",
+            ),
         Operation::new("end_pass", Route::Post("/passes/end"), Access::Coordinate, end_pass)
             .describe("End the current pass with its conclusion."),
     ]

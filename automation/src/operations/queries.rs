@@ -20,11 +20,24 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("run_query", Route::Post("/queries"), Access::Query, run_query)
-            .describe("Query your stream's source and keep the complete response as evidence. Returns the evidence ID, the outcome, coverage, warnings, and the top ten series (as statistics) or rows. Read more with get_evidence instead of running it again.")
+            .describe(
+                "Query your stream's source and keep the complete response as evidence. Returns \
+                 the evidence ID, the outcome, coverage, warnings, and the top ten series (as \
+                 statistics) or rows. Read more with get_evidence instead of running it again.",
+            )
             .with_page_fields(&["limit", "max_bytes"]),
-        Operation::new("run_control", Route::Post("/evidence/{id}/control"), Access::Query, run_control)
-            .describe("Verify a zero or no-data result: repeat its query over a window in which such an event is known to have happened. If that finds nothing either, the query is at fault.")
-            .sized(),
+        Operation::new(
+            "run_control",
+            Route::Post("/evidence/{id}/control"),
+            Access::Query,
+            run_control,
+        )
+        .describe(
+            "Verify a zero or no-data result: repeat its query over a window in which such \
+                 an event is known to have happened. If that finds nothing either, the query is \
+                 at fault.",
+        )
+        .sized(),
     ]
 }
 
@@ -34,7 +47,8 @@ struct RunQuery {
     query: String,
     /// Default: `promql` for Prometheus; otherwise `dsl` for JSON, else `lucene`.
     language: Option<Language>,
-    /// The window's start: RFC 3339, or relative such as `now-3h`. Without it, PromQL runs as an instant query at `to`, and a search starts an hour ago.
+    /// The window's start: RFC 3339, or relative such as `now-3h`. Without it, PromQL runs as an
+    /// instant query at `to`, and a search starts an hour ago.
     from: Option<String>,
     /// Default: now.
     #[serde(default)]

@@ -17,13 +17,34 @@ const DEFAULT_WAIT_SECS: u64 = 25;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
-        Operation::new("wait_for_questions", Route::Get("/inbox"), Access::Read, wait_for_questions)
-            .describe("Wait for work. An investigator gets the open questions of its stream, at once if there are any. Others get the questions answered or closed since `after`. An empty list means that the time ran out: call again.")
-            .sized(),
+        Operation::new(
+            "wait_for_questions",
+            Route::Get("/inbox"),
+            Access::Read,
+            wait_for_questions,
+        )
+        .describe(
+            "Wait for work. An investigator gets the open questions of its stream, at once \
+                 if there are any. Others get the questions answered or closed since `after`. \
+                 An empty list means that the time ran out: call again.",
+        )
+        .sized(),
         Operation::new("ask_question", Route::Post("/questions"), Access::Contribute, ask_question)
-            .describe("Send a question to a stream. Name one component, one measurement and a window, so that a few queries can answer it."),
-        Operation::new("answer_question", Route::Post("/questions/{id}/answer"), Access::Contribute, answer_question)
-            .describe("Answer a question with evidence, or close it with `cannot_tell`. If the answer is a fact that others should build on, use record_finding with `question` instead."),
+            .describe(
+                "Send a question to a stream. Name one component, one measurement and a window, \
+                 so that a few queries can answer it.",
+            ),
+        Operation::new(
+            "answer_question",
+            Route::Post("/questions/{id}/answer"),
+            Access::Contribute,
+            answer_question,
+        )
+        .describe(
+            "Answer a question with evidence, or close it with `cannot_tell`. If the answer \
+                 is a fact that others should build on, use record_finding with `question` \
+                 instead.",
+        ),
     ]
 }
 

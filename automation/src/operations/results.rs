@@ -29,7 +29,11 @@ const TOP_ROWS: usize = 10;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("get_evidence", Route::Get("/evidence/{id}"), Access::Read, get_evidence)
-            .describe("Read stored evidence without querying the source: further series, rows or log lines, one series over time, or a file's analysis and text. Waits for a pending query.")
+            .describe(
+                "Read stored evidence without querying the source: further series, rows or log \
+                 lines, one series over time, or a file's analysis and text. Waits for a \
+                 pending query.",
+            )
             .paged(),
     ]
 }
@@ -41,9 +45,6 @@ struct GetEvidence {
     id: EvidenceId,
     /// The `index` of a series, to see its values over time and when they changed.
     series: Option<usize>,
-    /// For a file: return its lines instead of its analysis.
-    #[serde(default)]
-    lines: bool,
     /// For a file: return the lines that contain this text.
     contains: Option<String>,
 }
@@ -80,16 +81,15 @@ struct QueryError {
 
 async fn get_evidence(mut context: Context, input: GetEvidence) -> Result<Evidence, Problem> {
     let id = input.id;
-    let filter = input.contains.or(input.lines.then(String::new));
-    match (find_run(&context.state, id).is_some(), input.series, filter) {
+    match (find_run(&context.state, id).is_some(), input.series, input.contains) {
         (true, series, None) => {
             context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
             describe_run(&context, id, series).await
         }
         (false, None, filter) => describe_attachment(&context, id, filter).await,
-        _ => Err(Problem::invalid(
-            "`series` applies only to queries, `lines` and `contains` only to files",
-        )),
+        _ => {
+            Err(Problem::invalid("`series` applies only to queries, and `contains` only to files"))
+        }
     }
 }
 

@@ -14,7 +14,11 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("describe_source", Route::Get("/source"), Access::Query, describe_source)
-            .describe("Show the source's query languages, limits and health, and list its metrics or fields. With `metric`, lists that metric's labels; with `label`, that label's values. Uses no query budget.")
+            .describe(
+                "Show the source's query languages, limits and health, and list its metrics or \
+                 fields. With `metric`, lists that metric's labels; with `label`, that label's \
+                 values. Uses no query budget.",
+            )
             .paged(),
     ]
 }

@@ -7,6 +7,7 @@ use crate::operations::source::find_source;
 use crate::problem::{Problem, ProblemCode};
 use api::backend::Backend;
 use api::error::ApiError;
+use api::playbooks::RunChecksRequest;
 use api::records::{LeadershipQueryForm, QueueMapQueryForm};
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::State;
@@ -40,6 +41,7 @@ pub(super) struct RunAnalysisQueries {
 enum Analysis {
     Leadership,
     RequestPath,
+    Playbooks,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -83,6 +85,9 @@ pub(super) async fn run(
     let (ids, hint) = match input.analysis {
         Analysis::Leadership => {
             (query_leadership(&context, stream, input).await?, "Call analyze_leadership.")
+        }
+        Analysis::Playbooks => {
+            (query_playbooks(&context, stream, input).await?, "Call analyze_playbooks.")
         }
         Analysis::RequestPath => {
             (query_request_path(&context, stream, input).await?, "Call analyze_request_path.")
@@ -149,4 +154,20 @@ async fn query_request_path(
         ));
     }
     Ok(queued.of.into_iter().chain(queued.healthy).collect())
+}
+
+async fn query_playbooks(
+    context: &Context,
+    stream: StreamKey,
+    input: RunAnalysisQueries,
+) -> Result<Vec<EvidenceId>, Problem> {
+    let request = RunChecksRequest {
+        stream,
+        playbook: String::new(),
+        to: input.end(),
+        from: input.from,
+        matchers: input.matchers,
+    };
+    let (engine, id) = (context.engine(), &context.command_id);
+    Ok(engine.run_playbook_checks(context.session(), &context.slug, id, &request).await?)
 }

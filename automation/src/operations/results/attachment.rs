@@ -1,13 +1,19 @@
 //! Files, pasted text, code references and links.
 
-use super::Evidence;
+use super::data::{DataPage, Line, Paged};
+use super::{Evidence, TOP_ROWS};
 use crate::context::Context;
 use crate::operations::attachments::CodeReference;
+use crate::paging::Pager;
 use crate::problem::Problem;
+use crate::shorten::{remove_nulls, shorten};
+use api::records::TextFilter;
+use engine::is_redacted;
 use ledger::event::Material;
 use ledger::id::EvidenceId;
 use ledger::state::EvidenceKind;
 use serde::Serialize;
+use serde_json::Value;
 use utoipa::ToSchema;
 
 #[derive(Default, Serialize, ToSchema)]
@@ -20,21 +26,65 @@ pub(super) struct Attachment {
     url: Option<String>,
     code: Option<CodeReference>,
     speaker: Option<String>,
+    summary: Option<String>,
+    /// The detected format's report, as printed by `inquest read`.
+    analysis: Option<Value>,
 }
 
-/// With a `filter`, returns the lines that contain it instead of the analysis.
+/// The first unfiltered page of a file includes its analysis.
 pub(super) async fn describe_attachment(
     context: &Context,
     id: EvidenceId,
-    _filter: Option<String>,
+    filter: Option<String>,
 ) -> Result<Evidence, Problem> {
     let record = context.state.evidence.get(&id).map(|record| &record.what);
     let Some(EvidenceKind::Material { title, material, raw }) = record else {
         return Err(Problem::missing_item(id));
     };
     let size_bytes = raw.as_ref().map(|raw| raw.size_bytes);
-    let attachment = Attachment { title: title.clone(), size_bytes, ..material.clone().into() };
-    Ok(Evidence { attachment: Some(attachment), ..Evidence::new(&context.state, id)? })
+    let mut attachment = Attachment { title: title.clone(), size_bytes, ..material.clone().into() };
+    let mut result = Evidence::new(&context.state, id)?;
+    let is_readable = matches!(material, Material::File { .. } | Material::Paste)
+        && raw.as_ref().is_some_and(|raw| !is_redacted(&context.state, &raw.body));
+    if is_readable {
+        let mut pager = context.pager;
+        if filter.is_none() && pager.cursor.is_none() {
+            let analysis =
+                context.engine().analyze_file(&context.ledger, &context.state, id).await?;
+            result.warnings.extend(analysis.warnings.iter().cloned());
+            attachment.summary = Some(analysis.summary.clone());
+            let mut report = serde_json::to_value(&*analysis).map_err(Problem::internal)?;
+            remove_nulls(&mut report);
+            attachment.analysis = Some(shorten(report, pager.max_bytes / 4 * 3));
+            pager.limit = pager.limit.or(Some(TOP_ROWS));
+        }
+        let pager = pager.reserve(&attachment).reserve(&result);
+        result.add_page(read_lines(context, id, filter.unwrap_or_default(), pager).await?);
+    }
+    Ok(Evidence { attachment: Some(attachment), ..result })
+}
+
+/// The cursor is a line number.
+async fn read_lines(
+    context: &Context,
+    id: EvidenceId,
+    search: String,
+    pager: Pager,
+) -> Result<Paged, Problem> {
+    let line = u32::try_from(pager.cursor.unwrap_or(0)).unwrap_or(u32::MAX);
+    let filter = TextFilter { search, line, ..TextFilter::default() };
+    let text =
+        context.engine().read_file_text(&context.ledger, &context.state, id, &filter).await?;
+    let keyed = text
+        .lines
+        .into_iter()
+        .map(|line| (u64::from(line.number), Line::from((line.number, line.text))));
+    let (lines, cursor) = pager.fill(keyed);
+    let page = DataPage {
+        lines: Some(lines),
+        ..DataPage::new(text.matches.unwrap_or(text.total_lines), None)
+    };
+    Ok((page, cursor.or(text.next.map(|line| line.to_string()))))
 }
 
 impl From<Material> for Attachment {
