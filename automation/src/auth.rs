@@ -1,4 +1,4 @@
-//! Bearer authentication and rate limits. Cookies are ignored, so other sites cannot forge requests.
+//! Bearer authentication and rate limits. Cookies are ignored, which rules out CSRF.
 
 use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;

@@ -1,4 +1,4 @@
-//! Role briefings. They are constant, so no text from an incident or a source becomes an instruction.
+//! Role briefings. They are constant, so source content never becomes an instruction.
 
 use crate::auth::Client;
 use crate::operation::Access;

@@ -1,6 +1,7 @@
 //! Built-in analyses. Querying is separate from analyzing, so that a coordinator can analyze too.
 
 mod collect;
+mod consumer_groups;
 mod leadership;
 mod playbooks;
 mod request_path;
@@ -60,6 +61,14 @@ pub(super) fn operations() -> Vec<Operation> {
                  files. A match suggests hypotheses to test; it is not a conclusion.",
         )
         .paged(),
+        Operation::new(
+            "analyze_consumer_groups",
+            Route::Get("/analyses/consumer-groups"),
+            Access::Read,
+            consumer_groups::analyze,
+        )
+        .describe("Show Kafka consumer lag and partitions per member, from recorded evidence.")
+        .sized(),
     ]
 }
 

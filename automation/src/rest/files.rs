@@ -84,7 +84,7 @@ pub(super) async fn upload_file(
     path = "/api/v1/incidents/{incident}/evidence/{id}/raw",
     tag = "Evidence",
     params(("incident" = String, Path), ("id" = String, Path, example = "E-1")),
-    responses((status = 200, description = "The stored bytes", content_type = "application/octet-stream"))
+    responses((status = 200, description = "The bytes", content_type = "application/octet-stream"))
 )]
 pub(super) async fn download_evidence(
     Extension(Client { caller, .. }): Extension<Client>,
@@ -194,7 +194,7 @@ pub(super) async fn export_findings(
     path = "/api/v1/incidents/{incident}/exports/bundle",
     tag = "Exports",
     params(("incident" = String, Path)),
-    responses((status = 200, description = "A bundle for `inquest import`", content_type = "application/json"))
+    responses((status = 200, description = "The bundle", content_type = "application/json"))
 )]
 pub(super) async fn export_bundle(
     Extension(Client { caller, .. }): Extension<Client>,

@@ -16,8 +16,8 @@ pub(super) static DOCUMENT: LazyLock<Value> = LazyLock::new(build_document);
     info(
         title = "Inquest API",
         version = "1",
-        description = "Open incidents, run queries and record findings from scripts. Create a token on your account page. \
-            Times are RFC 3339, or relative such as `now-3h`."
+        description = "Open incidents, run queries and record findings from scripts. \
+            Create a token on your account page. Times are RFC 3339, or relative such as `now-3h`."
     ),
     paths(
         incidents::list_incidents,
@@ -63,12 +63,13 @@ fn add_operation(document: &mut Value, tag: &str, operation: &Operation) {
     if let Some(schema) = input.properties.shift_remove("id") {
         parameters.push(describe_parameter("id", "path", true, &schema));
     }
+    let success = describe_response("Success", "application/json", &operation.output.name);
     let mut route = json!({
         "operationId": operation.name,
         "summary": operation.name.replace('_', " "),
         "description": operation.description,
         "tags": [tag],
-        "responses": { "200": describe_response("Success", "application/json", &operation.output.name) },
+        "responses": { "200": success },
     });
     match operation.route {
         Route::Get(_) => parameters.extend(describe_query(&input.without_nulls())),

@@ -6,6 +6,7 @@ use crate::operations::results::Outcome;
 use crate::operations::source::find_source;
 use crate::problem::{Problem, ProblemCode};
 use api::backend::Backend;
+use api::consumer_groups::ConsumerGroupsQuery;
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::{LeadershipQueryForm, QueueMapQueryForm};
@@ -41,6 +42,7 @@ pub(super) struct RunAnalysisQueries {
 enum Analysis {
     Leadership,
     RequestPath,
+    ConsumerGroups,
     Playbooks,
 }
 
@@ -88,6 +90,9 @@ pub(super) async fn run(
         }
         Analysis::Playbooks => {
             (query_playbooks(&context, stream, input).await?, "Call analyze_playbooks.")
+        }
+        Analysis::ConsumerGroups => {
+            (query_groups(&context, stream, input).await?, "Call analyze_consumer_groups.")
         }
         Analysis::RequestPath => {
             (query_request_path(&context, stream, input).await?, "Call analyze_request_path.")
@@ -170,4 +175,17 @@ async fn query_playbooks(
     };
     let (engine, id) = (context.engine(), &context.command_id);
     Ok(engine.run_playbook_checks(context.session(), &context.slug, id, &request).await?)
+}
+
+async fn query_groups(
+    context: &Context,
+    stream: StreamKey,
+    input: RunAnalysisQueries,
+) -> Result<Vec<EvidenceId>, Problem> {
+    let query =
+        ConsumerGroupsQuery { stream, to: input.end(), from: input.from, only: input.matchers };
+    let (engine, id) = (context.engine(), context.command_id.clone());
+    let started =
+        Backend::query_consumer_groups(engine, context.session(), &context.slug, id, query).await?;
+    Ok(vec![require_queued(started)?])
 }

@@ -1,0 +1,81 @@
+//! Lag and membership of Kafka consumer groups.
+
+use super::{NO_EVIDENCE, format_choice};
+use crate::context::Context;
+use crate::operations::results::{Table, format_table};
+use crate::problem::Problem;
+use api::backend::Backend;
+use api::consumer_groups::ConsumerGroupsParams;
+use ledger::id::EvidenceId;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct AnalyzeConsumerGroups {
+    /// The group to show in detail. Default: the one with the most lag.
+    #[serde(default)]
+    group: String,
+    /// Lag metrics or `kafka-consumer-groups --describe` output. Default: the latest.
+    #[schema(value_type = Option<String>)]
+    evidence: Option<EvidenceId>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ConsumerGroups {
+    summary: String,
+    evidence: Option<String>,
+    warnings: Vec<String>,
+    /// All groups, then the members and partitions of one.
+    tables: Vec<TitledTable>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct TitledTable {
+    title: String,
+    total_rows: usize,
+    table: Table,
+}
+
+pub(super) async fn analyze(
+    context: Context,
+    input: AnalyzeConsumerGroups,
+) -> Result<ConsumerGroups, Problem> {
+    let params = ConsumerGroupsParams {
+        of: format_choice(&context, input.evidence)?,
+        group: input.group.clone(),
+    };
+    let page = Backend::consumer_groups(
+        context.engine(),
+        context.session(),
+        &context.slug,
+        &context.state,
+        params,
+    )
+    .await?;
+    let warnings = page.warnings;
+    let Some(snapshot) = page.snapshot else {
+        return Ok(ConsumerGroups {
+            summary: NO_EVIDENCE.to_owned(),
+            evidence: None,
+            warnings,
+            tables: Vec::new(),
+        });
+    };
+    if !input.group.is_empty() && !snapshot.names.contains(&input.group) {
+        return Err(Problem::invalid(format!(
+            "{} has no group \"{}\"",
+            snapshot.evidence, input.group
+        )));
+    }
+    let tables = snapshot.tables.into_iter().map(|one| TitledTable {
+        title: one.title,
+        total_rows: one.total_rows,
+        table: format_table(&one.table),
+    });
+    Ok(ConsumerGroups {
+        summary: snapshot.summary,
+        evidence: Some(snapshot.evidence.into()),
+        warnings,
+        tables: tables.collect(),
+    })
+}
