@@ -55,72 +55,77 @@ async function follow(page, link) {
   await page.keyboard.press("Enter");
 }
 
+/** Waits for a dialog, fills it in and submits it. */
+async function inDialog(page, fill) {
+  await page.locator("dialog:modal").waitFor();
+  await fill();
+  await page.keyboard.press("Control+Enter");
+  await page.locator("dialog:modal").waitFor({ state: "detached" });
+}
+
 test("an incident is opened, investigated and exported by keyboard alone", async () => {
   const { context, page, complaints } = await openPage(browser);
   await page.goto(room.address);
-  await into(page, "Name", "Ada");
+  await hydrated(page);
+  if (!(await focused(page)).startsWith("Name")) await tabTo(page, "Name");
+  await type(page, "Ada");
   await into(page, "Password", room.password);
   await page.keyboard.press("Enter");
   await page.getByRole("link", { name: "Under test" }).waitFor();
   await hydrated(page);
 
   await page.keyboard.press("i");
-  await page.waitForFunction(() => document.activeElement?.id === "title");
+  await page.waitForFunction(() => document.activeElement?.name === "title");
   await hydrated(page);
   await type(page, "Requests stall on one broker");
-  await into(page, "Onset, UTC", "2026-09-10 13:00");
-  await tabTo(page, "prometheus");
-  await page.keyboard.press("Space");
-  await tabTo(page, "I do all of it");
-  await page.keyboard.press("Space");
-  await follow(page, "Open the incident");
+  await follow(page, "Create incident");
   await page.waitForURL("**/i/requests-stall-on-one-broker");
   await hydrated(page);
 
   // A reading, and what it shows.
   await follow(page, "Prometheus");
   await page.waitForURL("**/s/prometheus");
-  await page.locator("#run .cm-content").waitFor();
-  await tabTo(page, "Query");
+  await page.locator(".cm-content").waitFor();
+  await page.keyboard.press("e");
   await type(page, "up");
   await page.keyboard.press("Escape"); // The list of names that the editor offers.
   await page.keyboard.press("Control+Enter");
-  await page.locator("article.cell .oc-value").first().waitFor();
+  await page.locator("#E-1").getByRole("textbox", { name: "Finding" }).waitFor();
   await page.keyboard.press("Escape");
   await page.keyboard.press("f");
   await type(page, "Every target answers throughout");
   await page.keyboard.press("Enter");
-  await page.locator("article.cell").getByText("F-1").first().waitFor();
+  await page.getByRole("link", { name: "F-1" }).first().waitFor();
+  await follow(page, "Hypotheses");
+  await page.getByRole("heading", { name: "Hypotheses", level: 1 }).waitFor();
 
   // Two explanations, each with what would refute it; both are looked for.
   for (const [index, [claim, refuter]] of [["The network drops packets", "A target that does not answer"], ["The disks are slow", "A stall with idle disks"]].entries()) {
     await page.keyboard.press("Escape");
     await page.keyboard.press("h");
-    await page.waitForFunction(() => document.activeElement?.id === "propose-text");
-    await hydrated(page);
-    await type(page, claim);
-    await into(page, "The observation that would refute it", refuter);
-    await page.keyboard.press("Control+Enter");
-    const row = page.locator(`article.hyp[id="H-${index + 1}"]`);
-    await row.getByText("untested").waitFor();
-    await page.keyboard.press("Escape");
-    await follow(page, `Was Q-${index + 1} observed?`);
-    await tabTo(page, "yes");
-    await page.keyboard.press("ArrowDown");
-    await into(page, "Evidence", "E-1");
-    await page.keyboard.press("Enter");
-    await row.getByText("untested").waitFor({ state: "hidden" });
+    await inDialog(page, async () => {
+      await type(page, claim);
+      await into(page, "Refuted if", refuter);
+    });
+    const row = page.locator(`#H-${index + 1}`);
+    await row.getByText("Untested").waitFor();
+    await follow(page, "Record result");
+    await inDialog(page, async () => {
+      await tabTo(page, "Yes");
+      await page.keyboard.press(index === 0 ? "Space" : "ArrowDown");
+      await into(page, "Evidence", "E-1");
+      await page.keyboard.press("Enter");
+    });
+    await row.getByText("Untested").waitFor({ state: "hidden" });
   }
-  await page.keyboard.press("Escape");
-  await follow(page, "Propose H-2 as the cause");
-  await into(page, "The paragraph for the note", "slow disks hold the lock.");
-  await page.keyboard.press("Control+Enter");
-  await page.getByText("proposed as the cause").first().waitFor();
+  await follow(page, "Actions for H-2");
+  await follow(page, "Mark as root cause");
+  await inDialog(page, () => into(page, "Update for the note", "slow disks hold the lock. "));
 
-  await page.keyboard.press("Escape");
   await follow(page, "Post-mortem");
-  await page.getByRole("heading", { name: "Before export" }).waitFor();
-  await tabTo(page, "HTML file");
+  await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();
+  await follow(page, "Export");
+  await tabTo(page, "HTML");
   const [file] = await Promise.all([page.waitForEvent("download"), page.keyboard.press("Enter")]);
   const text = await readFile(await file.path(), "utf8");
   await context.close();

@@ -1,71 +1,143 @@
-// The note: nothing typed is lost, by whatever goes wrong.
+// The demo's overview: its layout, the running note and questions.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { hydrated } from "./demo.mjs";
+import { afterEach, test } from "node:test";
+import { hydrated, readState } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
+import { findBarriers } from "./support.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
-const open = (person, path, options) => demo.open(browser, person, path, options);
+const OVERVIEW = "/i/lock-convoy";
+const viewport = { width: 1440, height: 900 };
+const { context, page, complaints } = await demo.open(browser, "demo-coordinator", OVERVIEW, { viewport });
+const colleague = await demo.open(browser, "demo-metrics", OVERVIEW);
+const composer = page.getByLabel("New note");
+const findEntry = (text) => page.getByRole("article").filter({ hasText: text });
+const waitForLiveState = () => page.getByRole("button", { name: "Copy for chat" }).waitFor();
 
-test("a draft survives a reload", async () => {
-  const { context, page, complaints } = await open("demo-coordinator", "/i/lock-convoy");
-  const text = "Half a thought that nobody has saved.";
-  await page.keyboard.press("n");
-  await page.keyboard.type(text);
-  await page.reload();
-  await hydrated(page);
-  await page.waitForFunction((text) => document.querySelector("#note textarea")?.value === text, text);
-  await context.close();
-  assert.deepEqual(complaints, []);
+afterEach(() => {
+  const all = [...complaints.splice(0), ...colleague.complaints.splice(0)];
+  assert.deepEqual(all.filter((text) => !text.includes("ERR_INTERNET_DISCONNECTED")), []);
 });
 
-test("what is written without a connection is kept, and the page catches up when it is back", async () => {
-  const { context, page } = await open("demo-coordinator", "/i/lock-convoy");
-  const other = await open("demo-metrics", "/i/lock-convoy");
+/** Runs in the page. Counts the words and numbers in the viewport, including chart labels. */
+function countVisibleWords() {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  let count = 0;
+  for (let node = walker.nextNode(); node; node = walker.nextNode()) {
+    if (!node.parentElement.checkVisibility() || node.parentElement.closest(".sr-only, .skip-link")) continue;
+    for (const word of node.data.matchAll(/\S*[\p{L}\d]\S*/gu)) {
+      const range = new Range();
+      range.setStart(node, word.index);
+      range.setEnd(node, word.index + word[0].length);
+      const { top, width } = range.getBoundingClientRect();
+      if (width > 0 && top < innerHeight) count += 1;
+    }
+  }
+  return count;
+}
+
+test("the overview fits 1440x900 in at most 400 words", async () => {
+  await waitForLiveState();
+  const text = await page.getByRole("main").innerText();
+  for (const part of [/Impact/, /Current status/, /Next step/, /Timeline/, /Running note/, /Leading|Root cause/, /Ruled out/, /Open questions/]) {
+    assert.match(text, part);
+  }
+  assert.equal(await page.locator(".overview-charts .card:has(svg)").count(), 2);
+  const size = await page.locator("html").evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight }));
+  assert.deepEqual(size, viewport);
+  const words = await page.evaluate(countVisibleWords);
+  assert.ok(words > 200 && words <= 400, `${words} words`);
+});
+
+test("the note expands to full width and reaches its first entry", async () => {
+  await page.getByRole("link", { name: "Expand note" }).click();
+  await page.getByRole("link", { name: "Collapse note" }).waitFor();
+  assert.ok((await page.locator("#note").boundingBox()).width > 1100);
+  await page.getByRole("link", { name: "Show earlier entries" }).click();
+  await page.locator("#N-1").waitFor();
+  await page.getByRole("link", { name: "Collapse note" }).click();
+  await page.getByRole("link", { name: "Expand note" }).waitFor();
+});
+
+test("citations and mentions are completed, and the draft survives a reload", async () => {
+  await composer.pressSequentially("🔥 #F-27");
+  await page.keyboard.press("Enter");
+  await page.keyboard.type("for @kafka");
+  await page.getByRole("button", { name: "@Kafka-on-call" }).waitFor();
+  assert.deepEqual(await findBarriers(page), []);
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await page.goto(demo.address + OVERVIEW);
+  await waitForLiveState();
+  assert.equal(await composer.inputValue(), "🔥 F-27 for @Kafka-on-call ");
+  await composer.press("Control+Enter");
+  await findEntry("🔥").getByRole("link", { name: "F-27" }).waitFor();
+  await page.waitForFunction(() => document.querySelector("#note-text").value === "");
+});
+
+test("text written offline is kept, and the page catches up afterwards", async () => {
   await context.setOffline(true);
-  await page.keyboard.press("n");
-  await page.keyboard.type("Written while the line was down.");
-  await page.keyboard.press("Control+Enter");
-  await page.locator("#note [role=alert], #note .failed").first().waitFor();
-  assert.equal(await page.locator("#note textarea").first().inputValue(), "Written while the line was down.");
-  await other.page.keyboard.press("n");
-  await other.page.keyboard.type("Written by somebody else meanwhile.");
-  await other.page.keyboard.press("Control+Enter");
-  await other.page.locator("#note .entry", { hasText: "Written by somebody else meanwhile." }).waitFor();
+  await composer.fill("Written offline.");
+  await composer.press("Control+Enter");
+  await page.locator("#note").getByRole("alert").waitFor();
+  await colleague.page.getByLabel("New note").fill("Written in the meantime.");
+  await colleague.page.keyboard.press("Control+Enter");
+  await colleague.page.getByRole("article").getByText("Written in the meantime.").waitFor();
   await context.setOffline(false);
-  await page.locator("#note .entry", { hasText: "Written by somebody else meanwhile." }).waitFor({ timeout: 30_000 });
-  assert.equal(await page.locator("#note textarea").first().inputValue(), "Written while the line was down.");
-  await context.close();
-  await other.context.close();
+  await findEntry("Written in the meantime.").waitFor();
+  assert.equal(await composer.inputValue(), "Written offline.");
 });
 
-test("two editors of one paragraph see both texts, and a third version settles it", async () => {
-  const first = await open("demo-coordinator", "/i/lock-convoy?edit=N-9#N-9");
-  const second = await open("demo-metrics", "/i/lock-convoy?edit=N-9#N-9");
-  const mine = "The first of two texts for one paragraph.";
-  const theirs = "The second of two texts for one paragraph.";
-  for (const [{ page }, text] of [[first, mine], [second, theirs]]) {
-    const area = page.locator("#N-9 textarea").first();
-    await area.waitFor();
-    await area.fill(text);
-  }
-  for (const { page } of [first, second]) {
-    await page.locator("#N-9 textarea").first().focus();
-    await page.keyboard.press("Control+Enter");
-  }
-  for (const { page } of [first, second]) {
-    await page.locator("#N-9 .versus").waitFor();
-    for (const text of [mine, theirs]) await page.locator("#N-9 .versus", { hasText: text }).waitFor();
-  }
-  // The one who keeps a text settles it for both; the other stays as a version.
-  await first.page.locator("#N-9 .versus button").first().click();
-  for (const { page } of [first, second]) await page.locator("#N-9 .versus").waitFor({ state: "detached" });
-  const cookie = await demo.be("demo-coordinator");
-  const { state } = await (await fetch(`${demo.address}/i/lock-convoy/state`, { headers: { cookie } })).json();
-  const texts = state.paragraphs["N-9"].versions.map((version) => version.text);
-  assert.ok(texts.includes(mine) && texts.includes(theirs), "both texts are versions");
-  assert.equal(state.paragraphs["N-9"].heads.length, 1);
-  assert.deepEqual([...first.complaints, ...second.complaints], []);
-  await first.context.close();
-  await second.context.close();
+test("concurrent edits are both kept until someone chooses one", async () => {
+  await chooseFromMenu(page, "Actions for N-9", "Edit");
+  await colleague.page.goto(`${demo.address}${OVERVIEW}?edit=N-9#N-9`);
+  await hydrated(colleague.page);
+  const texts = ["The first edit.", "The second edit."];
+  const editors = [page, colleague.page].map((each) => dialog(each, "Edit note"));
+  for (const [index, editor] of editors.entries()) await editor.getByRole("textbox").fill(texts[index]);
+  await submitDialog(editors[0], "Save");
+  await editors[1].getByText("Someone else has edited this note").waitFor();
+  await submitDialog(editors[1], "Save");
+  await colleague.page.getByRole("link", { name: "Resolve conflict" }).waitFor();
+
+  await page.getByRole("link", { name: "Resolve conflict" }).click();
+  const conflict = dialog(page, "Conflicting edits");
+  assert.equal(await conflict.getByLabel("Merged note").inputValue(), texts.join("\n\n"));
+  await conflict.getByRole("button", { name: "Keep this version" }).first().click();
+  await colleague.page.locator("#N-9").getByText(texts[0]).waitFor();
+  const { versions, heads } = (await readState(demo.address, await demo.be("demo-coordinator"))).paragraphs["N-9"];
+  assert.deepEqual(versions.slice(-3).map(({ text }) => text), [...texts, texts[0]]);
+  assert.equal(heads.length, 1);
+});
+
+test("a pass is started, and ended with a summary", async () => {
+  await chooseFromMenu(page, "Passes", "Start a new pass");
+  await dialog(page).getByLabel("Title").fill("Recovery");
+  await submitDialog(dialog(page), "Start pass");
+  await page.getByRole("heading", { name: /^Pass \d+: Recovery$/ }).waitFor();
+  await chooseFromMenu(page, "Passes", "End pass");
+  await dialog(page).getByLabel("Conclusions").fill("Publishing has recovered.");
+  await submitDialog(dialog(page), "End pass");
+  await page.locator(".pass-summary", { hasText: "Publishing has recovered." }).click();
+  await page.getByText("Publishing has recovered.").waitFor();
+});
+
+test("a question is asked, reassigned, and closed with what would be needed", async () => {
+  await page.getByRole("link", { name: "Ask a question" }).click();
+  await dialog(page).getByRole("textbox", { name: "Question" }).fill("Was broker-a swapping at 13:18?");
+  await submitDialog(dialog(page), "Ask");
+  const row = page.getByRole("listitem").filter({ hasText: "swapping" });
+  const id = await row.getByRole("link").first().innerText();
+  await chooseFromMenu(row, `Actions for ${id}`, "Reassign");
+  await dialog(page).getByLabel("Stream").selectOption("Code review");
+  await submitDialog(dialog(page), "Reassign");
+  await row.getByText("Code review").waitFor();
+  await chooseFromMenu(row, `Actions for ${id}`, "Close question");
+  await dialog(page).getByLabel("Cannot tell from this source").check();
+  await dialog(page).getByLabel("Reason").fill("Needs node metrics.");
+  await submitDialog(dialog(page), "Close question");
+  await row.waitFor({ state: "detached" });
+  const { questions } = await readState(demo.address, await demo.be("demo-coordinator"));
+  assert.deepEqual(questions[id].closed.slice(1), ["could_not_look", "Needs node metrics."]);
 });

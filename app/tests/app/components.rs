@@ -6,7 +6,7 @@ use app::ui::error::FormError;
 use app::ui::form::command_id;
 use app::ui::outcome::OutcomeBadge;
 use app::ui::prose::{InlineProse, Prose};
-use app::ui::time::{Form, TimeOf};
+use app::ui::time::{TimeFormat, Timestamp};
 use evidence::reading::{Headline, Reason};
 use evidence::time::Micros;
 use ledger::event::QueryEnd;
@@ -64,23 +64,20 @@ fn badge(shown: ResultDisplay) -> String {
 fn a_value_is_a_bare_numeral_with_its_unit() {
     assert_eq!(
         badge(sample_result(ResultKind::Value)),
-        "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>"
+        "<span class=\"outcome\">0.75\u{a0}ratio</span>"
     );
 }
 
 #[test]
 fn an_unproven_zero_reads_0_with_a_question_mark() {
     let html = badge(sample_result(ResultKind::UnprovenZero));
-    assert!(
-        html.contains("<span class=\"z\">0?</span>") && html.contains("absence unproven"),
-        "{html}"
-    );
+    assert!(html.contains("0? Unverified"), "{html}");
 }
 
 #[test]
 fn no_data_never_reads_as_a_number() {
     let html = badge(sample_result(ResultKind::NoData));
-    assert!(html.contains("oc-none") && html.contains("no data") && !html.contains('0'), "{html}");
+    assert!(html.contains("No data") && !html.contains('0'), "{html}");
 }
 
 #[test]
@@ -93,14 +90,14 @@ fn a_failed_query_shows_its_reason() {
     };
     let html =
         badge(ResultDisplay { reason: Some(reason), ..sample_result(ResultKind::CouldNotAsk) });
-    assert!(html.contains("oc-cant") && html.contains("could not ask: nobody answers"), "{html}");
+    assert!(html.contains("danger") && html.contains("Query failed: nobody answers"), "{html}");
 }
 
 #[test]
 fn a_run_without_an_answer_says_how_it_ended() {
     let html =
         badge(sample_result(ResultKind::Ended { how: QueryEnd::Cancelled, why: String::new() }));
-    assert!(html.contains("no answer: cancelled"), "{html}");
+    assert!(html.contains("No result: cancelled"), "{html}");
 }
 
 #[test]
@@ -110,7 +107,7 @@ fn a_partial_result_names_the_missing_data() {
         ..sample_result(ResultKind::Value)
     });
     assert!(
-        html.contains("oc-part") && html.contains("partial: 2 of 5 shards did not answer"),
+        html.contains("warning") && html.contains("Partial: 2 of 5 shards did not answer"),
         "{html}"
     );
 }
@@ -118,7 +115,7 @@ fn a_partial_result_names_the_missing_data() {
 #[test]
 fn a_chip_leads_to_its_permanent_page() {
     let html = render(|| view! { <Chip id=EvidenceId(17) chips=Signal::stored(Chips::new())/> });
-    assert!(html.contains("<a href=\"/i/lock-convoy/E-17\" class=\"id id-e\">E-17"), "{html}");
+    assert!(html.contains("href=\"/i/lock-convoy/E-17\" class=\"chip\">E-17"), "{html}");
 }
 
 #[test]
@@ -133,7 +130,8 @@ fn a_chip_of_one_line_leads_to_that_line() {
 fn a_retracted_claim_is_struck_through_and_labelled() {
     let html = render(|| view! { <Chip id=FindingId(7) chips=chips("F-7", ItemStatus::Fallen)/> });
     assert!(
-        html.contains("id id-f is-fallen") && html.contains("<span class=\"vh\"> retracted</span>"),
+        html.contains("chip retracted")
+            && html.contains("<span class=\"sr-only\"> retracted</span>"),
         "{html}"
     );
 }
@@ -142,25 +140,26 @@ fn a_retracted_claim_is_struck_through_and_labelled() {
 fn an_item_citing_a_retracted_claim_is_flagged() {
     let html =
         render(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", ItemStatus::CitesFallen)/> });
-    assert!(html.contains("id id-n is-marked") && html.contains(" cites a fallen claim"), "{html}");
+    assert!(html.contains("chip flagged") && html.contains("a retracted claim"), "{html}");
 }
 
 #[test]
 fn a_text_has_its_paragraphs_lists_and_ids() {
     let text = Text("It **stalls** at `lock`, see E-17 there.\n\n- one\n- two".into());
     let html = render(move || view! { <Prose text chips=Signal::stored(Chips::new())/> });
-    assert!(html.starts_with("<div class=\"prose\"><p>It <b>stalls</b> at <code>lock</code>, see <span class=\"chip\">"), "{html}");
-    assert!(html.contains("<ul class=\"items\"><li>one</li><li>two</li></ul>"), "{html}");
+    for part in
+        ["<strong>stalls</strong>", "<code>lock</code>", "data-item=\"E-17\"", "<li>two</li>"]
+    {
+        assert!(html.contains(part), "{html}");
+    }
 }
 
 #[test]
-fn no_line_breaks_between_an_id_and_its_brackets() {
+fn a_citation_stays_attached_to_its_brackets() {
     let text = Text("It stalls (E-17), they say.".into());
     let html = render(move || view! { <InlineProse text chips=Signal::stored(Chips::new())/> });
     assert!(
-        html.contains("<span class=\"nobr\">(<")
-            && html.contains(">),<")
-            && html.contains(" they say."),
+        html.contains("stalls (<a") && html.contains("</a>),") && html.contains(" they say."),
         "{html}"
     );
 }
@@ -192,7 +191,8 @@ fn a_refusal_says_what_why_and_what_to_do() {
 #[test]
 fn a_time_has_a_machine_readable_utc_value() {
     // 10 Sep 2026 13:30:00 UTC, by `date -u -d @1789047000`.
-    let html = render(|| view! { <TimeOf at=Micros(1_789_047_000_000_000) form=Form::Full/> });
+    let html =
+        render(|| view! { <Timestamp at=Micros(1_789_047_000_000_000) form=TimeFormat::Full/> });
     assert_eq!(html, "<time datetime=\"2026-09-10T13:30:00Z\">10 Sep 2026 13:30:00 UTC</time>");
 }
 

@@ -1,16 +1,9 @@
 //! Server rendering of stream pages and item pages.
 
-use crate::site::{get, page};
+use crate::site::{extract, get, page};
 use axum::http::StatusCode;
 
 const STREAM: &str = "/i/lock-convoy/s/metrics";
-
-/// Returns the HTML from `from` up to the next `to`.
-fn extract<'a>(html: &'a str, from: &str, to: &str) -> &'a str {
-    let start = html.find(from).unwrap_or_else(|| panic!("the page has no {from}"));
-    let rest = &html[start..];
-    &rest[..rest.find(to).unwrap_or_else(|| panic!("nothing ends {from}"))]
-}
 
 /// Returns the HTML of one evidence card.
 fn card(id: &str) -> String {

@@ -5,5 +5,5 @@
 mod components;
 mod evidence_pages;
 mod incident;
-mod room_pages;
+mod overview_page;
 mod site;

@@ -76,6 +76,13 @@ pub fn page(user: &str, path: &str) -> String {
     html
 }
 
+/// Returns the HTML from `from` up to the next `to`.
+pub fn extract<'a>(html: &'a str, from: &str, to: &str) -> &'a str {
+    let start = html.find(from).unwrap_or_else(|| panic!("the page has no {from}"));
+    let rest = &html[start..];
+    &rest[..rest.find(to).unwrap_or_else(|| panic!("nothing ends {from}"))]
+}
+
 fn me(user: &str) -> Me {
     let actor = Actor {
         id: ActorId(user.into()),

@@ -28,6 +28,7 @@ mod lifecycle;
 mod markdown;
 mod matrix;
 mod members;
+mod overview;
 mod permits;
 mod predictions;
 mod retractions;

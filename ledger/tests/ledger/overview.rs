@@ -1,0 +1,68 @@
+//! The dashboard view.
+
+use crate::fixture::{Fixture, names, person};
+use ledger::command::{Command, Expectation, NewPrediction};
+use ledger::view::note_feed::NoteRow;
+use ledger::view::overview::{Overview, build_overview};
+
+fn overview(fixture: &Fixture, viewer: &str, limit: usize) -> Overview {
+    build_overview(&fixture.state, &names(), &viewer.into(), limit)
+}
+
+fn note() -> Command {
+    Command::WriteParagraph { text: "Looking.".into() }
+}
+
+#[test]
+fn the_note_is_newest_first_with_each_prediction_in_its_pass() {
+    let pass = || Command::StartPass { title: "Triage".into() };
+    let predict = || {
+        Command::SealPrediction(NewPrediction {
+            stream: "metrics".into(),
+            expects: Expectation { text: "It doubles.".into(), hypothesis: None },
+            concerns: None,
+            about: "Throughput".into(),
+        })
+    };
+    let mut fixture = Fixture::open();
+    for command in [note(), predict(), pass(), predict(), note(), pass(), note(), predict(), note()]
+    {
+        fixture.advance_secs(60);
+        fixture.execute(&person("carla"), command);
+    }
+    let rows = |limit| {
+        overview(&fixture, "max", limit)
+            .note
+            .rows
+            .iter()
+            .map(NoteRow::anchor)
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
+    assert_eq!(rows(20), "pass-2 N-4 P-3 N-3 pass-1 N-2 P-2 pass-0 P-1 N-1");
+    assert_eq!(rows(2), "pass-2 N-4 P-3 N-3");
+}
+
+#[test]
+fn only_the_successor_is_told_of_a_handover_until_their_first_update() {
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("carla"), Command::HandOver { to: "max".into() });
+    assert_eq!(overview(&fixture, "max", 0).handover.expect("a notice").by.name, "Carla");
+    assert_eq!(overview(&fixture, "carla", 0).handover, None);
+    fixture.execute(&person("max"), note());
+    assert_eq!(overview(&fixture, "max", 0).handover, None);
+}
+
+#[test]
+fn the_first_finding_ends_the_setup_and_tops_the_activity() {
+    let mut fixture = Fixture::open();
+    assert!(overview(&fixture, "carla", 0).setup.expect("a new incident").has_team);
+    fixture.record_finding("The pool is full.");
+    let overview = overview(&fixture, "carla", 0);
+    assert_eq!(overview.setup, None);
+    let activity: Vec<_> = overview.activity.into_iter().map(|row| row.text).collect();
+    assert_eq!(
+        activity,
+        ["New finding in Metrics", "Max ran a query", "Carla opened the incident"]
+    );
+}
