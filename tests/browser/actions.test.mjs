@@ -1,151 +1,108 @@
-// People hold the levers: proposed, decided, done, measured by what was chosen before.
+// Proposing, logging and measuring actions against a real Prometheus.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { hydrated } from "./demo.mjs";
-import { sample, startPrometheusRoom } from "./stub.mjs";
+import { serveSamples } from "./prometheus.mjs";
+import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { chooseFromMenu, dialog, openDialog, submitDialog } from "./ui.mjs";
+
+const DONE = "2026-09-10 17:41";
+const doneSecs = Date.parse(`${DONE}Z`) / 1000;
+const times = Array.from({ length: 61 }, (_, index) => doneSecs + 30 * (index - 30));
+// kafka-d alternates between 11,870 and 12,160 until the action and then jumps. kafka-e is flat.
+const samples = [
+  ...times.map((at) => `requests{pod="kafka-d"} ${at > doneSecs ? 33_100 : 11_870 + (at % 60 ? 290 : 0)} ${at}`),
+  ...times.map((at) => `requests{pod="kafka-e"} 500 ${at}`),
+];
 
 let browser;
+let prometheus;
 let room;
-/** When the action is done: 17:41 UTC on 10 September 2026. */
-const DONE = Date.UTC(2026, 8, 10, 17, 41) / 1000;
 before(async () => {
   browser = await launchBrowser();
-  // Produce requests a second: about 11,900 until the action, 33,100 from then on. By pod, one of two moves.
-  room = await startPrometheusRoom(async (request, response, body) => {
-    const address = new URL(request.url, "http://source");
-    if (address.pathname.includes("buildinfo")) return response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/buildinfo.json"));
-    const answer = JSON.parse(await sample("prometheus3/range.json"));
-    const form = new URLSearchParams(body);
-    const [start, end] = ["start", "end"].map((name) => Number(form.get(name) ?? address.searchParams.get(name)));
-    const values = [];
-    for (let at = start; at <= end; at += 30) values.push([at, at <= DONE ? String(11_870 + (at % 60 ? 290 : 0)) : "33100"]);
-    const ask = form.get("query") ?? address.searchParams.get("query") ?? "";
-    answer.data.result = [{ ...answer.data.result[0], values }];
-    if (ask.includes("by (pod)")) answer.data.result = [{ metric: { pod: "kafka-d" }, values }, { metric: { pod: "kafka-e" }, values: values.map(([at]) => [at, "500"]) }];
-    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answer));
-  });
+  prometheus = await serveSamples(`${samples.join("\n")}\n# EOF\n`);
+  room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
 });
-after(async () => {
-  await browser?.close();
-  await room?.stop();
-});
+after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
 
-const open = (path) => room.open(browser, room.ada, path);
+const open = (path) => room.open(browser, room.ada, `/i/${room.slug}${path}`);
+const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
 
-test("from a proposal by keyboard to what changed, which is no prediction if it was said after the action", async () => {
-  const { context, page, complaints } = await open(`/i/${room.slug}`);
+test("an action is proposed, approved, done and measured once its window has ended", async () => {
+  const { context, page, complaints } = await open("");
   await page.keyboard.press("a");
-  await page.keyboard.type("Stop the eight replication consumers.");
-  await page.getByLabel("Its metric, PromQL").fill("sum(rate(produce_requests_total[1m]))");
-  await page.getByLabel("It is expected to").first().selectOption("up");
-  await page.keyboard.press("Control+Enter");
-  const lever = page.locator("#board li", { hasText: "Stop the eight replication consumers." });
-  await lever.getByText("waits for a decision").waitFor();
-  await lever.getByText("Approve or decline A-1").click();
-  await lever.getByLabel("approve").check();
-  await lever.getByRole("button", { name: "Decide on A-1" }).click();
-  await lever.getByText("approved, not done").waitFor();
-  await lever.getByText("Record A-1 as done").first().click();
-  await lever.getByLabel("By whom").fill("operations");
-  await lever.getByLabel("When, UTC").fill("2026-09-10 17:41");
-  await lever.getByRole("button", { name: "Record A-1 as done" }).click();
-  await lever.getByText("unmeasured, the windows were not compared yet").waitFor();
-  await lever.getByText("confirmed: not yet").waitFor();
+  await dialog(page).getByLabel("What should be done?").fill("Stop the consumers");
+  await dialog(page).getByLabel("Metric to watch").fill("max(requests)");
+  await dialog(page).getByLabel("It should").selectOption("up");
+  await submitDialog(dialog(page), "Propose");
+  await page.getByRole("tab", { name: "Actions" }).click();
+  const list = page.getByRole("tabpanel", { name: "Actions" });
+  const choose = (item) => chooseFromMenu(list, "Actions for A-1", item);
+  await list.getByText("Awaiting approval").waitFor();
+  await choose("Approve or decline");
+  await dialog(page).getByLabel("Approve").check();
+  await submitDialog(dialog(page), "Save decision");
+  await list.getByText("Approved").waitFor();
+  await choose("Mark as done");
+  await dialog(page).getByLabel("Done by").fill("Ops");
+  await submitDialog(dialog(page), "Log action");
+  await list.getByText("Effect not measured").waitFor();
+  await assert.rejects(send("measure-action", { action: "A-1" }), /the window after A-1 ends at/);
 
-  await page.goto(`${room.address}/i/${room.slug}/A-1`);
-  await hydrated(page);
-  for (const window of ["before", "after"]) {
-    const row = page.locator("ul.refuters li", { hasText: `${window} ` }).filter({ hasText: "UTC" });
-    await page.getByRole("button", { name: `Run the window ${window}` }).click();
-    await row.filter({ hasText: /E-\d/ }).first().waitFor();
-  }
-  await page.getByRole("button", { name: "Compare E-1 with E-2" }).click();
-  await page.getByText("measured, expectation stated afterwards").first().waitFor();
-  const table = page.getByRole("table", { name: "The metric before and after" });
-  const cells = (name) => table.getByRole("row", { name: new RegExp(`^${name}`) }).getByRole("cell").allInnerTexts();
-  assert.deepEqual(await cells("before"), ["21", "11870", "11870", "12160"]);
-  assert.deepEqual(await cells("after"), ["21", "33100", "33100", "33100"].map((text, index) => (index === 1 ? "11870" : text)));
-  assert.deepEqual(await findBarriers(page), []);
+  await choose("Correct the time");
+  await dialog(page).getByLabel("Time (UTC)").fill(DONE);
+  await submitDialog(dialog(page), "Save");
+  await list.getByText("17:41").waitFor();
+  await assert.rejects(room.ben.send("measure-action", { slug: room.slug, action: "A-1" }), /403/);
+  await choose("Measure effect");
+  await submitDialog(dialog(page), "Measure");
+  await list.getByText("Improved (metric chosen afterwards)").waitFor();
+
+  await list.getByRole("link", { name: "A-1" }).click();
+  const drawer = dialog(page, "A-1");
+  await drawer.getByText("Not yet").waitFor();
+  const cells = (name) => drawer.getByRole("row", { name }).getByRole("cell").allInnerTexts();
+  assert.deepEqual(await cells(/^Before/), ["21", "11,870", "11,870", "12,160"]);
+  assert.deepEqual(await cells(/^After/), ["21", "11,870", "33,100", "33,100"]);
+  assert.equal(await drawer.locator("s time").count(), 1, "the earlier time is kept");
+
+  await drawer.getByRole("link", { name: "Compare another metric" }).click();
+  await dialog(page, "Compare another metric").getByLabel("Metric").fill("sum(requests)");
+  await page.keyboard.press("Enter");
+  await page.getByText("the median rose from 12,370 to 33,600").waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });
 
-test("an action that is done needs what, who and when, and says that nothing was expected", async () => {
-  const { context, page, complaints } = await open(`/i/${room.slug}`);
-  await page.getByText("Record what was done").first().click();
-  await page.getByLabel("What was done").fill("Publishers from 11 to 20.");
-  await page.getByRole("button", { name: "Record what was done" }).click();
-  const lever = page.locator("#board li", { hasText: "Publishers from 11 to 20." });
-  await lever.getByText("unmeasured, no expectation before").waitFor();
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
+test("an action logged afterwards has a reported outcome until a measurement overrides it", async () => {
+  const { context, page, complaints } = await open("/timeline");
+  const form = await openDialog(page, "log-action");
+  await form.getByLabel("What was done?").fill("Roled back");
+  await form.getByLabel("Time (UTC)").fill(DONE);
+  await form.getByLabel("Outcome").selectOption("No effect");
+  await submitDialog(form, "Log action");
+  await page.getByRole("region", { name: "Entries" }).getByRole("link", { name: "A-2" }).click();
+  const drawer = page.locator("dialog.drawer");
+  await drawer.getByText("No effect (reported, not measured)").waitFor();
+  await chooseFromMenu(drawer, "Actions for A-2", "Edit");
+  await form.getByRole("textbox", { name: "Action" }).fill("Rolled back");
+  await submitDialog(form, "Save");
+  await drawer.getByText("Rolled back").waitFor();
 
-test("the window after an action can be run once it has ended; a wrong time is corrected and stays on record", async () => {
-  const { context, page, complaints } = await open(`/i/${room.slug}`);
-  await page.keyboard.press("a");
-  await page.keyboard.type("Restart one consumer.");
-  await page.getByLabel("Its metric, PromQL").fill("sum(rate(produce_requests_total[1m]))");
-  await page.getByLabel("It is expected to").first().selectOption("up");
-  await page.keyboard.press("Control+Enter");
-  const lever = page.locator("#board li", { hasText: "Restart one consumer." });
-  await lever.getByText("Record A-3 as done").first().click();
-  await lever.getByRole("button", { name: "Record A-3 as done" }).click();
-  await lever.getByText("unmeasured, the windows were not compared yet").waitFor();
+  const typo = await send("choose-metric", { action: "A-2", metric: "reqests", stream: "prometheus", direction: "up" });
+  assert.match(typo.hint, /no data in either window/);
+  await drawer.getByText("reqests").waitFor();
+  await drawer.getByRole("link", { name: "Measure effect" }).click();
+  await form.getByRole("link", { name: "Change metric" }).click();
+  await form.getByLabel("Metric to watch").fill("requests");
+  await submitDialog(form, "Measure");
+  await drawer.getByText("Improved (metric chosen afterwards)", { exact: true }).waitFor();
 
-  await page.goto(`${room.address}/i/${room.slug}/A-3`);
-  await hydrated(page);
-  await page.getByText("can be run from").waitFor();
-  const run = page.getByRole("button", { name: "Run the window after" });
-  assert.equal(await run.count(), 0);
-  const correct = page.locator("details", { hasText: "Correct when it was done" });
-  await correct.locator("summary").click();
-  await correct.getByLabel("When, UTC").fill("2026-09-10 17:41");
-  await correct.getByRole("button", { name: "Correct the time" }).click();
-  await run.waitFor();
-  assert.equal(await page.locator("main li s").count(), 1, "the earlier time stays beside it");
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("another metric is read over both windows at once, and stands beside the action's own", async () => {
-  const { context, page, complaints } = await open(`/i/${room.slug}/A-1`);
-  await page.getByText("Read another metric over both windows").click();
-  await page.getByLabel("Another metric, PromQL").fill("max(messages_in)");
-  await page.getByRole("button", { name: "Read it" }).click();
-  await page.locator("figure", { hasText: "max(messages_in)" }).getByText("the median rose from 11870 to 33100").waitFor();
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("of several series each that moved has a small chart with the noise of its own", async () => {
-  const { context, page, complaints } = await open(`/i/${room.slug}`);
-  await page.keyboard.press("a");
-  await page.keyboard.type("Move leadership off one broker.");
-  await page.getByLabel("Its metric, PromQL").fill("max by (pod) (produce_requests)");
-  await page.getByLabel("It is expected to").first().selectOption("up");
-  await page.keyboard.press("Control+Enter");
-  const lever = page.locator("#board li", { hasText: "Move leadership off one broker." });
-  await lever.getByText("Record A-4 as done").first().click();
-  await lever.getByLabel("When, UTC").fill("2026-09-10 17:41");
-  await lever.getByRole("button", { name: "Record A-4 as done" }).click();
-  await lever.getByText("unmeasured, the windows were not compared yet").waitFor();
-
-  await page.goto(`${room.address}/i/${room.slug}/A-4`);
-  await hydrated(page);
-  for (const window of ["before", "after"]) {
-    const row = page.locator("ul.refuters li", { hasText: `${window} ` }).filter({ hasText: "UTC" });
-    await page.getByRole("button", { name: `Run the window ${window}` }).click();
-    await row.filter({ hasText: /E-\d/ }).first().waitFor();
-  }
-  await page.getByRole("button", { name: /^Compare E-/ }).click();
-  const moved = page.locator(".sm > div");
-  await moved.getByRole("heading", { name: '{pod="kafka-d"}' }).waitFor();
-  const spec = await moved.locator(".chart").getAttribute("data-spec");
-  const { series } = await (await context.request.get(`${room.address}${spec}`)).json();
-  assert.deepEqual(series.map(({ name }) => name), ["before", "after"]);
+  // Only the series that changed gets its own chart, with its own normal range.
+  assert.deepEqual(await drawer.locator(".effect-charts figcaption").allInnerTexts(), ['{pod="kafka-d"}']);
+  const spec = await drawer.locator(".effect-charts [data-spec]").getAttribute("data-spec");
+  const { series } = await (await room.ada.get(spec)).json();
   assert.deepEqual(series[0].markArea.data[0].map(({ yAxis }) => yAxis), [11_870, 12_160]);
   assert.deepEqual(await findBarriers(page), []);
   await context.close();

@@ -1,8 +1,7 @@
-// What others wrote comes to the timeline: queries that feed it bring what is new by one key, pasted lines are read by the clock of whoever pastes them.
+// Queries that feed the timeline.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { hydrated } from "./demo.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
@@ -36,43 +35,25 @@ after(async () => {
   await room?.stop();
 });
 
-test("a query whose alerts stand on the timeline is asked again by one key: new ones come, and what went on has ended", async () => {
+test("refreshing a feed adds new alerts and ends resolved ones", async () => {
   const from = new Date((minute - 3_600) * 1_000).toISOString();
   const query = { stream: "prometheus", language: "promql", text: 'ALERTS{alertstate="firing"}', from, to: "now", step: "60" };
   const { id } = await room.ada.run(room.slug, query);
   await room.ada.send("take-over", { slug: room.slug, evidence: id, lines: "1", kind: "alert", stream: "prometheus" });
   const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/timeline`);
-  const rows = page.locator("table.moments tbody tr");
-  await rows.filter({ hasText: /since .*, not ended.*Alert KafkaHandlersBusy/s }).waitFor();
+  const rows = page.getByRole("region", { name: "Entries" }).getByRole("listitem");
+  await rows.filter({ hasText: /ongoing.*Alert KafkaHandlersBusy/s }).waitFor();
   // It is asked from five minutes before its last answer ended, when the first alert was going on already.
   Object.assign(firing, { KafkaHandlersBusy: [20, 1], DiskSlow: [3, 2] });
-  await page.getByRole("button", { name: `Ask again, up to now: ${id}` }).click();
+  await page.getByRole("button", { name: `Refresh ${id}` }).click();
   await rows.filter({ hasText: "Alert DiskSlow" }).waitFor();
-  await rows.filter({ hasText: /\d to .*Alert KafkaHandlersBusy/s }).waitFor();
+  await rows.filter({ hasText: /\d(–| to ).*Alert KafkaHandlersBusy/s }).waitFor();
   await page.getByText(/^Added 1 entry, .* UTC\. Already there: 1\. Updated: 1\.$/).waitFor();
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   const told = Object.values(state.moments).map(({ kind, occurred }) => [kind, occurred.at / 1e6 - minute, occurred.until / 1e6 - minute]);
   // The answer is asked from a whole minute on, so that its points are those of the source.
   assert.deepEqual(told, [["alert", -1_200, -60], ["alert", -180, -120]]);
   assert.deepEqual(await findBarriers(page), []);
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("pasted lines are read by the reader's own clock if that is chosen, and a word that looks like an id stays a word", async () => {
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/timeline`);
-  await context.addCookies([{ name: "inquest-zone", value: "Europe/Berlin", url: room.address }]);
-  await page.reload();
-  await hydrated(page);
-  await page.getByText("Paste lines").click();
-  await page.getByLabel("Lines of HH:MM text, oldest first").fill("15:18 M-99 replaced\n15:16 Broker A blocks");
-  await page.getByLabel("Times are in").selectOption("Europe/Berlin");
-  await page.getByLabel("Day of the first line").fill("2026-09-10");
-  await page.getByRole("button", { name: "Add the lines" }).click();
-  await page.getByText("Added 2 entries, 10 Sep 13:16 to 13:18 UTC; their times were read as Europe/Berlin.").waitFor();
-  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
-  const pasted = Object.values(state.moments).filter(({ told }) => told?.zone === "Europe/Berlin");
-  assert.deepEqual(pasted.map(({ text, cites }) => [text, cites]), [["`M-99` replaced", []], ["Broker A blocks", []]]);
   await context.close();
   assert.deepEqual(complaints, []);
 });

@@ -1,103 +1,94 @@
-// Hypotheses: proposed with a refuter, killed by a look, rated without a view on the others' ratings.
+// Proposing, testing, editing and rating hypotheses.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { browser, demo } from "./on-demo.mjs";
-import { openPage } from "./support.mjs";
+import { findBarriers, openPage } from "./support.mjs";
+import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
 
 const path = "/i/lock-convoy/hypotheses";
+const row = (page, id) => page.getByRole("article", { name: id, exact: true });
+const cell = (page, hypothesis, evidence) => page.getByRole("cell", { name: `${evidence} for ${hypothesis}` });
 
-const open = (person, options) => demo.open(browser, person, path, options);
+test("a new hypothesis needs a test, whose verdict rules it out in a second browser", async () => {
+  const lead = await demo.open(browser, "demo-coordinator", path);
+  await lead.page.keyboard.press("h");
+  const form = dialog(lead.page, "New hypothesis");
+  await form.getByLabel("Possible cause").fill("The disks are slow.");
+  await lead.page.keyboard.press("Control+Enter");
+  await form.getByText("needs an observation that would refute it").waitFor();
+  await form.getByLabel("Refuted if").fill("A broker stalls with idle disks");
+  await form.getByLabel("Tested by").selectOption("metrics");
+  await submitDialog(form, "Add hypothesis");
+  assert.match(await row(lead.page, "H-7").innerText(), /The disks are slow.*Not answered yet\. Sent to Metrics.*Refuted if: A broker stalls/s);
 
-const cell = (page, hypothesis, evidence) => page.locator(`.matrix tr[id="row-${hypothesis}"] td[data-e="${evidence}"]`);
+  const { context, page, complaints } = await demo.open(browser, "demo-metrics", path);
+  await row(page, "H-7").getByRole("link", { name: "Record result" }).click();
+  await pickItem(dialog(page), "E-72");
+  const verdict = dialog(page).getByLabel("Yes, it is ruled out");
+  assert.ok(await verdict.evaluate((field) => field.validity.valueMissing));
+  await verdict.check();
+  await submitDialog(dialog(page), "Answer");
+  await lead.page.getByRole("heading", { name: "Ruled out 2" }).waitFor();
+  await Promise.all([context.close(), lead.context.close()]);
+  assert.deepEqual(complaints, []);
+});
 
-test("a hypothesis is proposed by keyboard, and its refuter is a question of its stream at once", async () => {
-  const { context, page, complaints } = await open("demo-coordinator");
-  await page.keyboard.press("h");
-  await page.keyboard.type("The disks of broker A are slow.");
-  await page.keyboard.press("Tab");
-  await page.keyboard.type("A block while the disks are idle.");
-  await page.getByLabel("The stream that goes and looks").first().selectOption("metrics");
-  await page.keyboard.press("Tab");
-  await page.keyboard.press("Control+Enter");
-  const row = page.locator("article.hyp", { hasText: "The disks of broker A are slow." });
-  await row.getByText("untested").waitFor();
-  await row.getByText("nobody has looked").waitFor();
-  await page.goto(`${demo.address}/i/lock-convoy/s/metrics`);
-  await page.getByText("A block while the disks are idle.").first().waitFor();
+test("a hypothesis is edited, marked as the root cause and ruled out on its own page", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/i/lock-convoy/H-5");
+  const main = page.getByRole("main");
+  await chooseFromMenu(main, "Actions for H-5", "Edit");
+  await dialog(page).getByLabel("Possible cause").fill("Retries double the load.");
+  await dialog(page).getByLabel("Short title").fill("Retry <storm>");
+  await submitDialog(dialog(page), "Save");
+  await main.getByRole("heading", { name: "Retry <storm>" }).last().waitFor();
+  await main.locator("s", { hasText: "whole batches are re-sent" }).waitFor();
+
+  await main.getByRole("link", { name: "Mark as root cause" }).click();
+  await submitDialog(dialog(page), "Mark as root cause");
+  await main.getByText("Root cause", { exact: true }).waitFor();
+
+  await main.getByRole("link", { name: "Rule out" }).click();
+  await dialog(page).getByLabel("What did you observe?").fill("Each message was delivered once");
+  await pickItem(dialog(page), "E-98");
+  assert.deepEqual(await findBarriers(page), []);
+  await submitDialog(dialog(page), "Rule out");
+  await main.getByText("Ruled out", { exact: true }).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });
 
-test("a hypothesis without a refuter is refused and what was typed stays", async () => {
-  const { context, page } = await open("demo-coordinator");
-  await page.keyboard.press("h");
-  await page.keyboard.type("It is the network.");
-  await page.keyboard.press("Control+Enter");
-  await page.locator("details[data-key=h] [role=alert]", { hasText: "a hypothesis needs an observation that would refute it" }).waitFor();
-  assert.equal(await page.locator("details[data-key=h] textarea[name=text]").inputValue(), "It is the network.");
-  await context.close();
-});
-
-test("the answer to its refuter refutes a hypothesis, in a second browser too", async () => {
-  const other = await open("demo-coordinator");
-  const { context, page, complaints } = await open("demo-metrics");
-  const row = page.locator('article.hyp[id="H-6"]');
-  await row.getByText("Was Q-26 observed?").click();
-  await row.getByLabel("yes", { exact: true }).check();
-  await row.getByLabel("Evidence").first().fill("E-91");
-  await page.keyboard.press("Enter");
-  await row.locator(".st").getByText("refuted", { exact: true }).waitFor();
-  await other.page.locator('.matrix tr[id="row-H-6"] .sum', { hasText: "refuted" }).waitFor();
-  await context.close();
-  await other.context.close();
-  assert.deepEqual([complaints, other.complaints], [[], []]);
-});
-
-test("others' ratings of a cell show once one has rated it, with the keys alone", async () => {
-  const { context, page, complaints } = await open("demo-code-review");
-  const target = cell(page, "H-1", "E-55");
-  // Two others have rated it: the coordinator and metrics.
-  await target.getByText("2 raters").waitFor();
-  assert.equal(await target.getByText("mean").count(), 0);
-  await target.focus();
-  await page.keyboard.press("2");
-  await target.getByText("3 raters, mean -1.7").waitFor();
-  // The matrix is ordered anew, and whoever rates goes on at the same cell.
-  await page.waitForFunction(() => document.activeElement.id === "H-1-E-55");
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("the arrow keys move through the matrix and stop at its edge", async () => {
-  const { context, page } = await open("demo-code-review");
-  const place = () => page.evaluate(() => [document.activeElement.dataset.row, document.activeElement.dataset.column]);
-  await page.locator('td[data-row="0"][data-column="0"]').focus();
-  const seen = [];
-  for (const key of ["ArrowUp", "ArrowRight", "ArrowDown", "ArrowLeft", "ArrowLeft"]) {
-    await page.keyboard.press(key);
-    seen.push(await place());
+test("the matrix works by keyboard and hides other ratings until the user rates", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-code-review", `${path}?view=matrix`);
+  await page.locator('[data-cell="0 0"]').focus();
+  for (const [key, expected] of [["Up", "0 0"], ["Right", "0 1"], ["Down", "1 1"], ["Left", "1 0"], ["Left", "1 0"]]) {
+    await page.keyboard.press(`Arrow${key}`);
+    assert.equal(await page.locator(":focus").getAttribute("data-cell"), expected);
   }
+  const target = cell(page, "H-1", "E-55");
+  await target.getByText("2 ratings", { exact: true }).waitFor();
+  await target.getByRole("link").press("2");
+  // The mean of -2, -2 and -1.
+  await target.getByText("3 ratings, mean -1.7").waitFor();
+  await target.locator(":focus").waitFor();
+  assert.deepEqual(await findBarriers(page), []);
   await context.close();
-  assert.deepEqual(seen, [["0", "0"], ["0", "1"], ["1", "1"], ["1", "0"], ["1", "0"]]);
+  assert.deepEqual(complaints, []);
 });
 
-test("without scripts a hypothesis is proposed and evidence is rated", async () => {
+test("evidence is rated without JavaScript", async () => {
   const { context, page } = await openPage(browser, { javaScriptEnabled: false });
   await demo.enter(context, "demo-metrics");
-  await page.goto(`${demo.address}${path}`);
-  await page.getByText("Rate another piece of evidence").click();
-  const form = page.locator("details", { hasText: "Rate another piece of evidence" }).locator("form");
-  await form.getByLabel("Evidence").fill("E-33");
-  await form.getByLabel("Hypothesis").selectOption("H-4");
-  await form.getByLabel("It is with that").selectOption("consistent");
-  await form.getByRole("button", { name: "Rate" }).click();
-  await page.goto(`${demo.address}${path}`);
-  await cell(page, "H-4", "E-33").getByText("you rated it consistent").waitFor({ state: "attached" });
+  await page.goto(`${demo.address}${path}?view=matrix`);
+  await cell(page, "H-4", "E-72").getByRole("link").click();
+  await dialog(page).getByLabel("Very consistent").check();
+  await dialog(page).getByRole("button", { name: "Rate" }).click();
+  await page.goto(`${demo.address}${path}?view=matrix`);
+  await cell(page, "H-4", "E-72").getByText("Very consistent").waitFor();
   await context.close();
 });
 
-test("a rating does not travel with the log", async () => {
+test("live events omit the value of a rating", async () => {
   const cookie = await demo.be("demo-code-review");
   const stop = new AbortController();
   const answer = await fetch(`${demo.address}/i/lock-convoy/live?after=0`, { headers: { cookie, accept: "text/event-stream" }, signal: stop.signal });
