@@ -99,7 +99,14 @@ pub(super) enum Call {
 
 impl Call {
     pub fn identify(stack: &Stack) -> Self {
-        const POLLS: &[&str] = &["epollWait", "keventWait", "waitForReferencePendingList"];
+        const POLLS: &[&str] = &[
+            "EPoll.wait",
+            "epollWait",
+            "KQueue.poll",
+            "kevent",
+            "SubSelector.poll0",
+            "waitForReferencePendingList",
+        ];
         const AWAITS: &[&str] = &[
             "BlockingQueue.take",
             "BlockingQueue.poll",
@@ -107,8 +114,6 @@ impl Call {
             "DelayQueue.take",
             "DelayQueue.poll",
             "Executor.getTask",
-            "SelectorImpl.doSelect",
-            "EPoll.wait",
             "ServerSocket.accept",
             "ServerSocketChannelImpl.accept",
             "WatchService.poll",
@@ -150,6 +155,8 @@ impl Thread {
         self.is_on_full_queue = call == Call::PutIntoFullQueue;
         self.activity = match (call, self.state) {
             _ if self.wait.is_some() => Activity::Waiting,
+            // It has just got its monitor, and the JVM has not updated the state yet.
+            (_, ThreadState::Blocked) if !self.held.is_empty() => Activity::Running,
             (Call::AwaitWork, _) => Activity::Idle,
             (Call::PutIntoFullQueue | Call::Lock, _) | (_, ThreadState::Blocked) => {
                 Activity::Waiting
