@@ -15,6 +15,7 @@ import { hydrated } from "../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../tests/browser/support.mjs";
 import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
+import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
 
 const binary = process.env.INQUEST_BIN;
@@ -356,6 +357,7 @@ await prometheus.stop();
 
 await measureMcp(note);
 await measureScale(note);
+await measureReaders(note);
 
 // The fold.
 const fold = execFileSync("cargo", ["run", "--quiet", "--release", "--package", "ledger", "--example", "fold_speed"], { cwd: root }).toString();

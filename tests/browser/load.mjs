@@ -5,7 +5,7 @@ import { startPrometheusRoom } from "./stub.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startPrometheusRoom>>} Room */
 
-/** The largest file that can be uploaded. */
+/** The size of the large files in tests. */
 export const MAX_FILE_BYTES = 32 * 2 ** 20;
 
 /**

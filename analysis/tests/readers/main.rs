@@ -1,0 +1,50 @@
+//! Tests of the file readers. Expected values come from the samples' indexes, from `grep` and
+//! `awk`, or from the program that produced the sample.
+#![expect(clippy::expect_used, clippy::indexing_slicing, reason = "helpers fail by panicking")]
+
+mod decoding;
+mod fuzz;
+mod groups;
+mod inputs;
+mod logs;
+mod thread_dumps;
+
+use analysis::{Options, analyze};
+use evidence::time::Micros;
+use serde_json::Value;
+use std::io::Read;
+
+/// 1 January 2027, after all samples.
+const NOW: Micros = Micros(1_798_761_600_000_000);
+
+fn load(name: &str) -> Vec<u8> {
+    std::fs::read(format!("{}/../tests/samples/{name}", env!("CARGO_MANIFEST_DIR"))).expect(name)
+}
+
+fn load_text(name: &str) -> String {
+    let (bytes, mut text) = (load(name), String::new());
+    if !name.ends_with(".gz") {
+        return String::from_utf8(bytes).expect(name);
+    }
+    flate2::read::GzDecoder::new(bytes.as_slice()).read_to_string(&mut text).expect(name);
+    text
+}
+
+/// What `inquest read auto` prints.
+fn read(bytes: impl AsRef<[u8]>) -> Value {
+    let analysis = analyze(bytes.as_ref(), &Options { recorded_at: NOW, ..Options::default() });
+    serde_json::to_value(analysis.expect("no I/O")).expect("serializable")
+}
+
+/// The values at space-separated paths such as `input/lines`, for an object or each item of a list.
+fn pick(value: &Value, paths: &str) -> Value {
+    match value.as_array() {
+        Some(items) => items.iter().map(|item| pick(item, paths)).collect(),
+        None => paths.split(' ').map(|path| value.pointer(&format!("/{path}")).cloned()).collect(),
+    }
+}
+
+#[track_caller]
+fn assert_warns(result: &Value, text: &str) {
+    assert!(result["warnings"].to_string().contains(text), "{}", result["warnings"]);
+}

@@ -1,0 +1,91 @@
+// Throughput of the file readers beside a plain line scan, and the server's memory for the largest file.
+//
+// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node bench/readers.mjs [MIB]
+
+import { Buffer } from "node:buffer";
+import { execFileSync } from "node:child_process";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { gunzipSync } from "node:zlib";
+import { download, readPeakMemory, startIdleRoom, upload } from "../tests/browser/load.mjs";
+
+const ROUNDS = 3;
+const SAMPLES = {
+  "thread-dump": "kafka-recording/dumps/convoy-2-broker24.txt.gz",
+  "broker-log": "kafka/logs/broker-1-server.log.gz",
+  "gc-log": "kafka/logs/broker-3-gc-start2.log.gz",
+  "request-log": "kafka/logs/request-log.txt",
+};
+
+/**
+ * @param {string} name a sample
+ * @param {number} bytes
+ * @returns {Promise<Buffer>} as many whole copies as fit
+ */
+async function repeatSample(name, bytes) {
+  const stored = await readFile(new URL(`../tests/samples/${name}`, import.meta.url));
+  const sample = name.endsWith(".gz") ? gunzipSync(stored) : stored;
+  return Buffer.alloc(bytes - (bytes % sample.length), sample);
+}
+
+/**
+ * @param {string[]} command
+ * @param {number} bytes the size of its input
+ * @returns {number} the median throughput of the whole process in MB/s
+ */
+function measureThroughput([program, ...args], bytes) {
+  const rates = Array.from({ length: ROUNDS }, () => {
+    const start = performance.now();
+    execFileSync(program, args, { stdio: "ignore" });
+    return bytes / 1000 / (performance.now() - start);
+  });
+  return rates.sort((a, b) => a - b)[Math.floor(ROUNDS / 2)];
+}
+
+/**
+ * @param {Buffer} content
+ * @returns {Promise<number>} the peak memory in MiB of a new server that stores, analyzes and searches it
+ */
+async function measureMemory(content) {
+  const room = await startIdleRoom();
+  try {
+    const query = `slug=${room.slug}&evidence=${await upload(room, "large", content)}`;
+    await download(room, `/rpc/file-report?${query}`);
+    await download(room, `/rpc/file-text?${query}&filter[search]=lock`);
+    return await readPeakMemory(room);
+  } finally {
+    await room.stop();
+  }
+}
+
+/**
+ * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {number} [mib] the size of each file
+ * @returns {Promise<void>}
+ */
+export async function measureReaders(report, mib = 256) {
+  const folder = await mkdtemp(join(tmpdir(), "inquest-readers-"));
+  const file = join(folder, "input");
+  try {
+    for (const [kind, sample] of Object.entries(SAMPLES)) {
+      const content = await repeatSample(sample, mib * 2 ** 20);
+      await writeFile(file, content);
+      const scan = measureThroughput(["wc", "-l", file], content.length);
+      const rate = measureThroughput([process.env.INQUEST_BIN, "read", kind, file], content.length);
+      report(`read a ${mib} MiB ${kind} (wc -l: ${scan.toFixed(0)} MB/s)`, rate, "MB/s", ">= 200", rate >= 200);
+      const peak = await measureMemory(content);
+      report(`peak memory for a ${mib} MiB ${kind}`, peak, "MiB", "< 256", peak < 256);
+    }
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  /** @type {import("./scale.mjs").Report} */
+  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(0)} ${unit} (goal: ${goal})`);
+  await measureReaders(print, Number(process.argv[2] ?? 256));
+}
