@@ -100,6 +100,7 @@ coordinator by demo-coordinator
     One broker left the cluster until the next morning
 
 2026-09-10T09:16:00Z set M-5
+    title Broker out
     entry_type impact
 
 2026-09-10T09:17:00Z moment M-6 at 2026-09-05T08:00:00Z as minute of application-logs on E-15
@@ -119,18 +120,21 @@ coordinator by demo-coordinator
     Broker stalled during CPU bursts from a co-located workload
 
 2026-09-10T09:19:00Z set M-8
+    title Stall
     entry_type impact
 
 2026-09-10T09:20:00Z moment M-9 at 2026-09-09T19:00:00Z until 2026-09-09T21:20:00Z as minute of metrics on E-21
     Broker stalled again during CPU bursts
 
 2026-09-10T09:20:00Z set M-9
+    title Stall
     entry_type impact
 
 2026-09-10T12:31:00Z moment M-10 at 2026-09-10T07:16:00Z until 2026-09-10T12:30:00Z as minute of responders on E-26
     Three rebalances started and stopped; each triggered a short stall
 
 2026-09-10T12:31:00Z set M-10
+    title Three rebalances
     entry_type mitigation
 
 2026-09-10T12:52:00Z moment M-11 at 2026-09-10T12:45:00Z as minute of metrics on E-27 E-28 E-29
@@ -464,7 +468,7 @@ coordinator by demo-coordinator
 2026-09-10T18:03:21Z rate H-5 on E-5 rating consistent
 
 2026-09-10T18:04:00Z question Q-25 to code-review component publisher
-    Where can we add a dead-letter path?
+    Where should dead letters go?
 
 2026-09-10T18:06:00Z question Q-26 to code-review component replicator
     Are fetches still wide with 16 members?
@@ -485,18 +489,19 @@ coordinator by demo-coordinator
     How did batch size and duration change after the deploy?
 
 2026-09-11T09:12:00Z paragraph N-11
-    The rewritten producer still sends one request per message. Raising `linger.ms` should fix that.
-    F-29
+    Stable overnight. Replication stays off until it is sharded.
+    - Raise `linger.ms` F-29
+    - Add a dead-letter path Q-25
 
 2026-09-11T09:14:00Z question Q-29 to metrics metric cluster:messages_in:rate1m
-    Does a 100 ms linger reduce requests?
+    Does raising linger reduce requests?
 
 2026-09-11T09:16:30Z stand
-    **No failures since 10 Sep 16:48.** Stopping the replication consumers cleared a broker lock
+    **No failures overnight.** Stopping the replication consumers cleared a broker lock
     convoy. F-27
 
 2026-09-11T09:16:30Z set
-    next_step Shard the replication job across 16 members before restarting it. Q-26
+    next_step Shard the replication job before restarting it. Q-26
 
 2026-09-11T09:16:45Z moment M-18 at 2026-09-10T15:50:00Z until 2026-09-10T17:41:00Z as about of metrics on E-112
     broker-d blocked

@@ -239,7 +239,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             stream: retraction_stream(retraction),
             cites: &[],
         }),
-        text: format!("{} retracted: {}", retraction.claim, retraction.why),
+        text: format!("{} retracted. Reason: {}", retraction.claim, retraction.why),
         fallen: false,
         said: Revision::Once,
     });

@@ -181,12 +181,12 @@ pub async fn read_timeline_view(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TimelineView>, ApiError> {
     use ledger::view::timeline::{WIDTH, draw_incident};
-    use ledger::view::timeline_list::{PAGE_SIZE, timeline_view};
+    use ledger::view::timeline_list::{PAGE_SIZE, listed_items, timeline_view};
 
     let (backend, session) = request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
     let (state, names, zone) = (&snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());
-    let items = ledger::timeline::items(state, names, params.lanes, params.axis);
+    let items = listed_items(state, names, params.lanes, params.axis);
     let mut view = timeline_view(state, names, &items, params, PAGE_SIZE);
     if let Some((_, drawing)) = draw_incident(state, &items, (&slug, zone), params, WIDTH) {
         view.page.drawing = drawing;

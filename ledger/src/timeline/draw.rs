@@ -33,6 +33,7 @@ const BAR_HEIGHT: f64 = 18.0;
 const CHAR_WIDTH: f64 = 6.5;
 /// Keeps a label clear of the next mark, which may be a cluster.
 const LABEL_CLEARANCE: f64 = 20.0;
+const MAX_LABEL_WIDTH: f64 = 400.0;
 const LANE_PADDING: f64 = 8.0;
 const AXIS_HEIGHT: f64 = 26.0;
 /// Leaves space for the lane names.
@@ -97,6 +98,7 @@ pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>
                 x: LEFT_MARGIN + mark.x,
                 y: y + LANE_PADDING / 2.0 + rows(mark.row) + ROW_HEIGHT / 2.0,
                 room: room_after(mark, lane, layout.width),
+                room_before: room_before(mark, lane),
             };
             painter.draw(&mut layers, mark, place);
         }
@@ -173,11 +175,20 @@ struct Place {
     y: f64,
     /// The width from `x` that the mark and its label may use.
     room: f64,
+    /// The free width to the left of `x`.
+    room_before: f64,
 }
 
 fn room_after(mark: &Mark, lane: &Lane, lane_width: f64) -> f64 {
     let later = lane.marks.iter().filter(|other| other.row == mark.row && other.x > mark.x);
     later.map(|other| other.x - LABEL_CLEARANCE).fold(lane_width + RIGHT_MARGIN, f64::min) - mark.x
+}
+
+/// Leaves space for the longest possible label of each earlier mark.
+fn room_before(mark: &Mark, lane: &Lane) -> f64 {
+    let earlier = lane.marks.iter().filter(|other| other.row == mark.row && other.x < mark.x);
+    let ends = earlier.map(|other| other.x + other.width + MAX_LABEL_WIDTH + LABEL_CLEARANCE);
+    mark.x - ends.fold(0.0, f64::max)
 }
 
 struct Painter<'a> {
@@ -262,18 +273,25 @@ fn point_shape(kind: Kind, Place { x, y, .. }: Place) -> String {
     format!(r#"path d="M{x:.1} {y:.1}{outline}" stroke-width="1.5""#)
 }
 
-/// Writes the label inside a span or after the mark, wherever more of it fits.
+/// Writes the label inside a span or beside the mark, wherever most of it fits.
 fn write_label(out: &mut String, text: &str, item: &Item, width: f64, place: Place) {
     let (padding, gap) = (6.0, 11.0);
     let bar_width = if item.precision == Precision::Between { 0.0 } else { width };
-    let inside = fit_label(text, bar_width - 2.0 * padding);
-    let after = fit_label(text, place.room - width - gap);
-    let (label, offset) =
-        if inside.len() >= after.len() { (inside, padding) } else { (after, width + gap) };
+    let positions = [
+        (fit_label(text, place.room_before - gap), -gap, r#" text-anchor="end""#),
+        (fit_label(text, place.room - width - gap), width + gap, ""),
+        (fit_label(text, bar_width - 2.0 * padding), padding, ""),
+    ];
+    // The last position wins a tie.
+    let (label, offset, anchor) =
+        positions.into_iter().max_by_key(|(label, ..)| label.chars().count()).unwrap_or_default();
     if !label.is_empty() {
         let (x, y, label) = (place.x + offset, place.y + 4.0, escape_html(&label));
         let struck = if item.fallen { r#" text-decoration="line-through""# } else { "" };
-        let _ = write!(out, r#"<text x="{x:.1}" y="{y:.1}" {TEXT_STYLE}{struck}>{label}</text>"#);
+        let _ = write!(
+            out,
+            r#"<text x="{x:.1}" y="{y:.1}" {TEXT_STYLE}{anchor}{struck}>{label}</text>"#
+        );
     }
 }
 
@@ -282,7 +300,7 @@ fn fit_label(text: &str, width: f64) -> String {
     let mut used = 0.0;
     let overflow = text.find(|character: char| {
         used += if character >= '\u{2e80}' { 2.0 * CHAR_WIDTH } else { CHAR_WIDTH };
-        used > width
+        used > width.min(MAX_LABEL_WIDTH)
     });
     let Some(end) = overflow else { return text.to_owned() };
     match text.get(..end).and_then(|start| start.rsplit_once(' ')) {

@@ -100,6 +100,14 @@ pub struct StripEntry {
     pub label: String,
 }
 
+/// The items on the page. Retractions concern the investigation rather than the affected system, so
+/// they appear only when ordering by recording time.
+pub fn listed_items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
+    let mut items = items(state, names, lanes, axis);
+    items.retain(|item| axis == Axis::Recorded || item.kind != Kind::Retraction);
+    items
+}
+
 /// Lists the newest `limit` entries of the requested range, or of all time if none is requested.
 /// The caller adds the drawing.
 pub fn timeline_view(
@@ -141,8 +149,8 @@ pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
         let is_action = matches!(id, AnyId::ActionId(_));
         (state.pinned.contains(&id), state.title(id).is_some(), is_action)
     };
-    let mut candidates = items(state, &names, Lanes::Kind, Axis::Occurred);
-    candidates.retain(|item| !item.fallen && item.kind != Kind::Retraction);
+    let mut candidates = listed_items(state, &names, Lanes::Kind, Axis::Occurred);
+    candidates.retain(|item| !item.fallen);
     candidates.sort_by_cached_key(|item| {
         Reverse((!milestones_of(state, item.id).is_empty(), priority(item.id), item.at))
     });

@@ -42,7 +42,7 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
     let add_metric = row.effect.as_ref().and_then(|effect| add_metric_button(effect, id, context));
     view! {
         <div class="cluster action-toolbar">{toolbar}</div>
-        <Prose text=row.text chips/>
+        <div class="claim"><Prose text=row.text chips/></div>
         {(!row.command.is_empty()).then(|| view! { <pre class="code">{row.command}</pre> })}
         {row.marked.map(|warning| marked_view(id, warning, chips))}
         {row.effect.map(|effect| render_effect(&effect, id, title, chips))}

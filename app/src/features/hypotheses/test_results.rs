@@ -12,7 +12,7 @@ use ledger::view::hypothesis_board::HypothesisCard;
 use leptos::prelude::*;
 
 /// The test's own page lists all of its evidence.
-const MAX_EVIDENCE: usize = 3;
+const MAX_EVIDENCE: usize = 2;
 
 pub(super) fn render_tests(
     card: &HypothesisCard,

@@ -31,7 +31,7 @@ pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
             {move || render_category(category.get())} {render_milestones(&entry.milestones)}
             <span class="grow"></span> {menu}
         </div>
-        <Prose text=entry.text chips/>
+        <div class="claim"><Prose text=entry.text chips/></div>
         {entry.fallen.map(|retraction| beside_view(retraction, chips))}
         {entry.marked.map(|warning| marked_view(id, warning, chips))}
         {properties}

@@ -14,9 +14,9 @@ use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
 use ledger::rules::shows_kafka_views;
-use ledger::timeline::{is_from_stream, items};
+use ledger::timeline::is_from_stream;
 use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
-use ledger::view::timeline_list::{PAGE_SIZE, TimelineView, timeline_view};
+use ledger::view::timeline_list::{PAGE_SIZE, TimelineView, listed_items, timeline_view};
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_query_map};
@@ -87,7 +87,7 @@ impl Model {
         let grouping = Memo::new(move |_| params.with(|params| (params.lanes, params.axis)));
         let items = Memo::new(move |_| {
             let ((lanes, axis), incident) = (grouping.get(), incident()?);
-            let mut items = items(&incident.state, &incident.names, lanes, axis);
+            let mut items = listed_items(&incident.state, &incident.names, lanes, axis);
             if let Some(stream) = stream.get() {
                 items.retain(|item| is_from_stream(&incident.state, item.id, &stream));
             }

@@ -5,8 +5,9 @@ use crate::live::Live;
 use crate::ui::time::LocalZone;
 use evidence::time::Window;
 use ledger::id::Slug;
-use ledger::timeline::{items, lane_width};
+use ledger::timeline::lane_width;
 use ledger::view::timeline::{TimelineParams, draw_incident};
+use ledger::view::timeline_list::listed_items;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::HtmlDetailsElement;
@@ -25,7 +26,7 @@ pub fn WhatHappened(window: Window) -> impl IntoView {
     let drawing = Memo::new(move |_| {
         let width = lane_width(f64::from(visible_element()?.client_width()));
         let incident = live.shown(|shown| shown.filter(|shown| shown.slug == slug).cloned())?;
-        let mut items = items(&incident.state, &incident.names, params.lanes, params.axis);
+        let mut items = listed_items(&incident.state, &incident.names, params.lanes, params.axis);
         items.retain(|item| item.at <= window.end && item.on(params.axis).1 >= window.start);
         let drawing = draw_incident(&incident.state, &items, (&slug, zone.as_ref()), params, width);
         Some(drawing.map_or_else(|| "No entries in this range.".to_owned(), |(_, svg)| svg))
