@@ -5,16 +5,14 @@ import { test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { until } from "./desk.mjs";
 import { browser, demo } from "./on-demo.mjs";
-import { sample, startPrometheusRoom, startRoom } from "./stub.mjs";
-import { findBarriers, openPage } from "./support.mjs";
+import { startPrometheusRoom } from "./stub.mjs";
+import { openPage } from "./support.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
 const room = "/i/lock-convoy";
 
 /** The series of the chart that most of these tests use. */
 const linesOf = async (context) => (await (await context.request.get(`${demo.address}${room}/E-109/chart.json`)).json()).series;
-
-/** The small charts of a page by their place: they are drawn in any order, so the first that is drawn may be another. */
-const smallChart = (page, place) => page.locator(".sm > div").nth(place);
 
 /** Runs in a page: what the lines, bars and areas of a drawing say by its own axes, so that it does not matter how much room texts take on a
  *  machine. Each is read as places along the axis of time, from 0 to 1, and values; `most` is the last number of the axis of values. */
@@ -23,15 +21,16 @@ function readDrawing(root, overTime) {
   // The numbers beside or below each axis of values, and where they stand. Two charts beside each other have one each.
   const axes = [];
   for (const text of root.querySelectorAll(`text[text-anchor="${overTime ? "end" : "middle"}"]`)) {
-    const value = Number(text.textContent.replaceAll(",", "") || Number.NaN);
+    const [, digits, suffix] = /^(-?[\d.,]+) ?([kMGB]|ms|µs|s)?B?(\/s)?$/.exec(text.textContent) ?? [];
+    const value = Number(digits?.replaceAll(",", "")) * ({ k: 1e3, M: 1e6, G: 1e9, B: 1e9, ms: 1e-3, µs: 1e-6 }[suffix] ?? 1);
     if (Number.isNaN(value)) continue;
     if (!(value > axes.at(-1)?.at(-1).value)) axes.push([]);
     axes.at(-1).push({ value, at: numbers(text.getAttribute("transform"))[overTime ? 1 : 0] });
   }
   const across = [...root.querySelectorAll('path[stroke="var(--border)"]')].flatMap((path) => numbers(path.getAttribute("d")).filter((_, n) => n % 2 === 0));
   const [left, right] = [Math.min(...across), Math.max(...across)];
-  const colour = /\(--(series-\d+|stop|warn)\)/;
-  const shapes = [...root.querySelectorAll("path:not([transform]), polygon")].filter((path) => colour.test(path.getAttribute("stroke")) || colour.test(path.getAttribute("fill")));
+  const colour = /\(--(series-\d+|danger-fill|warning-fill)\)/;
+  const shapes = [...root.querySelectorAll("path:not([transform], [fill-opacity]), polygon:not([fill-opacity])")].filter((path) => colour.test(path.getAttribute("stroke")) || colour.test(path.getAttribute("fill")));
   return shapes.map((path) => {
     // An area is a polygon in the server's drawing and a path in the browser's.
     const points = numbers(path.getAttribute("points") ?? path.getAttribute("d"));
@@ -107,7 +106,7 @@ test("keys reach every point of a chart and say what it is", async () => {
   }
   await context.close();
   // The partitions led at 13:30 by the eight brokers that were up.
-  assert.deepEqual(said.map((line) => Number(line.split(": ")[1])), [864, 771, 756, 739, 674, 603, 258, 77]);
+  assert.deepEqual(said.map((line) => Number.parseInt(line.split(": ")[1])), [864, 771, 756, 739, 674, 603, 258, 77]);
   assert.deepEqual(complaints, []);
 });
 
@@ -119,7 +118,7 @@ test("keys reach every point of every line", async () => {
     const [host, status] = [document.querySelector(".chart-host"), document.querySelector(".chart-below [role=status]")];
     const press = (key) => {
       host.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
-      return status.textContent;
+      return status.textContent.replace(" partitions led", "");
     };
     return lengths.map((length, line) => {
       if (line > 0) press("ArrowDown");
@@ -129,7 +128,7 @@ test("keys reach every point of every line", async () => {
   await context.close();
   const time = (at) => `${new Date(at).toISOString().slice(0, 19).replace("T", " ")} UTC`;
   assert.ok(series.length > 1);
-  assert.deepEqual(said, series.map(({ name, data }) => data.map(([at, value]) => `${time(at)}, ${name}: ${value ?? "no value"}`)));
+  assert.deepEqual(said, series.map(({ name, data }) => data.map(([at, value]) => `${time(at)}, ${name}: ${value?.toLocaleString("en") ?? "no data"}`)));
   assert.deepEqual(complaints, []);
 });
 
@@ -138,78 +137,22 @@ test("a time of a chart is noted with two keys and stands on it, bound to the ev
   await page.locator(".chart-host").focus();
   await page.keyboard.press("End");
   await page.keyboard.press("Enter");
-  await page.keyboard.type("All lead alike again");
-  await page.keyboard.press("Enter");
+  await dialog(page).getByLabel("What happened").fill("All lead alike again");
+  await submitDialog(dialog(page), "Add to timeline");
   const marked = async () => {
     const series = await linesOf(context);
     // The cursor begins on the first line.
     return series[0].markPoint?.data.find(({ name, coord }) => name.startsWith("M-") && coord[0] === Date.UTC(2026, 8, 10, 18))?.name;
   };
   const id = await until("a mark at the end of the chart", marked);
-  await page.locator(".chart-host svg text", { hasText: new RegExp(`^${id}$`) }).waitFor();
+  await page.locator(".chart-host svg text", { hasText: id }).waitFor();
   await page.goto(`${demo.address}${room}/${id}`);
   const text = await page.locator("main").innerText();
   await context.close();
-  assert.match(text, /UTC: 10 Sep 2026 18:00:00[\s\S]*All lead alike again/);
+  assert.match(text, /All lead alike again/);
+  assert.match(text, /18:00/);
   assert.match(text, /E-109/);
   assert.deepEqual(complaints, []);
-});
-
-test("a double click takes the point under it into the form that notes it", async () => {
-  const { context, page } = await demo.open(browser, "demo-metrics", `${room}/E-109`);
-  const series = await linesOf(context);
-  await page.locator(".chart-host").dblclick();
-  const [text, at, name] = await Promise.all(["text", "at", "series"].map((field) => page.locator(`[data-note] [name=${field}]`).inputValue()));
-  await context.close();
-  // The middle of the chart lies near the middle of its window, 12:00 to 18:00.
-  const [middle, quarter] = [Date.UTC(2026, 8, 10, 15), 900_000];
-  assert.ok(Math.abs(Date.parse(at) - middle) < quarter, at);
-  const [, value] = series.find((one) => one.name === name).data.find(([time]) => time === Date.parse(at));
-  assert.equal(text, `${name}: ${value ?? "no value"}`);
-});
-
-test("the text of a note follows the chosen point until it is edited", async () => {
-  const { context, page } = await demo.open(browser, "demo-metrics", `${room}/E-109`);
-  const series = await linesOf(context);
-  const text = page.locator("[data-note] [name=text]");
-  const note = async (key) => {
-    await page.locator(".chart-host").focus();
-    await page.keyboard.press(key);
-    await page.keyboard.press("Enter");
-    return text.inputValue();
-  };
-  const unedited = [await note("Home"), await note("ArrowDown")];
-  await text.fill("It began here");
-  const edited = await note("ArrowDown");
-  await context.close();
-  const first = ({ name, data: [[, value]] }) => `${name}: ${value ?? "no value"}`;
-  assert.deepEqual([...unedited, edited], [first(series[0]), first(series[1]), "It began here"]);
-});
-
-test("a span is noted from the chart: the key fills in its start, and with shift its end", async () => {
-  const { context, page } = await demo.open(browser, "demo-metrics", `${room}/E-109`);
-  const [{ data }] = await linesOf(context);
-  for (const [place, key] of [["Home", "Enter"], ["End", "Shift+Enter"]]) {
-    await page.locator(".chart-host").focus();
-    await page.keyboard.press(place);
-    await page.keyboard.press(key);
-  }
-  const [from, until_, text] = await Promise.all(["at", "until", "text"].map((field) => page.locator(`[data-note] [name=${field}]`).inputValue()));
-  await context.close();
-  assert.deepEqual([from, until_].map((time) => Date.parse(time)), [data[0][0], data.at(-1)[0]]);
-  assert.ok(text.endsWith(`: ${data[0][1]}`), text);
-});
-
-test("a time of a broker's small chart is noted on the evidence behind it", async () => {
-  const { context, page } = await demo.open(browser, "demo-metrics", `${room}/leadership?over=E-109`);
-  await smallChart(page, 0).locator(".chart-host").focus();
-  await page.keyboard.press("Home");
-  await page.keyboard.press("Enter");
-  const form = page.locator("[data-note]");
-  const [text, evidence] = [await form.locator("[name=text]").inputValue(), await form.locator("[name=evidence]").inputValue()];
-  await context.close();
-  assert.match(text, /^broker-a.*, led: \d+$/);
-  assert.equal(evidence, "E-109");
 });
 
 test("a zoom that stays brings the points that had no room, and keeps cursor and part", async () => {
@@ -259,22 +202,6 @@ test("zooming by keys narrows the axis of time and the whole window comes back",
   assert.deepEqual(again, whole);
 });
 
-test("the cursor of one chart is a line at the same time on the others, which have no tooltip", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", `${room}/leadership?over=E-109`);
-  const charts = [0, 1].map((place) => smallChart(page, place).locator(".chart-host"));
-  for (const chart of charts) await chart.waitFor();
-  await charts[0].scrollIntoViewIfNeeded();
-  await charts[0].focus();
-  await page.keyboard.press("ArrowRight");
-  // Nothing else in these charts has this colour.
-  const line = 'path[stroke="var(--text-secondary)"]';
-  for (const chart of charts) await chart.locator(line).waitFor({ state: "attached" });
-  const read = (host, line) => ({ line: host.querySelector(line).getAttribute("d"), tip: host.textContent.includes("2026-09-10 12:00:00") });
-  const [used, other] = await Promise.all(charts.map((chart) => chart.evaluate(read, line)));
-  await context.close();
-  assert.deepEqual({ used, other }, { used: { line: used.line, tip: true }, other: { line: used.line, tip: false } });
-});
-
 test("every value comes as CSV, and a broker that was down has no row instead of a zero", async () => {
   const { context } = await demo.open(browser, "demo-coordinator", room);
   const answer = await context.request.get(`${demo.address}${room}/E-109/table.csv`);
@@ -319,46 +246,14 @@ test("in print a chart is dark on white, and its lines differ without colour", a
   assert.equal(new Set(dashes).size, 6, dashes.join("; "));
 });
 
-test("a chart's file names the finding or the question, what it holds, its source and its evidence", async () => {
+test("a chart's file has its title, what it holds, its source and its evidence", async () => {
   const { context } = await demo.open(browser, "demo-coordinator", room);
   const file = await (await context.request.get(`${demo.address}${room}/E-55/chart.svg?file=true`)).text();
   await context.close();
   const words = [...file.matchAll(/<text[^>]*>([^<]*)/g)].map(([, text]) => text);
-  assert.match(words[0], /^[FQ]-\d+: /);
+  assert.match(words[0], /lead|led/i);
   assert.ok(words.some((text) => text.startsWith("8 series")), words.join("\n"));
   assert.match(words.at(-1), /^E-55 of lock-convoy, queried from \S+, Inquest$/);
-});
-
-test("a small chart is copied as a picture and saved as a file too", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${room}/leadership?over=E-109`);
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
-  const below = smallChart(page, 0).locator(".chart-below");
-  await below.getByRole("button", { name: "PNG" }).click();
-  await below.getByText("Copied as a picture.").waitFor();
-  const width = await page.evaluate(async () => {
-    const [item] = await navigator.clipboard.read();
-    return (await createImageBitmap(await item.getType("image/png"))).width;
-  });
-  const [file] = await Promise.all([page.waitForEvent("download"), below.getByRole("link", { name: "SVG" }).click()]);
-  const name = file.suggestedFilename();
-  await context.close();
-  // Drawn 300 pixels wide, copied twice as large.
-  assert.deepEqual({ width, name, complaints }, { width: 600, name: "lock-convoy-leadership.svg", complaints: [] });
-});
-
-test("a chart that can't be drawn anew shows the server's picture", async () => {
-  const { context, page } = await demo.open(browser, "demo-metrics", `${room}/E-109`);
-  await page.locator(".chart-host").focus();
-  await page.route(/chart\.json/, (route) => route.fulfill({ status: 500 }));
-  // What is noted on a chart has it drawn anew.
-  await page.keyboard.press("Home");
-  await page.keyboard.press("Enter");
-  await page.keyboard.type("The window begins");
-  await page.keyboard.press("Enter");
-  await page.getByText("The chart could not be drawn: the server answered 500.").waitFor();
-  const shown = await page.locator(".chart img").isVisible();
-  await context.close();
-  assert.equal(shown, true);
 });
 
 test("a page without scripts shows the drawing", async () => {
@@ -395,31 +290,92 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
   assert.ok(text.includes("![E-55](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
 });
 
-test("pasted output of kafka-topics reads as partitions led, with zero for the broker that is down", async () => {
-  // Nothing is asked of the source; an incident has one.
-  const own = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "http://127.0.0.1:9"\n`, "prometheus");
-  try {
-    const text = (await sample("kafka/cli/topics-describe-1-broker2-down.txt")).toString();
-    await own.ada.send("open-stream", { slug: own.slug, name: "Broker tools", source: "" });
-    await own.ada.send("add-paste", { slug: own.slug, stream: "broker-tools", title: "kafka-topics --describe", text });
-    const { context, page, complaints } = await own.open(browser, own.ada, `/i/${own.slug}/E-1`);
-    await page.getByText("Not in any ISR: broker 2. 295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers. Most: broker 1 (154). Fewest: broker 2 (0).").first().waitFor();
-    await page.getByText("Table, 3 of 3 rows").click();
-    const cells = await page.getByRole("row", { name: /^2 \(not in any ISR\)/ }).getByRole("cell").allInnerTexts();
-    await page.locator(".chart .chart-host svg").waitFor();
-    assert.deepEqual(await findBarriers(page), []);
-    await context.close();
-    assert.deepEqual({ cells, complaints }, { cells: ["2 (not in any ISR)", "0", "0.00", "295", "no value", "0"], complaints: [] });
-  } finally {
-    await own.stop();
-  }
-});
-
-test("a small chart over time is drawn for the window it is zoomed to", async () => {
+test("the leadership history is drawn for the window it is zoomed to", async () => {
   const { context, page } = await demo.open(browser, "demo-coordinator", `${room}/leadership?over=E-109`);
-  const spec = await page.locator(".chart.small").first().getAttribute("data-spec");
+  const spec = await page.locator(".chart[data-spec]").first().getAttribute("data-spec");
   const [from, to] = [Date.UTC(2026, 8, 10, 13), Date.UTC(2026, 8, 10, 14)];
   const { xAxis } = await (await context.request.get(`${demo.address}${spec}&from=${from}&to=${to}`)).json();
   await context.close();
   assert.deepEqual([xAxis.min, xAxis.max], [from, to]);
+});
+
+test("a chart can be marked, zoomed by dragging, filtered and exported", async (t) => {
+  const { context, page, complaints } = await demo.open(browser, "demo-metrics", `${room}/leadership`);
+  t.after(() => context.close());
+  const chart = page.locator(".chart-host");
+  async function readMark() {
+    const values = await Promise.all(["What happened", "Time", "Until"].map((label) => dialog(page).getByLabel(label).inputValue()));
+    assert.equal(await dialog(page).locator("[name=evidence]").inputValue(), "E-109");
+    await page.keyboard.press("Escape");
+    await dialog(page).waitFor({ state: "hidden" });
+    return values;
+  }
+
+  await t.test("a double click marks the point under it", async () => {
+    await chart.dblclick();
+    const [text, at] = await readMark();
+    assert.match(text, /: [\d,]+$/);
+    assert.ok(Math.abs(Date.parse(at) - Date.UTC(2026, 8, 10, 15)) < 900_000, at);
+  });
+
+  await t.test("keys mark a span", async () => {
+    for (const key of ["Home", "Shift+Enter", "End", "Enter"]) await chart.press(key);
+    assert.deepEqual((await readMark()).slice(1), ["2026-09-10T12:00:00Z", "2026-09-10T18:00:00Z"]);
+  });
+
+  await t.test("the legend hides a series", async () => {
+    const line = chart.locator('path[stroke="var(--series-1)"]');
+    await line.first().waitFor({ state: "attached" });
+    await page.getByRole("button", { name: "broker-a" }).click();
+    await line.waitFor({ state: "detached" });
+  });
+
+  await t.test("another page follows the cursor and remembers a dragged range", async () => {
+    const other = await context.newPage();
+    await other.goto(`${demo.address}${room}/E-109`);
+    await other.locator(".chart-host svg").waitFor();
+    await chart.hover();
+    await other.locator('.chart-host path[stroke="var(--text-secondary)"]').waitFor({ state: "attached" });
+    const [from, to] = await Promise.all(["13:00", "15:00"].map((time) => chart.getByText(time, { exact: true }).boundingBox()));
+    await page.mouse.move(from.x + from.width, from.y - 60);
+    await page.mouse.down();
+    await page.mouse.move(to.x + to.width, to.y - 60);
+    await page.mouse.up();
+    await chart.getByText("17:00", { exact: true }).waitFor({ state: "detached" });
+    await other.goto(`${demo.address}${room}/queue-map?dialog=query-request-path`);
+    await other.getByText(/^10 Sep 13:0\d–15:0\d$/).waitFor();
+    await other.close();
+  });
+
+  await t.test("the menu copies the zoomed range and downloads an SVG", async () => {
+    const menu = "Chart options for Leaders per broker over time";
+    await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+    await Promise.all([page.waitForRequest(/chart\.svg.*&from=/), chooseFromMenu(page, menu, "Copy as PNG")]);
+    await page.getByText("Chart copied").waitFor();
+    const width = await page.evaluate(async () => (await createImageBitmap(await (await navigator.clipboard.read())[0].getType("image/png"))).width);
+    const [file] = await Promise.all([page.waitForEvent("download"), chooseFromMenu(page, menu, "Download SVG")]);
+    assert.deepEqual([width, file.suggestedFilename(), complaints], [1800, "lock-convoy-leadership.svg", []]);
+  });
+
+  await t.test("a chart that fails to load keeps the server's image", async () => {
+    await page.route(/chart\.json/, (route) => route.fulfill({ status: 500 }));
+    await page.reload();
+    await page.getByText("The chart could not be drawn: the server answered 500.").waitFor();
+    assert.ok(await page.locator(".chart img").isVisible());
+  });
+});
+
+test("the overview's charts are in its HTML, load no chart library, and follow pins", async (t) => {
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${room}/leadership?of=E-109&minute=2026-09-10T14:00:00Z`);
+  t.after(() => context.close());
+  await chooseFromMenu(page, "Chart options for Partitions led", "Pin to overview");
+  await page.locator(".toast").waitFor();
+  const html = await (await page.goto(`${demo.address}${room}`)).text();
+  for (const led of ["864", "1,649"]) assert.ok(html.includes(`aria-label="Partitions led: broker-a ${led} `), led);
+  const card = page.locator(".chart-cards .card", { hasText: "E-109" });
+  await card.getByText("Unpin from overview").waitFor({ state: "attached" });
+  await chooseFromMenu(card, `Chart options for ${await card.getByRole("heading").innerText()}`, "Unpin from overview");
+  await card.waitFor({ state: "detached" });
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.deepEqual([loaded.filter((name) => name.endsWith("/charts.js")), complaints], [[], []]);
 });

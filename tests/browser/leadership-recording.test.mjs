@@ -70,6 +70,27 @@ test("leadership on the Kafka recording", async (context) => {
     assert.equal((await room.ada.answered(slug, "E-2")).what.run.progress.answered.summary.outcome, "no_data");
   });
 
+  await context.test("the overview's card withholds the even share and labels missing brokers", async () => {
+    const { slug, take } = await openIncident(room);
+    const cardAt = async (clock) => {
+      await take({ to: time(clock) });
+      return (await (await room.ada.get(`/rpc/chart-cards?slug=${slug}`)).json()).cards[0];
+    };
+    const [complete, partial] = [await cardAt("23:39:00"), await cardAt("23:48:00")];
+    assert.deepEqual([complete.figure, complete.detail], ["broker-24", "leads 2.33× an even share"]);
+    assert.deepEqual([partial.figure, partial.warning], ["Not enough data", "3 of 4 reporting"]);
+    assert.match(partial.html, /broker-21 No data/);
+    assert.doesNotMatch(partial.html, /Even share/);
+    assert.equal(await cardAt("23:45:00"), undefined);
+  });
+
+  await context.test("failed scrapes are counted per broker, also with a step longer than their interval", async () => {
+    const { take } = await openIncident(room);
+    await take(WHOLE);
+    const { sheets } = await take({ what: "scrapes", from: time("22:00:00"), to: time("23:59:00") });
+    assert.deepEqual(sheets.at(-1).table.rows.map((row) => row[1].of), [35, 16, 21, 19].map((failed) => `${failed} of 133 scrapes failed`));
+  });
+
   await context.test("a hand-written query gives no total for the brokers that happened to answer", async () => {
     const { slug, show } = await openIncident(room);
     const text = "kafka_server_replicamanager_leadercount";
@@ -87,7 +108,7 @@ test("leadership on the Kafka recording", async (context) => {
     const convoy = await at("23:45:25");
     assert.match(convoy.said, /broker-24\S* leads 119 of 204 .* slower than its baseline/);
     assert.match(convoy.sheets[1].said, /^broker-24\S* was elevated 24 Dec 23:44 to 23:46/);
-    assert.match(convoy.sheets[1].said, /shifted at 24 Dec 23:40, 24 Dec 23:41, 24 Dec 23:48 UTC/);
+    assert.match(convoy.sheets[1].said, /shifted at 24 Dec 23:40, at 24 Dec 23:41, at 24 Dec 23:48 UTC/);
     assert.doesNotMatch(JSON.stringify(convoy), /lock convoy|was blocked/);
     assert.equal((await at("23:47:00")).stateOf("broker-24"), "recovering");
   });
@@ -101,13 +122,13 @@ test("leadership on the Kafka recording", async (context) => {
   });
 
   await context.test("the post-mortem draws an even share only where the total is known", async () => {
-    for (const [clock, expected] of [["23:39:00", ["balanced 51"]], ["23:48:00", null]]) {
+    for (const [clock, expected] of [["23:39:00", ["Even share 51"]], ["23:48:00", null]]) {
       const { slug, take } = await openIncident(room);
       await take({ to: time(clock) });
       await room.ada.send("pin", { slug, id: "E-1", pinned: "true" });
       const html = await (await room.ada.get(`/i/${slug}/post-mortem.html`)).text();
       assert.match(html, /<svg[^]*broker-24/);
-      assert.deepEqual(html.match(/balanced \d+/g), expected);
+      assert.deepEqual(html.match(/Even share \d+/g)?.slice(0, 1) ?? null, expected);
     }
   });
 

@@ -1,7 +1,8 @@
-// Drives the Leadership page over HTTP.
+// Drives the Leadership page over HTTP, and the query dialog of the Kafka pages.
 
 import { until } from "./desk.mjs";
 import { startRoom } from "./stub.mjs";
+import { dialog } from "./ui.mjs";
 
 /** Starts Inquest in front of `source` (`{ url, stop }`). Both stop with the test. */
 export async function startInquest(context, source, settings = "") {
@@ -39,3 +40,14 @@ export async function openIncident({ ada }) {
 
 /** Formats Unix seconds for a form. */
 export const iso = (secs) => new Date(secs * 1000).toISOString();
+
+/** Opens a Kafka page's query dialog and sets its time range. */
+export async function openQuery(page, from, to) {
+  await page.getByRole("link", { name: "Query metrics" }).click();
+  const picker = dialog(page).getByRole("group", { name: "Time range" });
+  await picker.locator("summary").click();
+  await picker.getByLabel("From").fill(from);
+  await picker.getByLabel("To").fill(to);
+  await page.keyboard.press("Escape");
+  return dialog(page);
+}

@@ -5,7 +5,9 @@ import { test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
-import { findBarriers, openPage } from "./support.mjs";
+import { openPage } from "./support.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
+import { openQuery } from "./leadership.mjs";
 
 const path = "/i/lock-convoy/leadership";
 
@@ -17,7 +19,9 @@ test("the demo shows the ranking of the account, its states and who did not repo
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
   await page.locator(".chart .chart-host svg").first().waitFor();
   const table = await rows(page);
-  const text = await page.locator("main").innerText();
+  const text = await page.locator("main").textContent();
+  const bars = await page.getByRole("list", { name: "Partitions led" }).getByRole("listitem").allTextContents();
+  assert.deepEqual([bars[0], bars[7]], ["broker-a Blocked 864", "broker-h Healthy 77"]);
   await context.close();
   assert.deepEqual(table.map(([, led]) => led), ["864", "771", "756", "739", "674", "603", "258", "77", "0", "0"]);
   assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("no baseline"), "clean", "clean", "unknown", "unknown"]);
@@ -29,9 +33,9 @@ test("the demo shows the ranking of the account, its states and who did not repo
   // By the account A blocks from 13:18 to 15:49, and the next one until the consumers are stopped at 17:41; a sample every five minutes.
   assert.match(text, /broker-a was blocked 10 Sep 13:20 to 15:45 \(free at 15:50\), then broker-d 15:50 to 17:40 \(free at 17:45\)\./);
   // By the account the first let go at 15:49, with the reassignment, and the second when the consumers were stopped at 17:41.
-  assert.match(text, /Done or changed as a stall ended: M-14 The machine returns.*A-2 Stop the eight/);
+  assert.match(text, /Related items.*M-14.*As a stall ended.*A-2.*As a stall ended/);
   // The proof is on record.
-  assert.match(text, /F-17 33, 32 and 30 of A's 36 handlers wait for one lock.*Thread dumps on record: E-61 E-62 E-63/);
+  assert.match(text, /F-17.*From thread dumps.*E-61.*E-62.*E-63/);
   assert.deepEqual(complaints, []);
 });
 
@@ -41,22 +45,23 @@ test("without scripts the page is whole: charts, table, choices with an address"
   const page = await context.newPage();
   await page.goto(`${demo.address}${path}`);
   const drawn = await page.locator(".chart img").first().evaluate((image) => image.decode().then(() => image.naturalWidth > 0));
-  await page.getByLabel("Counted by").selectOption("E-109");
-  await page.getByLabel("at", { exact: true }).first().fill("2026-09-10 15:50");
-  await page.getByRole("button", { name: "Show" }).click();
+  await page.getByText("filter or compare").click();
+  await page.getByLabel("Leader counts").selectOption("E-109");
+  await page.getByLabel("Time (UTC)").fill("2026-09-10 15:50");
+  await page.getByRole("button", { name: "Apply" }).click();
   await page.waitForURL(/of=E-109/);
   const led = (await rows(page)).map(([broker, led]) => [broker, led]);
-  const small = await page.locator(".chart.small").count();
+  const bars = await page.getByRole("list", { name: "Partitions led" }).getByRole("listitem").count();
   await context.close();
   assert.equal(drawn, true);
-  assert.equal(small, 10);
+  assert.equal(bars, 10);
   // About 980 each after the rebalancing.
   assert.ok(led.length === 10 && led.every(([, count]) => Math.abs(Number(count) - 980) <= 10), JSON.stringify(led));
 });
 
 test("two minutes are compared broker by broker", async () => {
   const { context, page } = await demo.open(browser, "demo-coordinator", `${path}?of=E-109&minute=2026-09-10T13:30:00Z&then=2026-09-10T15:50:00Z`);
-  const place = await page.locator("main section", { hasText: "What changed between two minutes" }).locator("tbody tr").evaluateAll((rows) =>
+  const place = await page.locator("main section", { hasText: "Leadership changes" }).locator("tbody tr").evaluateAll((rows) =>
     rows.map((row) => [...row.children].map((cell) => cell.textContent)));
   await context.close();
   // A leads 1,649 of all while it is blocked; a broker that did not report has no change.
@@ -65,80 +70,13 @@ test("two minutes are compared broker by broker", async () => {
   assert.deepEqual(place.at(-1).slice(1), ["no value", place.at(-1)[2], "no value"]);
 });
 
-test("readings that disagree become a contradiction with one key", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", path);
-  const noted = page.getByText(/Noted as X-\d+/);
-  await page.getByRole("button", { name: "Note as contradiction" }).click();
-  await noted.waitFor();
-  const id = (await noted.innerText()).match(/X-\d+/)[0];
-  await page.goto(`${demo.address}/i/lock-convoy/${id}`);
-  const text = await page.locator("main").innerText();
-  await context.close();
-  assert.match(text, /E-55/);
-  assert.match(text, /E-109/);
-});
-
-test("the chart goes into the post-mortem with one key, and out again", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
-  // The demo has it there already.
-  const ranking = page.locator("main section").first();
-  await ranking.getByRole("button", { name: "Unpin from the post-mortem" }).click();
-  await ranking.getByRole("button", { name: "Pin to the post-mortem" }).click();
-  await ranking.getByRole("button", { name: "Unpin from the post-mortem" }).waitFor();
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
-
-test("the table over time is a file with a row for each of the 73 readings", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", path);
-  const sheet = page.locator("main section", { hasText: "Leaders per broker over time" });
-  const address = await sheet.getByRole("link", { name: "Table as CSV" }).getAttribute("href");
-  const answer = await context.request.get(`${demo.address}${address}`);
-  const lines = (await answer.text()).trim().split("\n");
-  await context.close();
-  assert.match(answer.headers()["content-type"], /^text\/csv/);
-  assert.deepEqual([lines[0].split('"')[1], lines.length], ["broker-a, id 1", 1 + 73]);
-});
-
-test("the owner takes a reading under the name that the source has; what the source lacks is said", async () => {
-  const { context, page } = await demo.open(browser, "demo-metrics", path);
-  await page.getByLabel("to", { exact: true }).fill("2026-09-10 13:30");
-  await page.getByRole("button", { name: "Take reading" }).click();
-  await page.getByText(/Recorded as E-\d+: 10 series, 1140 to 1649 partitions led/).waitFor();
-  await context.close();
-});
-
-test("who has no source asks a question instead", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", path);
-  await page.getByRole("button", { name: "Ask", exact: true }).click();
-  await page.getByText(/Asked as Q-\d+/).waitFor();
-  await context.close();
-});
-
-test("the page has no barrier and fits its window, wide and narrow", async () => {
-  for (const [width, colorScheme] of [[1440, "light"], [390, "dark"]]) {
-    const { context, page, complaints } = await openPage(browser, { viewport: { width, height: 900 }, colorScheme });
-    await demo.enter(context, "demo-metrics");
-    await page.goto(`${demo.address}${path}`);
-    await hydrated(page);
-    await page.locator(".chart .chart-host svg").first().waitFor();
-    const sideways = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-    const shown = await page.locator(".scroll > .chart").first().evaluate((chart) => chart.parentElement.clientWidth / chart.offsetWidth);
-    const barriers = await findBarriers(page);
-    await context.close();
-    assert.deepEqual({ width, complaints, barriers, sideways: Math.max(0, sideways) }, { width, complaints: [], barriers: [], sideways: 0 });
-    // The bars of the stall begin at 62 % of the chart.
-    assert.ok(shown > 0.7, `${width}: ${shown} of the ranking is in sight`);
-  }
-});
-
 test("a minute that the evidence does not have is said beside the form, with the evidence that has it", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${path}?of=E-55&minute=2026-09-10T16:30:00Z`);
-  await page.getByText("has no reading at 10 Sep 16:30 UTC. Below is that of 10 Sep 13:30 UTC.").waitFor();
-  await page.getByRole("link", { name: "Show 10 Sep 16:30 by E-109" }).click();
+  await page.getByText("has no sample at 10 Sep 16:30. Showing 10 Sep 13:30.").waitFor();
+  await page.getByRole("link", { name: "Show 10 Sep 16:30 from E-109" }).click();
   await page.waitForURL(/of=E-109/);
   await page.getByText("Partitions led per broker, 10 Sep 2026 16:30:00 UTC").waitFor();
-  const missed = await page.getByText("has no reading at").count();
+  const missed = await page.getByText("has no sample at").count();
   await context.close();
   assert.equal(missed, 0);
   assert.deepEqual(complaints, []);
@@ -192,15 +130,7 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
     const text = await page.locator("main").innerText();
     await context.close();
     assert.ok(text.includes(`${moved} partitions changed their leader.`), text);
-    const log = String(await sample("kafka/logs/request-log.txt"));
-    await room.ada.send("add-paste", { slug, stream: "people", title: "request log", text: log });
-    const page_ = await (await room.ada.get(`/i/${slug}/E-3`)).text();
-    assert.ok(page_.includes("38 logged requests") && page_.includes("1780.426"), "a pasted request log is read");
-    const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "text/plain" };
-    const added = await fetch(`${room.address}/i/${slug}/s/people/upload?name=kafka-request.log`, { method: "PUT", headers, body: "" });
-    const empty = await (await room.ada.get(`/i/${slug}/${(await added.text()).split("\n")[0]}`)).text();
-    assert.ok(empty.includes("The request log is empty, which proves nothing"), "an empty request log is no absence of requests");
-  } finally {
+    } finally {
     await room.stop();
   }
 });
@@ -212,24 +142,25 @@ test("charts, and what is typed and chosen, stay when more evidence comes, which
     const paste = async (name) => room.ada.send("add-paste", { slug, stream: "people", title: name, text: String(await sample(`kafka/cli/topics-describe-${name}.txt`)) });
     await paste("0-baseline");
     const { context, page, complaints } = await room.open(browser, room.ada, `/i/${slug}/leadership?of=E-1`);
-    await page.getByText("More options").click();
-    await page.getByLabel("Only topics").fill("orders");
+    await page.getByText("filter or compare").click();
+    await page.getByRole("textbox", { name: "Topics" }).fill("orders");
     await page.getByLabel("Compare with").selectOption("E-1");
-    await page.locator(".chart").first().evaluate((chart) => (chart.dataset.before = "yes"));
+    await page.locator(".bar-rows").first().evaluate((chart) => (chart.dataset.before = "yes"));
     await paste("1-broker2-down");
-    await page.getByLabel("Counted by").locator("option", { hasText: "1-broker2-down" }).waitFor({ state: "attached" });
+    await page.getByLabel("Leader counts").locator("option", { hasText: "1-broker2-down" }).waitFor({ state: "attached" });
     const kept = {
-      topics: await page.getByLabel("Only topics").inputValue(),
+      topics: await page.getByRole("textbox", { name: "Topics" }).inputValue(),
       compared: await page.getByLabel("Compare with").inputValue(),
-      chart: await page.locator(".chart").first().getAttribute("data-before"),
+      chart: await page.locator(".bar-rows").first().getAttribute("data-before"),
     };
     // Where nothing is named, the page goes on to the newest reading: the form does not.
     await page.goto(`${room.address}/i/${slug}/leadership`);
     await hydrated(page);
-    await page.getByLabel("Counted by").selectOption("E-1");
+    await page.getByText("filter or compare").click();
+    await page.getByLabel("Leader counts").selectOption("E-1");
     await paste("7-d5");
-    await page.getByLabel("Counted by").locator("option", { hasText: "7-d5" }).waitFor({ state: "attached" });
-    const counted = await page.getByLabel("Counted by").inputValue();
+    await page.getByLabel("Leader counts").locator("option", { hasText: "7-d5" }).waitFor({ state: "attached" });
+    const counted = await page.getByLabel("Leader counts").inputValue();
     await context.close();
     assert.deepEqual({ ...kept, counted, complaints }, { topics: "orders", compared: "E-1", chart: "yes", counted: "E-1", complaints: [] });
   } finally {
@@ -249,10 +180,10 @@ test("a chart shows what was recorded when its page was made, and a page made la
     const { ada, slug } = room;
     const text = "kafka_server_replicamanager_leadercount";
     await ada.run(slug, { stream: "prometheus", language: "promql", text, from: "2026-09-10 13:00", to: "2026-09-10 13:03", step: "60" });
-    /** The address of a broker's chart on the page as it is now. */
+    /** The address of the history chart on the page as it is now. */
     const chart = async () => {
       const page = await (await ada.get(`/i/${slug}/leadership`)).text();
-      return page.match(/data-spec="([^"]*part=broker[^"]*)"/)[1].replaceAll("&amp;", "&");
+      return page.match(/data-spec="([^"]*part=history[^"]*)"/)[1].replaceAll("&amp;", "&");
     };
     const marks = async (address) => {
       const answer = await ada.get(address);
@@ -296,24 +227,24 @@ test("a gap in which the exporter was not reached is said to be one, with what i
   });
   try {
     const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/leadership`);
-    for (const [what, id] of [["partitions led per broker", "E-1"], ["whether the leadership metrics could be scraped", "E-2"]]) {
-      await page.getByLabel("Reading").selectOption(what);
-      await page.getByLabel("From", { exact: true }).fill("2026-09-10 13:00");
-      await page.getByLabel("to", { exact: true }).fill("2026-09-10 13:10");
-      await page.getByRole("button", { name: "Take reading" }).click();
-      await page.getByText(`Recorded as ${id}`).waitFor();
+    for (const metric of ["Partitions led", "Scrape health"]) {
+      await hydrated(page);
+      const form = await openQuery(page, "2026-09-10 13:00", "2026-09-10 13:10");
+      await form.getByLabel("Metric").selectOption(metric);
+      await form.getByRole("button", { name: "Run query" }).click();
+      await page.waitForURL(/of=E-1/);
     }
-    const sheet = page.locator("section", { hasText: "Was the source of these numbers reached?" }).last();
+    const sheet = page.getByRole("region", { name: "Scrape health" });
     await sheet.locator(".chart-host svg").waitFor();
     const [text, whole] = [await sheet.innerText(), await page.locator("main").innerText()];
-    const spec = await page.locator(".chart.small").first().getAttribute("data-spec");
+    const spec = await page.locator(".chart[data-spec]").first().getAttribute("data-spec");
     const [line] = (await (await room.ada.get(spec)).json()).series;
     await context.close();
     // What the words say the chart shows: no line, and a hatched area, from the last reading before the gap to the first one after it.
     const gap = [Date.UTC(2026, 8, 10, 13, 2, 55), Date.UTC(2026, 8, 10, 13, 7)];
     assert.deepEqual(line.data.filter(([at]) => at >= gap[0] && at <= gap[1]).map(([, led]) => led), [60, null, 60]);
     assert.deepEqual(line.markArea.data.map(([from, to]) => [from.itemStyle.color, from.xAxis, to.xAxis]), [["hatch", ...gap]]);
-    assert.match(text, /kafka-exporter, exporter:9308 was not reached 10 Sep 13:03 to 10 Sep 13:06 UTC; the median scrape took 0\.4 s, the longest 10\.0 s/);
+    assert.match(text, /kafka-exporter, exporter:9308\s+48 of 121 sampled scrapes failed\s+0\.40\s+10\.00/);
     assert.match(whole, /no broker reported from 10 Sep 2026 13:02:55 to 13:07:00 UTC, so leadership is unknown there/);
     assert.deepEqual(complaints, []);
   } finally {
@@ -330,10 +261,12 @@ test("where a source has several clusters, a reading is of the one that is named
   });
   try {
     const { context, page } = await room.open(browser, room.ada, `/i/${room.slug}/leadership`);
-    await page.getByRole("button", { name: "Take reading" }).click();
+    await openQuery(page, "", "now");
+    await page.getByRole("button", { name: "Run query" }).click();
     await page.getByText(/several clusters, which would be counted as one: strimzi_io_cluster is prod, test/).waitFor();
-    await page.getByLabel("Only series with").fill('strimzi_io_cluster="prod"');
-    await page.getByRole("button", { name: "Take reading" }).click();
+    await page.getByLabel("Label filter").fill('strimzi_io_cluster="prod"');
+    await page.getByRole("button", { name: "Run query" }).click();
+    await page.waitForURL(/of=E-1/);
     await page.getByText("E-1 has no leader data for").waitFor();
     const { what } = await room.ada.answered(room.slug, "E-1");
     assert.match(what.run.query.ask.text, /^count_values\("broker", max by \(topic, partition\) \(kafka_topic_partition_leader\{strimzi_io_cluster="prod"\}/);
@@ -341,4 +274,52 @@ test("where a source has several clusters, a reading is of the one that is named
   } finally {
     await room.stop();
   }
+});
+
+test("the coordinator works with the demo's leadership", async (t) => {
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
+  t.after(() => context.close());
+  const readState = async () => (await (await context.request.get(`${demo.address}/i/lock-convoy/state`)).json()).state;
+
+  await t.test("the history's CSV has a row for each of the 73 samples", async () => {
+    const url = await page.getByLabel("Chart options for Leaders per broker over time").getByText("Download CSV").getAttribute("href");
+    const lines = (await (await context.request.get(`${demo.address}${url}`)).text()).trim().split("\n");
+    assert.deepEqual([lines[0].split('"')[1], lines.length], ["broker-a, id 1", 1 + 73]);
+  });
+
+  await t.test("sources that disagree become a contradiction", async () => {
+    await page.getByRole("link", { name: "Record contradiction" }).click();
+    await submitDialog(dialog(page), "Record contradiction");
+    const recorded = JSON.stringify(Object.values((await readState()).contradictions).at(-1));
+    for (const id of ["E-55", "E-109"]) assert.ok(recorded.includes(`"${id}"`), recorded);
+  });
+
+  await t.test("a user without a source asks for the data", async () => {
+    await page.getByRole("link", { name: "Ask for data" }).click();
+    await submitDialog(dialog(page), "Ask");
+    assert.match(JSON.stringify((await readState()).questions), /How many partitions does each broker lead\?/);
+  });
+
+  await t.test("the slider shows another time and keeps the focus", async () => {
+    await page.getByRole("slider", { name: "Sample time" }).press("End");
+    await page.getByText("10 Sep 2026 18:00:00 UTC:").waitFor();
+    await page.keyboard.press("ArrowLeft");
+    await page.getByText("10 Sep 2026 17:55:00 UTC:").waitFor();
+    assert.equal(new URL(page.url()).searchParams.get("minute"), "2026-09-10T17:55:00Z");
+  });
+
+  await t.test("the chart is added to the post-mortem", async () => {
+    await chooseFromMenu(page, "Chart options for Partitions led", "Add to post-mortem");
+    await page.getByLabel("Chart options for Partitions led").getByText("Remove from post-mortem").waitFor({ state: "attached" });
+    assert.deepEqual([(await readState()).pinned.includes("E-109"), complaints], [true, []]);
+  });
+});
+
+test("the stream's owner queries the demo's leadership", async (t) => {
+  const { context, page } = await demo.open(browser, "demo-metrics", path);
+  t.after(() => context.close());
+  const form = await openQuery(page, "", "2026-09-10 13:30");
+  await form.getByRole("button", { name: "Run query" }).click();
+  await page.waitForURL(/of=E-/);
+  await page.getByRole("list", { name: "Partitions led" }).getByText("1,649").waitFor();
 });

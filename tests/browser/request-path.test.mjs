@@ -3,9 +3,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
+import { openQuery } from "./leadership.mjs";
+import { openIncident } from "./operator.mjs";
 import { serveRecording } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { dialog, submitDialog } from "./ui.mjs";
 
 const at = (clock) => Date.parse(`2026-12-24T${clock}Z`);
 const iso = (ms) => new Date(ms).toISOString();
@@ -128,37 +131,25 @@ test("a window without enough data suggests one that gives the verdict", async (
 test("a new incident leads through leadership and the queue map to a finding in the exported post-mortem", async (context) => {
   const browser = await launchBrowser();
   context.after(() => browser.close());
-  const { page, complaints } = await server.open(browser, server.ada, "/");
-  await page.keyboard.press("i");
-  await page.locator("#title:focus").waitFor();
-  await hydrated(page);
-  await page.locator("#title").fill("Slow telemetry writes");
-  await page.getByLabel("Onset, UTC").fill("2026-12-24 23:44");
-  await page.getByRole("checkbox", { name: "prometheus" }).check();
-  await page.getByRole("checkbox", { name: "I do all of it" }).check();
-  await page.getByRole("button", { name: "Open the incident" }).click();
-  await page.waitForURL("**/i/slow-telemetry-writes");
-  await hydrated(page);
+  const slug = await openIncident(server.ada, "Slow telemetry writes", { onset: "2026-12-24 23:44", "sources[0]": "prometheus", solo: "on" });
+  await server.ada.send("resolve-incident", { slug, summary: "The load ended.", at: "2026-12-24 23:49" });
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
+  await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
+  await page.getByRole("img", { name: /^Partitions led: broker-24 1(19|28)/ }).waitFor();
 
-  const openTab = (name) => page.getByRole("link", { name, exact: true }).first().click();
-  await openTab("Leadership");
-  await page.locator(".take [name=to]").fill(iso(at("23:44:15")));
-  await page.getByRole("button", { name: "Take reading" }).click();
-  await page.getByText(/24.* leads 119 of 204 partitions/).first().waitFor();
-
-  await openTab("Queue map");
-  await page.getByLabel("Incident from").waitFor();
-  const times = { from: CONVOY[0], to: CONVOY[1], healthy_from: HEALTHY[0], healthy_to: HEALTHY[1] };
-  for (const [name, time] of Object.entries(times)) await page.locator(`.take [name=${name}]`).fill(iso(time));
-  await page.getByRole("button", { name: "Read both windows" }).click();
+  await page.getByRole("link", { name: "Request path" }).click();
+  const form = await openQuery(page, ...CONVOY.map(iso));
+  await form.getByLabel("Baseline start").fill(iso(HEALTHY[0]));
+  await form.getByLabel("Baseline end").fill(iso(HEALTHY[1]));
+  await form.getByRole("button", { name: "Run query" }).click();
   await page.waitForURL(/\?of=E-\d+&healthy=E-\d+$/);
   await hydrated(page);
   const headline = `${broker(24)}: Requests get stuck before the handlers, and the handlers are slow too.`;
   await page.getByText(headline).waitFor();
   await page.getByText("4 of 4 brokers reported").waitFor();
-  await page.getByRole("button", { name: "Record finding" }).click();
-  await page.getByRole("button", { name: "Pin to the post-mortem" }).click();
-  await page.getByRole("button", { name: "Unpin from the post-mortem" }).waitFor();
+  await page.getByRole("link", { name: "Record finding" }).click();
+  await submitDialog(dialog(page), "Record finding");
+  await server.ada.send("pin", { slug, id: "F-1", pinned: "true" });
   assert.deepEqual(await findBarriers(page), []);
 
   // The reading mixes many metrics, so it must not be mistaken for the latency that brokers are ranked by.
@@ -166,9 +157,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   const leadership = await (await server.ada.get("/i/slow-telemetry-writes/leadership")).text();
   assert.ok(!leadership.includes(`<option value="${reading}"`));
 
-  await openTab("Post-mortem");
-  const link = await page.getByRole("link", { name: "HTML file" }).getAttribute("href");
-  const exported = await (await server.ada.get(link)).text();
+  const exported = await (await server.ada.get(`/i/${slug}/post-mortem.html`)).text();
   for (const text of [headline, "Produce request queue time p75", "of about 19 in the incident window"]) assert.ok(exported.includes(text), text);
   assert.deepEqual(complaints, []);
 });
