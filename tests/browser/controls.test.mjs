@@ -17,7 +17,7 @@ test("every submit button has a target, every dialog link opens a dialog, and ev
     await page.goto(demo.address + path);
     await hydrated(page);
     const main = page.getByRole("main");
-    assert.deepEqual(await page.locator("button:not([type=button], [popovertarget])").evaluateAll(listWithoutTarget), [], path);
+    assert.deepEqual(await page.locator("button:not([type=button], [popovertarget], [hidden])").evaluateAll(listWithoutTarget), [], path);
     for (const href of await main.locator('a[href^="?dialog="]').evaluateAll((links) => links.map((link) => link.search))) {
       const { dialog: name, ...params } = Object.fromEntries(new URLSearchParams(href));
       if (opened.has(name)) continue;

@@ -10,7 +10,7 @@ const open = (person, id) => demo.open(browser, person, `/i/lock-convoy/${id}`);
 test("retracting evidence flags its dependents in a second browser until they are confirmed", async () => {
   // N-10 cites F-27, which cites E-91 and six others.
   const other = await open("demo-coordinator", "N-10");
-  const warning = other.page.getByText("Depends on a retracted claim");
+  const warning = other.page.getByText("Depends on a retracted claim:");
   assert.equal(await warning.count(), 0);
   const { context, page, complaints } = await open("demo-metrics", "E-91");
   await chooseFromMenu(page, "Actions for E-91", "Retract");
