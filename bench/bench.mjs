@@ -189,8 +189,8 @@ await context.addInitScript(() => {
 });
 await page.goto(`${server.captured}/i/${slug}`);
 await hydrated(page);
-await page.keyboard.press("b");
-await page.keyboard.press("Home");
+await page.keyboard.press("[");
+await page.getByLabel("Recorded time").press("Home");
 await page.locator(".as-of .info").waitFor({ timeout: 60_000 });
 const steps = await page.evaluate(async () => {
   const slider = document.querySelector(".history-bar input[type=range]");
