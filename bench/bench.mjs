@@ -239,7 +239,7 @@ const opened = await page.evaluate(async () => {
     return took;
   };
   for (let round = 0; round < 20; round += 1) {
-    await follow("War room", "#note-text", "#note-text");
+    await follow("Overview", ".strip", ".strip");
     millis.push(await follow("Timeline", ".timeline svg", ".entries"));
   }
   return millis;

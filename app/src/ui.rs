@@ -19,6 +19,7 @@ pub(crate) mod pager;
 pub(crate) mod picker;
 pub mod prose;
 pub(crate) mod raw_text;
+pub(crate) mod refocus;
 pub(crate) mod reload;
 pub(crate) mod status;
 pub(crate) mod stream_context;

@@ -100,8 +100,8 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   await drawer.getByText("Improved (metric chosen afterwards)", { exact: true }).waitFor();
 
   // Only the series that changed gets its own chart, with its own normal range.
-  assert.deepEqual(await drawer.locator(".effect-charts figcaption").allInnerTexts(), ['{pod="kafka-d"}']);
-  const spec = await drawer.locator(".effect-charts [data-spec]").getAttribute("data-spec");
+  assert.deepEqual(await drawer.locator(".effect-charts figcaption code").allInnerTexts(), ['{pod="kafka-d"}']);
+  const spec = await drawer.locator(".effect-charts [data-spec]").first().getAttribute("data-spec");
   const { series } = await (await room.ada.get(spec)).json();
   assert.deepEqual(series[0].markArea.data[0].map(({ yAxis }) => yAxis), [11_870, 12_160]);
   assert.deepEqual(await findBarriers(page), []);

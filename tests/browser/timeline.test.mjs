@@ -134,8 +134,8 @@ test("pins and clusters also work without JavaScript", async (t) => {
   const page = await open(t);
   for (const id of ["M-8", "M-9"]) await pin(page, id, false).click();
   await pin(page, "M-9", true).waitFor();
-  await pin(page, "M-8", true).click();
-  await pin(page, "M-8", false).waitFor();
+  await pin(page, "M-8", true).press("Enter");
+  await pin(page, "M-8", false).and(page.locator(":focus")).waitFor();
 
   const plain = await openPage(browser, { javaScriptEnabled: false });
   await demo.enter(plain.context, "demo-coordinator");

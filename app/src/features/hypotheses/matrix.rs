@@ -12,6 +12,7 @@ use crate::ui::error::FormError;
 use crate::ui::form::{CommandSeed, command_id, form_error};
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
+use crate::ui::refocus::{focus_by_id, refocus_after_render};
 use crate::ui::status::{Tone, status};
 use crate::ui::submission::Submission;
 use ledger::apply::Touched;
@@ -25,7 +26,7 @@ use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::{Element, HtmlElement};
+use leptos::web_sys::Element;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Outlives the tab, so that reopening it cannot reuse a command ID.
@@ -101,31 +102,16 @@ struct Keyboard {
     matrix: Memo<Matrix>,
     rate: Submission<CommandResult>,
     seed: StoredValue<String>,
-    /// A rating reorders the table, and the focus has to follow this cell.
-    last_cell: StoredValue<Option<(HypothesisId, EvidenceId)>>,
 }
 
 impl Keyboard {
     fn new(context: PageContext, matrix: Memo<Matrix>) -> Self {
-        let last_cell = StoredValue::new(None);
-        Effect::new(move |_| {
-            matrix.track();
-            request_animation_frame(move || {
-                let is_rating = document()
-                    .active_element()
-                    .is_some_and(|focused| focused.matches("[data-cell]").unwrap_or(false));
-                if let Some(cell) = last_cell.try_get_value().flatten().filter(|_| is_rating) {
-                    focus_cell(cell);
-                }
-            });
-        });
         let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
         Self {
             context,
             matrix,
             rate: Submission::to::<RateEvidence>(),
             seed: StoredValue::new(seed),
-            last_cell,
         }
     }
 
@@ -147,10 +133,10 @@ impl Keyboard {
             Some((matrix.rows.get(row)?.hypothesis, matrix.columns.get(column)?.evidence))
         });
         let Some(cell) = cell else { return };
-        self.last_cell.set_value(Some(cell));
+
         match rating {
             Some((_, value)) => self.send(cell, value),
-            None => focus_cell(cell),
+            None => focus_by_id(&format!("{}-{}", cell.0, cell.1)),
         }
     }
 
@@ -172,13 +158,8 @@ fn position_of(event: &KeyboardEvent) -> Option<(usize, usize)> {
     Some((row.parse().ok()?, column.parse().ok()?))
 }
 
-fn focus_cell((hypothesis, evidence): (HypothesisId, EvidenceId)) {
-    if let Some(cell) = document().get_element_by_id(&format!("{hypothesis}-{evidence}")) {
-        let _ = cell.unchecked_ref::<HtmlElement>().focus();
-    }
-}
-
 fn render_table(matrix: &Matrix, cards: &[HypothesisCard], can_write: bool) -> AnyView {
+    refocus_after_render();
     let headers = matrix.columns.iter().map(|column| {
         view! { <th scope="col">{id_chip(column.evidence)} <p>{one_line(&column.title, 50)}</p></th> }
     });

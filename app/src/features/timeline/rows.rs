@@ -10,6 +10,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::InlineProse;
+use crate::ui::refocus::refocus_after_render;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use crate::ui::time::format_local;
@@ -60,6 +61,7 @@ pub(crate) fn render_entries(
     if entries.is_empty() {
         return empty_state(Icon::Clock, "No entries in this range", "Zoom out to see more.", None);
     }
+    refocus_after_render();
     let day_of = |entry: &EntryRow| entry.time(axis).at.day();
     let days = entries.chunk_by(|a, b| day_of(a) == day_of(b)).map(|day| {
         let rows = day.iter().map(|entry| render_entry(entry, axis, chips, can_write));
@@ -160,6 +162,7 @@ fn render_pin(id: MomentId, pinned: bool) -> AnyView {
             type="submit"
             class="icon-button"
             form=if pinned { UNPIN_FORM } else { PIN_FORM }
+            id=format!("pin-{id}")
             name="id"
             value=id.to_string()
             title="Include in post-mortem"
