@@ -18,6 +18,7 @@ pub(crate) mod page;
 pub(crate) mod pager;
 pub(crate) mod picker;
 pub mod prose;
+pub(crate) mod query_string;
 pub(crate) mod raw_text;
 pub(crate) mod refocus;
 pub(crate) mod reload;

@@ -32,6 +32,7 @@ test("retracting evidence flags its dependents in a second browser until they ar
 
 test("a finding is amended, fixed, disputed and then retracted by keyboard", async () => {
   const { context, page, complaints } = await open("demo-metrics", "F-29");
+  await page.getByText("1 source: Metrics").waitFor();
   for (const [action, name, text, submit, choice] of [
     ["Amend", "Finding", "The queue drained at 17:43.", "Amend"],
     ["Add reasoning", "Could not check", "Two brokers were offline.", "Save"],

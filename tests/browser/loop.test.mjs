@@ -90,7 +90,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   await ada.send("propose-hypothesis", { slug, text: "A broker is down.", observation: "All brokers are up.", stream: "prometheus" });
   await ada.send("take-question", { slug, question: "Q-2" });
   const { context, page, complaints } = await open(ada, `/i/${slug}/s/prometheus`);
-  await page.locator(".cm-content").fill("up");
+  await page.locator(".cm-content").fill("up%3600");
   const result = await runWithKey(page, "Control+Enter");
   await result.getByLabel("Finding", { exact: true }).fill("All eight are up.");
   assert.equal(await result.getByLabel("Question it answers").inputValue(), "Q-2");
@@ -109,6 +109,8 @@ test("a finding answers the question being worked on, and a test requires a verd
   await page.getByRole("link", { name: "Pod list" }).click();
   await page.getByRole("heading", { name: "Pod list" }).waitFor();
   assert.equal(await page.getByRole("article").count(), 1);
+  await page.reload();
+  assert.equal(await page.locator(".cm-content").innerText(), "up%3600");
   await context.close();
   assert.deepEqual(complaints, []);
 });

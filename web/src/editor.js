@@ -8,6 +8,7 @@ import {
   autocompletion,
   closeBrackets,
   closeBracketsKeymap,
+  closeCompletion,
   completionKeymap,
   completionStatus,
 } from "@codemirror/autocomplete";
@@ -80,7 +81,8 @@ export function enhance(textarea) {
 
 /** What every language shares. */
 function common(textarea) {
-  const send = () => {
+  const send = (view) => {
+    closeCompletion(view);
     textarea.form?.requestSubmit();
     return true;
   };

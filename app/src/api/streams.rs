@@ -56,7 +56,13 @@ impl StreamData {
             None => PageRequest::new(1, PREVIEW_ROWS),
         };
         let (findings, runs) = (request(selection.findings), request(selection.runs));
-        let workspace = build_workspace(state, names, viewer, &selection.stream, findings, runs)?;
+        let mut workspace =
+            build_workspace(state, names, viewer, &selection.stream, findings, runs)?;
+        for row in &mut workspace.history {
+            if let Some(title) = row.id.and_then(|id| state.title(id)) {
+                title.clone_into(&mut row.title);
+            }
+        }
         let expanded = (selection.evidence.into_iter().chain(workspace.latest))
             .filter_map(|id| evidence_page(state, names, viewer, id))
             .find(|record| record.stream.key == selection.stream)
@@ -122,13 +128,15 @@ pub async fn read_workspace(
     Ok(Page { frame: snapshot.frame, view: (data, examples) })
 }
 
-/// Keeps one readable query per title, preferring those that draw a chart over time.
+/// Keeps one readable query per title, preferring short range queries.
 #[cfg(feature = "ssr")]
 fn pick_examples(mut queries: Vec<Query>) -> Vec<Query> {
     const MAX_EXAMPLES: usize = 12;
     const MAX_TEXT_BYTES: usize = 500;
     let mut titles = std::collections::BTreeSet::new();
-    queries.sort_by_key(|query| matches!(query.ask, evidence::query::Ask::PromqlInstant { .. }));
+    queries.sort_by_key(|query| {
+        (matches!(query.ask, evidence::query::Ask::PromqlInstant { .. }), query.ask.text().len())
+    });
     queries.retain(|Query { ask, .. }| {
         ask.text().len() <= MAX_TEXT_BYTES && titles.insert(query_title(ask))
     });

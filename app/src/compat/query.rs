@@ -5,7 +5,7 @@ use crate::features::query::fields::Fields;
 #[doc(hidden)]
 impl Fields {
     pub fn of_address(query: &leptos_router::params::ParamsMap) -> Self {
-        Self::from_params(query)
+        Self::from_params(|name| query.get(name))
     }
 
     #[must_use]

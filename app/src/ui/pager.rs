@@ -1,5 +1,6 @@
 //! Links between the pages of a long list. The page number is a query parameter.
 
+use super::query_string::with_param;
 use ledger::view::paging::Paging;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_query_map};
@@ -23,11 +24,10 @@ pub(crate) fn Pager(
     /// The ID of the element at which the list begins.
     anchor: &'static str,
 ) -> impl IntoView {
-    let (path, query) = (use_location().pathname, use_query_map());
+    let location = use_location();
+    let (path, search) = (location.pathname, location.search);
     let url = move |number: usize| {
-        let mut query = query.get();
-        query.replace(items, number.to_string());
-        format!("{}{}#{anchor}", path.get(), query.to_query_string())
+        format!("{}{}#{anchor}", path.get(), with_param(&search.get(), items, &number.to_string()))
     };
     move || {
         let Paging { number, total, range, .. } = paging.get();

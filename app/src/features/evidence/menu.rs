@@ -124,6 +124,7 @@ fn list_exports(result: &ResultView) -> Vec<MenuItem> {
         (result.raw_bytes > 0)
             .then(|| MenuItem::external("Download raw data", format!("{url}/raw"))),
     );
+    items.extend(result.sha256.iter().map(|digest| MenuItem::copy("Copy SHA-256", digest)));
     items.extend(result.curl.iter().map(|curl| MenuItem::copy("Copy as curl", curl)));
     items.extend(result.link_out.iter().map(|url| MenuItem::external("Open in the source", url)));
     items

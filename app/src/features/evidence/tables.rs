@@ -5,24 +5,24 @@ use api::records::SeriesRow;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use leptos::prelude::*;
 
-/// One row of statistics per series.
+/// One row per series: its value for an instant query, otherwise its statistics.
 pub(super) fn render_series(series: &[SeriesRow], total: u64) -> AnyView {
-    let statistics = ["Min", "Max", "Last", "Points", "Gaps", "NaN or Inf"];
-    let columns = std::iter::once(Column::new("Series", ColumnRole::Key))
-        .chain(statistics.map(|name| Column::new(name, ColumnRole::Value)))
+    let is_instant = series.iter().all(|row| row.points == 1);
+    let names: &[&str] = if is_instant {
+        &["Value"]
+    } else {
+        &["Last", "Min", "Max", "Points", "Gaps", "NaN or Inf"]
+    };
+    let columns: Vec<_> = std::iter::once(Column::new("Series", ColumnRole::Key))
+        .chain(names.iter().map(|name| Column::new(*name, ColumnRole::Value)))
         .collect();
     let to_cells = |row: &SeriesRow| {
-        let values = [&row.name, &row.lowest, &row.highest, &row.last].map(String::clone);
-        values
-            .into_iter()
-            .chain([row.points, row.gaps, row.odd].map(grouped))
-            .map(Cell::Text)
-            .collect()
+        let values = [&row.name, &row.last, &row.lowest, &row.highest].map(String::clone);
+        let counts = [row.points, row.gaps, row.odd].map(grouped);
+        values.into_iter().chain(counts).take(columns.len()).map(Cell::Text).collect()
     };
-    render_table(
-        &Table { columns, rows: series.iter().map(to_cells).collect(), total: None },
-        total,
-    )
+    let rows = series.iter().map(to_cells).collect();
+    render_table(&Table { columns, rows, total: None }, total)
 }
 
 /// `total` is the number of rows before the table was shortened.

@@ -17,6 +17,7 @@ use crate::ui::status::{Tone, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use ledger::event::Amendment;
+use ledger::rules::Absence;
 use ledger::view::chip::Chips;
 use ledger::view::finding::{EarlierText, FindingPage, FindingView, FixView};
 use leptos::prelude::*;
@@ -30,6 +31,7 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     let id = finding.id;
     let (actions, properties) = (render_actions(&finding), render_properties(&finding, chips));
     let is_retracted = finding.fallen.is_some();
+    let unverified = finding.absence.filter(|absence| !matches!(absence, Absence::Proven { .. }));
     let text = finding.text;
     let sections = [
         ("Reasoning", finding.reasoning),
@@ -42,7 +44,7 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
             <div class="claim" class:is-retracted=is_retracted><Prose text chips/></div>
             {finding.fallen.map(|retraction| beside_view(retraction, chips))}
             {finding.marked.map(|warning| marked_view(id, warning, chips))}
-            {finding.absence.map(|absence| explain_absence(absence, chips))}
+            {unverified.map(|absence| explain_absence(absence, chips))}
             {properties}
             {actions}
         </div>

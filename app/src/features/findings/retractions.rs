@@ -8,7 +8,7 @@ use crate::features::items::details::{
 use crate::format::span;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::icon::Icon;
-use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::prose::InlineProse;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::view::chip::Chips;
@@ -64,10 +64,7 @@ fn render_row(row: RetractionRow, chips: Signal<Chips>) -> AnyView {
 pub fn render_retraction_page(page: RetractionPage, context: StreamContext) -> AnyView {
     let (row, chips) = (page.row, context.chips);
     let mut list = Properties::default();
-    list.add_view(
-        "Claim",
-        view! { <Chip id=row.fallen chips/> " " <s><InlineProse text=row.claim chips/></s> },
-    );
+    list.add_view("Reason", view! { <InlineProse text=row.why chips/> });
     if let Some(stream) = &row.stream {
         list.add_view("Stream", stream_link(stream));
     }
@@ -76,7 +73,10 @@ pub fn render_retraction_page(page: RetractionPage, context: StreamContext) -> A
         list.add_view("Why believed", view! { <InlineProse text=row.believed chips/> });
     }
     view! {
-        <div class="stack"><div class="claim"><Prose text=row.why chips/></div> {list.render()}</div>
+        <p class="claim">
+            <Chip id=row.fallen chips/> " " <s><InlineProse text=row.claim chips/></s>
+        </p>
+        {list.render()}
         {render_section("Refuted by", render_evidence_list(row.id, page.killed_by, chips))}
         {render_dependents("Left without support", &page.rests, chips)}
         {render_dependents("Still has other support", &page.leans, chips)}

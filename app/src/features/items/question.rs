@@ -21,8 +21,9 @@ pub fn render_question_page(page: QuestionPage, context: StreamContext) -> AnyVi
     let (row, chips) = (page.row, context.chips);
     let (id, text) = (row.id, row.text.clone());
     let (properties, expected) = (render_properties(&row, chips), render_expected(&row, chips));
-    let test =
-        row.refutes.map(|id| view! { <p class="meta"><Chip id chips/> " is ruled out if:"</p> });
+    // A test is worded as an observation, which must not be mistaken for a fact.
+    let test = (row.refutes.is_some() && !text.0.ends_with('?'))
+        .then(|| view! { <p class="meta">"Check whether:"</p> });
     let answers = page.answers.into_iter().map(|answer| render_answer(id, answer, chips));
     let runs = page.chain.map(|chain| {
         let rows = render_runs(std::iter::once(chain.latest).chain(chain.earlier).collect(), chips);
@@ -56,7 +57,7 @@ fn render_properties(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
     }
     if let Some(id) = row.refutes {
         let text = move || Some(chips.read().get(&id.into())?.text.clone());
-        list.add_view("Hypothesis", text);
+        list.add_view("Tests", view! { <Chip id chips/> " " {text} });
     }
     list.add_view("Stream", stream_link(&row.stream));
     list.add_view("Asked by", (row.asked.by.name.clone(), ", ", short_time(row.asked.at)));

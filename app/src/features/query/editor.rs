@@ -202,10 +202,10 @@ fn QueryText(draft: Draft, help_url: String) -> impl IntoView {
         }
     });
     let placeholder = move || match syntax.get().as_str() {
-        "promql" => "sum by (code) (rate(http_requests_total[5m]))",
-        "json" => r#"{"query": {"match": {"message": "timeout"}}}"#,
-        "esql" => "FROM logs-* | STATS COUNT(*) BY level",
-        _ => "level:ERROR AND timeout",
+        "promql" => "e.g. sum by (code) (rate(http_requests_total[5m]))",
+        "json" => r#"e.g. {"query": {"match": {"message": "timeout"}}}"#,
+        "esql" => "e.g. FROM logs-* | STATS COUNT(*) BY level",
+        _ => "e.g. level:ERROR AND timeout",
     };
     view! {
         <div class="query-text">

@@ -5,7 +5,7 @@ use evidence::query::{Ask, Query, SourceKind};
 use evidence::time::{Micros, Window};
 use ledger::id::QuestionId;
 use leptos::prelude::*;
-use leptos_router::params::ParamsMap;
+use leptos_router::location::Url;
 
 /// The unparsed fields of the query form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -66,8 +66,8 @@ impl Fields {
         Self { from: moment_text(window.start), to: moment_text(window.end), ..Self::default() }
     }
 
-    pub(crate) fn from_params(query: &ParamsMap) -> Self {
-        let field = |name: &str| query.get(name).unwrap_or_default();
+    pub(crate) fn from_params(find: impl Fn(&str) -> Option<String>) -> Self {
+        let field = |name: &str| find(name).unwrap_or_default();
         Self {
             language: field("language"),
             text: field("text"),
@@ -90,21 +90,14 @@ impl Fields {
         self
     }
 
-    pub(crate) fn to_params(&self) -> ParamsMap {
-        let mut params = ParamsMap::new();
-        for (name, value) in self.named().into_iter().filter(|(_, value)| !value.is_empty()) {
-            params.insert(name, value.to_owned());
-        }
-        params
-    }
-
     /// The query string that opens a stream page with these fields.
     pub(crate) fn to_url(&self, question: Option<QuestionId>) -> String {
-        let mut params = self.to_params();
-        if let Some(question) = question {
-            params.insert("q", question.to_string());
-        }
-        params.to_query_string()
+        let pairs: Vec<_> = (self.named().into_iter())
+            .filter(|(_, value)| !value.is_empty())
+            .map(|(name, value)| format!("{name}={}", Url::escape(value)))
+            .chain(question.map(|id| format!("q={id}")))
+            .collect();
+        format!("?{}", pairs.join("&"))
     }
 
     /// The name and value of each field.
@@ -231,7 +224,7 @@ mod tests {
         let query = Query {
             ask: Ask::QueryString {
                 index: "logs-*".into(),
-                text: "a AND \"b c\" & d=1".into(),
+                text: "a AND \"b c\" & d=1%20+".into(),
                 time_field: "@timestamp".into(),
                 size: 50,
             },
@@ -239,14 +232,7 @@ mod tests {
         };
         let fields = Fields::of(&query);
         let url = fields.to_url(Some(QuestionId(9)));
-        let pairs: Vec<(String, String)> = url
-            .trim_start_matches('?')
-            .split('&')
-            .filter_map(|pair| pair.split_once('='))
-            .map(|(name, value)| (name.to_owned(), leptos_router::location::Url::unescape(value)))
-            .collect();
-        let named =
-            |name: &str| pairs.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
-        assert_eq!((named("text"), named("q")), (Some(fields.text), Some("Q-9".into())));
+        let find = |name: &str| crate::ui::query_string::find_param(&url[1..], name);
+        assert_eq!((Fields::from_params(find), find("q")), (fields, Some("Q-9".into())));
     }
 }

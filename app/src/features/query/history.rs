@@ -4,11 +4,12 @@ use crate::ui::chip::Chip;
 use crate::ui::icon::Icon;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::pager::Pager;
+use crate::ui::query_string::{find_param, with_param};
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use evidence::display::query_title;
-use evidence::query::Ask;
+use evidence::query::SourceKind;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::paging::Paging;
@@ -16,10 +17,9 @@ use ledger::view::parts::{ResultDisplay, ResultKind};
 use ledger::view::stream::TryRow;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
-use leptos_router::params::ParamsMap;
+use leptos_router::hooks::use_location;
 
-/// Longer queries are listed by title.
+/// Longer PromQL queries are listed by title.
 const MAX_QUERY_BYTES: usize = 200;
 
 #[component]
@@ -28,13 +28,13 @@ pub(crate) fn History(
     expanded: Memo<Option<EvidenceId>>,
     selected: RwSignal<Option<EvidenceId>>,
 ) -> impl IntoView {
-    let (chips, query) = (expect_context::<StreamContext>().chips, use_query_map());
+    let (chips, search) = (expect_context::<StreamContext>().chips, use_location().search);
     let rows = Memo::new(move |_| workspace.read().history.clone());
     let paging = Memo::new(move |_| workspace.read().history_paging.clone());
     let render = move |row: TryRow| {
         let label = render_label(&row);
         let Some(id) = row.id else { return render_row(row, label, false, chips) };
-        let url = with_param(query, "e", id.to_string());
+        let url = with_param(&search.get(), "e", &id.to_string());
         let link = view! { <a href=url on:click=move |_| selected.set(Some(id))>{label}</a> };
         render_row(row, link.into_any(), expanded.get() == Some(id), chips)
     };
@@ -65,27 +65,22 @@ pub(crate) fn ListFooter(
     /// The name of the page parameter, and the ID of the list's element.
     items: &'static str,
 ) -> impl IntoView {
-    let query = use_query_map();
+    let search = use_location().search;
     let view_all = move || {
-        let url = format!("{}#{items}", with_param(query, items, "1".to_owned()));
+        let url = format!("{}#{items}", with_param(&search.get(), items, "1"));
         view! { <a class="link" href=url>{format!("View all {}", paging.read().total)}</a> }
     };
+    let is_paged = move || find_param(&search.get(), items).is_some();
     let has_more = move || paging.with(|paging| paging.range.len() < paging.total);
     view! {
         <Show when=has_more>
             <div class="card-footer">
-                <Show when=move || query.read().get_str(items).is_some() fallback=view_all>
+                <Show when=is_paged fallback=view_all>
                     <Pager paging items anchor=items/>
                 </Show>
             </div>
         </Show>
     }
-}
-
-fn with_param(query: Memo<ParamsMap>, name: &'static str, value: String) -> String {
-    let mut query = query.get();
-    query.replace(name, value);
-    query.to_query_string()
 }
 
 pub(crate) fn render_runs(rows: Vec<TryRow>, chips: Signal<Chips>) -> AnyView {
@@ -116,8 +111,11 @@ fn render_row(row: TryRow, label: AnyView, is_current: bool, chips: Signal<Chips
 }
 
 fn render_label(row: &TryRow) -> AnyView {
-    let title = match row.query.as_ref().map(|query| &query.ask) {
-        Some(ask) if matches!(ask, Ask::QueryDsl { .. }) || row.title.len() > MAX_QUERY_BYTES => {
+    let untitled = row.query.as_ref().map(|query| &query.ask).filter(|ask| ask.text() == row.title);
+    let title = match untitled {
+        Some(ask)
+            if ask.source_kind() == SourceKind::Prometheus && row.title.len() > MAX_QUERY_BYTES =>
+        {
             query_title(ask)
         }
         Some(_) => return view! { <code class="truncate">{row.title.clone()}</code> }.into_any(),

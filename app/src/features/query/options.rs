@@ -105,7 +105,7 @@ pub(super) fn PredictionFields(
             name="expects"
             label="Prediction (optional)"
             value=prediction
-            placeholder="5 ms ± 1, falls, A > B"
+            placeholder="e.g. 5 ms ± 1, falls, A > B"
         />
         {select}
     }

@@ -78,8 +78,9 @@ pub(super) fn render_access(
         .into_any(),
         _ => {
             let fields = (hidden("stream", &card.key), hidden("owner", page.me().0));
+            let action = Submission::to::<OwnStream>();
             view! {
-                <CommandForm action={Submission::to::<OwnStream>()} name="take-stream">
+                <CommandForm action name="take-stream" answers_here=true>
                     {fields} <button class="button primary">"Take this stream"</button>
                 </CommandForm>
             }

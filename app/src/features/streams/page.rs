@@ -17,6 +17,7 @@ use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::query_string::find_param;
 use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;
 use api::records::{Page, ParsedPaste, SourceCard};
@@ -27,7 +28,8 @@ use ledger::view::question::QuestionRow;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
-use leptos_router::hooks::{use_navigate, use_params_map, use_query_map};
+use leptos_router::hooks::{use_location, use_navigate, use_params_map, use_query_map};
+use leptos_router::location::Url;
 use leptos_router::params::ParamsMap;
 use serde::{Deserialize, Serialize};
 
@@ -189,31 +191,37 @@ fn Editor(
     question: Memo<Option<QuestionRow>>,
     examples: Vec<Query>,
 ) -> impl IntoView {
-    let (params, navigate) = (use_query_map(), use_navigate());
+    let (search, navigate) = (use_location().search, use_navigate());
     let kind = source.read_untracked().kind;
-    let linked = Memo::new(move |_| Fields::from_params(&params.read()).for_source(kind));
+    let linked = Memo::new(move |_| {
+        Fields::from_params(|name| find_param(&search.get(), name)).for_source(kind)
+    });
     let pasted = use_context::<Pasted>().and_then(|pasted| {
         let found = extract_query(pasted.0.as_ref()?)?;
         fits_source(found, &source.read_untracked()).then(|| Fields::of(found.0))
     });
-    let draft = Draft::new(pasted.unwrap_or_else(|| linked.get_untracked()));
+    // A recording answers only its own queries, so start with one of them.
+    let example =
+        examples.first().filter(|_| linked.read_untracked().text.is_empty()).map(Fields::of);
+    let draft = Draft::new(pasted.or(example).unwrap_or_else(|| linked.get_untracked()));
     let sent = StoredValue::new(Fields::default());
     let follow_link = move |fields: &Fields, _: Option<&Fields>, _| {
-        if !fields.text.is_empty() && *fields != sent.get_value() {
+        let is_own_navigation = *fields == std::mem::take(&mut *sent.write_value());
+        if !fields.text.is_empty() && !is_own_navigation {
             draft.put(fields.clone());
         }
     };
     Effect::watch(move || linked.get(), follow_link, false);
     let on_sent = Callback::new(move |fields: Fields| {
-        let mut url = fields.to_params();
-        for name in ["q", "findings", "list"] {
-            if let Some(value) = params.read_untracked().get(name) {
-                url.insert(name, value);
-            }
-        }
-        sent.set_value(Fields::from_params(&url));
+        let search = search.get_untracked();
+        let kept = ["q", "findings", "list"].map(|name| {
+            find_param(&search, name).map(|value| format!("&{name}={}", Url::escape(&value)))
+        });
+        let mut url = fields.to_url(None);
+        url.extend(kept.into_iter().flatten());
+        sent.set_value(fields);
         let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
-        navigate(&url.to_query_string(), options);
+        navigate(&url, options);
     });
     let windows = Signal::derive(move || NamedWindows {
         incident: None,
