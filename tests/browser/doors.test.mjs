@@ -330,6 +330,8 @@ const queries = [
 ];
 // Routes outside an incident.
 const siteRoutes = [
+  // These accept only API tokens, whatever the session.
+  ...["/mcp", "/api/v1/incidents"].map((path) => [path, everyone(401)]),
   ["/account", ACCOUNTS.with(0, 303)],
   ...["/admin/users", "/admin/sources"].map((path) => [path, ADMINS.with(0, 303)]),
   ...["/", "/new", "/search"].map((path) => [path, SIGNED_IN_PAGE]),

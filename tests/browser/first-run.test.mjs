@@ -75,7 +75,7 @@ test("the printed link creates one administrator, who gets a first chart in a fe
       return Object.values(state.evidence).find(({ what: { run } }) => run.query.ask.text === query && run.progress.answered);
     });
     assert.match(result.what.run.progress.answered.summary.headline.text, /^4\b/);
-    await page.locator(`#${result.id} .chart :is(svg, canvas)`).first().waitFor();
+    await page.getByRole("article", { name: `Evidence ${result.id}` }).locator(".chart svg").first().waitFor();
     assert.deepEqual(complaints, []);
   } finally {
     server.kill();

@@ -68,11 +68,12 @@ pub async fn change_password(
     set_session_cookie(&cookie)
 }
 
-/// A POST request, to keep the secret out of access logs.
+/// A POST request, to keep the secret out of access logs. `None` if the backend has no previews.
 #[server(prefix = "/rpc", endpoint = "preview-invitation", output = Text)]
-pub async fn preview_invitation(secret: String) -> Result<InvitationPreview, ApiError> {
+pub async fn preview_invitation(secret: String) -> Result<Option<InvitationPreview>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration()?.preview_invitation(&session, &secret).await
+    let Ok(administration) = backend.administration() else { return Ok(None) };
+    administration.preview_invitation(&session, &secret).await.map(Some)
 }
 
 /// Follows a join link. An account stays signed in; anyone else becomes a guest called `name`.

@@ -29,7 +29,8 @@ pub async fn read_people(
 #[server(prefix = "/rpc", endpoint = "colleagues", input = GetUrl, output = Text)]
 pub async fn list_colleagues() -> Result<Vec<Colleague>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.administration()?.list_colleagues(&session).await
+    let Ok(administration) = backend.administration() else { return Ok(Vec::new()) };
+    administration.list_colleagues(&session).await
 }
 
 /// Opens an incident and adds `members` as investigators.

@@ -42,7 +42,8 @@ impl PageContext {
         });
         let header = self.header.read();
         let is_past = use_context::<Live>().is_some_and(|live| live.past.is_on());
-        !(has_reader_link || is_past || header.read_only || header.me.role == Some(Role::Reader))
+        let is_reader = header.me.role.map_or(has_reader_link, |role| role == Role::Reader);
+        !(is_reader || is_past || header.read_only)
     }
 
     /// Whether to offer the coordinator's controls.

@@ -37,8 +37,15 @@ pub fn JoinPage() -> impl IntoView {
     }
 }
 
-fn join_form(secret: &str, invitation: InvitationPreview, account: Option<String>) -> AnyView {
-    let access = format!("Guests get {} access. ", role_word(invitation.role));
+fn join_form(
+    secret: &str,
+    invitation: Option<InvitationPreview>,
+    account: Option<String>,
+) -> AnyView {
+    let access =
+        invitation.as_ref().map(|link| format!("Guests get {} access. ", role_word(link.role)));
+    let inviter = invitation.as_ref().map(|link| format!("{} invited you to", link.invited_by));
+    let title = invitation.map_or_else(|| "Join the incident".to_owned(), |link| link.title);
     let sign_in = format!("/sign-in?next=/join/{secret}");
     let controls = match account {
         Some(name) => {
@@ -55,8 +62,8 @@ fn join_form(secret: &str, invitation: InvitationPreview, account: Option<String
     let fields = (hidden("secret", secret), controls).into_any();
     view! {
         <div>
-            <p class="meta">{invitation.invited_by} " invited you to"</p>
-            <h1>{invitation.title}</h1>
+            <p class="meta">{inviter}</p>
+            <h1>{title}</h1>
         </div>
         {session_form(Submission::to::<Join>(), fields)}
     }
