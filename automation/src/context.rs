@@ -4,10 +4,11 @@ use crate::auth::Client;
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
 use api::backend::{Backend, Session};
+use api::error::ApiError;
 use api::records::AgentRole;
 use engine::Engine;
 use evidence::time::{Micros, Window, parse_timestamp, parse_window};
-use ledger::actor::Names;
+use ledger::actor::{Actor, Names};
 use ledger::command::{Command, CommandResult};
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, StreamKey};
 use ledger::state::{State, Stream};
@@ -62,6 +63,10 @@ impl Context {
 
     pub fn session(&self) -> &Session {
         &self.client.caller.session
+    }
+
+    pub fn actor(&self) -> Result<&Actor, ApiError> {
+        self.session().me.as_ref().map(|me| &me.actor).ok_or(ApiError::SignIn)
     }
 
     pub async fn execute(&self, command: Command) -> Result<CommandResult, Problem> {

@@ -27,6 +27,10 @@ use tokio::sync::watch;
 /// The limit on JSON request bodies. Larger files go through the upload route.
 const MAX_REQUEST_BYTES: usize = 4 * 1024 * 1024;
 
+/// Marks a response that is so small that compression would cost more time than it saves.
+#[derive(Clone, Copy)]
+pub struct Uncompressed;
+
 /// Serves `/mcp` and `/api/v1`. Waiting requests return early once `stopped` becomes true.
 pub fn router(
     engine: &Engine,

@@ -45,7 +45,7 @@ pub(crate) fn routes(public_url: &str) -> Router {
         StreamableHttpService::new(|| Ok(Server), Arc::new(NeverSessionManager::default()), config);
     let handle = move |Extension(client): Extension<Client>, request: Request| async move {
         match client.agent_role() {
-            Some(_) => Ok(service.handle(request).await),
+            Some(_) => Ok((Extension(crate::Uncompressed), service.handle(request).await)),
             None => Err(refuse_personal_token()),
         }
     };

@@ -6,7 +6,6 @@ use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use crate::shorten::remove_nulls;
-use api::backend::Backend;
 use api::plan::INSTANT;
 use api::records::{RunForm, RunStarted};
 use evidence::query::SourceKind;
@@ -184,9 +183,9 @@ async fn run_control(
 }
 
 async fn submit(mut context: Context, form: RunForm, wait_secs: u64) -> Result<Evidence, Problem> {
-    let command_id = context.command_id.clone();
+    let incident = (&context.ledger, context.state.as_ref());
     let started =
-        Backend::run(context.engine(), context.session(), &context.slug, command_id, form).await?;
+        context.engine().run(context.actor()?, incident, &context.command_id, form).await?;
     let id = require_queued(started)?;
     context.wait_until(wait_secs, &|state| !is_pending(state, id)).await?;
     describe_run(&context, id, None).await

@@ -55,7 +55,7 @@ pub(super) struct Evidence {
     id: String,
     stream: String,
     outcome: Option<Outcome>,
-    /// The query as it was sent, with absolute times.
+    /// The query as it was sent, with absolute times. Only on the first page.
     request: Option<QuerySpec>,
     executed_at: Option<String>,
     duration_ms: Option<i64>,
@@ -107,6 +107,7 @@ pub(super) async fn describe_run(
         return Ok(result);
     }
     let is_first_page = series.is_none() && context.pager.cursor.is_none();
+    result.request.take_if(|_| !is_first_page);
     let limit = context.pager.limit.or(is_first_page.then_some(TOP_ROWS));
     let (pager, query) = (Pager { limit, ..context.pager }.reserve(&result), run.query.clone());
     let reduce = move |data| page_data(data, &query, series, pager);

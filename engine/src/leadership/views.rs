@@ -26,6 +26,11 @@ pub struct View {
 }
 
 impl View {
+    /// The sections with their complete tables.
+    pub fn sections(&self) -> &[LeadershipSection] {
+        &self.sections
+    }
+
     /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.
     pub fn chart(&self, part: &str, broker: &str) -> Result<String, ApiError> {
         self.analysis.chart(part, broker).ok_or(ApiError::Missing)

@@ -22,7 +22,7 @@ use api::backend::Backend;
 use app::App;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
-use axum::http::{HeaderName, HeaderValue, StatusCode, header};
+use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
 use axum::response::Response;
 use axum::routing::{get, put};
 use axum::{Router, middleware};
@@ -34,7 +34,7 @@ use sources::config::AutomationConfig;
 use std::sync::Arc;
 use tokio::sync::watch;
 use tower_http::CompressionLevel;
-use tower_http::compression::CompressionLayer;
+use tower_http::compression::{CompressionLayer, DefaultPredicate, Predicate};
 use tower_http::limit::RequestBodyLimitLayer;
 use tower_http::set_header::SetResponseHeaderLayer;
 
@@ -143,7 +143,11 @@ pub(crate) fn build_router(
     isolation::isolate(routes)
         .layer(middleware::from_fn_with_state(state.clone(), metrics::count))
         // Pages are compressed per request, so speed is worth a third more bytes.
-        .layer(CompressionLayer::new().quality(CompressionLevel::Fastest))
+        .layer(
+            CompressionLayer::new()
+                .quality(CompressionLevel::Fastest)
+                .compress_when(DefaultPredicate::new().and(allows_compression)),
+        )
         .layer(header_layer(header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
         .layer(header_layer(header::REFERRER_POLICY, "same-origin"))
         .layer(header_layer(header::X_FRAME_OPTIONS, "DENY"))
@@ -165,6 +169,10 @@ async fn not_found<View: IntoView + 'static>(
     let mut response = leptos_axum::render_app_async_with_context(context, document)(request).await;
     *response.status_mut() = StatusCode::NOT_FOUND;
     response
+}
+
+fn allows_compression(_: StatusCode, _: Version, _: &HeaderMap, extensions: &Extensions) -> bool {
+    extensions.get::<automation::Uncompressed>().is_none()
 }
 
 fn header_layer(name: HeaderName, value: &'static str) -> SetResponseHeaderLayer<HeaderValue> {

@@ -7,7 +7,6 @@ use crate::operations::source::find_source;
 use crate::problem::{Problem, ProblemCode};
 use api::backend::Backend;
 use api::consumer_groups::ConsumerGroupsQuery;
-use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::{LeadershipQueryForm, QueueMapQueryForm};
 use ledger::id::{EvidenceId, StreamKey};
@@ -81,7 +80,7 @@ pub(super) async fn run(
 ) -> Result<CollectedEvidence, Problem> {
     input.check_options()?;
     let (stream, source) = find_source(&context, input.stream.clone())?;
-    let actor = context.session().me.as_ref().ok_or(ApiError::SignIn)?.actor.clone();
+    let actor = context.actor()?.clone();
     // The lookups of metric names wait in the source's queue too.
     let admission = context.engine().admit_query(&actor, &source.name)?;
     let (ids, hint) = match input.analysis {

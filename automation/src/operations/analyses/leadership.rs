@@ -46,8 +46,6 @@ struct Section {
     /// Missing data and assumptions.
     warnings: Vec<String>,
     table: Option<Table>,
-    /// Set if the table holds only the first rows.
-    total_rows: Option<usize>,
     /// Cite these in findings.
     evidence: Vec<String>,
 }
@@ -71,6 +69,17 @@ pub(super) async fn analyze(
     if let Some(error) = page.unread {
         return Err(error.into());
     }
+    // The page has only the first rows of each table.
+    let mut sections = page.sheets;
+    if !sections.is_empty() {
+        let view = context.engine().leadership_view(
+            &context.ledger,
+            &context.state,
+            None,
+            page.ask.clone(),
+        );
+        sections = view.await?.sections().to_vec();
+    }
     Ok(Leadership {
         at: non_empty(&page.ask.at),
         summary: non_empty(&page.said).unwrap_or_else(|| NO_EVIDENCE.to_owned()),
@@ -82,20 +91,25 @@ pub(super) async fn analyze(
                 missed.asked.rfc3339()
             )
         }),
-        sections: page.sheets.into_iter().map(Section::from).collect(),
+        sections: sections.into_iter().map(Section::from).collect(),
     })
 }
 
 impl From<LeadershipSection> for Section {
-    fn from(section: LeadershipSection) -> Self {
-        let table = section.table.as_ref();
+    fn from(mut section: LeadershipSection) -> Self {
+        if let Some(history) = section.table.as_mut().filter(|table| table.is_over_time()) {
+            history.rows.dedup_by(|later, earlier| later.get(1..) == earlier.get(1..));
+            section.about.push_str(
+                " The table lists only changes. Brokers are scraped at different times, so a row \
+                 during a change can mix old and new counts.",
+            );
+        }
         Self {
             title: section.title,
             scope: section.about,
             summary: section.said,
             warnings: section.remarks,
-            total_rows: table.filter(|table| table.rows.len() < section.rows).map(|_| section.rows),
-            table: table.map(format_table),
+            table: section.table.as_ref().map(format_table),
             evidence: to_strings(section.cites),
         }
     }

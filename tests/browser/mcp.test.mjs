@@ -1,0 +1,100 @@
+// MCP results on the recording of a real Kafka cluster. Expected values are from its INDEX.md.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { connectBridge, connectHttp, createToken } from "./agents.mjs";
+import { RECORDING, serveRecording } from "./prometheus.mjs";
+import { startRoom } from "./stub.mjs";
+
+let prometheus, room, agent;
+const time = (clock) => `2026-12-24T${clock}Z`;
+const WHOLE = { from: time("23:37:40"), to: time("23:48:35") };
+
+before(async () => {
+  prometheus = await serveRecording();
+  room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+  agent = await connectHttp(room.address, createToken(room.data, "Metrics", { incident: room.slug, stream: "prometheus" }));
+});
+after(async () => {
+  await agent?.client.close();
+  await room?.stop();
+  await prometheus?.stop();
+});
+
+/** Follows the cursors from a first page and collects one field of `data`. */
+async function readAll(page, field, args = {}) {
+  if (!page.next_cursor) return page.data[field];
+  const next = await agent.call("get_evidence", { id: page.id, cursor: page.next_cursor, ...args });
+  return [...page.data[field], ...(await readAll(next, field, args))];
+}
+
+async function attach(path) {
+  const bytes = await readFile(`${RECORDING}/${path}`);
+  return { bytes, ...(await agent.call("attach_evidence", { title: path, file_name: path.split("/")[1], base64: bytes.toString("base64") })) };
+}
+
+test("the leadership analysis shows both outages and where the partitions went", async () => {
+  await agent.call("run_analysis_queries", { analysis: "leadership", ...WHOLE });
+  const { summary, sections, shortened } = await agent.call("analyze_leadership", { at: time("23:40:55"), compare_at: time("23:40:00") });
+  assert.match(summary, /Did not report: broker-23/);
+  assert.equal(shortened, undefined);
+  const rowsOf = (column) => sections.find(({ table }) => table?.columns.includes(column)).table.rows;
+  assert.deepEqual(rowsOf("change").map((row) => row.at(-1)), [9, 7, -27, 11]);
+  const complete = rowsOf("UTC").map((row) => row.slice(1)).filter((leaders) => leaders.reduce((sum, led) => sum + led) === 204);
+  assert.deepEqual(complete, [[28, 30, 27, 119], [37, 37, 0, 130], [28, 30, 27, 119], [0, 43, 33, 128]]);
+});
+
+test("the pages of a large result hold the statistics of every series", async () => {
+  const query = "kafka_network_requestmetrics_totaltimems";
+  const parameters = new URLSearchParams({ query, start: WHOLE.from, end: WHOLE.to, step: "30s" });
+  const { result } = (await (await fetch(`${prometheus.url}/api/v1/query_range?${parameters}`)).json()).data;
+  const first = await agent.call("run_query", { query, step: "30s", ...WHOLE });
+  assert.deepEqual([first.data.series.length, first.data.total], [10, result.length]);
+  const expected = result.map(({ metric, values }) => {
+    const numbers = values.map(([, value]) => Number(value));
+    return [metric, numbers.length, Math.min(...numbers), Math.max(...numbers)];
+  });
+  const found = (await readAll(first, "series")).map(({ labels, points, min, max }) => [{ ...first.data.common_labels, ...labels }, points, min, max]);
+  assert.deepEqual(found, expected.sort((a, b) => b[3] - a[3]));
+});
+
+test("zero, no data and failure are different outcomes", async () => {
+  for (const [query, outcome] of [["up * 0", "zero"], ["missing", "no_data"], ["up + on(job) up", "failed"]]) {
+    assert.equal((await agent.call("run_query", { query, to: time("23:39:00") })).outcome, outcome);
+  }
+});
+
+test("the request path finds the hot broker, and a playbook the stopped one", async () => {
+  const windows = { from: time("23:42:20"), to: time("23:43:45"), healthy_from: time("23:38:00"), healthy_to: time("23:40:00") };
+  await agent.call("run_analysis_queries", { analysis: "request_path", ...windows });
+  assert.match((await agent.call("analyze_request_path")).summary, /^broker-22/);
+  await agent.call("run_analysis_queries", { analysis: "playbooks", from: time("23:40:45"), to: time("23:41:45") });
+  const { checks } = (await agent.call("analyze_playbooks")).playbooks.find(({ id }) => id === "broker-loss");
+  const { status, value } = checks.find(({ title }) => title.includes("preferred"));
+  assert.deepEqual([status, value], ["matched", 27]);
+});
+
+test("an attached file is analyzed and can be searched", async () => {
+  const { id, bytes } = await attach("dumps/convoy-2-broker24.txt.gz");
+  const [lock] = (await agent.call("get_evidence", { id })).attachment.analysis.dumps[0].contended_locks;
+  assert.deepEqual([lock.id, lock.waiters], ["0x00000000e68c3058", 9]);
+  const contains = "kafka";
+  const lines = await readAll(await agent.call("get_evidence", { id, contains }), "lines", { contains });
+  assert.deepEqual(lines.map(({ text }) => text), String(gunzipSync(bytes)).split("\n").filter((line) => /kafka/i.test(line)));
+
+  await attach("cli/storm-state-1.txt");
+  assert.deepEqual((await agent.call("analyze_consumer_groups")).tables[0].table.rows[0].slice(0, 2), ["courier-dispatch", "Stable"]);
+});
+
+test("an oversized line is marked as shortened, and can be read whole", async () => {
+  const text = "é".repeat(30_000);
+  const { id } = await agent.call("attach_evidence", { title: "One line", text });
+  assert.ok((await agent.call("get_evidence", { id })).shortened.fields.includes("text"));
+  assert.equal((await agent.call("get_evidence", { id, max_bytes: 100_000 })).data.lines[0].text, text);
+});
+
+test("the stdio bridge reports a refused token", async () => {
+  await assert.rejects(connectBridge(room.address, "inq_unknown"), /401.*expired or revoked/);
+});
