@@ -54,7 +54,7 @@ async function submit(page, button, fields = {}) {
 async function runQuery(page, query, id) {
   await page.locator(".cm-content").fill(query);
   await page.keyboard.press("Control+Enter");
-  const card = page.locator(`article#${id}`);
+  const card = page.getByRole("article", { name: `Evidence ${id}` });
   await card.getByRole("textbox", { name: "Finding" }).waitFor();
   return card;
 }
@@ -93,7 +93,7 @@ async function answerFirstQuestion({ ada, ben }) {
   await recordFinding(card, "Errors rose to 20 per second with release 4.12.");
   await ada.getByText("No open questions.").waitFor();
   await recordFinding(card, "The errors look like database timeouts.");
-  await chooseFromMenu(card, /^Chart options/, "Pin to overview");
+  await card.getByRole("button", { name: /^Pin/ }).first().click();
   await ada.getByRole("heading", { name: /^Checkout errors/ }).waitFor();
 }
 

@@ -90,7 +90,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
   await type(page, "up");
   await page.keyboard.press("Escape"); // The list of names that the editor offers.
   await page.keyboard.press("Control+Enter");
-  await page.locator("#E-1").getByRole("textbox", { name: "Finding" }).waitFor();
+  await page.getByRole("main").getByRole("textbox", { name: "Finding" }).waitFor();
   await page.keyboard.press("Escape");
   await page.keyboard.press("f");
   await type(page, "Every target answers throughout");

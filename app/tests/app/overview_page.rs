@@ -101,7 +101,10 @@ fn the_title_counts_items_that_need_attention() {
 fn a_question_unseen_for_more_than_five_minutes_stands_out() {
     // The question was asked just after 16:00, and the page is rendered at 17:00.
     let html = page("cora", OVERVIEW);
-    assert!(extract(&html, "Which listener is starved?", "</li>").contains("Unread"));
+    assert!(
+        extract(&html, "Which listener is starved?", "</li>").contains("Unread")
+            && html.contains("metrics · 59m")
+    );
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn investigation_step(page: PageContext, setup: &SetupProgress) -> Step {
     let query = |button| Step {
         title: "Run the first query",
         hint: "Every result is saved as evidence.",
-        button: (!setup.has_evidence).then_some(button),
+        button: Some(button),
     };
     if let Some(stream) = page.header.read().me.asks.first() {
         return query(("Run a query", page.path(&format!("s/{stream}"))));

@@ -30,9 +30,9 @@ fn render_dashboard(page: PageContext, Dashboard { overview, charts }: Dashboard
     let query = use_query_map();
     let overview = follow_overview(page, overview);
     let summary = Memo::new(move |_| overview.read().summary.clone());
-    let setup = Memo::new(move |_| overview.read().setup.clone());
-    let is_blank =
-        move || setup.get().is_some_and(|setup| !setup.has_evidence && !setup.has_question);
+    let setup =
+        Memo::new(move |_| overview.read().setup.clone().filter(|setup| !setup.has_evidence));
+    let is_blank = move || setup.read().is_some();
     let is_note_expanded = move || query.with(is_expanded);
     let handover = move || {
         let name = overview.read().handover.as_ref()?.by.name.clone();

@@ -7,7 +7,7 @@ use crate::ui::menu::menu;
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
-use crate::ui::time::{Age, use_clock};
+use crate::ui::time::use_clock;
 use ledger::event::QuestionEnd;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
@@ -25,8 +25,9 @@ pub(crate) fn render_question(
     let actions =
         page.map(|page| menu(&format!("Actions for {}", row.id), list_actions(page, &row)));
     let progress = render_progress(&row, chips);
-    // A test is worded as an observation, which must not be mistaken for a fact.
-    let prefix = (row.refutes.is_some() && !row.text.0.ends_with('?')).then_some("Check whether: ");
+    let prefix = reads_as_fact(&row).then_some("Check whether: ");
+    let (clock, asked) = (use_clock(), row.asked.at);
+    let age = move || format_age(clock.get().secs() - asked.secs());
     let tests = row.refutes.map(|id| view! { <span>"Tests " <Chip id chips/></span> });
     view! {
         <li class="row multiline question" aria-current=is_selected.then_some("true")>
@@ -34,7 +35,7 @@ pub(crate) fn render_question(
             <div class="grow">
                 <p class="question-text">{prefix} <InlineProse text=row.text chips/></p>
                 <p class="cluster meta">
-                    <span>{row.stream.name} " · " <Age at=row.asked.at/></span>
+                    <span>{row.stream.name} " · " {age}</span>
                     {tests}
                     {progress}
                 </p>
@@ -45,6 +46,17 @@ pub(crate) fn render_question(
     .into_any()
 }
 
+/// A test may be worded as a statement, which must not be mistaken for an observation.
+fn reads_as_fact(row: &QuestionRow) -> bool {
+    row.refutes.is_some() && !row.text.0.ends_with('?')
+}
+
+/// Keeps only the largest unit: `4m`, `3h`, `2d`.
+fn format_age(secs: i64) -> String {
+    let unit = [(86_400, 'd'), (3_600, 'h'), (60, 'm')].into_iter().find(|(size, _)| secs >= *size);
+    unit.map_or_else(|| "now".to_owned(), |(size, name)| format!("{}{name}", secs / size))
+}
+
 fn render_progress(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
     match &row.state {
         QuestionState::Unseen => {
@@ -53,7 +65,7 @@ fn render_progress(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
             (move || is_overdue.get().then(|| status(Tone::Warning, Icon::Warn, "Unread")))
                 .into_any()
         }
-        QuestionState::Seen => row.refutes.map(|_| "Not answered yet").into_any(),
+        QuestionState::Seen => reads_as_fact(row).then_some("Not answered yet").into_any(),
         QuestionState::Taken => row
             .taken
             .as_ref()
