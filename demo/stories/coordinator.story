@@ -627,11 +627,3 @@ coordinator by demo-coordinator
 
 2026-09-11T09:25:00Z set U-6
     priority P3
-
-2026-09-11T09:26:00Z alias
-    name fleet-2
-    reads a second producer fleet
-
-2026-09-11T09:26:10Z alias
-    name prometheus-main
-    reads metrics store

@@ -14,6 +14,7 @@ use super::results::{parse_measurement, parse_response, raw_of, step_of};
 use super::selection::query_of;
 use super::{Engine, failed, leadership};
 use crate::drawing::{ChartRenderer, Size};
+use crate::exports::markers;
 use api::error::ApiError;
 use api::records::LeadershipParams;
 use charts::{
@@ -124,7 +125,10 @@ async fn document_option(
             return Ok(option);
         }
     }
-    Ok(annotate(state, id, build_option(bodies, ledger, state, id, None).await?))
+    let option = build_option(bodies, ledger, state, id, None).await?;
+    let AnyId::EvidenceId(id) = id else { return Ok(option) };
+    let (marks, omitted) = list_annotations(state, id);
+    Ok(markers::relabel(state, with_annotations(option, &marks, omitted), &marks))
 }
 
 /// The user's short title, or else one derived from the query.

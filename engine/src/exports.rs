@@ -1,5 +1,6 @@
 //! Exports the post-mortem, the handover brief, the running note and findings files.
 
+pub(crate) mod markers;
 mod render;
 
 pub use render::{ExportContent, ExportFormat};

@@ -73,6 +73,7 @@ test("each export matches its preview and opens offline", async (context) => {
     await chooseAudience("Management");
     assert.equal((await exportFile()).match(ID), null);
     await assertFirstPageIsComplete();
+    assert.doesNotMatch((await file.locator("svg text").allTextContents()).join(" "), ID);
     assert.deepEqual([await countPages(file), await countPages(page)], [2, 2]);
   });
 

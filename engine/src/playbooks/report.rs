@@ -129,11 +129,7 @@ impl Evaluator<'_> {
         let (evaluation, evidence) = best.unwrap_or_else(|| {
             let was_run =
                 playbook.checks.iter().any(|other| self.find_query(playbook, other).is_some());
-            let reason = if was_run {
-                "Not queried: needs a metric that was not found"
-            } else {
-                "Not queried"
-            };
+            let reason = if was_run { "Metric not found" } else { "Not queried" };
             (Evaluation::without_data(reason), Vec::new())
         });
         let is_running = query.is_some_and(|query| *query.progress == Progress::Pending);

@@ -13,16 +13,25 @@ use api::playbooks::RunChecksRequest;
 use api::records::{RunForm, RunStarted};
 use evidence::promql;
 use evidence::time::{Window, default_step};
+use ledger::command::Command;
+use ledger::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::may::{Act, may};
+use ledger::text::one_line;
 use sources::LookupScope;
 
 const OPERATION: &str = "run the checks";
+const MAX_TITLE_CHARS: usize = 59;
 const MAX_POINTS: u32 = 1_000;
 /// Few sources are scraped more often.
 const MIN_STEP_SECS: u32 = 5;
 /// Prometheus uses samples from this long before the window.
 const LOOK_BACK_SECS: i64 = 300;
+
+struct PlannedQuery {
+    title: String,
+    text: String,
+}
 
 impl Engine {
     /// Queues one query for each check whose metrics the stream's source has.
@@ -47,17 +56,21 @@ impl Engine {
             window,
         };
         let mut queued = Vec::new();
-        for text in self.build_check_queries(&request.playbook, scope).await? {
-            let command_id = ids::derive_command(command_id, &queued.len().to_string());
-            match self
-                .run(actor, (&ledger, &state), &command_id, RunForm { text, ..form.clone() })
-                .await?
-            {
-                RunStarted::InLine { evidence, .. } => queued.push(evidence),
+        for PlannedQuery { title, text } in
+            self.build_check_queries(&request.playbook, scope).await?
+        {
+            let step_id =
+                |step: &str| ids::derive_command(command_id, &format!("{step}-{}", queued.len()));
+            let form = RunForm { text, ..form.clone() };
+            let evidence = match self.run(actor, (&ledger, &state), &step_id("run"), form).await? {
+                RunStarted::InLine { evidence, .. } => evidence,
                 RunStarted::NotSent { reason, .. } => {
                     return Err(refuse(OPERATION, reason.what, &reason.todo));
                 }
-            }
+            };
+            let rename = Command::set_attribute(Some(evidence.into()), Attribute::Title, title);
+            self.execute(actor, &ledger, &step_id("title"), &rename).await?;
+            queued.push(evidence);
         }
         Ok(queued)
     }
@@ -81,7 +94,7 @@ impl Engine {
         &self,
         playbook: &str,
         scope: LookupScope<'_>,
-    ) -> Result<Vec<String>, ApiError> {
+    ) -> Result<Vec<PlannedQuery>, ApiError> {
         let playbooks: Vec<&Playbook> = match playbook {
             "" => self.playbooks().iter().collect(),
             id => vec![self.find_playbook(id)?],
@@ -102,20 +115,25 @@ impl Engine {
     }
 }
 
-fn resolve_checks(playbooks: &[&Playbook], names: &[String], matchers: &str) -> Vec<String> {
+fn resolve_checks(playbooks: &[&Playbook], names: &[String], matchers: &str) -> Vec<PlannedQuery> {
     let mut queries = Vec::new();
     for playbook in playbooks {
         queries.extend(playbook.checks.iter().filter_map(|check| {
             let expression = &check.resolve(names, matchers)?;
-            Some(
-                CheckQuery { expression, playbook: &playbook.id, check: &check.id, matchers }
-                    .to_string(),
-            )
+            let query =
+                CheckQuery { expression, playbook: &playbook.id, check: &check.id, matchers };
+            // The query of a counter check returns running totals.
+            let prefix = if check.counter { "Counter: " } else { "" };
+            let title = one_line(&format!("{prefix}{}", check.title), MAX_TITLE_CHARS);
+            Some(PlannedQuery { title, text: query.to_string() })
         }));
     }
     queries
 }
 
-fn find_kafka_metric(queries: &[String]) -> Option<String> {
-    queries.iter().flat_map(|query| promql::metric_names(query)).find(|name| name.contains("kafka"))
+fn find_kafka_metric(queries: &[PlannedQuery]) -> Option<String> {
+    queries
+        .iter()
+        .flat_map(|query| promql::metric_names(&query.text))
+        .find(|name| name.contains("kafka"))
 }

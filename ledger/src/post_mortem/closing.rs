@@ -34,7 +34,7 @@ pub(super) fn list_follow_ups(state: &State, profile: Profile) -> Vec<Block> {
     let rows = tasks.into_iter().map(|task| {
         let mut text = format!("{}{}", single_line(&task.text), cite(task.answers));
         if !task.ticket.is_empty() {
-            text.push_str(&format!(" [Ticket](<{}>)", task.ticket));
+            text.push_str(&format!(" · [Ticket](<{}>)", task.ticket));
         }
         [
             if is_internal { task.id.to_string() } else { String::new() },
@@ -60,6 +60,9 @@ pub(super) fn list_open_items(state: &State, points: &[Lint], sections: &[Sectio
     let rows = (&targets - &list_row_ids(sections)).into_iter().filter_map(|id| {
         let text = match id {
             AnyId::QuestionId(id) => state.questions.get(&id)?.text.clone(),
+            AnyId::ParagraphId(id) => state.paragraphs.get(&id)?.versions.last()?.text.clone(),
+            AnyId::ActionId(id) => state.actions.get(&id)?.text.clone(),
+            AnyId::ContradictionId(id) => state.contradictions.get(&id)?.text.clone(),
             _ => claim_text(state, id)?.0,
         };
         Some([id.to_string(), escape_markdown(&one_line(&text, MAX_EXCERPT_CHARS))])

@@ -34,7 +34,8 @@ pub(super) fn with_citations(text: &str, cites: &[Cite]) -> String {
 
 /// The text of a test is a statement, which would read as a fact on its own.
 pub(super) fn describe_question(question: &Question) -> String {
-    let prefix = if question.refutes.is_some() { "Check whether: " } else { "" };
+    let is_statement = question.refutes.is_some() && !question.text.ends_with('?');
+    let prefix = if is_statement { "Check whether: " } else { "" };
     format!("{prefix}{}", single_line(&question.text))
 }
 

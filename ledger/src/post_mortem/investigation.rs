@@ -48,7 +48,9 @@ fn describe_test(state: &State, test: &Refuter) -> String {
     };
     let observation =
         state.questions.get(&test.question).map(|question| single_line(&question.text));
-    format!("Refuted if: {} {results}", observation.unwrap_or_default())
+    let observation = observation.unwrap_or_default();
+    let condition = if observation.ends_with('?') { "Refuted if yes" } else { "Refuted if" };
+    format!("{condition}: {observation} {results}")
 }
 
 /// Attributes retractions to streams rather than people.

@@ -303,10 +303,23 @@ fn check_dependencies(impact: &RetractionImpact, id: AnyId, lints: &mut Vec<Lint
 
 /// Checks each sentence for uncited numbers and relative times.
 fn check_text(place: Place, text: &str, lints: &mut Vec<Lint>) {
-    for sentence in split_sentences(text) {
-        let cited = citations(&sentence)
-            .iter()
-            .any(|(id, _)| matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
+    for paragraph in extract_prose(text).lines() {
+        check_paragraph(place, paragraph, lints);
+    }
+}
+
+fn cites_source(text: &str) -> bool {
+    citations(text).iter().any(|(id, _)| matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_)))
+}
+
+/// Citations that stand alone after the last sentence cover the whole paragraph.
+fn check_paragraph(place: Place, paragraph: &str, lints: &mut Vec<Lint>) {
+    let sentences = split_sentences(paragraph);
+    let is_covered = sentences
+        .last()
+        .is_some_and(|last| !last.contains(char::is_lowercase) && cites_source(last));
+    for sentence in sentences {
+        let cited = is_covered || cites_source(&sentence);
         if !cited && contains_number(&sentence) {
             lints.push(Lint::UncitedNumber {
                 place,
@@ -347,24 +360,21 @@ fn extract_prose(source: &str) -> String {
     prose
 }
 
-/// Splits at sentence ends and list items. A period between digits or before a lowercase letter
-/// does not end a sentence.
+/// A period between digits or before a lowercase letter does not end a sentence.
 fn split_sentences(text: &str) -> Vec<String> {
     let mut sentences = Vec::new();
-    for line in extract_prose(text).lines() {
-        let characters: Vec<char> = line.chars().collect();
-        let mut sentence = String::new();
-        for (index, character) in characters.iter().enumerate() {
-            sentence.push(*character);
-            let ends = matches!(character, '.' | '!' | '?')
-                && characters.get(index + 1).is_none_or(|next| next.is_whitespace())
-                && characters.get(index + 2).is_none_or(|next| !next.is_lowercase());
-            if ends {
-                sentences.push(std::mem::take(&mut sentence));
-            }
+    let characters: Vec<char> = text.chars().collect();
+    let mut sentence = String::new();
+    for (index, character) in characters.iter().enumerate() {
+        sentence.push(*character);
+        let ends = matches!(character, '.' | '!' | '?')
+            && characters.get(index + 1).is_none_or(|next| next.is_whitespace())
+            && characters.get(index + 2).is_none_or(|next| !next.is_lowercase());
+        if ends {
+            sentences.push(std::mem::take(&mut sentence));
         }
-        sentences.push(sentence);
     }
+    sentences.push(sentence);
     sentences.retain(|sentence| !sentence.trim().is_empty());
     sentences
 }
@@ -446,6 +456,11 @@ mod tests {
             count_lints("Consumers were 2 to 40 hours behind. It was seen at once (E-8)."),
             1
         );
+    }
+
+    #[test]
+    fn closing_citations_cover_their_paragraph_only() {
+        assert_eq!(count_lints("It took 40 hours. Then 2 failed. E-8 F-4\n\nNow 3 fail."), 1);
     }
 
     #[test]

@@ -119,8 +119,13 @@ impl Rewriter<'_> {
             AnyId::FindingId(_) | AnyId::MomentId(_) => self.profile == Profile::Internal,
             _ => false,
         };
-        let text =
-            self.state.title(id).map(str::to_owned).or_else(|| Some(claim_text(self.state, id)?.0));
+        let text = match (self.state.title(id), id) {
+            (Some(title), _) => Some(title.to_owned()),
+            (None, AnyId::ActionId(id)) => {
+                self.state.actions.get(&id).map(|action| action.text.clone())
+            }
+            (None, _) => claim_text(self.state, id).map(|(text, _)| text),
+        };
         match text.filter(|text| may_quote && citations(text).is_empty()) {
             Some(text) => format!("“{}”", one_line(&text, MAX_QUOTE_CHARS).trim_end_matches('.')),
             None => describe_kind(id).to_owned(),

@@ -4,7 +4,7 @@ use super::Block;
 use super::format::{format_duration, format_time, single_line, with_citations};
 use super::sections::{prose, table};
 use crate::actor::Names;
-use crate::event::{Milestone, format_time_range};
+use crate::event::{Milestone, Occurred, Precision, format_time_range};
 use crate::id::AnyId;
 use crate::rules::milestone_times;
 use crate::state::{Moment, State};
@@ -45,6 +45,13 @@ fn milestone_label(milestone: Milestone) -> &'static str {
     }
 }
 
+fn format_minutes(occurred: Occurred) -> String {
+    match occurred.precision {
+        Precision::Second => Occurred { precision: Precision::Minute, ..occurred }.short(),
+        _ => occurred.short(),
+    }
+}
+
 fn sort_rows<Row>(mut rows: Vec<(Micros, Row)>) -> Vec<Row> {
     rows.sort_by_key(|(at, _)| *at);
     rows.into_iter().map(|(_, row)| row).collect()
@@ -62,7 +69,7 @@ pub(super) fn list_key_times(state: &State) -> Vec<Block> {
     };
     let reached = milestones.iter().filter_map(|time| {
         let entry = time.moment.and_then(|id| state.moments.get(&id));
-        let text = entry.map_or(format_time(time.at?), |entry| entry.occurred.short());
+        let text = entry.map_or(format_time(time.at?), |entry| format_minutes(entry.occurred));
         Some(row(time.at?, text, format!("**{}**", milestone_label(time.milestone))))
     });
     let mut pinned: Vec<_> = active_entries(state)
@@ -71,7 +78,7 @@ pub(super) fn list_key_times(state: &State) -> Vec<Block> {
     pinned.sort_by_key(|entry| state.title(entry.id).is_none());
     let highlights = pinned.into_iter().take(MAX_HIGHLIGHTS).map(|entry| {
         let text = state.title(entry.id).map_or_else(|| single_line(&entry.text), escape_markdown);
-        row(entry.occurred.at, entry.occurred.short(), text)
+        row(entry.occurred.at, format_minutes(entry.occurred), text)
     });
     table(["Event", "Time", "Since impact began"], sort_rows(reached.chain(highlights).collect()))
 }
@@ -82,7 +89,9 @@ pub(super) fn list_public_entries(state: &State) -> Vec<Block> {
     let chosen =
         active_entries(state).filter(|entry| is_pinned(state, entry) || is_milestone(state, entry));
     let mut rows: Vec<_> = chosen
-        .map(|entry| (entry.occurred.at, [entry.occurred.short(), single_line(&entry.text)]))
+        .map(|entry| {
+            (entry.occurred.at, [format_minutes(entry.occurred), single_line(&entry.text)])
+        })
         .collect();
     for time in milestone_times(state).iter().filter(|time| time.moment.is_none()) {
         rows.extend(
