@@ -2,8 +2,6 @@
 
 use crate::ui::page::PageContext;
 use api::records::SourceCard;
-use ledger::actor::AuthMethod;
-use ledger::event::Role;
 use ledger::id::{ActorId, StreamKey};
 use ledger::view::chip::Chips;
 use ledger::view::header::Me;
@@ -28,11 +26,7 @@ pub struct StreamContext {
 impl StreamContext {
     pub fn new(page: PageContext, stream: StreamKey, chips: Signal<Chips>) -> Self {
         let me = Memo::new(move |_| page.header.with(|header| header.me.clone()));
-        let by_reading_link = page.frame.with_value(|frame| {
-            matches!(frame.me.actor.via, AuthMethod::Link { role: Role::Reader })
-        });
-        let reads_only =
-            Memo::new(move |_| by_reading_link || me.with(|me| me.role == Some(Role::Reader)));
+        let reads_only = Memo::new(move |_| !page.can_write());
         let (stream, actor) = (StoredValue::new(stream), StoredValue::new(page.me()));
         Self { stream, actor, me, chips, sources: page.sources, streams: page.streams, reads_only }
     }

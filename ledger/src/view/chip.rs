@@ -69,6 +69,10 @@ pub fn find_items(state: &State, kinds: &str, query: &str, limit: usize) -> Vec<
         .into_iter()
         .filter(|id| kinds.is_empty() || kinds.contains(id.letter()))
         .filter_map(|id| chip_of(state, &impact, id))
+        .map(|item| match state.title(item.id) {
+            Some(title) => Chip { text: format!("{title}: {}", item.text), ..item },
+            None => item,
+        })
         .filter(|item| {
             let text = format!("{} {}", item.id, item.text).to_lowercase();
             query.split_whitespace().all(|word| text.contains(word))
