@@ -67,3 +67,16 @@ fn raw_text_elements_get_their_content_through_the_shared_components() {
     }
     assert_no_violations("raw-text elements outside app/src/ui/raw_text.rs", wrong);
 }
+
+#[test]
+fn shared_components_import_no_feature() {
+    let components = tracked_files().into_iter().filter(|path| path.starts_with("app/src/ui"));
+    let violations = components.filter(|path| {
+        let source = read_text(path);
+        source.contains("crate::features") || source.contains("crate::layout")
+    });
+    assert_no_violations(
+        "app/src/ui imports a feature or the layout",
+        violations.map(|path| path.display().to_string()).collect(),
+    );
+}
