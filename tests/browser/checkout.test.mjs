@@ -9,7 +9,7 @@ import { signIn } from "./desk.mjs";
 import { inquest } from "./operator.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
-import { launchBrowser, openPage } from "./support.mjs";
+import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
 
 const DESCRIPTION = "Customers see an error page after pressing Pay.";
@@ -128,6 +128,7 @@ async function rollBack({ ada, cleo }) {
   await cleo.waitForFunction(() => document.querySelector("#note-text").value.includes("![Screenshot](E-3)"));
   await cleo.getByRole("button", { name: "Post" }).click();
   for (const element of ["pre", "table", "ol", "img"]) await ada.locator(`#N-1 ${element}`).waitFor();
+  assert.equal(await ada.locator("#N-1 ol").evaluate((list) => getComputedStyle(list).listStyleType), "decimal");
 
   await cleo.getByRole("tab", { name: "Actions" }).click();
   await follow(cleo, "Log completed action");
@@ -212,4 +213,22 @@ test("a checkout incident runs from opening to all three exports", async () => {
     await step({ ada, ben, cleo });
   }
   assert.deepEqual(sessions.flatMap(({ complaints }) => complaints), []);
+});
+
+test("long texts keep the overview within the screen and can be read in full", async () => {
+  const text = `${"Payments time out at the gateway after the second retry. ".repeat(12)}${"x".repeat(200)}`;
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, stream: "metrics", text, ...fields });
+  await server.ada.run(server.slug, { stream: "metrics", language: "promql_range", text: "database_cpu_percent", from: "now-1h", to: "now" });
+  for (const endpoint of ["write-impact", "write-stand", "set-next-step", "write-paragraph"]) await send(endpoint);
+  for (let count = 0; count < 4; count += 1) await send("propose-hypothesis", { observation: text });
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}`);
+  for (const [width, maxHeight] of [[390, 3000], [1440, 1000]]) {
+    await page.setViewportSize({ width, height: 900 });
+    const [actualWidth, height] = await page.locator("html").evaluate((root) => [root.scrollWidth, root.scrollHeight]);
+    assert.ok(actualWidth === width && height <= maxHeight, `${actualWidth}x${height} at ${width} px`);
+  }
+  assert.deepEqual(await findBarriers(page), []);
+  await follow(page, "Read more");
+  await dialog(page).getByText(text).nth(2).waitFor();
+  assert.deepEqual(complaints, []);
 });

@@ -47,7 +47,7 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     let time_of = |milestone| {
         assigned(milestone)
             .map(|moment| moment.occurred.at)
-            .or_else(|| automatic_time(state, milestone))
+            .or_else(|| automatic_time(state, milestone, onset))
     };
     Milestone::ALL.map(|milestone| {
         let moment = assigned(milestone);
@@ -74,16 +74,21 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     })
 }
 
-/// When the incident reached a milestone, unless its status has since gone back.
-fn automatic_time(state: &State, milestone: Milestone) -> Option<Micros> {
-    state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {
-        _ if entry.milestone() == Some(milestone) => reached.or(Some(entry.at)),
-        (LifecycleChange::Status(IncidentState::Resolved), Milestone::Mitigated) => {
-            Some(reached.unwrap_or(entry.at).min(entry.at))
-        }
-        (LifecycleChange::Status(_), Milestone::Mitigated | Milestone::Resolved) => None,
-        _ => reached,
-    })
+/// When the incident reached a milestone, unless its status has since gone back. The response began
+/// with the opening, or with an earlier action.
+fn automatic_time(state: &State, milestone: Milestone, onset: Option<Micros>) -> Option<Micros> {
+    let reached =
+        state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {
+            _ if entry.milestone() == Some(milestone) => reached.or(Some(entry.at)),
+            (LifecycleChange::Status(IncidentState::Investigating), Milestone::Mitigated)
+            | (LifecycleChange::Status(_), Milestone::Resolved) => None,
+            _ => reached,
+        });
+    if milestone != Milestone::Responding {
+        return reached;
+    }
+    let actions = state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
+    actions.filter(|at| Some(*at) > onset).chain(reached).min()
 }
 
 /// Lists the milestones that the incident has passed but that have no time.

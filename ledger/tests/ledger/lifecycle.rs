@@ -2,7 +2,7 @@
 
 use crate::fixture::{Fixture, START, names, person};
 use ledger::actor::Names;
-use ledger::command::{Command, DocumentCommand};
+use ledger::command::{ActionCommand, Command, DocumentCommand};
 use ledger::event::IncidentState::{self, Investigating, Mitigated, Resolved};
 use ledger::event::{Attribute, Part};
 use ledger::rules::milestone_times;
@@ -55,7 +55,7 @@ fn opening_status_and_handover_reach_the_timeline_without_taking_ids() {
 fn milestones_follow_the_status_and_are_withdrawn_after_a_relapse() {
     for (statuses, mitigated, resolved) in [
         (&[Mitigated, Resolved][..], Some(10), Some(20)),
-        (&[Resolved], Some(10), Some(10)),
+        (&[Resolved], None, Some(10)),
         (&[Mitigated, Resolved, Mitigated], Some(10), None),
         (&[Resolved, Investigating], None, None),
         (&[Mitigated, Investigating, Mitigated], Some(30), None),
@@ -69,9 +69,9 @@ fn milestones_follow_the_status_and_are_withdrawn_after_a_relapse() {
 fn a_backdated_resolution_keeps_the_milestones_in_order() {
     assert_eq!(
         minutes(&play([change(Mitigated), resolve("Fixed.", Some(5))])),
-        [Some(0), Some(5), Some(5)]
+        [Some(0), None, Some(5)]
     );
-    assert_eq!(minutes(&play([resolve("Fixed.", Some(-60))])), [None, Some(-60), Some(-60)]);
+    assert_eq!(minutes(&play([resolve("Fixed.", Some(-60))])), [None, None, Some(-60)]);
 }
 
 #[test]
@@ -107,4 +107,16 @@ fn resolving_needs_a_summary_and_a_time_between_the_onset_and_now() {
         let refusal = fixture.try_execute(&person("carla"), &command).expect_err(cause);
         assert!(refusal.why.contains(cause), "{refusal}");
     }
+}
+
+#[test]
+fn an_action_before_the_opening_starts_the_response() {
+    let rollback = ActionCommand::Done {
+        action: None,
+        text: "Roll back".into(),
+        by: String::new(),
+        at: START.plus_secs(-900),
+        how: String::new(),
+    };
+    assert_eq!(minutes(&play([Command::Action(rollback)])), [Some(-15), None, None]);
 }
