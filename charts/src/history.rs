@@ -66,6 +66,9 @@ impl HistoryChart<'_> {
         colour: &str,
     ) -> Line {
         let mut data: Vec<DataPoint> = Vec::new();
+        let values: Vec<Option<f64>> = values.collect();
+        let has_isolated_sample =
+            !self.gaps.is_empty() || values.split(Option::is_none).any(|run| run.len() == 1);
         for (at, value) in self.times.iter().zip(values) {
             if self.gaps.iter().any(|gap| gap.end == *at) {
                 data.push(point(Micros(at.0 - 1_000), None));
@@ -77,7 +80,7 @@ impl HistoryChart<'_> {
             .name(name)
             .symbol(Symbol::Circle)
             .symbol_size(2.0)
-            .show_symbol(!self.gaps.is_empty())
+            .show_symbol(has_isolated_sample)
             .line_style(stroke.color(colour))
             .item_style(ItemStyle::new().color(colour))
             .data(data)
@@ -111,7 +114,12 @@ impl HistoryChart<'_> {
                 "name": format!("{name}\n{state}"),
                 "xAxis": start.millis(),
                 "itemStyle": { "color": tone, "opacity": 0.09 },
-                "label": { "show": is_labelled, "color": tone, "position": "insideBottom" },
+                "label": {
+                    "show": is_labelled,
+                    "color": tone,
+                    "position": "insideBottom",
+                    "lineHeight": 14,
+                },
             });
             json!([from, { "xAxis": end.millis() }])
         };

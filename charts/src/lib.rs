@@ -63,6 +63,8 @@ const COLOURS: [&str; 10] = [
 /// More distinct metrics than this are unlikely to share a scale.
 const MAX_METRICS: usize = 3;
 
+/// The name of a single series without labels.
+const UNNAMED: &str = "Value";
 const NO_DATA: &str = " (no data)";
 
 /// Whether the result is worth plotting.
@@ -132,6 +134,7 @@ pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {
 /// Sets the extra field `unit`, by which axis labels and tooltips are formatted.
 fn set_unit(option: &mut Value, unit: &str) {
     if let Some(option) = option.as_object_mut() {
+        let unit = unit.replace(" per second", "/s").replace("per second", "/s");
         option.insert("unit".to_owned(), json!(unit));
     }
 }

@@ -1,7 +1,7 @@
 //! Time series line charts.
 
 use super::{
-    COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, Omissions, WIDTH, bottom_axis, colour,
+    COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, Omissions, UNNAMED, WIDTH, bottom_axis, colour,
     describe_window, distinguishing_names, left_axis, single_grid_chart,
 };
 use charming::Chart;
@@ -81,7 +81,7 @@ fn name_only_series(series: &Series) -> String {
     let labels = series.labels.iter().filter(|(key, _)| key != "__name__");
     let labels: Vec<String> = labels.map(|(key, value)| format!("{key}={value}")).collect();
     if labels.is_empty() {
-        series.label("__name__").unwrap_or("Value").to_owned()
+        series.label("__name__").unwrap_or(UNNAMED).to_owned()
     } else {
         labels.join(", ")
     }

@@ -6,7 +6,7 @@
 import { init } from "echarts/core";
 import { withDefaults } from "./echarts.js";
 import { explore, zoomable } from "./explore.js";
-import { withoutCaptions } from "./legend.js";
+import { hideOverlappingMarkers, withoutCaptions } from "./legend.js";
 
 /**
  * Draws the chart of `element`, whose `data-spec` is the address of an ECharts option in JSON. The element has a size of its own.
@@ -28,6 +28,7 @@ export function enhance(element) {
     host.className = "chart-host";
     element.replaceChildren(host);
     chart = init(host, null, { renderer: "svg" });
+    chart.on("rendered", () => hideOverlappingMarkers(host));
     // Text is measured on a canvas, which does not know the style sheet's names: so the face itself, not its name.
     chart.setOption(withDefaults(zoomable(withoutCaptions(option)), getComputedStyle(element).fontFamily));
     asked = explore(element, host, chart, option);

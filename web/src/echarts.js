@@ -70,7 +70,7 @@ function styleAxes(axes, unit = "") {
     return {
       ...(isValue && { splitNumber: 4 }),
       ...axis,
-      name: axis.name === unit && isScaled(unit) ? "" : axis.name?.replace(/^\/s$/, "per second"),
+      name: axis.name === unit && isScaled(unit) ? "" : axis.name,
       axisLine: { show: !isValue, lineStyle: { color: "var(--border-strong)" } },
       axisTick: { show: false },
       axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", fontSize: 11, formatter },

@@ -46,3 +46,19 @@ export function createLegend(chart, host, option) {
   }
   return list;
 }
+
+/**
+ * Hides marker labels that collide on a narrow chart. Actions have priority.
+ * @param {HTMLElement} host
+ */
+export function hideOverlappingMarkers(host) {
+  const labels = [...host.querySelectorAll("text")].filter((text) => text.getAttribute("fill") === "var(--text)");
+  const measured = labels.map((label) => ({ label, box: label.getBoundingClientRect(), rank: label.textContent?.includes("A-") ? 0 : 1 }));
+  /** @type {DOMRect[]} */
+  const shown = [];
+  for (const { label, box } of measured.sort((one, other) => one.rank - other.rank)) {
+    const collides = shown.some((other) => box.left < other.right && other.left < box.right);
+    label.setAttribute("visibility", collides ? "hidden" : "visible");
+    if (!collides) shown.push(box);
+  }
+}

@@ -10,6 +10,7 @@ const CARD_CHARS: usize = 48;
 const MAX_COMPACT_ROWS: usize = 10;
 const BASELINE: f64 = 160.0;
 const COLUMN_HEIGHT: f64 = 138.0;
+const LABEL_HEIGHT: f64 = 14.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tone {
@@ -145,8 +146,23 @@ impl BarChart {
             ));
         }
         let statuses: BTreeSet<Status> = self.bars.iter().filter_map(|bar| bar.status).collect();
-        let legend = statuses.into_iter().map(Status::to_html).chain(self.reference_legend());
+        let label = self.label_reference(top);
+        let reference = self.reference_legend().filter(|_| label.is_none());
+        let legend = statuses.into_iter().map(Status::to_html).chain(reference);
+        shapes.extend(label);
         wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + &wrap_legend(legend)
+    }
+
+    /// Labels the right end of the reference line, unless the columns there would cover it.
+    fn label_reference(&self, top: impl Fn(f64) -> f64) -> Option<String> {
+        let (label, at) = self.reference.as_ref()?;
+        let (y, mut last) = (top(*at), self.bars.iter().skip(self.bars.len() * 2 / 3));
+        last.all(|bar| top(bar.value.unwrap_or(0.0)) > y + LABEL_HEIGHT).then(|| {
+            format!(
+                "<text x=\"100%\" y=\"{y:.1}\" dy=\"-5\" text-anchor=\"end\">{}</text>",
+                escape(label)
+            )
+        })
     }
 
     fn reference_legend(&self) -> Option<String> {

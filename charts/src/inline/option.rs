@@ -70,7 +70,7 @@ fn describe_last_value(chart: &TimeChart<'_>) -> Option<(String, String)> {
         .filter_map(|line| Some((line.samples().max_by_key(|(at, _)| *at)?, line)))
         .max_by(|(one, _), (other, _)| one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)))?;
     let time = if 100 * (at - chart.start) >= CURRENT_PERCENT * (chart.end - chart.start) {
-        "last".to_owned()
+        "latest".to_owned()
     } else {
         format!("at {}", Micros::from_secs(at / 1_000).short())
     };

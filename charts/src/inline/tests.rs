@@ -48,7 +48,7 @@ fn a_gap_breaks_the_line_and_an_old_value_is_dated() {
 #[test]
 fn downsampling_keeps_a_spike() {
     let data = (0..1_000).map(|index| json!([index * 100, u8::from(index == 777)])).collect();
-    assert!(summarize("a", &data).html.contains("77.70 18.0"));
+    assert!(summarize("a", &data).html.contains("77.70 24.0"));
 }
 
 #[test]

@@ -4,8 +4,8 @@ use super::{escape, range_with_zero, wrap_legend, wrap_svg};
 use evidence::display::format_tick;
 use evidence::time::Micros;
 
-const TOP: f64 = 18.0;
-const BOTTOM: f64 = 136.0;
+const TOP: f64 = 24.0;
+const BOTTOM: f64 = 148.0;
 const MAX_LEGEND_ITEMS: usize = 10;
 const MAX_TIME_TICKS: i64 = 5;
 const DAY_SECS: i64 = 86_400;
@@ -140,12 +140,12 @@ impl TimeChart<'_> {
         {
             let x = self.x(*at);
             shapes.push_str(&format!(
-                "<line class=\"reference\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"14\" y2=\"{BOTTOM}\"/>"
+                "<line class=\"reference\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"20\" y2=\"{BOTTOM}\"/>"
             ));
             if x >= free_from {
                 free_from = x + LABEL_WIDTH;
                 shapes.push_str(&format!(
-                    "<text class=\"label strong\" x=\"{x:.2}%\" y=\"10\" text-anchor=\"middle\">{}</text>",
+                    "<text class=\"label strong\" x=\"{x:.2}%\" y=\"16\" text-anchor=\"middle\">{}</text>",
                     escape(name)
                 ));
             }
@@ -155,7 +155,7 @@ impl TimeChart<'_> {
 
     fn legend(&self) -> String {
         let mut items: Vec<String> = Vec::new();
-        for line in &self.lines {
+        for line in self.lines.iter().filter(|line| line.name != crate::UNNAMED) {
             let item = format!(
                 "<span class=\"swatch{}\" style=\"--fill:{}\"></span><span class=\"truncate\">{}</span>",
                 if line.is_reference { " dashed" } else { "" },

@@ -17,6 +17,7 @@ use ledger::view::chip::chip;
 use moka::future::Cache;
 use std::cmp::Reverse;
 use std::sync::Arc;
+use std::time::Duration;
 
 const DEFAULT_CARDS: usize = 2;
 /// Not every result has a chart, and each attempt parses a response.
@@ -24,6 +25,8 @@ const MAX_CANDIDATES: usize = 6;
 const MAX_ACTIONS: usize = 2;
 const MAX_ACTION_CHARS: usize = 48;
 const CACHED_OVERVIEWS: u64 = 32;
+/// Limits how long a failure to read a response stays on the overview.
+const CACHE_LIFETIME: Duration = Duration::from_secs(300);
 
 /// Cards by ledger and [`chart_revision`].
 pub(crate) struct CardCache(Cache<(LedgerId, u64), ChartCards>);
@@ -31,7 +34,13 @@ pub(crate) struct CardCache(Cache<(LedgerId, u64), ChartCards>);
 impl CardCache {
     pub fn new() -> Self {
         let policy = moka::policy::EvictionPolicy::lru();
-        Self(Cache::builder().max_capacity(CACHED_OVERVIEWS).eviction_policy(policy).build())
+        Self(
+            Cache::builder()
+                .time_to_live(CACHE_LIFETIME)
+                .max_capacity(CACHED_OVERVIEWS)
+                .eviction_policy(policy)
+                .build(),
+        )
     }
 
     pub fn clear(&self) {

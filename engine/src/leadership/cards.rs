@@ -61,12 +61,13 @@ impl Analysis {
         std::iter::once(leaders).chain(self.signal_card()).collect()
     }
 
-    /// Whether brokers are missing or sources disagree.
+    /// Whether brokers are missing or stalled, or sources disagree.
     pub(super) fn has_warning(&self) -> bool {
         let distribution = &self.snapshot.distribution;
         distribution.totals().is_none()
             || distribution.counts().brokers.iter().any(|broker| broker.out.is_some())
             || self.find_warning().is_some()
+            || self.ranking.as_ref().is_some_and(|ranked| ranked.worst_stall().is_some())
     }
 
     pub(super) fn history_links(&self) -> Option<ChartLinks> {
@@ -179,7 +180,7 @@ impl Analysis {
             (Some(Condition::Clean | Condition::AtBaseline), _) => (Tone::Success, "Healthy"),
             (Some(Condition::Starting), _) => (Tone::Info, "Starting"),
             (Some(Condition::Falling), _) => (Tone::Info, "Recovering"),
-            (Some(_), _) => (Tone::Info, "No baseline"),
+            (Some(_), _) => (Tone::Warning, "Over limit"),
             (None, _) => self.ranking.as_ref().map(|_| (Tone::Neutral, "Unknown"))?,
         };
         Some(Status { tone, label })

@@ -40,6 +40,9 @@ const KAFKA_NAMES: [(&str, &str); 19] = [
 /// A title such as "HTTP requests per second by code".
 pub fn query_title(ask: &Ask) -> String {
     let title = match ask {
+        Ask::PromqlRange { text, .. } if covers_request_path(text) => {
+            "Request path metrics".to_owned()
+        }
         Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } => {
             Outline::scan(text).title().unwrap_or_else(|| text.clone())
         }
@@ -52,6 +55,11 @@ pub fn query_title(ask: &Ask) -> String {
         title.replace_range(end.., "…");
     }
     title
+}
+
+fn covers_request_path(query: &str) -> bool {
+    let query = query.to_ascii_lowercase();
+    ["requestqueuetime", "localtime", "remotetime"].iter().all(|stage| query.contains(stage))
 }
 
 /// The parts of a PromQL query before its first set operator.

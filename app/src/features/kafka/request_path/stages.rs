@@ -44,10 +44,22 @@ pub(super) fn stages(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) 
     let plot =
         move || Some(plot(stored.read_value().rows.get(selection.get().row)?, selection.get()));
     let method = view! { <p class="card-body meta">{METHOD}</p> };
+    let (about_peers, caveats): (Vec<_>, Vec<_>) =
+        map.remarks.iter().cloned().partition(|remark| {
+            let subject = remark.split(' ').next().unwrap_or_default();
+            subject != map.broker && data.brokers.iter().any(|broker| broker == subject)
+        });
+    let about_peers = note_list(about_peers).map(|notes| {
+        disclosure(
+            "Notes on other brokers",
+            view! { <div class="card-body">{notes}</div> }.into_any(),
+        )
+    });
     let body = view! {
         <div class="card-body stack">
-            {plot} {note_list([vec![data.about.clone()], map.remarks.clone()].concat())}
+            {plot} {note_list([vec![data.about.clone()], caveats].concat())}
         </div>
+        {about_peers}
         {disclosure("All request types", (tables::timers(map), method).into_any())}
         {disclosure("Threads and queues", tables::gauges(map))}
         {exporter_rules(map.export.join("\n"))}
@@ -107,7 +119,11 @@ fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
     let mut tiles = vec![tile("1. Client socket", "–", "Not timed by Kafka", unmeasured, false)];
     tiles.extend(map.states.first().map(|state| {
         let (figure, label) = state.figures.first().cloned().unwrap_or(("–".into(), String::new()));
-        tile("2. Network threads", &figure, &label, gauge_status(state), false)
+        let (figure, detail) = match figure.split_once(" → ") {
+            Some((baseline, incident)) => (incident, format!("{label}; baseline {baseline}")),
+            None => (figure.as_str(), label),
+        };
+        tile("2. Network threads", figure, &detail, gauge_status(state), false)
     }));
     let cells = map.rows.get(selection.row).into_iter().flat_map(|row| &row.cells);
     for (cell, number) in cells.zip(3..) {
@@ -174,12 +190,19 @@ fn plot(row: &RequestRow, selection: Selection) -> AnyView {
         <ul class="legend">
             <li>{status(Tone::Neutral, Icon::Ring, "Baseline")}</li>
             <li>{status(Tone::Info, Icon::Dot, "Incident")}</li>
-            <li>{row.work.clone()}</li>
+            <li>"Requests: " {row.work.clone()}</li>
         </ul>
     }
     .into_any()
 }
 
 fn format_time(ms: Option<f64>) -> String {
-    ms.map_or_else(|| "n/a".to_owned(), |ms| format_value(ms, "ms"))
+    let Some(ms) = ms else { return "n/a".to_owned() };
+    let precision = match ms {
+        ..MIN_MS => 0.001,
+        MIN_MS..10.0 => 0.1,
+        10.0..1_000.0 => 1.0,
+        _ => 100.0,
+    };
+    format_value((ms / precision).round() * precision, "ms")
 }
