@@ -330,8 +330,6 @@ const queries = [
 ];
 // Routes outside an incident.
 const siteRoutes = [
-  // Cookies do not open the API; api-roles.test.mjs covers its routes with tokens.
-  ...["/mcp", "/api/v1/incidents"].map((path) => [path, everyone(401)]),
   ...["/api/v1/docs", "/api/v1/openapi.json"].map((path) => [path, everyone(200)]),
   // These accept only API tokens, whatever the session.
   ...["/mcp", "/api/v1/incidents"].map((path) => [path, everyone(401)]),
