@@ -144,7 +144,7 @@ pub mod panels {
             opened: bool,
         ) -> impl IntoView {
             view! {
-                <details open=opened><summary>"Add evidence"</summary><AddEvidence question/></details>
+                <details open=opened><summary>"Attach"</summary><AddEvidence question/></details>
             }
         }
     }

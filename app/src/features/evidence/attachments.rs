@@ -65,7 +65,7 @@ fn render_text_fields() -> AnyView {
             <TextAreaField name="text" label="Text" rows=10 required=true/>
         </div>
         <SecretWarning text/>
-        <TextField name="taken_at" label="Captured at (UTC, optional)" placeholder="YYYY-MM-DD HH:MM"/>
+        <TextField name="taken_at" label="Captured at (UTC)" placeholder="Optional"/>
     }
     .into_any()
 }

@@ -47,10 +47,11 @@ pub(crate) fn ResultCard(
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let is_compact = !is_detailed || is_in_drawer();
     let content = move || {
-        let cite = can_record.get().then_some(cite);
-        is_ready
-            .get()
-            .then(|| render_content(&record.get_untracked(), result.get(), cite, is_compact))
+        // Leptos misses a change of `is_ready` if the memo derived from it is read first.
+        is_ready.get().then(|| {
+            let cite = can_record.get().then_some(cite);
+            render_content(&record.get_untracked(), result.get(), cite, is_compact)
+        })
     };
     let pin = move || render_pin(result.read().as_ref()?.as_ref().ok()?);
     let actions = move || {
@@ -121,9 +122,9 @@ fn render_content(
 fn render_origin(record: &EvidencePage) -> AnyView {
     match &record.body {
         EvidenceBody::Run(run) => {
-            let range = describe_range(&run.query);
+            let (text, range) = (render_query(&run.query), describe_range(&run.query));
             view! {
-                <div class="stack tight">{render_query(&run.query)} <p class="meta">{range}</p></div>
+                <div class="stack tight">{text} <p class="meta">{range}</p></div>
             }
             .into_any()
         }

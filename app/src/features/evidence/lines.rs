@@ -38,7 +38,9 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
         let citation = format!("{evidence}:{}", line.index);
         let label = format!("Cite {citation}");
         let on_click = move |_| cite.run(citation.clone());
-        view! { <button type="button" class="link" aria-label=label on:click=on_click>"Cite"</button> }
+        view! {
+            <button type="button" class="link" aria-label=label on:click=on_click>"Cite"</button>
+        }
     });
     view! {
         <li class="row multiline search-hit" id=format!("line-{}", line.index)>

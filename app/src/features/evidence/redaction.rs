@@ -42,7 +42,7 @@ pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> D
         .into_any(),
     };
     let earlier: Vec<_> = (page.header.get_untracked().redactions.into_iter())
-        .map(|(author, reason)| view! { <p class="meta">{format!("{}: {reason}", author.at.short())}</p> })
+        .map(|(author, reason)| view! { <p class="meta">{author.at.short()} ": " {reason}</p> })
         .collect();
     let form = view! {
         <DialogForm action={Submission::to::<Redact>()} name="redact" submit="Redact" danger=true>
@@ -71,10 +71,11 @@ fn Preview() -> impl IntoView {
             ]);
         }
     };
+    let scope = move || preview.value.get()?.ok().map(describe_scope);
     view! {
         <div class="cluster needs-script">
             <button type="button" class="button" node_ref=button on:click=send>"Preview"</button>
-            <p class="grow" role="status">{move || preview.value.get()?.ok().map(describe_scope)}</p>
+            <p class="grow" role="status">{scope}</p>
         </div>
         <FormError error=form_error(preview)/>
     }

@@ -67,17 +67,15 @@ pub(crate) fn ListFooter(
 ) -> impl IntoView {
     let search = use_location().search;
     let view_all = move || {
-        let url = format!("{}#{items}", with_param(&search.get(), items, "1"));
-        view! { <a class="link" href=url>{format!("View all {}", paging.read().total)}</a> }
+        let url = move || format!("{}#{items}", with_param(&search.get(), items, "1"));
+        view! { <a class="link" href=url>{move || format!("View all {}", paging.read().total)}</a> }
     };
     let is_paged = move || find_param(&search.get(), items).is_some();
     let has_more = move || paging.with(|paging| paging.range.len() < paging.total);
     view! {
         <Show when=has_more>
             <div class="card-footer">
-                <Show when=is_paged fallback=view_all>
-                    <Pager paging items anchor=items/>
-                </Show>
+                <Show when=is_paged fallback=view_all><Pager paging items anchor=items/></Show>
             </div>
         </Show>
     }

@@ -54,7 +54,12 @@ pub(super) fn SearchOptions(source: Memo<SourceCard>, draft: Draft) -> impl Into
     view! {
         <div class="cluster">
             <Show when=move || draft.language.get() != "esql">
-                <InlineField name="index" label="Index" value=draft.index placeholder=index.clone()/>
+                <InlineField
+                    name="index"
+                    label="Index"
+                    value=draft.index
+                    placeholder=index.clone()
+                />
             </Show>
             <InlineField
                 name="time_field"

@@ -18,7 +18,7 @@ use leptos::prelude::*;
 
 const MAX_TITLE_CHARS: usize = 160;
 
-/// The parsed `paste` parameter, which makes importing work without JavaScript. Provided as context.
+/// The parsed `paste` parameter, for importing without JavaScript. Provided as context.
 #[derive(Clone)]
 pub struct Pasted(pub Option<ParsedPaste>);
 

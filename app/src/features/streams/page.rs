@@ -96,12 +96,15 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     });
     let access = Memo::new(move |_| QueryAccess::of(&context.me.read(), &card.read()));
     let can_write = Memo::new(move |_| page.can_write());
+    let can_start_solo = Memo::new(move |_| data.read().can_start_solo);
     let editor = move || match (access.get(), source) {
         _ if !can_write.get() => ().into_any(),
         (QueryAccess::Runs, Some(source)) => {
             view! { <Editor source question examples=examples.clone()/> }.into_any()
         }
-        (access, _) => render_access(page, &access, &card.read(), data.read().can_start_solo),
+        (access, _) => {
+            (move || render_access(page, &access, &card.read(), can_start_solo.get())).into_any()
+        }
     };
     let expanded = Memo::new(move |_| Some(data.read().expanded.as_ref()?.0.id));
     let absent =
