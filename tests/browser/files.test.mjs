@@ -1,0 +1,115 @@
+// Uploading, analyzing and viewing files. Expected values are those of the recording's INDEX.md.
+
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { startIdleRoom, upload } from "./load.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+import { dialog, submitDialog } from "./ui.mjs";
+
+let room, browser;
+before(async () => {
+  [room, browser] = await Promise.all([startIdleRoom(), launchBrowser()]);
+});
+after(() => Promise.all([room?.stop(), browser?.close()]));
+
+const load = (name) => readFile(new URL(`../samples/${name}`, import.meta.url));
+const open = (path) => room.open(browser, room.ada, `/i/${room.slug}/${path}`);
+const readState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
+const query = async (name, params) => (await room.ada.get(`/rpc/${name}?${new URLSearchParams({ slug: room.slug, ...params })}`)).json();
+
+async function importFile(timeline, body) {
+  const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" };
+  return (await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=file&timeline=${timeline}`, { method: "PUT", headers, body })).text();
+}
+
+test("three dropped dumps become a cited finding in three actions", async () => {
+  const { page, complaints } = await open("thread-dumps");
+  const dumps = await Promise.all([3, 1, 2].map(async (number) => [number, [...(await load(`kafka-recording/dumps/hot-${number}-broker22.txt.gz`))]]));
+  const dataTransfer = await page.evaluateHandle((dumps) => {
+    const transfer = new DataTransfer();
+    for (const [number, bytes] of dumps) transfer.items.add(new File([new Uint8Array(bytes)], `dump-${number}.gz`));
+    return transfer;
+  }, dumps);
+
+  await page.getByText("Drop thread dumps").dispatchEvent("drop", { dataTransfer });
+  await page.getByRole("region", { name: "Dump 3" }).getByText("9 of 10").waitFor();
+  await page.getByRole("link", { name: "Record finding" }).click();
+  await submitDialog(dialog(page, "Record finding"), "Record finding");
+
+  const finding = JSON.stringify((await readState()).findings["F-1"]);
+  for (const part of ["3, 8 and 9 of 10 request handlers", "UnifiedLog.append", '"E-1"', '"E-2"', '"E-3"']) assert.ok(finding.includes(part), finding);
+
+  await page.getByRole("button", { name: "Dump 2", exact: true }).click();
+  const holder = page.getByRole("region", { name: "Lock holder" });
+  await holder.getByText("request-handler-4").waitFor();
+  await holder.getByRole("link", { name: "View raw" }).click();
+  assert.match(await page.getByRole("list", { name: "Lines" }).locator("[aria-current]").innerText(), /request-handler-4"/);
+  assert.deepEqual(complaints, []);
+});
+
+test("a log is paged, searched, cited and moved to its time zone", async () => {
+  const log = await load("kafka-recording/logs/broker23-server.log.gz");
+  const search = "Stabilized group courier-dispatch";
+  const line = 1 + gunzipSync(log).toString().split("\n").findIndex((text) => text.includes(search));
+  const id = await upload(room, "server.log.gz", log);
+  const { page, complaints } = await open(id);
+  const viewer = page.getByRole("region", { name: "Full text" });
+  await viewer.getByText("Lines 1 to 200").waitFor();
+  await viewer.getByRole("button", { name: "Next" }).click();
+  await viewer.getByText("Lines 201 to 400").waitFor();
+  await viewer.getByLabel("Search").fill(search.toUpperCase());
+  await page.keyboard.press("Enter");
+  await viewer.getByText("22 matches").waitFor();
+  await viewer.getByRole("button", { name: `Cite line ${line}`, exact: true }).click();
+  await page.waitForFunction((citation) => document.activeElement.value?.includes(citation), `${id}:${line}`);
+  assert.deepEqual(await findBarriers(page), []);
+
+  await page.getByRole("button", { name: "Read as" }).click();
+  await dialog(page).getByLabel("Time zone").fill("Europe/Berlin");
+  await submitDialog(dialog(page), "Save");
+  await page.getByRole("group", { name: "Rebalances", exact: true }).getByText("22:46:").first().waitFor();
+  const count = async (from) => (await query("file-text", { evidence: id, "filter[search]": search, "filter[from]": from })).matches;
+  assert.deepEqual([await count("22:46"), await count("23:00")], [22, 0]);
+  await assert.rejects(room.ada.send("correct-file", { slug: room.slug, evidence: id, zone: "Mars/Base" }), /not a time zone/);
+  await room.ada.send("correct-file", { slug: room.slug, evidence: id, kind: "text" });
+  await page.getByText(/^Plain text/).waitFor();
+  assert.deepEqual(complaints, []);
+});
+
+test("a paste with a secret waits for confirmation, and a failed upload can be retried", async () => {
+  const { page, context } = await open("s/prometheus");
+  const { seq } = await readState();
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.evaluate(() => navigator.clipboard.writeText("acks=all\nssl.key.password=hunter22"));
+  await page.getByText("Drop or paste evidence").click();
+  await page.keyboard.press("ControlOrMeta+V");
+  const uploads = page.getByRole("list", { name: "Uploads" });
+  await uploads.getByText("a password or key on line 2").waitFor();
+  assert.equal((await readState()).seq, seq);
+  await page.route(/upload\?/, (route) => route.abort(), { times: 1 });
+  await uploads.getByRole("button", { name: "Upload anyway" }).click();
+  await uploads.getByRole("button", { name: "Retry" }).click();
+  await uploads.getByText("Added").waitFor();
+  await context.close();
+});
+
+test("a redaction finds text inside a gzipped UTF-16 dump and removes its analysis", async () => {
+  const evidence = await upload(room, "dump.gz", gzipSync(Buffer.from('"opensesame" #1 prio=5 runnable\n\tat a.B.c(B.java:1)\n', "utf16le")));
+  const isShown = async () => JSON.stringify(await query("thread-dumps")).includes("opensesame");
+  assert.ok(await isShown());
+  await room.ada.send("redact", { slug: room.slug, text: "opensesame", evidence: "", why: "A password" });
+  assert.ok(!(await isShown()));
+  for (const name of ["file-report", "file-text"]) await assert.rejects(query(name, { evidence }), /404/);
+});
+
+test("an import says what it left out, and takes a large group of alerts", async () => {
+  assert.match(await importFile("moments", await load("inputs/table-header-only.csv")), /no rows/);
+  assert.match(await importFile("moments", "2025-03-11 09:14 CST Lag rises"), /CST is an ambiguous time zone/);
+  assert.match(await importFile("moments", await load("inputs/log-after-prompt.log")), /Skipped 2 lines before the first timestamp/);
+  const alerts = Array.from({ length: 600 }, (_, index) => ({ labels: { alertname: `Lag${index}` }, startsAt: "2025-03-11T09:14:00Z" }));
+  assert.match(await importFile("alerts", JSON.stringify({ alerts, truncatedAlerts: 40 })), /40 alerts are missing/);
+  assert.equal(Object.keys((await readState()).moments).length, 602);
+});
