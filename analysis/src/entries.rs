@@ -6,6 +6,7 @@ use crate::time::{describe_span, extend_span};
 use evidence::entries::{Entry, Unread, scan_entries};
 use evidence::reading::Line;
 use evidence::time::Micros;
+use serde::de::IgnoredAny;
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use std::io;
@@ -49,6 +50,9 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     if let Err(error @ Unread::Unsure(_)) = &scanned {
         input.warn(&format!("The times were not read: {error}. {}", error.todo()));
     }
+    if let Some(error) = find_json(&text).and_then(find_syntax_error) {
+        input.warn(&format!("The JSON is invalid: {error}."));
+    }
     Ok(scanned.ok().map(|overview| {
         input.times.note_ambiguous_zone(overview.ambiguous_zone);
         input.warnings.extend(overview.describe_omissions());
@@ -59,6 +63,10 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
             ..report
         })
     }))
+}
+
+fn find_syntax_error(json: &str) -> Option<serde_json::Error> {
+    serde_json::Deserializer::from_str(json).into_iter::<IgnoredAny>().find_map(Result::err)
 }
 
 /// The first entries of a file that is about to be read line by line.

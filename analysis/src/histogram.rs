@@ -42,6 +42,13 @@ impl Histogram {
         }
     }
 
+    /// Extends the range to include `at`, unless there are no values.
+    pub(crate) fn extend_to(&mut self, at: Micros) {
+        if !self.values.is_empty() {
+            self.add(at, 0.0);
+        }
+    }
+
     fn insert(&mut self, secs: i64, value: f64) {
         let bucket = self.values.entry(secs - secs.rem_euclid(self.width_secs)).or_default();
         *bucket = (self.combine)(*bucket, value);

@@ -66,6 +66,11 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
         ));
     }
     log.groups = rebalances.finish();
+    // All charts of a log share its time axis.
+    for at in log.first.into_iter().chain(log.last) {
+        log.warnings_and_errors.extend_to(at);
+        log.groups.iter_mut().for_each(|group| group.over_time.extend_to(at));
+    }
     Ok((log.entries > 0 || !log.groups.is_empty()).then_some(Report::Log(log)))
 }
 

@@ -6,6 +6,7 @@ use crate::time::written::{self, Clock, DateOrder};
 use crate::time::{Micros, Zone};
 use chrono::{DateTime, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike};
 
+const MAX_HEADING_WORDS: usize = 50;
 const MAX_LINES: usize = 500;
 /// A time up to this many hours before the previous line is out of order. An even earlier time
 /// belongs to the next day.
@@ -143,7 +144,8 @@ impl LineParser<'_> {
 
     /// Applies the date and zone that a heading mentions.
     fn read_heading(&mut self, heading: &str) -> Result<(), String> {
-        let starts = heading.match_indices([' ', '(']).map(|(offset, _)| offset + 1);
+        let starts =
+            heading.match_indices([' ', '(']).take(MAX_HEADING_WORDS).map(|(offset, _)| offset + 1);
         let tails =
             || [0].into_iter().chain(starts.clone()).filter_map(|start| heading.get(start..));
         if let Some((day, _)) =

@@ -48,7 +48,7 @@ impl Collector {
         }
         let (stack, call) = self.intern(frames);
         self.current.names_locks |= thread.wait.is_some() || !thread.held.is_empty();
-        self.current.bytes += ITEM_BYTES + thread.name.len() + measure(&thread.held);
+        self.current.bytes += ITEM_BYTES * (1 + thread.held.len()) + thread.name.len();
         thread.stack = stack;
         thread.classify(call);
         self.current.threads.push(thread);

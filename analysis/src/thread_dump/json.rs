@@ -5,7 +5,7 @@
 use super::ThreadState;
 use super::collector::Collector;
 use super::stack::push_frame;
-use super::thread::{Thread, Wait};
+use super::thread::{HeldLock, Thread, Wait};
 use crate::text::{after, before, copy_field};
 use crate::time::TimeReader;
 use serde::Deserialize;
@@ -127,7 +127,13 @@ impl JdkThread {
             name: copy_field(&self.name),
             state: ThreadState::parse(&self.state).unwrap_or_default(),
             wait: lock.map(|id| Wait::new(&id, None, false)),
-            held: self.monitors_owned.into_iter().flat_map(|it| it.locks).flatten().collect(),
+            held: self
+                .monitors_owned
+                .into_iter()
+                .flat_map(|it| it.locks)
+                .flatten()
+                .map(|id| HeldLock { id, frame: None })
+                .collect(),
             ..Thread::default()
         }
     }

@@ -24,7 +24,9 @@ pub struct ContendedLock {
     pub class: String,
     /// Where most waiters ask for the lock.
     pub frame: Option<String>,
-    /// What the holder runs under the lock.
+    /// How many waiters ask for it there.
+    pub frame_waiters: usize,
+    /// Where the holder took the monitor, or else what it runs under the lock.
     pub owner_frame: Option<String>,
     /// The pool with the most waiters.
     pub pool: String,
@@ -66,8 +68,17 @@ impl ContendedLock {
             ),
         };
         let verb = if self.waiters == 1 { "waits" } else { "wait" };
-        let frame = self.frame.as_deref().map(|frame| format!(" in {}", shorten_frame(frame)));
-        let owner = self.owner.as_ref().map(|owner| format!(", held by {owner}"));
+        let frame =
+            self.frame.as_deref().map(shorten_frame).map(|frame| match self.frame_waiters {
+                count if count < self.waiters => format!(" ({count} in {frame})"),
+                _ => format!(" in {frame}"),
+            });
+        let place = self
+            .owner_frame
+            .as_deref()
+            .map(|frame| format!(" in {}", shorten_frame(frame)))
+            .unwrap_or_default();
+        let owner = self.owner.as_ref().map(|owner| format!(", held by {owner}{place}"));
         format!(
             "{waiters} {verb} for one lock{}{}.",
             frame.unwrap_or_default(),
@@ -133,8 +144,8 @@ impl<'a> Holders<'a> {
                 .entry(&thread.name)
                 .and_modify(|it| *it = None)
                 .or_insert(Some((index, thread)));
-            for id in &thread.held {
-                let holder = holders.by_lock.entry(id).or_insert((index, thread));
+            for lock in &thread.held {
+                let holder = holders.by_lock.entry(&lock.id).or_insert((index, thread));
                 // HotSpot may list a monitor as locked by a thread that is still entering it.
                 if holder.1.state == ThreadState::Blocked && holder.1.wait.is_none() {
                     *holder = (index, thread);
@@ -174,9 +185,16 @@ fn build_lock(
         owner_note: None,
         class: wait.class.clone(),
         frame: frame.map(str::to_owned),
-        owner_frame: owner
-            .and_then(|owner| find_owner_frame(&owner.stack, frame?))
-            .map(str::to_owned),
+        frame_waiters: waiters
+            .iter()
+            .filter(|(_, it)| it.stack.find_application_frame() == frame)
+            .count(),
+        owner_frame: owner.and_then(|owner| {
+            let held = owner.held.iter().find(|lock| lock.id == wait.id);
+            let taken_in =
+                held.and_then(|lock| lock.frame.clone()).filter(|it| is_application_frame(it));
+            taken_in.or_else(|| find_owner_frame(&owner.stack, frame?).map(str::to_owned))
+        }),
         pool: pool.name.clone(),
         pool_waiters,
         pool_size: pool.threads,

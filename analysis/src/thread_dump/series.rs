@@ -6,13 +6,14 @@ use crate::text::format_count;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use std::collections::{BTreeSet, HashSet};
 
+const MAX_LISTED_COUNTS: usize = 12;
 const MAX_ROWS: usize = 100;
 
 /// Dumps in time order.
 pub struct Series<'a>(pub Vec<&'a Dump>);
 
 impl Series<'_> {
-    /// States what the dumps show at the frame of their worst lock.
+    /// States what the dumps show for the pool with the worst lock.
     pub fn describe(&self) -> String {
         let Some(worst) = self.0.iter().rev().max_by_key(|dump| dump.severity()) else {
             return "No thread dumps.".to_owned();
@@ -32,26 +33,28 @@ impl Series<'_> {
     }
 
     fn describe_waiters(&self, worst: &ContendedLock) -> String {
-        let count = |dump: &&Dump| {
-            let similar = dump
-                .contended_locks
-                .iter()
-                .find(|it| it.frame == worst.frame && it.pool == worst.pool);
-            similar.map_or(0, |lock| lock.pool_waiters)
-        };
-        let counts = match self
+        let locks: Vec<_> = self
             .0
             .iter()
-            .map(|dump| count(dump).to_string())
-            .collect::<Vec<_>>()
-            .split_last()
-        {
-            Some((last, others)) if others.len() < 12 => {
+            .map(|dump| dump.contended_locks.iter().find(|it| it.pool == worst.pool))
+            .collect();
+        let counts: Vec<_> =
+            locks.iter().map(|lock| lock.map_or(0, |it| it.pool_waiters).to_string()).collect();
+        let counts = match counts.split_last() {
+            Some((last, others)) if counts.len() <= MAX_LISTED_COUNTS => {
                 format!("{} and {last}", others.join(", "))
             }
             _ => format!("up to {}", worst.pool_waiters),
         };
-        let frame = worst.frame.as_deref().map(|frame| format!(" in {}", shorten_frame(frame)));
+        // A frame is named only if it applies to every dump.
+        let found = || locks.iter().flatten();
+        let frame = if found().all(|it| it.frame == worst.frame && it.frame_waiters == it.waiters) {
+            worst.frame.as_deref().map(|frame| format!(" in {}", shorten_frame(frame)))
+        } else if found().all(|it| it.owner_frame == worst.owner_frame) {
+            worst.owner_frame.as_deref().map(|frame| format!(", held in {}", shorten_frame(frame)))
+        } else {
+            None
+        };
         format!(
             "{counts} of {} {} wait for one lock{}.",
             worst.pool_size,

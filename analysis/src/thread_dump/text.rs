@@ -3,7 +3,7 @@
 use super::collector::Collector;
 use super::stack::push_frame;
 use super::syntax::{Detail, Header, split_javacore_tag};
-use super::thread::Thread;
+use super::thread::{HeldLock, Thread};
 use super::{Deadlock, OUTSIDE_DUMP, TITLE};
 use crate::input::{Line, LineResult};
 use crate::text::{after, before, contains_any, copy_field, starts_with_any};
@@ -53,6 +53,7 @@ pub(super) struct Parser<'a> {
     thread: Option<Thread>,
     frames: String,
     has_state_line: bool,
+    is_below_stack: bool,
     /// Frames now belong to a logged exception.
     is_in_exception: bool,
     /// The last line that held only a time.
@@ -71,6 +72,7 @@ impl<'a> Parser<'a> {
             thread: None,
             frames: String::new(),
             has_state_line: false,
+            is_below_stack: false,
             is_in_exception: false,
             time: None,
             partial_header: None,
@@ -255,9 +257,18 @@ impl<'a> Parser<'a> {
                 None => thread.wait = Some(wait),
             },
             Detail::Holds(id) if thread.held.len() < MAX_LIST_LENGTH => {
-                thread.held.push(copy_field(id))
+                let frame = self
+                    .frames
+                    .lines()
+                    .next_back()
+                    .filter(|_| !self.is_below_stack)
+                    .map(str::to_owned);
+                thread.held.push(HeldLock { id: copy_field(id), frame });
             }
-            Detail::Synchronizers => self.collector.current.lists_synchronizers = true,
+            Detail::Synchronizers => {
+                self.collector.current.lists_synchronizers = true;
+                self.is_below_stack = true;
+            }
             Detail::Ellipsis => self.collector.current.cut_stacks += 1,
             Detail::Holds(_) | Detail::Other => {}
         }
@@ -269,7 +280,7 @@ impl<'a> Parser<'a> {
             self.collector.add_thread(thread, &self.frames);
         }
         self.frames.clear();
-        (self.has_state_line, self.is_in_exception) = (false, false);
+        (self.has_state_line, self.is_below_stack, self.is_in_exception) = (false, false, false);
     }
 
     fn start_dump(&mut self, line: &Line<'_>) {

@@ -54,12 +54,19 @@ pub(super) struct Thread {
     pub state: ThreadState,
     pub stack: Stack,
     pub wait: Option<Box<Wait>>,
-    /// The IDs of the locks that the dump lists as held.
-    pub held: Vec<String>,
+    pub held: Vec<HeldLock>,
     /// Its lines are mixed with other output, so its locks may belong to another thread.
     pub is_doubtful: bool,
     pub activity: Activity,
     pub is_on_full_queue: bool,
+}
+
+/// A lock that the dump lists as held.
+#[derive(Debug)]
+pub(super) struct HeldLock {
+    pub id: String,
+    /// The frame that took it, which only monitors reveal.
+    pub frame: Option<String>,
 }
 
 /// The object that a thread is blocked, parked or waiting on.
@@ -142,10 +149,10 @@ impl Thread {
         let is_blocked = self.state == ThreadState::Blocked;
         if let Some(wait) = &self.wait {
             // `Object.wait` releases its monitor, but dumps still list it as locked.
-            self.held.retain(|id| *id != wait.id);
+            self.held.retain(|lock| lock.id != wait.id);
         } else if call == Call::ObjectWait && !self.held.is_empty() {
             // Compiled code may not name the monitor. It is the one that was locked last.
-            self.wait = Some(Wait::new(&self.held.remove(0), None, false));
+            self.wait = Some(Wait::new(&self.held.remove(0).id, None, false));
         }
         self.wait = self.wait.take().filter(|wait| match call {
             Call::AwaitWork => false,

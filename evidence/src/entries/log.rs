@@ -106,7 +106,8 @@ impl<'a> LogLine<'a> {
         };
         let message = trim_punctuation(after);
         let prefix = (self.strip_key().unwrap_or(self.before))
-            .trim_matches(|ch| PUNCTUATION.contains(ch) || matches!(ch, '[' | ']' | '"'));
+            .trim_matches(|ch| PUNCTUATION.contains(ch) || ch == '"');
+        let prefix = prefix.strip_prefix('[').map_or(prefix, |inside| inside.trim_end_matches(']'));
         let is_list_number =
             prefix.strip_suffix(['.', ')']).is_some_and(|number| number.parse::<u32>().is_ok());
         let is_level = prefix.bytes().all(|byte| byte.is_ascii_uppercase());

@@ -109,7 +109,9 @@ fn split_chat(mut lines: &[(usize, &str)]) -> Option<Vec<Block>> {
         if let Some((&(_, next), rest)) = lines.split_first()
             && header.is_none()
             && let Some(("", time)) = split_chat_header(next)
-            && (next.starts_with(char::is_whitespace) || is_capitalized_name(text))
+            && (next.starts_with(char::is_whitespace)
+                || next.trim_end().ends_with('M') && is_capitalized_name(text)
+                || blocks.is_empty())
         {
             (header, lines) = (Some((text.trim(), time)), rest);
         }

@@ -103,7 +103,9 @@ fn render_bars(title: &str, chart: BarChart) -> AnyView {
     let label = format!("{title}: highest {} at {peak_time}", format_rounded(peak));
     let bars = chart.bars.iter().map(|(time, value)| {
         let tooltip = value.map(|value| format!("{time}: {}", format_rounded(value)));
-        let style = value.map(|value| format!("height:max(2px,{:.1}%)", 100.0 * value / peak));
+        let style = value
+            .filter(|value| *value > 0.0)
+            .map(|value| format!("height:max(2px,{:.1}%)", 100.0 * value / peak));
         view! { <i title=tooltip style=style></i> }
     });
     let [first, last] =

@@ -39,13 +39,12 @@ pub(crate) fn FileView(
         first.cloned().flatten().or_else(|| report.get())
     });
     let shows_preview = Memo::new(move |_| {
-        let is_current = *first.read() == *report.read();
-        report.read().as_ref().is_none_or(|report| is_current && prefers_preview(report, compact))
+        let report = report.get();
+        let is_current = *first.read() == report;
+        report.is_none_or(|report| is_current && prefers_preview(&report, compact))
     });
-    let analysis = move || match shows_preview.get() {
-        true => Some(preview.run()),
-        false => report.get().map(|report| render_analysis(report, evidence, compact)),
-    };
+    let sections = move || report.get().map(|report| render_analysis(report, evidence, compact));
+    let analysis = move || if shows_preview.get() { preview.run() } else { sections.into_any() };
     let viewer = move || {
         // Citations of a chat or table count its entries, not its lines.
         let cites_lines =
@@ -90,7 +89,8 @@ fn load_report(
         [Attribute::FileKind, Attribute::CaptureTime, Attribute::TimeZone].map(read)
     });
     load_latest(move |at| {
-        settings.track();
+        // A memo that is only tracked never runs.
+        settings.with(|_| ());
         read_file_report(page.slug(), evidence, at)
     })
 }
@@ -142,7 +142,8 @@ fn render_facts(
         "groups" => Some(("Open in Consumer groups", format!("consumer-groups?of={evidence}"))),
         _ => None,
     };
-    let text = (compact && report.has_text).then(|| ("View full text", line_url(evidence, 1)));
+    let text = (report.has_text && (compact || report.sections.len() > 1))
+        .then(|| ("View full text", line_url(evidence, 1)));
     let links = related.map(|(label, path)| (label, page.path(&path))).into_iter().chain(text);
     let links = links.map(|(label, href)| view! { <a class="button" href=href>{label}</a> });
     view! {
