@@ -105,6 +105,15 @@ impl ChartCard {
     }
 }
 
+/// Compares cards without their download URLs, which change with every event.
+pub fn look_the_same(old: &[ChartCard], new: &[ChartCard]) -> bool {
+    let content = |card: &ChartCard| {
+        let links = ChartLinks { svg: String::new(), csv: String::new(), ..card.links.clone() };
+        ChartCard { links, ..card.clone() }
+    };
+    old.iter().map(content).eq(new.iter().map(content))
+}
+
 /// The overview's charts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ChartCards {

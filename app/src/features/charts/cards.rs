@@ -1,7 +1,7 @@
 //! The overview's charts. The server draws them, so they show before any script runs.
 
 use super::menu::chart_menu;
-use super::refresh::keep_current;
+use super::refresh::{keep_current, memoize_cards};
 use super::time_range::default_range;
 use crate::api::charts::{chart_cards, find_kafka_stream};
 use crate::api::leadership::TakeLeadership;
@@ -29,8 +29,9 @@ pub(crate) fn ChartRow(initial: ChartCards) -> impl IntoView {
     let data = RwSignal::new(initial);
     keep_current(data, seq, move |at| chart_cards(page.slug(), at));
     let chips = Signal::derive(move || data.read().chips.clone());
-    let shown = Memo::new(move |_| data.with(|data| (data.cards.clone(), data.notice.clone())));
-    let cards = move || match shown.get() {
+    let shown = memoize_cards(move || data.read().cards.clone());
+    let notice = Memo::new(move |_| data.read().notice.clone());
+    let cards = move || match (shown.get(), notice.get()) {
         (cards, notice) if cards.is_empty() => empty_card(page, &notice),
         (cards, _) => cards.into_iter().map(|one| card(one, chips)).collect_view().into_any(),
     };

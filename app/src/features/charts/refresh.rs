@@ -1,7 +1,7 @@
 //! Reloads data that the server derives from stored evidence.
 
 use crate::live::Live;
-use api::charts::chart_revision;
+use api::charts::{ChartCard, chart_revision, look_the_same};
 use api::error::ApiError;
 use evidence::time::Micros;
 use leptos::prelude::*;
@@ -36,6 +36,16 @@ where
         });
     });
     is_stale
+}
+
+/// Changes only when the cards look different, so that a reload does not close their menus.
+pub(crate) fn memoize_cards(
+    cards: impl Fn() -> Vec<ChartCard> + Send + Sync + 'static,
+) -> Memo<Vec<ChartCard>> {
+    let differ = |old: Option<&Vec<ChartCard>>, new: Option<&Vec<ChartCard>>| {
+        old.zip(new).is_none_or(|(old, new)| !look_the_same(old, new))
+    };
+    Memo::new_with_compare(move |_| cards(), differ)
 }
 
 fn detect_changes(live: Live, seq: u64) -> RwSignal<bool> {

@@ -4,6 +4,7 @@ use super::Data;
 use super::slider::time_slider;
 use crate::features::charts::chart::Chart;
 use crate::features::charts::menu::chart_menu;
+use crate::features::charts::refresh::memoize_cards;
 use crate::features::evidence::tables::render_table;
 use crate::features::kafka::controls::{select_part, write_button};
 use crate::features::kafka::panels::{
@@ -46,7 +47,7 @@ struct Sections {
 impl Sections {
     /// The bars at the selected time.
     fn snapshot(self, show_time: Callback<Micros>) -> AnyView {
-        let charts = select_part(self.data, |data| data.snapshot.clone());
+        let charts = memoize_cards(move || self.data.read().snapshot.clone());
         let section = select_part(self.data, |data| data.page.sheets.first().cloned());
         let remarks = move || {
             let section = section.get()?;
