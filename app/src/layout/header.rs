@@ -88,12 +88,13 @@ fn document_title(page: PageContext, tab: Tab) -> impl IntoView {
     let past = use_context::<Live>().unwrap_or_default().past;
     let unread = use_unread(page);
     let text = move || {
+        let incident = page.header.read().title.clone();
         let prefix = match (past.at.get(), unread.read().len()) {
             (Some(at), _) => format!("As of {}: ", at.short()),
             (None, 0) => String::new(),
             (None, unread) => format!("({unread}) "),
         };
-        format!("{prefix}{name} · {} · Inquest", page.header.read().title)
+        format!("{prefix}{name} · {incident} · Inquest")
     };
     view! { <PageTitle text/> }
 }

@@ -62,8 +62,10 @@ pub fn Timestamp(at: Micros, form: TimeFormat) -> impl IntoView {
 
 /// `17:50` for a time today, otherwise `2 Sep 17:46`.
 pub(crate) fn short_time(at: Micros) -> AnyView {
-    let is_today = at.day() == use_clock().get_untracked().day();
-    let text = if is_today { format::hour_and_minute(at) } else { at.short() };
+    let clock = use_clock();
+    let text = move || {
+        if at.day() == clock.get().day() { format::hour_and_minute(at) } else { at.short() }
+    };
     let title =
         format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
     view! { <time datetime=at.rfc3339() title=title>{text}</time> }.into_any()
