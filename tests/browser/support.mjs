@@ -23,6 +23,9 @@ export const flags = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
+  // Chromium renders its address bar popups as web pages, which costs a second of CPU for each profile.
+  // This list replaces the one that Playwright passes, so it repeats the entries that matter here.
+  "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess,AimEnabled,AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,HttpsUpgrades,LensOverlay,MediaRouter,NetworkTimeServiceQuerying,OptimizationHints,PaintHolding,PreconnectToSearch",
 ];
 
 /** Starts the system's Chromium. Close it with `close()`. */
