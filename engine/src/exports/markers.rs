@@ -16,7 +16,8 @@ pub(crate) fn relabel(state: &State, option: String, markers: &[Annotation]) -> 
         _ => None,
     };
     for marker in markers {
-        let label = title.clone().unwrap_or_else(|| marker.at.clock());
+        let hour_and_minute = || format!("{:.5}", marker.at.clock());
+        let label = title.clone().unwrap_or_else(hour_and_minute);
         replace_label(&mut chart, &marker.id.to_string(), &label);
     }
     chart.to_string()

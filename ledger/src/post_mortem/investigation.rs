@@ -50,7 +50,7 @@ fn describe_test(state: &State, test: &Refuter) -> String {
         state.questions.get(&test.question).map(|question| single_line(&question.text));
     let observation = observation.unwrap_or_default();
     let condition = if observation.ends_with('?') { "Refuted if yes" } else { "Refuted if" };
-    format!("{condition}: {observation} {results}")
+    format!("{condition}: {observation} → {results}")
 }
 
 /// Attributes retractions to streams rather than people.

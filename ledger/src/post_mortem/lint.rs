@@ -156,6 +156,9 @@ pub enum Place {
 
 const MAX_SENTENCE_CHARS: usize = 160;
 
+/// A number after one of these words is a name.
+const NUMBERED_NOUNS: [&str; 6] = ["broker", "build", "http", "release", "sev", "version"];
+
 const RELATIVE_TIMES: [&str; 10] = [
     "yesterday",
     "today",
@@ -398,7 +401,8 @@ fn contains_number(sentence: &str) -> bool {
                 && words.get(index + 3).is_some_and(|next| is_month(next));
         let beside_month =
             begins_days || neighbours.into_iter().flatten().any(|next| is_month(next));
-        word.starts_with(|first: char| first.is_ascii_digit())
+let is_name = matches!(neighbours, [Some(before), _] if NUMBERED_NOUNS.contains(&before.to_lowercase().as_str()));
+!is_name && word.starts_with(|first: char| first.is_ascii_digit())
             && !beside_month
             && !is_time_or_version(word)
             && !is_month(word)
@@ -475,6 +479,7 @@ mod tests {
             "Since 2 September it fails.",
             "From 2 to 10 September 2026 it failed.",
             "On 2026-09-10.",
+            "Release 4.12 returns HTTP 500.",
             "With 3.7.0 and 2.x alike.",
             "`num.io.threads=36`",
             "1. Restart\n2. Watch\n```\nKilled. Exit 137\n```",

@@ -101,7 +101,7 @@ pub(super) fn list_public_entries(state: &State) -> Vec<Block> {
     table(["Time", "Event"], sort_rows(rows))
 }
 
-/// The pinned entries, or all entries if none is pinned, and the changes of status and command.
+/// The pinned entries, or all entries if none is pinned, with status changes and completed actions.
 pub(super) fn list_entries(state: &State) -> Vec<Block> {
     let has_pins = active_entries(state).any(|entry| is_pinned(state, entry));
     let (shown, omitted): (Vec<_>, Vec<_>) =
@@ -119,8 +119,16 @@ pub(super) fn list_entries(state: &State) -> Vec<Block> {
     let automatic = state.lifecycle.iter().map(|entry| {
         (entry.at, [String::new(), format_time(entry.at), entry.describe(&Names::default())])
     });
+    let actions = state.actions.values().filter_map(|action| {
+        let at = action.done.as_ref()?.at;
+        let text = format!("{} ({})", single_line(&action.text), action.id);
+        Some((at, [String::new(), format_time(at), text]))
+    });
     let mut blocks = draw(state, &shown.iter().map(|entry| entry.id.into()).collect());
-    blocks.extend(table(["ID", "Time", "Event"], sort_rows(recorded.chain(automatic).collect())));
+    blocks.extend(table(
+        ["ID", "Time", "Event"],
+        sort_rows(recorded.chain(automatic).chain(actions).collect()),
+    ));
     if !omitted.is_empty() {
         let subject = if omitted.len() == 1 { "entry is" } else { "entries are" };
         blocks.push(prose(format!("{} more {subject} on record.", omitted.len())));
