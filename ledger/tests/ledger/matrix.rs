@@ -152,7 +152,9 @@ proptest! {
     fn rows_sort_by_inconsistency_and_columns_by_diagnostic_value(given in given()) {
         let (state, ratings) = rated(&given, &[1]);
         let seen = visible_matrix(&state, &ratings);
-        prop_assert!(seen.rows.is_sorted_by(|a, b| a.against <= b.against));
+        // Unrated hypotheses come last.
+        let order = seen.rows.iter().map(|row| (row.cells.iter().all(|cell| cell.mean.is_none()), row.against));
+        prop_assert!(order.is_sorted());
         let deviations: Vec<_> = seen.columns.iter().filter(|column| !column.fallen).map(|column| column.splits.unwrap_or(-1.0)).collect();
         prop_assert!(deviations.is_sorted_by(|a, b| a >= b));
         prop_assert!(seen.columns.iter().skip_while(|column| !column.fallen).all(|column| column.fallen));

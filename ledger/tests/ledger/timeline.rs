@@ -564,7 +564,8 @@ fn the_strip_prefers_milestones_to_recent_entries() {
     let onset = MomentCommand::Name { milestone: Milestone::Onset, moment: Some(MomentId(1)) };
     fixture.execute(&person("max"), Command::Moment(onset));
     let ids: Vec<_> = timeline_strip(&fixture.state).iter().map(|entry| entry.id).collect();
-    let expected = [None, Some(1), Some(17), Some(18), Some(19), Some(20), None];
+    // The opening precedes this onset, so only the resolution is an automatic milestone.
+    let expected = [Some(1), Some(16), Some(17), Some(18), Some(19), Some(20), None];
     assert_eq!(ids, expected.map(|id| id.map(|id| AnyId::from(MomentId(id)))));
 }
 
