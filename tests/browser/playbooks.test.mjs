@@ -129,7 +129,7 @@ test("playbooks on the Kafka recording", async (context) => {
     assert.equal(state.hypotheses["H-1"].cites.length, 2);
 
     await page.getByRole("combobox", { name: "Playbook" }).selectOption("rebalance-storm");
-    await page.getByText("Time range").first().click();
+    await page.getByRole("group", { name: "Time range" }).click();
     await page.getByLabel("From", { exact: true }).fill(STORM.from);
     await page.getByLabel("To", { exact: true }).fill(STORM.to);
     await page.getByRole("button", { name: "Run checks" }).click();

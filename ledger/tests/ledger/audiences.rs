@@ -69,7 +69,7 @@ fn ids_that_the_reader_cannot_look_up_are_removed() {
             "Our data showed it, as noted in our analysis.",
         ),
         ("We tested H-1.", "We tested one hypothesis."),
-        ("P-99 rose on `E-1` ![graph](E-1)", "P-99 rose on `E-1` "),
+        ("P-99 rose on `E-1` ![graph](E-1)", "P-99 rose on `E-1`"),
     ] {
         write(&mut fixture, Part::Summary, written);
         assert_contains(&export(&fixture, Profile::Customer), &format!("Summary\n\n{expected}\n"));
