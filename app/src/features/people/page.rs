@@ -44,7 +44,7 @@ fn render(page: PageContext, initial: Roster) -> AnyView {
                 <h1>"People"</h1>
                 <span class="meta">{move || count_members(&roster.read())}</span>
                 <div class="cluster push">
-                    {move || can_manage.get().then(|| page_actions(page, roster, is_adding))}
+                    {move || roster.get().can_manage.then(|| page_actions(page, roster, is_adding))}
                 </div>
             </header>
             <Show when=move || page.header.read().solo>{solo_notice(can_manage)}</Show>
