@@ -269,8 +269,8 @@ test("a page without scripts shows the drawing", async () => {
 test("the HTML file holds the pinned charts and the effects of actions as vectors", async () => {
   const { context } = await demo.open(browser, "demo-coordinator", room);
   const html = await (await context.request.get(`${demo.address}${room}/post-mortem.html`)).text();
-  // The last two are the timeline: all of it, and the day on which most happened.
-  const figures = [...html.matchAll(/<figure>\s*<svg[\s\S]*?<figcaption>([\s\S]*?)<\/figcaption>/g)].map(([, caption]) => caption.replace(/<[^>]+>/g, "").split(" ")[0]);
+  // "Circles" and "Detail" are the timeline: all of it, and the day on which most happened.
+  const figures = [...html.matchAll(/<figure>\s*<svg[\s\S]*?<figcaption>([\s\S]*?)<\/figcaption>/g)].map(([, caption]) => caption.match(/\b[AE]-\d+|^\w+/)[0]);
   await context.close();
   assert.deepEqual(figures.toSorted(), ["A-1", "A-2", "Circles", "Detail", "E-55", "E-57", "E-91", "E-92"]);
 });
