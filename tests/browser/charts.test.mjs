@@ -287,7 +287,7 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
   const text = bytes.toString("utf8");
   await context.close();
   assert.deepEqual(names.toSorted(), ["charts/A-1.svg", "charts/A-2.svg", "charts/E-55.svg", "charts/E-57.svg", "charts/E-91.svg", "charts/E-92.svg", "charts/timeline-1.svg", "charts/timeline-2.svg", "post-mortem.md"]);
-  assert.ok(text.includes("![E-55](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
+  assert.ok(text.includes("![Chart](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
 });
 
 test("the leadership history is drawn for the window it is zoomed to", async () => {
