@@ -5,15 +5,15 @@ use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 
-/// Call while rendering. If the focused element is replaced, its successor with the same ID gets
-/// the focus.
+/// Call while rendering. Rebuilding blurs even a reused link, so the focus is returned to the
+/// element with the same ID.
 pub(crate) fn refocus_after_render() {
     if cfg!(feature = "hydrate")
         && let Some(focused) = document().active_element()
     {
         let id = focused.id();
         spawn_local(async move {
-            if !focused.is_connected() || focused.id() != id {
+            if document().active_element().is_none_or(|focused| focused.id() != id) {
                 focus_by_id(&id);
             }
         });

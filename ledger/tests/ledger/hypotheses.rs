@@ -195,10 +195,7 @@ fn finding_can_record_a_refuter_result() {
         observed,
     };
     let hint = fixture.execute(&person("max"), finding(None)).hint;
-    assert_eq!(
-        hint.as_deref(),
-        Some("Q-1 would refute H-1: say on its page whether that was observed.")
-    );
+    assert_eq!(hint.as_deref(), Some("Q-1 stays open until you say whether this rules out H-1."));
     fixture.execute(&person("max"), finding(Some(Observed::Yes)));
     assert_eq!(state(&fixture, H1), HypothesisState::Refuted);
 }

@@ -403,14 +403,17 @@ fn milestones_report_their_time_since_the_onset() {
         );
     }
     let since = milestone_times(&fixture.state).map(|turn| turn.since_onset_secs);
-    assert_eq!(since, [None, Some(3_000), None, Some(12_000), None]);
+    // The response began when the incident was opened, at 13:00.
+    assert_eq!(since, [None, Some(3_000), Some(3_600), Some(12_000), None]);
+    let clear = MomentCommand::Name { milestone: Milestone::Detected, moment: None };
+    fixture.execute(&person("max"), Command::Moment(clear));
     // Missing milestones become open points only after mitigation.
     assert!(missing_milestones(&fixture.state).is_empty());
     fixture.execute(
         &person("carla"),
         Command::ChangeState { state: IncidentState::Mitigated, why: String::new() },
     );
-    assert_eq!(missing_milestones(&fixture.state), [Milestone::Responding]);
+    assert_eq!(missing_milestones(&fixture.state), [Milestone::Detected]);
     assert_eq!(
         state_since(&fixture.state),
         Some(NOON.plus_secs(12_000)),
