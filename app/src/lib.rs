@@ -23,7 +23,7 @@ pub mod ui;
 pub use compat::root::*;
 
 use features::accounts::sign_in::SignInPage;
-use features::overview::page::WarRoomPage;
+use features::overview::page::OverviewPage;
 use layout::shortcuts::GlobalHandlers;
 use layout::site::NotFoundPage;
 use layout::wall::WallDisplay;
@@ -62,7 +62,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/sign-in") view=SignInPage ssr=SsrMode::Async/>
                 <Route path=path!("/join/:secret") view={Lazy::<routes::Join>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/setup/:secret") view={Lazy::<routes::Setup>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug") view=WarRoomPage ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug") view=OverviewPage ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/s/:stream") view={Lazy::<routes::Stream>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/hypotheses") view={Lazy::<routes::Hypotheses>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/post-mortem") view={Lazy::<routes::PostMortem>::new()} ssr=SsrMode::Async/>

@@ -116,7 +116,7 @@ pub mod panels {
     }
     pub mod absence {
         pub use crate::features::evidence::absence::{
-            absence_mark, explain_absence as absence_view,
+            explain_absence as absence_view, render_absence_status as absence_mark,
         };
         use evidence::query::Query;
         use ledger::id::{EvidenceId, QuestionId};

@@ -34,7 +34,10 @@ pub mod panels {
         }
     }
     pub mod falls {
-        pub use crate::features::findings::retract::{beside_view, lost_words, marked_view};
+        pub use crate::features::findings::retract::{
+            describe_lost_support as lost_words, render_retraction as beside_view,
+            render_retraction_warning as marked_view,
+        };
         use ledger::id::AnyId;
         use leptos::prelude::*;
 
@@ -54,7 +57,7 @@ pub mod panels {
     }
     pub mod contradictions {
         pub use crate::features::findings::contradictions::{
-            ContradictionList, ContradictionListProps, contradiction_view,
+            ContradictionList, ContradictionListProps, render_contradiction as contradiction_view,
             render_contradiction_page as contradiction_page,
         };
     }

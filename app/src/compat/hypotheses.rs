@@ -23,7 +23,9 @@ pub mod panels {
         pub use crate::compat::hypotheses::{
             Hunches, HunchesProps, Next, NextProps, Rows, RowsProps, hypothesis_view,
         };
-        pub use crate::features::hypotheses::list::{hypothesis_page, next_view, state_view};
+        pub use crate::features::hypotheses::list::{
+            hypothesis_page, next_view, render_state_badge as state_view,
+        };
     }
     pub mod hypothesis_forms {
         pub use crate::compat::hypotheses::{

@@ -37,7 +37,7 @@ pub mod panels {
         pub use crate::layout::watch::{WatchForm, WatchFormProps, WatchLine, WatchLineProps};
     }
     pub mod desk {
-        pub use crate::ui::stream_context::Desk;
+        pub use crate::ui::stream_context::StreamContext as Desk;
     }
     pub mod count {
         pub use crate::ui::count::{grouped, grouped_len, ordinal, shown_of};
@@ -46,9 +46,9 @@ pub mod panels {
 
 pub mod ui {
     pub mod frame {
-        pub use crate::layout::frame::{
-            PageContext, Tab, in_frame, page_error, use_address, use_slug,
-        };
+        pub use crate::layout::frame::{Tab, in_frame};
+        pub use crate::layout::site::page_error;
+        pub use crate::ui::page::{PageContext, use_slug, use_url as use_address};
     }
     pub mod keys {
         pub use crate::layout::shortcuts::{
@@ -78,7 +78,7 @@ pub mod ui {
         };
     }
     pub mod sending {
-        pub use crate::ui::submission::Sending;
+        pub use crate::ui::submission::Submission as Sending;
     }
     pub mod arrival {
         pub use crate::ui::focus::{

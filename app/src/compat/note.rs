@@ -2,7 +2,7 @@
 
 pub mod panels {
     pub mod note {
-        use crate::features::findings::retract::{beside_view, marked_view};
+        use crate::features::findings::retract::{render_retraction, render_retraction_warning};
         use crate::features::note::composer::can_add;
         use crate::features::note::list::RunningNote;
         use crate::ui::page::PageContext;
@@ -25,7 +25,7 @@ pub mod panels {
 
         #[component]
         pub fn FallenBeside(beside: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
-            beside_view(beside, chips)
+            render_retraction(beside, chips)
         }
 
         #[component]
@@ -37,7 +37,7 @@ pub mod panels {
         ) -> impl IntoView {
             move || {
                 may_write.track();
-                marked_view(id, marked.clone(), chips)
+                render_retraction_warning(id, marked.clone(), chips)
             }
         }
     }

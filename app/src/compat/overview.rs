@@ -2,7 +2,9 @@
 
 pub mod pages {
     pub mod war_room {
-        pub use crate::features::overview::page::{WarRoomPage, WarRoomPageProps};
+        pub use crate::features::overview::page::{
+            OverviewPage as WarRoomPage, OverviewPageProps as WarRoomPageProps,
+        };
     }
 }
 

@@ -26,7 +26,9 @@ pub mod panels {
         pub use crate::features::streams::access::QueryAccess as Door;
     }
     pub mod fields {
-        pub use crate::features::query::fields::{Draft, Fields, languages, moment_text};
+        pub use crate::features::query::fields::{
+            Draft, Fields, format_field_time as moment_text, languages,
+        };
     }
     pub mod paste {
         pub use crate::features::query::paste::{

@@ -1,6 +1,6 @@
 //! Lists what changed between two times.
 
-use crate::features::hypotheses::list::state_view;
+use crate::features::hypotheses::list::render_state_badge;
 use crate::live::Live;
 use crate::ui::chip::Chip;
 use crate::ui::prose::InlineProse;
@@ -66,8 +66,8 @@ fn render_changes(changes: Changes) -> AnyView {
 }
 
 fn render_state_change(change: StateChange, chips: Signal<Chips>) -> impl IntoView {
-    let before = change.before.map(|before| (state_view(before), " → "));
-    view! { <li class="row"><Chip id=change.id chips/> {before} {state_view(change.after)}</li> }
+    let before = change.before.map(|before| (render_state_badge(before), " → "));
+    view! { <li class="row"><Chip id=change.id chips/> {before} {render_state_badge(change.after)}</li> }
 }
 
 fn render_row(row: ChangeRow, chips: Signal<Chips>) -> impl IntoView {

@@ -22,8 +22,6 @@ use ledger::event::IncidentState;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 
-pub use super::account_menu::{AccountMenu as WhoAmI, ThemeSwitch};
-
 #[component]
 pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
     focus_after_navigation();

@@ -42,5 +42,3 @@ fn focus_content() {
         window().scroll_to_with_x_and_y(0.0, top);
     }
 }
-
-pub use focus_after_navigation as arrive;

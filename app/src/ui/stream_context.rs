@@ -50,5 +50,3 @@ impl StreamContext {
         self.sources.with(|sources| sources.iter().find(|source| source.name == name).cloned())
     }
 }
-
-pub use StreamContext as Desk;

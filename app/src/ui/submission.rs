@@ -182,5 +182,3 @@ async fn post(url: &str, fields: &str) -> Result<String, ApiError> {
     }
     Ok(text)
 }
-
-pub use Submission as Sending;

@@ -6,9 +6,9 @@ use super::related::{
 };
 use super::summary::{next_steps, render_menu, render_outcome};
 use crate::api::actions::ConfirmAction;
-use crate::features::findings::retract::marked_view;
+use crate::features::findings::retract::render_retraction_warning;
 use crate::features::hypotheses::list::render_earlier_texts;
-use crate::features::items::details::cited_by_view;
+use crate::features::items::details::render_cited_by;
 use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
@@ -44,7 +44,7 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
         <div class="cluster action-toolbar">{toolbar}</div>
         <div class="claim"><Prose text=row.text chips/></div>
         {(!row.command.is_empty()).then(|| view! { <pre class="code">{row.command}</pre> })}
-        {row.marked.map(|warning| marked_view(id, warning, chips))}
+        {row.marked.map(|warning| render_retraction_warning(id, warning, chips))}
         {row.effect.map(|effect| render_effect(&effect, id, title, chips))}
         <dl class="properties">
             {history} {move || summary.get().map(|summary| render_notes(summary, chips))}
@@ -53,7 +53,7 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
         {page.windows.map(|windows| render_related(page.beside, page.further, windows, chips))}
         {add_metric}
         {render_contradictions(page.contradictions, chips)}
-        {cited_by_view(page.cited_by, chips)}
+        {render_cited_by(page.cited_by, chips)}
     }
     .into_any()
 }

@@ -2,7 +2,7 @@
 
 use crate::api::actions::moved;
 use crate::features::charts::chart::{Chart, chart_url};
-use crate::features::findings::contradictions::contradiction_view;
+use crate::features::findings::contradictions::render_contradiction;
 use crate::features::hypotheses::predictions::score_badge;
 use crate::live::live_view;
 use crate::ui::chip::id_chip;
@@ -110,7 +110,7 @@ pub(super) fn render_predictions(
 }
 
 pub fn render_contradictions(rows: Vec<ContradictionRow>, chips: Signal<Chips>) -> Option<AnyView> {
-    let render = |row| contradiction_view(row, chips);
+    let render = |row| render_contradiction(row, chips);
     (!rows.is_empty())
         .then(|| section("Contradictions", rows.into_iter().map(render).collect_view().into_any()))
 }

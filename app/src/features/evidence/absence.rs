@@ -16,7 +16,7 @@ fn classify(absence: Absence) -> (Tone, Icon, &'static str) {
     }
 }
 
-pub fn absence_mark(absence: Absence) -> impl IntoView {
+pub fn render_absence_status(absence: Absence) -> impl IntoView {
     let (tone, symbol, label) = classify(absence);
     status(tone, symbol, label)
 }

@@ -2,7 +2,7 @@
 
 use super::absence::render_absence;
 use super::details::find_run;
-use crate::features::findings::retract::beside_view;
+use crate::features::findings::retract::render_retraction;
 use crate::features::items::context::can_write;
 use crate::features::query::refusal::render_reason;
 use crate::format::query_end_words;
@@ -22,8 +22,9 @@ pub(super) fn render_notices(
     chips: Signal<Chips>,
 ) -> Vec<AnyView> {
     let mut notices = Vec::new();
-    notices
-        .extend(record.fallen.clone().map(|retraction| beside_view(retraction, chips).into_any()));
+    notices.extend(
+        record.fallen.clone().map(|retraction| render_retraction(retraction, chips).into_any()),
+    );
     notices.extend(render_problems(&record.shown));
     if let Some(absence) = record.shown.absence {
         let action = (!absence.holds() && context.asks() && can_write()).then(|| {

@@ -3,7 +3,7 @@
 use super::card::ResultCard;
 use super::details::{find_run, render_provenance, render_query};
 use super::reruns::render_reruns;
-use crate::features::items::details::{cited_by_view, render_evidence_list, render_section};
+use crate::features::items::details::{render_cited_by, render_evidence_list, render_section};
 use crate::features::timeline::under_chart::WhatHappened;
 use evidence::query::Ask;
 use ledger::view::evidence::EvidencePage;
@@ -42,7 +42,7 @@ pub(crate) fn EvidenceDetails(
             <div class="card">
                 <div class="card-body stack loose">
                     <div class="stack">{move || render_provenance(&record.read())}</div>
-                    {move || cited_by_view(record.read().cited_by.clone(), chips)}
+                    {move || render_cited_by(record.read().cited_by.clone(), chips)}
                     {comments}
                 </div>
             </div>

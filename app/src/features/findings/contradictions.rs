@@ -1,8 +1,8 @@
 //! Claims that cannot all be true. A contradiction stays open until it is explained.
 
-use super::retract::{beside_view, marked_view};
+use super::retract::{render_retraction, render_retraction_warning};
 use crate::features::items::context::{can_write, item_url};
-use crate::features::items::details::{cited_by_view, render_section, stream_link};
+use crate::features::items::details::{render_cited_by, render_section, stream_link};
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -80,7 +80,7 @@ fn render_status(row: &ContradictionRow) -> AnyView {
 }
 
 /// A contradiction with its sides and explanation.
-pub fn contradiction_view(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
+pub fn render_contradiction(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
     let state = render_status(&row);
     let sides = row.sides.into_iter().map(|side| render_side(side, chips));
     let explanation = match row.explained {
@@ -100,7 +100,7 @@ pub fn contradiction_view(row: ContradictionRow, chips: Signal<Chips>) -> AnyVie
             <p class="cluster meta">{state} {short_time(row.noted)}</p>
             <ul class="item-list">{sides.collect_view()}</ul>
             {explanation}
-            {row.marked.map(|warning| marked_view(row.id, warning, chips))}
+            {row.marked.map(|warning| render_retraction_warning(row.id, warning, chips))}
         </div>
     }
     .into_any()
@@ -113,7 +113,7 @@ fn render_side(side: Side, chips: Signal<Chips>) -> AnyView {
             <div class="grow">
                 <p><InlineProse text=side.says chips/></p>
                 <p class="meta">{side.stream.as_ref().map(stream_link)}</p>
-                {side.fallen.map(|retraction| beside_view(retraction, chips))}
+                {side.fallen.map(|retraction| render_retraction(retraction, chips))}
             </div>
         </li>
     }
@@ -121,6 +121,6 @@ fn render_side(side: Side, chips: Signal<Chips>) -> AnyView {
 }
 
 pub fn render_contradiction_page(page: ContradictionPage, context: StreamContext) -> AnyView {
-    (contradiction_view(page.row, context.chips), cited_by_view(page.cited_by, context.chips))
+    (render_contradiction(page.row, context.chips), render_cited_by(page.cited_by, context.chips))
         .into_any()
 }

@@ -1,12 +1,12 @@
 //! A finding in full.
 
 use super::list::list_actions;
-use super::retract::{beside_view, marked_view};
+use super::retract::{render_retraction, render_retraction_warning};
 use crate::features::evidence::absence::explain_absence;
-use crate::features::items::annotations::streams_view;
+use crate::features::items::annotations::render_corroboration;
 use crate::features::items::context::can_write;
 use crate::features::items::details::{
-    Properties, cited_by_view, render_evidence_list, render_section, stream_link,
+    Properties, render_cited_by, render_evidence_list, render_section, stream_link,
 };
 use crate::ui::chip::chip_list;
 use crate::ui::dialog::dialog_url;
@@ -23,7 +23,7 @@ use ledger::view::finding::{EarlierText, FindingPage, FindingView, FixView};
 use leptos::prelude::*;
 
 pub fn render_finding_page(page: FindingPage, context: StreamContext) -> AnyView {
-    let cited_by = cited_by_view(page.finding.cited_by.clone(), context.chips);
+    let cited_by = render_cited_by(page.finding.cited_by.clone(), context.chips);
     (render_finding(page.finding, context.chips), cited_by).into_any()
 }
 
@@ -42,8 +42,8 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     view! {
         <div class="stack">
             <div class="claim" class:is-retracted=is_retracted><Prose text chips/></div>
-            {finding.fallen.map(|retraction| beside_view(retraction, chips))}
-            {finding.marked.map(|warning| marked_view(id, warning, chips))}
+            {finding.fallen.map(|retraction| render_retraction(retraction, chips))}
+            {finding.marked.map(|warning| render_retraction_warning(id, warning, chips))}
             {unverified.map(|absence| explain_absence(absence, chips))}
             {properties}
             {actions}
@@ -82,7 +82,7 @@ fn render_properties(finding: &FindingView, chips: Signal<Chips>) -> AnyView {
         list.add("Severity", severity.to_string());
     }
     if finding.fallen.is_none() {
-        list.add_view("Support", streams_view(finding.corroboration.clone()));
+        list.add_view("Support", render_corroboration(finding.corroboration.clone()));
     }
     if finding.one_pair_of_eyes {
         list.add("Review", "Not reviewed by a second person");

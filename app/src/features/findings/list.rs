@@ -1,6 +1,6 @@
 //! Findings as rows with a menu.
 
-use crate::features::evidence::absence::absence_mark;
+use crate::features::evidence::absence::render_absence_status;
 use crate::features::items::context::{can_write, item_url};
 use crate::ui::chip::Chip;
 use crate::ui::icon::Icon;
@@ -73,7 +73,7 @@ fn render_flags(finding: &FindingView) -> AnyView {
         <span>{short_time(finding.at)} {sources} {severity}</span>
         {finding.marked.is_some().then(|| warn("Cites a retracted claim"))}
         {(!finding.corroboration.against.is_empty()).then(|| warn("Contradicted"))}
-        {finding.absence.filter(|absence| !absence.holds()).map(absence_mark)}
+        {finding.absence.filter(|absence| !absence.holds()).map(render_absence_status)}
     }
     .into_any()
 }

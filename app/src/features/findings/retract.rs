@@ -14,7 +14,7 @@ use ledger::view::parts::{RetractionSummary, RetractionWarning};
 use leptos::prelude::*;
 
 /// The retraction, to be shown beside its claim.
-pub fn beside_view(retraction: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
+pub fn render_retraction(retraction: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
     let RetractionSummary { retraction: id, at, stood_us, why, believed, killed_by } = retraction;
     let believed = (!believed.0.is_empty()).then(|| {
         view! { <p class="meta">"Believed because: " <InlineProse text=believed chips/></p> }
@@ -34,13 +34,13 @@ pub fn beside_view(retraction: RetractionSummary, chips: Signal<Chips>) -> impl 
 }
 
 /// Warns that an item depends on retracted claims, and offers to reaffirm it.
-pub fn marked_view(
+pub fn render_retraction_warning(
     id: impl Into<AnyId>,
     warning: RetractionWarning,
     chips: Signal<Chips>,
 ) -> impl IntoView {
     let id = id.into();
-    let loss = lost_words(&warning);
+    let loss = describe_lost_support(&warning);
     let claims = warning.falls.into_iter().map(|dependency| {
         let through = dependency.through.map(|id| view! { " through " <Chip id chips/> });
         view! { <Chip id=dependency.claim chips/> {through} " " }
@@ -62,7 +62,7 @@ pub(crate) fn render_reaffirm_link(ids: &[AnyId], class: &str) -> AnyView {
 }
 
 /// For example, `Affects 1 of 3 citations.` Returns `None` if no support remains.
-pub fn lost_words(warning: &RetractionWarning) -> Option<String> {
+pub fn describe_lost_support(warning: &RetractionWarning) -> Option<String> {
     let RetractionWarning { lost, supports, .. } = warning;
     (lost < supports).then(|| format!("Affects {lost} of {supports} citations."))
 }

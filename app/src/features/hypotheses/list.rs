@@ -2,9 +2,9 @@
 
 use super::summary::{status_badge, status_label};
 use super::test_results::render_tests;
-use crate::features::findings::retract::{beside_view, marked_view};
-use crate::features::items::annotations::streams_view;
-use crate::features::items::details::cited_by_view;
+use crate::features::findings::retract::{render_retraction, render_retraction_warning};
+use crate::features::items::annotations::render_corroboration;
+use crate::features::items::details::render_cited_by;
 use crate::live::live_view;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
@@ -24,7 +24,7 @@ use leptos::prelude::*;
 /// A longer text is shortened for the heading and repeated in full below it.
 const MAX_HEADING_CHARS: usize = 120;
 
-pub fn state_view(state: HypothesisState) -> impl IntoView {
+pub fn render_state_badge(state: HypothesisState) -> impl IntoView {
     status_label(state.into())
 }
 
@@ -110,8 +110,8 @@ fn render_statement(card: &HypothesisCard, chips: Signal<Chips>) -> AnyView {
     view! {
         {statement}
         {row.demoted.map(|text| view! { <p><InlineProse text chips/></p> })}
-        {row.fallen.map(|retraction| beside_view(retraction, chips))}
-        {row.marked.map(|warning| marked_view(row.id, warning, chips))}
+        {row.fallen.map(|retraction| render_retraction(retraction, chips))}
+        {row.marked.map(|warning| render_retraction_warning(row.id, warning, chips))}
     }
     .into_any()
 }
@@ -166,8 +166,8 @@ pub fn hypothesis_page(page: HypothesisPage, context: StreamContext) -> AnyView 
     let card = Memo::new(move |_| current.read().0.clone());
     view! {
         {move || render_details(&card.get(), chips, !context.reads_only.get())}
-        {streams_view(page.corroboration)}
-        {cited_by_view(page.cited_by, context.chips)}
+        {render_corroboration(page.corroboration)}
+        {render_cited_by(page.cited_by, context.chips)}
     }
     .into_any()
 }

@@ -1,6 +1,6 @@
 //! Predictions and their outcomes.
 
-use crate::features::items::details::cited_by_view;
+use crate::features::items::details::render_cited_by;
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -151,7 +151,7 @@ pub fn prediction_page(page: PredictionPage, context: StreamContext) -> AnyView 
             <dt>"SHA-256"</dt> <dd><code>{row.seal}</code></dd>
         </dl>
         {(!context.reads_only.get()).then(|| view! { <div>{score_button(row.id, "")}</div> })}
-        {cited_by_view(page.cited_by, chips)}
+        {render_cited_by(page.cited_by, chips)}
     }
     .into_any()
 }

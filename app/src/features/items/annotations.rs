@@ -11,7 +11,7 @@ use leptos::prelude::*;
 use server_fn::ServerFn;
 
 /// The streams that support a claim, and those that contradict it.
-pub fn streams_view(corroboration: CorroborationView) -> impl IntoView {
+pub fn render_corroboration(corroboration: CorroborationView) -> impl IntoView {
     let CorroborationView { carry, sources, against } = corroboration;
     let support = match sources {
         0 => "No supporting evidence".to_owned(),

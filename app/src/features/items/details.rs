@@ -45,7 +45,7 @@ pub(crate) fn render_section(title: &str, content: impl IntoView) -> AnyView {
 }
 
 /// Renders nothing if `ids` is empty.
-pub fn cited_by_view(ids: Vec<AnyId>, chips: Signal<Chips>) -> impl IntoView {
+pub fn render_cited_by(ids: Vec<AnyId>, chips: Signal<Chips>) -> impl IntoView {
     (!ids.is_empty()).then(|| render_section("Cited by", render_item_list(&ids, chips)))
 }
 

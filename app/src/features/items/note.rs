@@ -1,8 +1,8 @@
 //! An entry of the running note, with its earlier versions.
 
 use super::context::can_write;
-use super::details::{Properties, cited_by_view, render_section};
-use crate::features::findings::retract::{beside_view, marked_view};
+use super::details::{Properties, render_cited_by, render_section};
+use crate::features::findings::retract::{render_retraction, render_retraction_warning};
 use crate::ui::dialog::dialog_button;
 use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, notice};
@@ -35,13 +35,13 @@ pub(crate) fn render_note(page: ParagraphPage, chips: Signal<Chips>) -> AnyView 
         <div class="stack">
             {conflict}
             <Prose text=entry.text chips/>
-            {entry.fallen.map(|retraction| beside_view(retraction, chips))}
-            {entry.marked.map(|warning| marked_view(id, warning, chips))}
+            {entry.fallen.map(|retraction| render_retraction(retraction, chips))}
+            {entry.marked.map(|warning| render_retraction_warning(id, warning, chips))}
             {list.render()}
             <div class="cluster">{edit} <a class="button" href=url>"Show in the note"</a></div>
         </div>
         {versions}
-        {cited_by_view(page.cited_by, chips)}
+        {render_cited_by(page.cited_by, chips)}
     }
     .into_any()
 }

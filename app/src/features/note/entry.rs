@@ -1,6 +1,6 @@
 //! One row of the running note.
 
-use crate::features::findings::retract::{beside_view, marked_view};
+use crate::features::findings::retract::{render_retraction, render_retraction_warning};
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -112,12 +112,14 @@ fn render_body(entry: NoteEntry, chips: Signal<Chips>, can_write: bool) -> AnyVi
     let mut parts = vec![match entry.fallen {
         Some(retraction) => view! {
             <p class="prose"><s><InlineProse text chips/></s></p>
-            {beside_view(retraction, chips)}
+            {render_retraction(retraction, chips)}
         }
         .into_any(),
         None => view! { <Prose text chips/> }.into_any(),
     }];
-    parts.extend(entry.marked.map(|warning| marked_view(id, warning, chips).into_any()));
+    parts.extend(
+        entry.marked.map(|warning| render_retraction_warning(id, warning, chips).into_any()),
+    );
     if !entry.sharpened.is_empty() {
         parts.push(notice(
             Tone::Neutral,

@@ -17,7 +17,7 @@ use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
 #[component]
-pub fn WarRoomPage() -> impl IntoView {
+pub fn OverviewPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
     let page = Resource::new_serde_wb(
         move || slug.get(),

@@ -1,7 +1,7 @@
 //! The list of follow-ups, and the page of one.
 
 use crate::api::document::CloseFollowUp;
-use crate::features::findings::retract::marked_view;
+use crate::features::findings::retract::render_retraction_warning;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
@@ -84,7 +84,7 @@ pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) ->
     let reason = closed.map(|(_, _, reason)| reason).filter(|reason| !reason.0.is_empty());
     view! {
         <Prose text chips/>
-        {marked.map(|marked| marked_view(id, marked, chips))}
+        {marked.map(|marked| render_retraction_warning(id, marked, chips))}
         <dl class="properties">
             <dt>"Status"</dt> <dd>{status}</dd>
             {reason.map(|text| view! { <dt>"Reason"</dt> <dd><InlineProse text chips/></dd> })}

@@ -1,6 +1,6 @@
 //! The form that runs a query.
 
-use super::fields::{Draft, Fields, moment_text};
+use super::fields::{Draft, Fields, format_field_time};
 use super::options::{LanguageChoice, PredictionFields, SearchOptions, StepField};
 use super::paste::QueryImport;
 use super::refusal::NotSent;
@@ -160,7 +160,10 @@ fn follow_question(
 ) {
     let apply = move |range: Option<(Micros, Option<Micros>)>| {
         if let Some((start, end)) = range {
-            draft.put_window(moment_text(start), end.map_or_else(|| "now".to_owned(), moment_text));
+            draft.put_window(
+                format_field_time(start),
+                end.map_or_else(|| "now".to_owned(), format_field_time),
+            );
         }
     };
     let range =

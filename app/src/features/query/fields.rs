@@ -63,7 +63,11 @@ impl Fields {
 
     /// Sets only `from` and `to`.
     pub fn of_window(window: Window) -> Self {
-        Self { from: moment_text(window.start), to: moment_text(window.end), ..Self::default() }
+        Self {
+            from: format_field_time(window.start),
+            to: format_field_time(window.end),
+            ..Self::default()
+        }
     }
 
     pub(crate) fn from_params(find: impl Fn(&str) -> Option<String>) -> Self {
@@ -126,7 +130,7 @@ pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
 }
 
 /// Formats a time for a form field: `2026-09-10 13:00:00Z`.
-pub fn moment_text(at: Micros) -> String {
+pub fn format_field_time(at: Micros) -> String {
     at.rfc3339().replacen('T', " ", 1)
 }
 

@@ -3,8 +3,8 @@
 use super::category::{render_category, render_milestones};
 use super::rows::edit_items;
 use crate::api::document::Pin;
-use crate::features::findings::retract::{beside_view, marked_view};
-use crate::features::items::details::{cited_by_view, render_evidence_list, stream_link};
+use crate::features::findings::retract::{render_retraction, render_retraction_warning};
+use crate::features::items::details::{render_cited_by, render_evidence_list, stream_link};
 use crate::live::live_view;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
@@ -32,12 +32,12 @@ pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
             <span class="grow"></span> {menu}
         </div>
         <div class="claim"><Prose text=entry.text chips/></div>
-        {entry.fallen.map(|retraction| beside_view(retraction, chips))}
-        {entry.marked.map(|warning| marked_view(id, warning, chips))}
+        {entry.fallen.map(|retraction| render_retraction(retraction, chips))}
+        {entry.marked.map(|warning| render_retraction_warning(id, warning, chips))}
         {properties}
         {(!entry.evidence.is_empty()).then(|| render_evidence_list(id, entry.evidence, chips))}
         {versions}
-        {cited_by_view(page.cited_by, chips)}
+        {render_cited_by(page.cited_by, chips)}
     }
     .into_any()
 }
