@@ -100,7 +100,7 @@ test("an investigation of the lock convoy on real sources", { timeout: 240_000 }
   const why = "Read again: the client listener of broker A was at 0.2 before.";
   await ada.send("retract-claim", { slug, claim: id, killed_by: killer, why });
   await second.page.getByText(why).first().waitFor();
-  await second.page.locator("s", { hasText: finding }).first().waitFor();
+  await second.page.locator("s, del", { hasText: finding }).first().waitFor();
   assert.deepEqual(second.complaints, []);
 
   // Restarted: all of it again.
@@ -174,7 +174,7 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   await opened.addCookies([{ name, value, url: server.address }]);
   await page.goto(`${server.address}/i/${slug}/leadership?of=${leaders}`);
   const table = await page.locator("main table").first().locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
-  const text = await page.locator("main").innerText();
+  const text = await page.locator("main").textContent();
   await opened.close();
   const expected = [864, 771, 756, 739, 674, 603, 258, 77];
   assert.equal(expected.reduce((sum, led) => sum + led), 4742);
@@ -194,13 +194,11 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
 /** Reads one broker of the queue map: the stage that moved first, and what every stage of a request did, the whole and a quota. */
 async function queueMap(page, address, slug, { of, healthy, broker }) {
   await page.goto(`${address}/i/${slug}/queue-map?of=${of}&healthy=${healthy}&broker=${broker}`);
-  const table = page.locator("main table.qmap");
-  const rows = await table.locator("tbody tr").evaluateAll((rows) => rows.slice(1).map((row) => {
-    const [name, , , ...stages] = [...row.children];
-    return [name.firstChild.textContent, stages.map((stage) => stage.querySelector(".st, .oc").textContent)];
-  }));
-  const marked = await table.locator("thead th.first").evaluateAll((heads) => heads.map((head) => [...head.childNodes].find((node) => node.nodeType === 3).textContent));
-  return { marked, said: await page.locator(".pagehead .lede b").innerText(), rows: Object.fromEntries(rows) };
+  const rows = {};
+  const cells = await page.getByLabel("All request types").locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+  for (const [request, , , state] of cells) (rows[request] ??= []).push(state);
+  const marked = await page.locator(".tiles .card:has(.badge) h2").allTextContents();
+  return { marked, said: await page.locator("main .notice b").first().innerText(), rows };
 }
 
 test("the queue map finds the boundary of the convoy, of three other faults, and none between healthy windows", { timeout: 240_000 }, async (context) => {
@@ -233,18 +231,18 @@ test("the queue map finds the boundary of the convoy, of three other faults, and
 
   // The account: requests enter the queue of a blocked broker and are not taken out of it.
   const blocked = await look({ of: convoy, healthy: before, broker: "broker-a" });
-  assert.deepEqual(blocked.marked, ["Handler, local"]);
+  assert.deepEqual(blocked.marked, ["4. Request handlers"]);
   assert.equal(blocked.said, "broker-a: Requests get stuck before the handlers, and the handlers are slow too.");
-  assert.deepEqual([blocked.rows.Produce[queue], blocked.rows.Produce[local]], ["first slow stage", "slower too"]);
+  assert.deepEqual([blocked.rows.Produce[queue], blocked.rows.Produce[local]], ["First slow stage", "Slower"]);
 
   for (const [what, of, broker, request, stage, marked] of [
-    ["a slow disk", disk, "broker-b", "Produce", local, "Handler, local"],
-    ["a slow disk", disk, "broker-b", "FetchFollower", local, "Handler, local"],
-    ["a slow follower", follower, "broker-c", "Produce", remote, "Purgatory, remote"],
-    ["starved processors", starved, "broker-d", "Produce", responses, "Network thread, send"],
+    ["a slow disk", disk, "broker-b", "Produce", local, "4. Request handlers"],
+    ["a slow disk", disk, "broker-b", "FetchFollower", local, "4. Request handlers"],
+    ["a slow follower", follower, "broker-c", "Produce", remote, "5. Purgatory"],
+    ["starved processors", starved, "broker-d", "Produce", responses, "7. Response send"],
   ]) {
     const map = await look({ of, healthy, broker });
-    assert.equal(map.rows[request][stage], "first slow stage", `${what}: ${JSON.stringify(map)}`);
+    assert.equal(map.rows[request][stage], "First slow stage", `${what}: ${JSON.stringify(map)}`);
     assert.deepEqual(map.marked, [marked], what);
   }
   for (const broker of ["broker-a", "broker-b", "broker-c", "broker-d", "broker-h"]) {
@@ -255,7 +253,7 @@ test("the queue map finds the boundary of the convoy, of three other faults, and
   // Which broker to look at is chosen by what moved, not by its name.
   for (const [of, broker] of [[convoy, "broker-a"], [disk, "broker-b"], [follower, "broker-c"], [starved, "broker-d"]]) {
     await page.goto(`${server.address}/i/${slug}/queue-map?of=${of}&healthy=${healthy}`);
-    const said = await page.locator(".pagehead .lede b").innerText();
+    const said = await page.locator("main .notice b").first().innerText();
     assert.ok(said.startsWith(`${broker}: `), said);
   }
   // Nothing chosen: the latest window of the incident against the latest one before its onset.
