@@ -115,7 +115,7 @@ impl Parts {
             ["" | "new" | "search" | "account"]
             | ["join" | "setup" | "admin", _]
             | ["i", _, "people"] => "site",
-            ["i", _, "timeline" | "leadership" | "queue-map"] => "analyses",
+            ["i", _, "timeline" | "leadership" | "queue-map" | "consumer-groups"] => "analyses",
             ["i", _, "post-mortem" | "brief" | "playbooks"] => "reports",
             ["i", _, _] | ["i", _, "s", _] => "investigation",
             _ => return &[],

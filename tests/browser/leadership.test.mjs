@@ -321,5 +321,7 @@ test("the stream's owner queries the demo's leadership", async (t) => {
   const form = await openQuery(page, "", "2026-09-10 13:30");
   await form.getByRole("button", { name: "Run query" }).click();
   await page.waitForURL(/of=E-/);
-  await page.getByRole("list", { name: "Partitions led" }).getByText("1,649").waitFor();
+  // Two brokers are down and the demo has no controller count, so the brokers' own total is unknown.
+  await page.getByText(/is incomplete\. Showing E-\d+, from the Kafka exporter/).waitFor();
+  await page.getByRole("list", { name: "Partitions led" }).getByText("864").waitFor();
 });
