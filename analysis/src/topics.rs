@@ -1,6 +1,6 @@
 //! Partition leadership from `kafka-topics --describe` or rpk.
 
-use crate::input::{Input, OVER_LIMIT, Sample};
+use crate::input::{Input, OVER_LIMIT, Sample, find_json};
 use crate::report::{Present, Report, Section};
 use crate::text::contains_any;
 use evidence::kafka::{Distribution, KnownBrokers, Listing, count_announced_partitions};
@@ -17,9 +17,9 @@ pub struct Topics {
 }
 
 pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+    let text = sample.contents().collect::<Vec<_>>().join("\n");
     // A chat message may quote a listing.
-    crate::input::find_json(sample.text).is_none()
-        && Listing::recognizes(&sample.contents().collect::<Vec<_>>().join("\n"))
+    find_json(&text).is_none() && Listing::parse(&text).is_some()
 }
 
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {

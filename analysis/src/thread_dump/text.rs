@@ -88,10 +88,10 @@ impl<'a> Parser<'a> {
         if let Some((tag, text)) = split_javacore_tag(text) {
             return self.read_javacore_line(line, tag, text);
         }
-        match self.partial_header.take().filter(|_| !text.starts_with('"')) {
-            Some(start) => self.read_text(line, &format!("{start} {text}")),
-            None => self.read_text(line, text),
-        }
+        let start = self.partial_header.take().filter(|_| !text.starts_with('"'));
+        let header =
+            start.map(|start| format!("{start} {text}")).filter(|it| Header::parse(it).is_some());
+        self.read_text(line, header.as_deref().unwrap_or(text))
     }
 
     fn read_text(&mut self, line: &Line<'_>, text: &str) -> LineResult {
@@ -186,11 +186,10 @@ impl<'a> Parser<'a> {
     }
 
     fn read_foreign(&mut self, line: &Line<'_>, text: &str) -> LineResult {
-        if text.rfind('"') == Some(0) {
+        if text.starts_with('"') {
             // This is a header that was cut off, or that continues on the next line.
             self.finish_thread();
-            self.partial_header =
-                line.content().trim_ascii().starts_with('"').then(|| copy_field(text));
+            self.partial_header = Some(copy_field(text));
         } else if let Some(header) = text
             .find('"')
             .and_then(|start| Header::parse(text.get(start..)?))
