@@ -272,7 +272,7 @@ test("the HTML file holds the pinned charts and the effects of actions as vector
   // "Circles" and "Detail" are the timeline: all of it, and the day on which most happened.
   const figures = [...html.matchAll(/<figure>\s*<svg[\s\S]*?<figcaption>([\s\S]*?)<\/figcaption>/g)].map(([, caption]) => caption.match(/\b[AE]-\d+|^\w+/)[0]);
   await context.close();
-  assert.deepEqual(figures.toSorted(), ["Before", "Before", "Circles:", "Detail", "Follower", "Leadership", "Produce", "Produce"]);
+  assert.deepEqual(figures.toSorted(), ["A-1", "A-2", "Circles", "Detail", "E-55", "E-57", "E-91", "E-92"]);
 });
 
 test("Markdown with charts is an archive whose text names its pictures, which have colours of their own", async () => {
@@ -287,7 +287,7 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
   const text = bytes.toString("utf8");
   await context.close();
   assert.deepEqual(names.toSorted(), ["charts/A-1.svg", "charts/A-2.svg", "charts/E-55.svg", "charts/E-57.svg", "charts/E-91.svg", "charts/E-92.svg", "charts/timeline-1.svg", "charts/timeline-2.svg", "post-mortem.md"]);
-  assert.ok(text.includes("![Chart](charts/E-55.svg)") && text.includes("](charts/timeline-2.svg)") && !text.includes("var(--"));
+  assert.ok(text.includes("![Chart](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
 });
 
 test("the leadership history is drawn for the window it is zoomed to", async () => {

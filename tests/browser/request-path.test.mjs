@@ -138,6 +138,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   await page.getByRole("img", { name: /^Partitions led: broker-24 1(19|28)/ }).waitFor();
 
   await page.getByRole("link", { name: "Request path" }).click();
+  await page.getByRole("heading", { name: "Request path" }).waitFor();
   const form = await openQuery(page, ...CONVOY.map(iso));
   await form.getByLabel("Baseline start").fill(iso(HEALTHY[0]));
   await form.getByLabel("Baseline end").fill(iso(HEALTHY[1]));
