@@ -218,7 +218,7 @@ test("a checkout incident runs from opening to all three exports", async () => {
 test("long texts keep the overview within the screen and can be read in full", async () => {
   const text = `${"Payments time out at the gateway after the second retry. ".repeat(12)}${"x".repeat(200)}`;
   const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, stream: "metrics", text, ...fields });
-  await server.ada.run(server.slug, { stream: "metrics", language: "promql_range", text: "database_cpu_percent", from: "now-1h", to: "now" });
+  await server.ada.run(server.slug, { stream: "metrics", language: "promql", text: "database_cpu_percent", from: "now-1h", to: "now" });
   for (const endpoint of ["write-impact", "write-stand", "set-next-step", "write-paragraph"]) await send(endpoint);
   for (let count = 0; count < 4; count += 1) await send("propose-hypothesis", { observation: text });
   const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}`);
