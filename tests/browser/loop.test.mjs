@@ -103,8 +103,9 @@ test("a finding answers the question being worked on, and a test requires a verd
   await page.getByRole("link", { name: "Pod list" }).waitFor();
   await verdict.check();
   await result.getByRole("button", { name: "Record finding" }).click();
+  await page.getByRole("tab", { name: "Findings" }).click();
   await page.getByRole("list", { name: "Findings" }).getByText("All eight are up.").waitFor();
-  assert.deepEqual((await readState()).findings["F-2"].answers, ["Q-2"]);
+  assert.deepEqual(Object.values((await readState()).findings).at(-1).answers, ["Q-2"]);
   assert.match(await (await ada.get(`/i/${slug}/H-1`)).text(), /Ruled out/);
   await page.getByRole("link", { name: "Pod list" }).click();
   await page.getByRole("heading", { name: "Pod list" }).waitFor();

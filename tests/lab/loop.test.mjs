@@ -100,7 +100,7 @@ test("an investigation of the lock convoy on real sources", { timeout: 240_000 }
   const why = "Read again: the client listener of broker A was at 0.2 before.";
   await ada.send("retract-claim", { slug, claim: id, killed_by: killer, why });
   await second.page.getByText(why).first().waitFor();
-  await second.page.locator("s, del", { hasText: finding }).first().waitFor();
+  await second.page.locator("s", { hasText: finding }).first().waitFor();
   assert.deepEqual(second.complaints, []);
 
   // Restarted: all of it again.
