@@ -136,7 +136,7 @@ fn parse_kind(text: &str) -> Result<InputKind, String> {
         ("auto", ..) => Ok(InputKind::File(None)),
         (_, Ok(kind), _) => Ok(InputKind::Response(kind)),
         (.., Ok(kind)) => Ok(InputKind::File(Some(kind))),
-        (.., Err(error)) => Err(format!("{error}, auto, prometheus or search")),
+        (.., Err(error)) => Err(format!("{error}, prometheus, search or auto")),
     }
 }
 
