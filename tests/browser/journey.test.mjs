@@ -108,7 +108,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
       await into(page, "Refuted if", refuter);
     });
     const row = page.locator(`#H-${index + 1}`);
-    await row.getByText("Untested").waitFor();
+    await row.getByRole("link", { name: "Record result" }).waitFor();
     await follow(page, "Record result");
     await inDialog(page, async () => {
       await tabTo(page, "Yes");
@@ -116,7 +116,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
       await into(page, "Evidence", "E-1");
       await page.keyboard.press("Enter");
     });
-    await row.getByText("Untested").waitFor({ state: "hidden" });
+    await row.getByRole("link", { name: "Record result" }).waitFor({ state: "hidden" });
   }
   await follow(page, "Actions for H-2");
   await follow(page, "Mark as root cause");

@@ -147,9 +147,7 @@ fn an_item_citing_a_retracted_claim_is_flagged() {
 fn a_text_has_its_paragraphs_lists_and_ids() {
     let text = Text("It **stalls** at `lock`, see E-17 there.\n\n- one\n- two".into());
     let html = render(move || view! { <Prose text chips=Signal::stored(Chips::new())/> });
-    for part in
-        ["<strong>stalls</strong>", "<code>lock</code>", "data-item=\"E-17\"", "<li>two</li>"]
-    {
+    for part in ["<b>stalls</b>", "<code>lock</code>", "data-item=\"E-17\"", "<li>two</li>"] {
         assert!(html.contains(part), "{html}");
     }
 }
