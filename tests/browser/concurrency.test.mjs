@@ -19,11 +19,11 @@ test(`${LOADS} page loads from ${CLIENTS} clients during writes all succeed`, as
   const other = await openIncident(room, "Another");
   await upload(room, "note.txt", "The broker is slow.");
   const pages = [
-    [`/i/${slug}`, `War room, ${slug}`],
-    [`/i/${slug}/E-1`, `E-1, ${slug}`],
-    [`/i/${slug}/hypotheses`, `Hypotheses, ${slug}`],
-    [`/i/${other}/s/people`, `people, ${other}`],
-    [`/i/${other}/brief`, other],
+    [`/i/${slug}`, "Overview · Under test"],
+    [`/i/${slug}/E-1`, "E-1 · Under test"],
+    [`/i/${slug}/hypotheses`, "Hypotheses · Under test"],
+    [`/i/${other}/s/people`, "People · Another"],
+    [`/i/${other}/brief`, "Another"],
     ["/", "Incidents"],
     ["/search?q=note", "Search"],
   ];
@@ -33,7 +33,7 @@ test(`${LOADS} page loads from ${CLIENTS} clients during writes all succeed`, as
     const [response] = await once(get(room.address + path, { headers: { cookie } }), "response");
     const html = await text(response);
     assert.equal(response.statusCode, 200, path);
-    assert.ok(html.includes(`${title}, Inquest</title>`), `${path} has its own title`);
+    assert.ok(html.includes(`${title} · Inquest</title>`), `${path} has its own title`);
     assert.ok(html.includes("</main>") && html.includes("</html>"), `${path} is complete`);
   }
 
