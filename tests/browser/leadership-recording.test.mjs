@@ -101,7 +101,7 @@ test("leadership on the Kafka recording", async (context) => {
 
   await context.test("a restart is not a stall, and the convoy's broker is named only during the convoy", async () => {
     const { take, show } = await openIncident(room);
-    for (const what of ["leaders", "follower", "idle"]) await take({ what, ...WHOLE });
+    await take({ what: "overview", ...WHOLE });
     const at = (clock) => show({ at: time(clock) });
     assert.match((await at("23:39:00")).said, /even share\. No stall shows/);
     for (const clock of ["23:41:30", "23:41:55"]) assert.equal((await at(clock)).stateOf("broker-23"), "starting");

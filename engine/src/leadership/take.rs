@@ -47,7 +47,8 @@ impl Engine {
         let names = self.list_metric_names(scope).await?;
         let mut queries = build_queries(wanted, &names, only, step_secs);
         if form.what == "overview" && !queries.is_empty() {
-            let signals = [Wanted::ProcessorIdle, Wanted::FollowerLocalTime]
+            // The page ranks by the earlier signal, and only idle time can be its second one.
+            let signals = [Wanted::FollowerLocalTime, Wanted::ProcessorIdle]
                 .map(|signal| build_queries(signal, &names, only, step_secs));
             queries = [signals.concat(), queries].concat();
         }

@@ -494,8 +494,11 @@ async fn the_page_shows_the_first_rows_and_its_file_has_all() {
     );
     let (page, view) =
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
-    let index =
-        page.sheets.iter().position(|section| section.title.starts_with("What changed")).unwrap();
+    let index = page
+        .sheets
+        .iter()
+        .position(|section| section.title.starts_with("Leadership changes"))
+        .unwrap();
     let file = String::from_utf8(view.table(index).unwrap()).unwrap();
     assert_eq!(
         (page.sheets[index].table.as_ref().unwrap().rows.len(), file.lines().count()),
@@ -735,7 +738,7 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
     let (page, _) =
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
     let section =
-        page.sheets.iter().find(|section| section.title.starts_with("What changed")).unwrap();
+        page.sheets.iter().find(|section| section.title.starts_with("Leadership changes")).unwrap();
     assert_eq!(
         section.table.as_ref().unwrap().rows[0][2],
         Cell::Text("kafka-2.example, id 2".to_owned())
@@ -763,7 +766,7 @@ async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
         })
         .await;
     let chart: Value = serde_json::from_str(&view.chart("ranking", "").unwrap()).unwrap();
-    assert_eq!(chart["yAxis"][0]["data"], json!(["1", "2", "3, did not report"]));
+    assert_eq!(chart["yAxis"][0]["data"], json!(["1", "2", "3, did not report (no data)"]));
     assert_eq!(chart["xAxis"][1]["name"], "idle share of network processors, E-2");
 }
 

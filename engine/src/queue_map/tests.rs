@@ -131,7 +131,13 @@ impl Fixture {
 
     async fn add_dump(&mut self, name: &str) -> EvidenceId {
         let mut writer = self.bodies.begin(&self.ledger, "text/plain").await.unwrap();
-        writer.write(b"   java.lang.Thread.State: WAITING (parking)").await.unwrap();
+        let dump = concat!(
+            "Full thread dump OpenJDK 64-Bit Server VM:\n\n",
+            "\"main\" #1 prio=5 tid=0x1 nid=0x2 runnable\n",
+            "   java.lang.Thread.State: RUNNABLE\n",
+            "\tat kafka.Kafka.main(Kafka.scala:1)\n"
+        );
+        writer.write(dump.as_bytes()).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         let evidence = EvidenceId::next(&self.state.evidence);
         let (title, material) =

@@ -90,7 +90,10 @@ fn list_choices(map: &QueueMap) -> Vec<(Selection, String)> {
 /// The request type behind the conclusion, at the percentile closest to p99.
 fn choose_default(map: &QueueMap, choices: &[(Selection, String)]) -> Selection {
     let is_first = |cell: &StageCell| cell.verdict == Verdict::First && cell.stage == map.first;
-    let slow = map.rows.iter().position(|row| row.cells.iter().any(is_first));
+    let is_bottleneck =
+        |cell: &StageCell| cell.verdict.moved() && cell.stage == map.first.map(Stage::mark);
+    let slow = map.rows.iter().position(|row| row.cells.iter().any(is_bottleneck));
+    let slow = slow.or_else(|| map.rows.iter().position(|row| row.cells.iter().any(is_first)));
     let rank = |one: &Selection| (Some(one.row) != slow, one.row, one.permille.abs_diff(P99));
     choices.iter().map(|(choice, _)| *choice).min_by_key(rank).unwrap_or_default()
 }
