@@ -22,7 +22,7 @@ test(`${LOADS} page loads from ${CLIENTS} clients during writes all succeed`, as
     [`/i/${slug}`, "Overview · Under test"],
     [`/i/${slug}/E-1`, "E-1 · Under test"],
     [`/i/${slug}/hypotheses`, "Hypotheses · Under test"],
-    [`/i/${other}/s/people`, "People · Another"],
+    [`/i/${other}/s/people`, "people · Another"],
     [`/i/${other}/brief`, "Another"],
     ["/", "Incidents"],
     ["/search?q=note", "Search"],
