@@ -11,7 +11,7 @@ use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::command::{Command, CommandResult};
 use ledger::event::Role;
-use ledger::id::{ActorId, CommandId, Slug};
+use ledger::id::{ActorId, CommandId, LedgerId, Slug};
 use ledger::may::{Act, may};
 use ledger::state::{Member, State};
 use std::sync::Arc;
@@ -64,26 +64,33 @@ impl Engine {
             return Err(refuse("add the member", "the account is unknown or disabled", hint));
         }
         let result = self.execute(actor, &ledger, command_id, &command).await?.made;
-        if self.state(&ledger).await?.assigned_roles.get(&member) == Some(&None) {
-            self.revoke_credentials(session, slug, &member).await?;
+        let assigned = self.state(&ledger).await?.assigned_roles.get(&member).copied();
+        if matches!(assigned, Some(None | Some(Role::Reader))) {
+            self.revoke_issued_credentials(session, slug, &ledger, &member).await?;
+        }
+        let people = &self.auth.people;
+        if assigned == Some(None) && people.find_person(&member).await.map_err(failed)?.is_none() {
+            people.revoke_visitor(&member).await.map_err(failed)?;
         }
         Ok(result)
     }
 
-    /// Revokes the tokens of the agents that a removed member connected, whose secrets they know.
-    /// A guest or an agent also loses their own credentials.
-    async fn revoke_credentials(
+    /// Revokes the agent tokens and invite links that a member created, whose secrets they know.
+    async fn revoke_issued_credentials(
         &self,
         session: &Session,
         slug: &Slug,
+        ledger: &LedgerId,
         member: &ActorId,
     ) -> Result<(), ApiError> {
-        if self.auth.people.find_person(member).await.map_err(failed)?.is_none() {
-            return self.auth.people.revoke_visitor(member).await.map_err(failed);
-        }
         for token in self.list_tokens().await? {
             if token.created_by == *member && token.scope.incident() == Some(slug) {
                 self.revoke_token(session, &token.id).await?;
+            }
+        }
+        for link in self.auth.people.list_links(ledger).await.map_err(failed)? {
+            if link.made_by == *member {
+                self.auth.revoke_link(ledger, &link.link).await.map_err(failed)?;
             }
         }
         Ok(())

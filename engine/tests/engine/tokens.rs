@@ -286,3 +286,31 @@ async fn tokens_end_with_their_creators_membership_or_account() {
         assert!(fixture.is_rejected(&personal).await);
     }
 }
+
+#[tokio::test]
+async fn losing_write_access_revokes_a_members_agents_and_invite_links() {
+    for (role, revoked) in
+        [(None, true), (Some(Role::Reader), true), (Some(Role::Responder), false)]
+    {
+        let fixture = Fixture::new().await;
+        let Fixture { engine, ada, ben, slug, .. } = &fixture;
+        let set_role = |role| engine.set_member(ada, slug, ids::command(), "Ben".into(), role);
+        set_role(Some(Role::Investigator)).await.unwrap();
+        let (_, agent) = fixture.connect(ben, Some(investigator())).await;
+        let (ledger, ..) = engine.authorize_read(ada, slug).await.unwrap();
+        let expires = START.plus_secs(3600);
+        for issuer in ["Ada", "Ben"] {
+            engine
+                .auth
+                .make_link(&ledger, Role::Investigator, &issuer.into(), expires)
+                .await
+                .unwrap();
+        }
+
+        set_role(role).await.unwrap();
+        assert_eq!(fixture.is_rejected(&agent).await, revoked);
+        let links = engine.load_roster(ada, slug, None).await.unwrap().links;
+        let has_link = |name: &str| links.iter().any(|link| link.created_by == name);
+        assert_eq!((has_link("Ada"), has_link("Ben")), (true, !revoked));
+    }
+}
