@@ -2,8 +2,10 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
+use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::id::AnyId;
+use crate::may::{Act, may};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{is_web_url, parse_key_figure};
 use evidence::time::parse_timestamp;
@@ -59,6 +61,11 @@ pub(super) fn set_attribute(
     let current = context.state.authored_attribute(item, attribute);
     let unchanged =
         current.map_or(value.is_empty(), |current| current.text == value && current.cites == cites);
+    if let (Attribute::Title, Some(item)) = (attribute, item)
+        && !unchanged
+    {
+        check_may_reword(context, item)?;
+    }
     Ok((!unchanged).then_some(Event::AttributeSet { item, attribute, value, cites }))
 }
 
@@ -128,7 +135,25 @@ pub(super) fn edit_text(
     if current == (&text, &cites) {
         return Ok(Decision::default());
     }
+    check_may_reword(context, item)?;
     Ok(Event::TextEdited { item, text, cites }.into())
+}
+
+/// A decision covers an action's wording, so changing it takes the right to decide.
+fn check_may_reword(context: &Context<'_>, item: AnyId) -> Result<(), Refusal> {
+    let AnyId::ActionId(id) = item else { return Ok(()) };
+    let action = context.state.actions.get(&id);
+    let is_locked = action.is_some_and(|action| action.decided.is_some() && action.done.is_none());
+    let approve =
+        Command::Action(ActionCommand::Decide { action: id, approve: true, why: String::new() });
+    if is_locked && may(context.state, context.permit.actor(), Act::Write(&approve)).is_err() {
+        return Err(context.refuse(
+            RefusalKind::Forbidden,
+            "only the coordinator can edit an approved or declined action",
+            "Ask the coordinator, or propose a new action.",
+        ));
+    }
+    Ok(())
 }
 
 pub(super) fn pin_chart(

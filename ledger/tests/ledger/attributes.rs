@@ -171,3 +171,24 @@ fn a_metric_chosen_afterwards_is_labelled_and_final_once_measured() {
     assert_eq!(verdict_of(&fixture.state.actions[&ROLLBACK]), Some(Verdict::StatedAfterwards));
     assert_eq!(refuse(&mut fixture, &choose), "A-1 has already been measured");
 }
+
+#[test]
+fn only_the_coordinator_rewords_an_approved_action() {
+    let mut fixture = Fixture::open();
+    let item: AnyId = ROLLBACK.into();
+    let edit = |text: &str| Command::EditText { item, text: text.into() };
+    let propose =
+        ActionCommand::Propose { text: "Roll back".into(), how: String::new(), effect: None };
+    fixture.execute(&person("max"), Command::Action(propose));
+    fixture.execute(&person("max"), edit("Roll back one host"));
+    let approve = ActionCommand::Decide { action: ROLLBACK, approve: true, why: String::new() };
+    fixture.execute(&person("carla"), Command::Action(approve));
+    for command in
+        [edit("Restart"), Command::set_attribute(Some(item), Attribute::Title, "Restart")]
+    {
+        let refusal = fixture.try_execute(&person("max"), &command).expect_err("a refusal");
+        assert!(refusal.why.starts_with("only the coordinator"));
+        fixture.execute(&person("carla"), command);
+    }
+    assert_eq!(fixture.state.actions[&ROLLBACK].text, "Restart");
+}
