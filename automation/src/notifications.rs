@@ -41,9 +41,7 @@ impl Notifier {
             is_running = tokio::time::timeout(POLL_INTERVAL, stopped.changed()).await.is_err();
             // The engine logs a failure, and the next poll reads the same events.
             for change in self.feed.poll().await.unwrap_or_default() {
-                if let Some(text) = self.format_message(&change).await
-                    && let Err(error) = self.post(&text).await
-                {
+                if let Err(error) = self.post(&change).await {
                     tracing::warn!(error = %error.without_url(), "could not post to the webhook");
                 }
             }
@@ -52,20 +50,26 @@ impl Notifier {
 
     async fn format_message(&self, change: &Change) -> Option<String> {
         let (mut news, reason) = describe(&change.event)?;
+        let slug = self.feed.find_slug(&change.ledger).await.ok()?;
         let state = self.engine.state(&change.ledger).await.ok()?;
         if let Event::ClaimRetracted { claim, .. } = &change.event
             && let Some(preview) = chip(&state, *claim)
         {
             news = format!("{news}: \"{}\"", preview.text);
         }
+        let may_be_redacted =
+            state.redactions.iter().any(|redaction| redaction.stamp.seq > change.seq);
+        let reason = if may_be_redacted { "" } else { reason };
         let title = escape(&state.incident.as_ref()?.title);
         let body = escape(&format!("{news}\n{}", one_line(reason, MAX_REASON_CHARS)));
-        Some(format!("<{}/i/{}|{title}>: {}", self.engine.public_url, change.slug, body.trim_end()))
+        Some(format!("<{}/i/{slug}|{title}>: {}", self.engine.public_url, body.trim_end()))
     }
 
-    async fn post(&self, text: &str) -> reqwest::Result<()> {
+    /// Formats the message for each attempt, because text can be redacted between them.
+    async fn post(&self, change: &Change) -> reqwest::Result<()> {
         let mut delays = RETRY_DELAYS_SECS.into_iter();
         loop {
+            let Some(text) = self.format_message(change).await else { return Ok(()) };
             let request =
                 self.client.post(self.url.reveal()).header(CONTENT_TYPE, "application/json");
             let result = request.body(json!({ "text": text }).to_string()).send().await;

@@ -25,7 +25,7 @@ pub struct ChangeFeed {
 
 pub struct Change {
     pub ledger: LedgerId,
-    pub slug: Slug,
+    pub seq: u64,
     pub event: Event,
 }
 
@@ -58,6 +58,15 @@ impl Engine {
 }
 
 impl ChangeFeed {
+    /// The incident's current slug, which a redaction can change.
+    pub async fn find_slug(&self, ledger: &LedgerId) -> Result<Slug, ApiError> {
+        let rows = self.engine.store.list_ledgers().await.map_err(failed)?;
+        rows.into_iter()
+            .find(|row| row.ledger == *ledger)
+            .map(|row| row.slug)
+            .ok_or(ApiError::Missing)
+    }
+
     /// Reads the events since the last successful poll, except the history of imported incidents.
     pub async fn poll(&mut self) -> Result<Vec<Change>, ApiError> {
         let mut changes = Vec::new();
@@ -72,11 +81,7 @@ impl ChangeFeed {
                 if let Content::Event(event) = entry.event
                     && entry.wall >= self.started
                 {
-                    changes.push(Change {
-                        ledger: row.ledger.clone(),
-                        slug: row.slug.clone(),
-                        event,
-                    });
+                    changes.push(Change { ledger: row.ledger.clone(), seq: entry.seq, event });
                 }
             }
         }
