@@ -32,31 +32,27 @@ pub(super) fn apply(document: &mut Document, state: &State) {
 fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
-    let mut before = None;
     while let Some(character) = rest.chars().next() {
-        let begins = !before.is_some_and(is_part_of_name);
-        let found = aliases.iter().filter(|_| begins).find_map(|(name, alias)| {
+        let before = text.get(..text.len() - rest.len()).unwrap_or_default();
+        let found = aliases.iter().find_map(|(name, alias)| {
             let after = rest.strip_prefix(name)?;
-            (!after.chars().next().is_some_and(is_part_of_name)).then_some((
-                *alias,
-                after,
-                name.chars().next_back(),
-            ))
+            let is_whole = is_boundary(before.chars().rev()) && is_boundary(after.chars());
+            is_whole.then_some((*alias, after))
         });
-        if let Some((alias, after, last)) = found {
+        if let Some((alias, after)) = found {
             out.push_str(alias);
-            (rest, before) = (after, last);
+            rest = after;
         } else {
             out.push(character);
-            (rest, before) =
-                (rest.get(character.len_utf8()..).unwrap_or_default(), Some(character));
+            rest = rest.get(character.len_utf8()..).unwrap_or_default();
         }
     }
     out
 }
 
-fn is_part_of_name(character: char) -> bool {
-    character.is_alphanumeric() || character == '_'
+/// Underscores extend a name only if they join it to a word. Otherwise they mark emphasis.
+fn is_boundary(mut outward: impl Iterator<Item = char>) -> bool {
+    !outward.find(|character| *character != '_').is_some_and(char::is_alphanumeric)
 }
 
 #[cfg(test)]
@@ -64,6 +60,14 @@ mod tests {
     use super::replace_names;
 
     const ALIASES: [(&str, &str); 2] = [("broker-10", "broker X"), ("broker-1", "broker A")];
+
+    #[test]
+    fn emphasized_names_are_replaced() {
+        assert_eq!(
+            replace_names("_broker-1_, __broker-10__, old_broker-1, broker-1_log", &ALIASES),
+            "_broker A_, __broker X__, old_broker-1, broker-1_log"
+        );
+    }
 
     #[test]
     fn whole_names_are_replaced_in_text_and_code() {
