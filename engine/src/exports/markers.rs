@@ -31,10 +31,11 @@ fn is_away_from_edges(chart: &Value, marker: &Annotation) -> bool {
     })
 }
 
+/// Unpinned timeline entries have no title here, because charts also reach readers outside the team.
 fn find_title(state: &State, id: AnyId) -> Option<String> {
     let text = match id {
         AnyId::ActionId(id) => &state.actions.get(&id)?.text,
-        AnyId::MomentId(id) => &state.moments.get(&id)?.text,
+        AnyId::MomentId(entry) if state.pinned.contains(&id) => &state.moments.get(&entry)?.text,
         _ => return None,
     };
     // ECharts reads braces as template syntax.
