@@ -127,9 +127,17 @@ impl Rewriter<'_> {
             (None, _) => claim_text(self.state, id).map(|(text, _)| text),
         };
         match text.filter(|text| may_quote && citations(text).is_empty()) {
-            Some(text) => format!("“{}”", one_line(&text, MAX_QUOTE_CHARS).trim_end_matches('.')),
+            Some(text) => format!("“{}”", self.shorten(&text).trim_end_matches('.')),
             None => describe_kind(id).to_owned(),
         }
+    }
+
+    /// A quote with an aliased name stays whole, because a cut name would not match its alias.
+    fn shorten(&self, text: &str) -> String {
+        let whole = one_line(text, usize::MAX);
+        let has_alias = self.profile != Profile::Internal
+            && self.state.aliases.keys().any(|name| whole.contains(name.as_str()));
+        if has_alias { whole } else { one_line(text, MAX_QUOTE_CHARS) }
     }
 }
 

@@ -164,3 +164,19 @@ fn the_brief_names_owners_and_phrases_tests_as_questions() {
         assert_contains(&brief, expected);
     }
 }
+
+#[test]
+fn a_long_quote_does_not_reveal_part_of_an_aliased_name() {
+    let mut fixture = fixture();
+    let text = format!("{}Acme International Holdings", "slow ".repeat(22));
+    fixture.execute(&person("carla"), Command::NoteHunch { text });
+    write(&mut fixture, Part::Summary, "We tested H-2.");
+    let alias = DocumentCommand::SetAlias {
+        name: "Acme International Holdings".into(),
+        alias: "customer".into(),
+    };
+    fixture.execute(&person("carla"), Command::Document(alias));
+    let exported = export(&fixture, Profile::Management);
+    assert_contains(&exported, "slow customer”");
+    assert!(!exported.contains("Acme"));
+}
