@@ -14,19 +14,14 @@ use ledger::view::finding::FindingView;
 use leptos::prelude::*;
 
 #[component]
-pub fn Findings(
-    #[prop(into)] findings: Signal<Vec<FindingView>>,
-    /// The stream's number of findings, if `findings` is only one page.
-    #[prop(optional)]
-    total: Option<Signal<usize>>,
-) -> impl IntoView {
+pub fn Findings(#[prop(into)] findings: Signal<Vec<FindingView>>) -> impl IntoView {
     let chips = expect_context::<StreamContext>().chips;
     let ids = move || findings.read().iter().map(|finding| finding.id).collect::<Vec<_>>();
     let row = move |id| {
         let finding = Memo::new(move |_| findings.read().iter().find(|row| row.id == id).cloned());
         move || finding.get().map(|finding| render_row(finding, chips))
     };
-    let is_empty = move || total.map_or_else(|| findings.read().len(), |total| total.get()) == 0;
+    let is_empty = move || findings.read().is_empty();
     view! {
         <ul aria-label="Findings"><For each=ids key=|id| *id children=row/></ul>
         <Show when=is_empty>
