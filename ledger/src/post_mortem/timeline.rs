@@ -39,7 +39,7 @@ fn milestone_label(milestone: Milestone) -> &'static str {
     match milestone {
         Milestone::Onset => "Impact began",
         Milestone::Detected => "Detected",
-        Milestone::Responding => "Response began",
+        Milestone::Responding => "First response",
         Milestone::Mitigated => "Mitigated",
         Milestone::Resolved => "Resolved",
     }
