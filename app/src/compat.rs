@@ -10,6 +10,7 @@ mod hypotheses;
 mod incidents;
 mod items;
 mod kafka;
+pub mod ladder;
 mod layout;
 mod note;
 mod overview;
@@ -65,5 +66,6 @@ pub mod api {
 }
 
 pub mod ui {
+    pub use crate::compat::ladder;
     pub use crate::compat::layout::ui::*;
 }

@@ -11,7 +11,6 @@ pub mod field;
 pub(crate) mod focus;
 pub mod form;
 pub(crate) mod icon;
-pub mod ladder;
 pub(crate) mod menu;
 pub mod outcome;
 pub(crate) mod page;
