@@ -36,7 +36,20 @@ async function attach(path) {
 }
 
 test("the leadership analysis shows both outages and where the partitions went", async () => {
-  await agent.call("run_analysis_queries", { analysis: "leadership", ...WHOLE });
+  const { evidence } = await agent.call("run_analysis_queries", { analysis: "leadership", ...WHOLE });
+  assert.deepEqual(evidence.map(({ id }) => id), ["E-1", "E-2", "E-3"]);
+  assert.match((await agent.call("get_evidence", { id: "E-3" })).request.query, /^.{400}…$/);
+  const latest = await agent.call("analyze_leadership");
+  assert.deepEqual(latest.shifts.map(({ changes }) => changes.find((change) => / 0\b/.test(change)).split(":")[0]), [
+    "broker-23 lost 27",
+    "broker-23 gained 27",
+    "broker-21 lost 28",
+  ]);
+  assert.match(latest.advice, /restore the missing brokers first/);
+  assert.match(latest.sections[0].warnings.join(), /Inferred as 0 .*broker-21/);
+  assert.match(latest.sections[1].summary, /elevated .* FetchFollower local time/);
+  assert.deepEqual(latest.sections[1].table.rows[0].slice(1), [28, 30, 27, 119]);
+  assert.doesNotMatch(JSON.stringify(latest), /Hatched|Spearman/);
   const { summary, sections, shortened } = await agent.call("analyze_leadership", { at: time("23:40:55"), compare_at: time("23:40:00") });
   assert.match(summary, /Did not report: broker-23/);
   assert.equal(shortened, undefined);
@@ -58,6 +71,26 @@ test("the pages of a large result hold the statistics of every series", async ()
   });
   const found = (await readAll(first, "series")).map(({ labels, points, min, max }) => [{ ...first.data.common_labels, ...labels }, points, min, max]);
   assert.deepEqual(found, expected.sort((a, b) => b[3] - a[3]));
+});
+
+test("metric names that fit the size limit come on one page", async () => {
+  const { names, total } = await agent.call("describe_source");
+  assert.ok(total > 100);
+  assert.equal(names.length, total);
+});
+
+test("a result warns only if its data ends early", async () => {
+  const warningsUntil = async (to) => (await agent.call("run_query", { query: "up", from: WHOLE.from, to })).warnings.join();
+  assert.match(await warningsUntil(time("23:59:00")), /No series has data after .* five minutes/);
+  assert.doesNotMatch(await warningsUntil(WHOLE.to), /No series has data/);
+});
+
+test("a finding names the question that it answered", async () => {
+  const { id: question } = await agent.call("ask_question", { stream: "prometheus", text: "Were the brokers up?" });
+  const { id } = await agent.call("run_query", { query: "up", to: time("23:39:00") });
+  const finding = await agent.call("record_finding", { text: "They were up at 23:39.", evidence: [id], question });
+  assert.deepEqual(finding.answered_questions, [question]);
+  assert.equal((await agent.call("get_item", { id: question })).status, "answered");
 });
 
 test("zero, no data and failure are different outcomes", async () => {

@@ -34,9 +34,9 @@ pub(super) fn operations() -> Vec<Operation> {
             leadership::analyze,
         )
         .describe(
-            "Show how many Kafka partitions each broker led, when leadership shifted, and \
-                 which broker stalled, from recorded evidence. Set `at` and `compare_at` to see \
-                 where leadership moved.",
+            "List the largest shifts of Kafka partition leadership (when, who lost, who gained) \
+                 and broker stalls, from recorded evidence. The summary describes one time, \
+                 `at`; `compare_at` adds a second.",
         )
         .sized(),
         Operation::new(

@@ -6,7 +6,7 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use ledger::command::Command;
 use ledger::id::{AnyId, EvidenceId, QuestionId};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
@@ -54,7 +54,16 @@ struct RecordFinding {
     stream: Option<String>,
 }
 
-async fn record_finding(context: Context, input: RecordFinding) -> Result<Receipt, Problem> {
+#[derive(Serialize, ToSchema)]
+struct FindingReceipt {
+    id: Option<String>,
+    /// The questions that the finding answered. Empty unless `question` was set.
+    answered_questions: Vec<String>,
+    /// Advice that did not block the write.
+    warnings: Vec<String>,
+}
+
+async fn record_finding(context: Context, input: RecordFinding) -> Result<FindingReceipt, Problem> {
     let RecordFinding { text, evidence, question, reasoning, could_not_check, stream } = input;
     if let Some(question) = question {
         check_not_a_test(&context, question)?;
@@ -73,7 +82,8 @@ async fn record_finding(context: Context, input: RecordFinding) -> Result<Receip
             receipt.warnings.push(format!("Recorded without its details: {}.", problem.detail));
         }
     }
-    Ok(receipt)
+    let answered_questions = question.into_iter().map(String::from).collect();
+    Ok(FindingReceipt { id: receipt.id, answered_questions, warnings: receipt.warnings })
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -25,6 +25,10 @@ use utoipa::ToSchema;
 
 /// The first result shows the top of the data. Later pages are as large as the size limit allows.
 const TOP_ROWS: usize = 10;
+/// A longer query would crowd out the data.
+const MAX_QUERY_CHARS: usize = 400;
+const EARLY_END_CAVEAT: &str = "The last real sample may be earlier: Prometheus repeats it for up \
+    to five minutes by default. Query timestamp(METRIC) to find it.";
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
@@ -55,7 +59,7 @@ pub(super) struct Evidence {
     id: String,
     stream: String,
     outcome: Option<Outcome>,
-    /// The query as it was sent, with absolute times. Only on the first page.
+    /// The query as it was sent, with absolute times. Only on the first page; long text is cut.
     request: Option<QuerySpec>,
     executed_at: Option<String>,
     duration_ms: Option<i64>,
@@ -108,8 +112,11 @@ pub(super) async fn describe_run(
     }
     let is_first_page = series.is_none() && context.pager.cursor.is_none();
     result.request.take_if(|_| !is_first_page);
+    result.abbreviate_query();
     let limit = context.pager.limit.or(is_first_page.then_some(TOP_ROWS));
     let (pager, query) = (Pager { limit, ..context.pager }.reserve(&result), run.query.clone());
+    // Whether the warning applies is known only after paging.
+    let pager = pager.reserve(&EARLY_END_CAVEAT);
     let reduce = move |data| page_data(data, &query, series, pager);
     if let Some(page) = context.engine().reduce_response(&context.ledger, state, id, reduce).await?
     {
@@ -164,7 +171,17 @@ impl Evidence {
         }
     }
 
+    fn abbreviate_query(&mut self) {
+        let Some(request) = &mut self.request else { return };
+        let Some((end, _)) = request.query.char_indices().nth(MAX_QUERY_CHARS) else { return };
+        request.query.replace_range(end.., "…");
+        self.hints.push("For the whole query text, call get_item.".to_owned());
+    }
+
     fn add_page(&mut self, (page, next_cursor): (DataPage, Option<String>)) {
+        if let Some(end) = &page.ends_at {
+            self.warnings.push(format!("No series has data after {end}. {EARLY_END_CAVEAT}"));
+        }
         if next_cursor.is_some() {
             self.hints
                 .push("For more, call get_evidence with `cursor` set to `next_cursor`.".to_owned());

@@ -2,6 +2,7 @@
 
 use crate::context::{Context, non_empty};
 use crate::operation::{Access, Operation, Route};
+use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
 use api::records::{Health, SourceCard};
 use evidence::query::SourceKind;
@@ -10,6 +11,9 @@ use serde::{Deserialize, Serialize};
 use sources::CompletionRequest;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
+
+/// Names are short, so the size limit usually ends a page first.
+const NAMES_PER_PAGE: usize = 1_000;
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
@@ -84,7 +88,9 @@ async fn describe_source(context: Context, input: DescribeSource) -> Result<Sour
                 "" => item.name,
                 detail => format!("{} ({detail})", item.name),
             });
-            (source.names, source.next_cursor) = context.pager.reserve(&source).page(names);
+            let pager =
+                Pager { limit: context.pager.limit.or(Some(NAMES_PER_PAGE)), ..context.pager };
+            (source.names, source.next_cursor) = pager.reserve(&source).page(names);
         }
         Err(reason) => source.warnings.push(format!("No names are listed: {}.", reason.what)),
     }

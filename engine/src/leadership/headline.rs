@@ -3,7 +3,7 @@
 use super::analysis::Analysis;
 use super::ranked::{RankedBrokers, RankedRow};
 use api::records::NOTHING;
-use evidence::kafka::{Condition, Shortfall, Stall};
+use evidence::kafka::{Condition, Distribution, Out, Shortfall, Stall};
 use evidence::time::Micros;
 use ledger::event::MomentKind;
 use ledger::id::AnyId;
@@ -79,7 +79,19 @@ pub(super) fn advise(analysis: &Analysis) -> String {
         }
         (None, _) => String::new(),
     };
-    format!("{} {next_step}", distribution.describe_replicas().join(" ")).trim().to_owned()
+    let mut sentences = distribution.describe_replicas();
+    sentences.extend(qualify_remedy(distribution).map(str::to_owned));
+    format!("{} {next_step}", sentences.join(" ")).trim().to_owned()
+}
+
+/// Moving leaders or replicas during an outage adds load to the remaining brokers.
+pub(super) fn qualify_remedy(distribution: &Distribution) -> Option<&'static str> {
+    let mut brokers = distribution.counts().brokers.iter();
+    let has_outage =
+        brokers.any(|broker| matches!(broker.out, Some(Out::DidNotReport | Out::InSyncNowhere)));
+    (has_outage && distribution.totals()?.remedy().is_some()).then_some(
+        "Do not rebalance yet: restore the missing brokers first, then check the skew again.",
+    )
 }
 
 /// The next step when no reading can be shown. `notices` name the readings that found nothing.

@@ -4,7 +4,7 @@ use super::cards::label_broker;
 use super::reading::LeadershipReading;
 use super::shifts::find_shifts;
 use charts::{BrokerChart, HistoryChart, HistoryLine, Mark, broker_json};
-use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Totals, describe_stalls};
+use evidence::kafka::{Broker, Distribution, KnownBrokers, Out, Stall, Totals, describe_stalls};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -16,6 +16,8 @@ pub(super) struct BrokerHistory {
     label: String,
     /// The leader count at each time; `None` where the broker did not report.
     led: Vec<Option<u64>>,
+    /// The times at which its count is an inferred zero.
+    pub inferred_at: Vec<Micros>,
     stalls: Vec<Stall>,
     /// A one-sentence summary.
     pub summary: String,
@@ -68,7 +70,12 @@ impl History {
                 format!(" {}", describe_stalls(&stalls))
             };
             let name = broker.short_name();
+            let inferred = times.iter().zip(&distributions).filter(|(_, distribution)| {
+                let brokers = &distribution.counts().brokers;
+                brokers.iter().any(|one| one.id == broker.id && has_inferred_zero(one))
+            });
             BrokerHistory {
+                inferred_at: inferred.map(|(at, _)| *at).collect(),
                 summary: format!("{}{stalled}", describe_counts(&name, &led)),
                 name,
                 label: label_broker(broker, all),
@@ -126,6 +133,32 @@ impl History {
         self.brokers.iter().map(|broker| broker.summary.as_str()).collect::<Vec<_>>().join(" ")
     }
 
+    /// The brokers whose counts differ between two sample times.
+    pub fn describe_changes(&self, shift: Window) -> Vec<String> {
+        let describe = |broker: &BrokerHistory| {
+            let [before, after] = [shift.start, shift.end].map(|at| {
+                self.times.binary_search(&at).ok().and_then(|index| *broker.led.get(index)?)
+            });
+            let change = match (before, after) {
+                _ if before == after => return None,
+                (Some(old), Some(new)) if new < old => format!("lost {}", old - new),
+                (Some(old), Some(new)) => format!("gained {}", new - old),
+                (Some(_), None) => "stopped reporting".to_owned(),
+                (None, _) => "started reporting".to_owned(),
+            };
+            let format_count = |count: Option<u64>, at: Micros| match count {
+                None => "unknown".to_owned(),
+                Some(_) if broker.inferred_at.contains(&at) => {
+                    "0 (inferred; did not report)".to_owned()
+                }
+                Some(count) => count.to_string(),
+            };
+            let (old, new) = (format_count(before, shift.start), format_count(after, shift.end));
+            Some(format!("{} {change}: {old} to {new}", broker.label))
+        };
+        self.brokers.iter().filter_map(describe).collect()
+    }
+
     /// The small chart of one broker.
     pub fn chart(&self, broker: &str, marks: &[Mark]) -> Option<String> {
         let broker = self.brokers.iter().find(|one| one.name == broker)?;
@@ -158,6 +191,11 @@ impl History {
         });
         Table { columns, rows: rows.collect(), total: None }
     }
+}
+
+/// Whether a broker counts as leading nothing only because the others account for the total.
+pub(super) fn has_inferred_zero(broker: &Broker) -> bool {
+    broker.led == Some(0) && broker.out == Some(Out::DidNotReport)
 }
 
 /// Finds the periods without samples: gaps longer than a step, and both ends of the window.

@@ -10,6 +10,8 @@ use ledger::id::EvidenceId;
 
 /// A rank correlation below this is weak.
 const WEAK_CORRELATION: f64 = 0.5;
+/// The order of values that differ by less than this fraction is noise.
+const MIN_SPREAD: f64 = 0.02;
 
 /// A signal at one time.
 pub(super) struct SignalSnapshot {
@@ -48,11 +50,18 @@ impl RankedBrokers {
         primary: SignalSnapshot,
         secondary: Option<SignalSnapshot>,
     ) -> Self {
-        let ranking = distribution
+        let mut ranking = distribution
             .totals()
             .filter(|_| is_close(primary.at, at))
             .map(|totals| totals.rank(&primary.signal, &primary.values, known));
-        let sentence = match &ranking {
+        let sentence = match &mut ranking {
+            Some(ranking) if ranking.spearman.is_some() && is_flat(ranking) => {
+                (ranking.spearman, ranking.same_order) = (None, false);
+                format!(
+                    "The brokers have nearly the same {}, so they are not ranked by it.",
+                    primary.signal.words()
+                )
+            }
             Some(ranking) => ranking.sentence(&primary.signal),
             None if is_close(primary.at, at) => "The brokers are not ranked.".to_owned(),
             None => format!(
@@ -158,6 +167,12 @@ impl RankedRow {
             _ => None,
         }
     }
+}
+
+fn is_flat(ranking: &Ranking) -> bool {
+    let values = || ranking.rows.iter().map(|row| row.value.value());
+    let (min, max) = (values().fold(f64::MAX, f64::min), values().fold(f64::MIN, f64::max));
+    max - min < MIN_SPREAD * max.abs()
 }
 
 fn round(value: &Number) -> String {

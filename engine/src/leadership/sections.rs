@@ -3,7 +3,8 @@
 use super::super::selection::query_of;
 use super::analysis::Analysis;
 use super::disagreement::{self, DISAGREEMENT_TITLE};
-use super::history::History;
+use super::headline::qualify_remedy;
+use super::history::{History, has_inferred_zero};
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
 use super::scrapes::summarize_scrapes;
@@ -127,7 +128,12 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
                 .map(|rule| format!("Shaded: {rule}, by {id}, a sample every {step}.")),
         );
         summary = format!("{} ", describe_stalls(stalls));
+        if !stalls.is_empty() {
+            summary.push_str(&format!("The metric is {}, from {id}. ", signal.words()));
+        }
     }
+    let inferred = history.brokers.iter().filter(|broker| !broker.inferred_at.is_empty());
+    remarks.extend(explain_inferred_zeros(inferred.map(|broker| broker.name.clone())));
     summary.push_str(&describe_shifts(&history.shifts));
     let longest = history.gaps.iter().max_by_key(|window| window.end.0 - window.start.0);
     remarks.extend(longest.map(|window| {
@@ -142,7 +148,7 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
             "Query scrape health to see why."
         };
         format!(
-            "Hatched: no broker reported from {}{others}, so leadership is unknown there. {advice}",
+            "Data gap: no broker reported from {}{others}, so leadership is unknown there. {advice}",
             window.text()
         )
     }));
@@ -170,6 +176,15 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
         cites,
         ..LeadershipSection::default()
     }
+}
+
+fn explain_inferred_zeros(brokers: impl Iterator<Item = String>) -> Option<String> {
+    let names = brokers.collect::<Vec<_>>().join("; ");
+    (!names.is_empty()).then(|| {
+        format!(
+            "Inferred as 0 while not reporting, since the others account for the total: {names}."
+        )
+    })
 }
 
 /// Leader counts per rack or node.
@@ -230,6 +245,7 @@ fn build_ranking_section(analysis: &Analysis, replicas: &ReplicaProblems) -> Lea
         ..LeadershipSection::default()
     };
     add_total_notes(&mut section, distribution, replicas);
+    section.said.extend(qualify_remedy(distribution).map(|caveat| format!(" {caveat}")));
     let (mut table, names): (Table, Vec<String>) = match &analysis.ranking {
         Some(ranked) => {
             add_ranking(&mut section, analysis, ranked);
@@ -258,6 +274,8 @@ fn add_total_notes(
     distribution: &Distribution,
     replicas: &ReplicaProblems,
 ) {
+    let inferred = distribution.counts().brokers.iter().filter(|broker| has_inferred_zero(broker));
+    section.remarks.extend(explain_inferred_zeros(inferred.map(Broker::short_name)));
     if distribution.totals().is_some() {
         let check = if distribution.coverage().matches_controller {
             "matches"

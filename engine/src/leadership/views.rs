@@ -7,7 +7,7 @@ use super::{Loader, page};
 use api::charts::LeadershipDashboard;
 use api::error::ApiError;
 use api::records::{LeadershipParams, LeadershipSection};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::id::LedgerId;
 use ledger::state::State;
 use std::collections::VecDeque;
@@ -29,6 +29,12 @@ impl View {
     /// The sections with their complete tables.
     pub fn sections(&self) -> &[LeadershipSection] {
         &self.sections
+    }
+
+    /// The largest leadership shifts in time order, with each broker's loss or gain.
+    pub fn shifts(&self) -> Vec<(Window, Vec<String>)> {
+        let Some(history) = &self.analysis.history else { return Vec::new() };
+        history.shifts.iter().map(|shift| (*shift, history.describe_changes(*shift))).collect()
     }
 
     /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.

@@ -12,6 +12,7 @@ use api::records::{LeadershipQueryForm, QueueMapQueryForm};
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 #[derive(Deserialize, ToSchema)]
@@ -54,6 +55,8 @@ pub(super) struct CollectedEvidence {
 #[derive(Serialize, ToSchema)]
 struct CollectedRun {
     id: String,
+    /// The first metric in the query.
+    metric: Option<String>,
     outcome: Outcome,
 }
 
@@ -83,6 +86,7 @@ pub(super) async fn run(
     let actor = context.actor()?.clone();
     // The lookups of metric names wait in the source's queue too.
     let admission = context.engine().admit_query(&actor, &source.name)?;
+    let start_seq = context.state.seq;
     let (ids, hint) = match input.analysis {
         Analysis::Leadership => {
             (query_leadership(&context, stream, input).await?, "Call analyze_leadership.")
@@ -106,8 +110,16 @@ pub(super) async fn run(
             .any(|record| record.recorded.by == actor.id && is_pending(state, record.id))
     };
     context.wait_until(MAX_WAIT_SECS, &is_done).await?;
+    let recorded = context
+        .state
+        .evidence
+        .values()
+        .filter(|record| record.recorded.by == actor.id && record.recorded.seq > start_seq);
+    let ids: BTreeSet<EvidenceId> = recorded.map(|record| record.id).chain(ids).collect();
     let describe = |id: EvidenceId| {
-        Some(CollectedRun { outcome: Outcome::of(find_run(&context.state, id)?), id: id.into() })
+        let run = find_run(&context.state, id)?;
+        let metric = evidence::promql::metric_names(run.query.ask.text()).into_iter().next();
+        Some(CollectedRun { id: id.into(), metric, outcome: Outcome::of(run) })
     };
     Ok(CollectedEvidence { evidence: ids.into_iter().filter_map(describe).collect(), hint })
 }

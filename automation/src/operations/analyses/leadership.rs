@@ -2,17 +2,18 @@
 
 use super::{NO_EVIDENCE, format_choice};
 use crate::context::{Context, non_empty, to_strings};
-use crate::operations::results::{Table, format_table};
+use crate::operations::results::{Table, TimeRange, format_table};
 use crate::problem::Problem;
 use api::backend::Backend;
 use api::records::{LeadershipParams, LeadershipSection};
+use evidence::reading::Cell;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzeLeadership {
-    /// The time to show, as RFC 3339.
+    /// The time to show, as RFC 3339. Default: the last time with complete data.
     #[serde(default)]
     at: String,
     /// A second time to compare with.
@@ -31,11 +32,22 @@ pub(super) struct AnalyzeLeadership {
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct Leadership {
+    /// The largest shifts in the whole window, oldest first.
+    shifts: Vec<Shift>,
+    /// The time that `summary` and `advice` describe.
     at: Option<String>,
     summary: String,
     advice: Option<String>,
     warning: Option<String>,
     sections: Vec<Section>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct Shift {
+    /// From the last sample before the shift to the first one after it.
+    between: TimeRange,
+    /// Each broker's net loss or gain of partitions led.
+    changes: Vec<String>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -71,6 +83,7 @@ pub(super) async fn analyze(
     }
     // The page has only the first rows of each table.
     let mut sections = page.sheets;
+    let mut shifts = Vec::new();
     if !sections.is_empty() {
         let view = context.engine().leadership_view(
             &context.ledger,
@@ -78,9 +91,15 @@ pub(super) async fn analyze(
             None,
             page.ask.clone(),
         );
-        sections = view.await?.sections().to_vec();
+        let view = view.await?;
+        sections = view.sections().to_vec();
+        shifts = view.shifts();
     }
     Ok(Leadership {
+        shifts: shifts
+            .into_iter()
+            .map(|(window, changes)| Shift { between: window.into(), changes })
+            .collect(),
         at: non_empty(&page.ask.at),
         summary: non_empty(&page.said).unwrap_or_else(|| NO_EVIDENCE.to_owned()),
         advice: non_empty(&page.advice),
@@ -99,9 +118,13 @@ impl From<LeadershipSection> for Section {
     fn from(mut section: LeadershipSection) -> Self {
         if let Some(history) = section.table.as_mut().filter(|table| table.is_over_time()) {
             history.rows.dedup_by(|later, earlier| later.get(1..) == earlier.get(1..));
+            let is_unknown = |row: &Vec<Cell>| row.iter().skip(1).all(|cell| *cell == Cell::None);
+            if history.rows.first().is_some_and(is_unknown) {
+                history.rows.remove(0);
+            }
             section.about.push_str(
                 " The table lists only changes. Brokers are scraped at different times, so a row \
-                 during a change can mix old and new counts.",
+                 during a change can mix old and new counts. Null means no usable sample.",
             );
         }
         Self {

@@ -20,6 +20,8 @@ pub(super) struct DataPage {
     pub hits: Option<u64>,
     /// The source stopped counting, so there are at least `hits` documents.
     pub hits_is_lower_bound: Option<bool>,
+    /// Set if all series end well before the window does.
+    pub ends_at: Option<String>,
     pub coverage: Option<Coverage>,
     /// Labels that all series share.
     pub common_labels: Option<BTreeMap<String, String>>,

@@ -11,6 +11,9 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
+/// A shorter gap at the end of a window can be ingestion delay.
+const EARLY_END_SECS: i64 = 60;
+
 type Labels = BTreeMap<String, String>;
 
 #[derive(Serialize, ToSchema)]
@@ -63,6 +66,7 @@ pub(super) fn page_series(all: &[Series], query: &Query, pager: Pager) -> Paged 
         .map(|(key, (_, index, series))| (key, summarize(index, series, &common, query)));
     let (series, cursor) = pager.reserve(&common).fill(rows);
     let page = DataPage {
+        ends_at: find_early_end(all, query).map(Micros::rfc3339),
         coverage: measure_coverage(all, query),
         common_labels: Some(common),
         series: Some(series),
@@ -90,6 +94,11 @@ pub(super) fn page_intervals(
 fn find_step(query: &Query) -> Option<i64> {
     let Ask::PromqlRange { step_secs, .. } = query.ask else { return None };
     Some(i64::from(step_secs.max(1)))
+}
+
+fn find_early_end(all: &[Series], query: &Query) -> Option<Micros> {
+    let last = all.iter().filter_map(|series| series.points.last()).map(|point| point.at).max()?;
+    (last.plus_secs(find_step(query)?.max(EARLY_END_SECS)) <= query.window.end).then_some(last)
 }
 
 fn find_common_labels(all: &[Series]) -> Labels {
