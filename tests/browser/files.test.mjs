@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { startIdleRoom, upload } from "./load.mjs";
-import { findBarriers, launchBrowser } from "./support.mjs";
+import { findBarriers, launchBrowser, startServer } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
 
 let room, browser;
@@ -112,4 +112,44 @@ test("an import says what it left out, and takes a large group of alerts", async
   const alerts = Array.from({ length: 600 }, (_, index) => ({ labels: { alertname: `Lag${index}` }, startsAt: "2025-03-11T09:14:00Z" }));
   assert.match(await importFile("alerts", JSON.stringify({ alerts, truncatedAlerts: 40 })), /40 alerts are missing/);
   assert.equal(Object.keys((await readState()).moments).length, 602);
+});
+
+test("a dump is matched with the frames that were predicted before it", async () => {
+  const predict = (text) => room.ada.send("seal-prediction", { slug: room.slug, stream: "prometheus", text, about: "the next dump" });
+  await predict("Threads are in Journal.append, Index.flush or Cleaner.rest.");
+  await predict("The lag rises.");
+  const busy = '"writer" #1 prio=5\n java.lang.Thread.State: RUNNABLE\n\tat a.Journal.append(Journal.java:1)\n';
+  const idle = '"cleaner" #2 prio=5\n java.lang.Thread.State: TIMED_WAITING (sleeping)\n\tat java.lang.Thread.sleep(Native Method)\n\tat a.Cleaner.rest(Cleaner.java:1)\n';
+  await upload(room, "predicted.txt", `${busy}\n${idle}`);
+  await predict("Only Journal.append.");
+  const { matched, missing } = (await query("thread-dumps")).view.details.prediction;
+  assert.deepEqual([matched, missing.toSorted()], [["Journal.append"], ["Cleaner.rest", "Index.flush"]]);
+});
+
+test("a pasted partition listing and a request log show their analysis", async () => {
+  const paste = async (name) => {
+    await room.ada.send("add-paste", { slug: room.slug, stream: "prometheus", title: "Output", text: String(await load(name)) });
+    return `E-${Object.keys((await readState()).evidence).length}`;
+  };
+  const readPage = async (id) => (await room.ada.get(`/i/${room.slug}/${id}`)).text();
+  const evidence = await paste("kafka/cli/topics-describe-0-baseline.txt");
+  assert.match(await readPage(evidence), /295 partitions/);
+  assert.match(JSON.stringify((await query("file-report", { evidence })).sections[0]), /"63".*"145".*"87"/);
+  assert.match(await readPage(await paste("kafka/logs/request-log.txt")), /38 logged requests[^<]*1780\.426/);
+  assert.match(await readPage(await upload(room, "kafka-request.log", "")), /empty, which proves nothing/);
+});
+
+test("--max-file-mib admits a file of that size and refuses one more byte", async () => {
+  const limited = await startIdleRoom();
+  let server;
+  try {
+    await limited.terminate();
+    server = await startServer(["serve", "--max-file-mib", "1"], { data: limited.data });
+    const send = (bytes) => upload({ ...limited, address: server.address }, "file.txt", Buffer.alloc(bytes, "some text\n"));
+    await assert.rejects(send(2 ** 20 + 1), /413 .*larger than 1 MiB/);
+    assert.equal(await send(2 ** 20), "E-1");
+  } finally {
+    await server?.stop();
+    await limited.stop();
+  }
 });

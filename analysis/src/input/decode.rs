@@ -1,4 +1,7 @@
 //! Turns bytes into chunks of UTF-8 with plain line ends and spaces, and without colour codes.
+//!
+//! Stored citations depend on how lines are counted: from the first that is not blank, and by line
+//! feeds if the file has any.
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use flate2::read::MultiGzDecoder;
@@ -26,6 +29,9 @@ pub struct Decoder<'a> {
     /// Bytes that have been read but not returned. UTF-16 is already converted.
     pending: Vec<u8>,
     is_exhausted: bool,
+    has_returned_text: bool,
+    /// Whether a carriage return alone ends a line.
+    has_cr_line_ends: bool,
     pub(super) is_gzip: bool,
     /// `None` for a binary file, which yields no text.
     pub(super) encoding: Option<&'static Encoding>,
@@ -35,6 +41,10 @@ pub struct Decoder<'a> {
 
 impl<'a> Decoder<'a> {
     pub fn open(source: &'a mut dyn Read) -> io::Result<Self> {
+        Self::open_bounded(source, MAX_UNPACKED_BYTES)
+    }
+
+    fn open_bounded(source: &'a mut dyn Read, max_unpacked_bytes: u64) -> io::Result<Self> {
         let mut magic = Vec::new();
         (&mut *source).take(2).read_to_end(&mut magic)?;
         let is_gzip = magic == GZIP_MAGIC;
@@ -42,16 +52,20 @@ impl<'a> Decoder<'a> {
         let source: Box<dyn Read + 'a> =
             if is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) };
         let mut decoder = Self {
-            source: source.take(if is_gzip { MAX_UNPACKED_BYTES } else { u64::MAX }),
+            source: source.take(if is_gzip { max_unpacked_bytes } else { u64::MAX }),
             utf16: None,
             pending: Vec::new(),
             is_exhausted: false,
+            has_returned_text: false,
+            has_cr_line_ends: false,
             is_gzip,
             encoding: None,
             problem: None,
         };
         decoder.read_block()?;
         decoder.choose_encoding();
+        let head = decoder.pending.trim_ascii();
+        decoder.has_cr_line_ends = head.contains(&b'\r') && !head.contains(&b'\n');
         Ok(decoder)
     }
 
@@ -79,6 +93,21 @@ impl<'a> Decoder<'a> {
 
     /// Returns the next lines. A chunk ends inside a line only if that line exceeds 4 MiB.
     pub fn read_chunk(&mut self) -> io::Result<Option<String>> {
+        while let Some(mut chunk) = self.decode_chunk()? {
+            if !self.has_returned_text {
+                let blank = chunk.split_inclusive('\n').take_while(|line| line.trim().is_empty());
+                let start: usize = blank.map(str::len).sum();
+                chunk.replace_range(..start, "");
+            }
+            if !chunk.is_empty() {
+                self.has_returned_text = true;
+                return Ok(Some(chunk));
+            }
+        }
+        Ok(None)
+    }
+
+    fn decode_chunk(&mut self) -> io::Result<Option<String>> {
         let end = loop {
             match self.find_chunk_end() {
                 Some(end) => break end,
@@ -91,7 +120,7 @@ impl<'a> Decoder<'a> {
             self.encoding = Some(WINDOWS_1252);
             decode_mixed(error.as_bytes())
         });
-        Ok((end > 0).then(|| normalize(text)))
+        Ok((end > 0).then(|| normalize(text, self.has_cr_line_ends)))
     }
 
     fn find_chunk_end(&self) -> Option<usize> {
@@ -100,7 +129,8 @@ impl<'a> Decoder<'a> {
         }
         // A final carriage return may be the first half of a line end.
         let bytes = self.pending.strip_suffix(b"\r").unwrap_or(&self.pending);
-        let line_end = memchr::memrchr(b'\n', bytes).or_else(|| memchr::memrchr(b'\r', bytes));
+        let line_end = memchr::memrchr(b'\n', bytes)
+            .or_else(|| memchr::memrchr(b'\r', bytes).filter(|_| self.has_cr_line_ends));
         line_end.map(|offset| offset + 1).or_else(|| {
             let excess = bytes.get(MAX_LINE_BYTES..)?;
             let char_start = excess.iter().position(|byte| byte & 0xc0 != 0x80);
@@ -174,7 +204,7 @@ fn decode_mixed(bytes: &[u8]) -> String {
     text
 }
 
-fn normalize(text: String) -> String {
+fn normalize(text: String, has_cr_line_ends: bool) -> String {
     if text.is_ascii() && memchr::memchr3(b'\r', ESCAPE, 0, text.as_bytes()).is_none() {
         return text;
     }
@@ -191,7 +221,8 @@ fn normalize(text: String) -> String {
         rest = chars.as_str();
         match first {
             Some('\r') if rest.starts_with('\n') || rest.starts_with("\r\n") => {}
-            Some('\r') => plain.push('\n'),
+            Some('\r') if has_cr_line_ends => plain.push('\n'),
+            Some('\r') if rest.is_empty() || plain.is_empty() || plain.ends_with('\n') => {}
             Some('\u{1b}') => rest = skip_escape_sequence(rest),
             Some('\u{a0}' | '\u{2007}' | '\u{202f}') => plain.push(' '),
             Some('\0' | '\u{feff}' | '\u{200b}') => {}
@@ -210,4 +241,23 @@ fn skip_escape_sequence(text: &str) -> &str {
     let Some(parameters) = text.strip_prefix(['[', '(']) else { return text };
     let rest = parameters.trim_start_matches(|ch| matches!(ch, '0'..='?'));
     rest.strip_prefix(|ch| matches!(ch, '@'..='~')).unwrap_or(rest)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Decoder;
+    use flate2::Compression;
+    use flate2::read::GzEncoder;
+
+    #[test]
+    fn unpacking_stops_at_the_limit_and_says_so() {
+        let text = "one\ntwo\nthree\n";
+        for (limit, expected) in [(8, "one\ntwo\n"), (99, text)] {
+            let mut packed = GzEncoder::new(text.as_bytes(), Compression::fast());
+            let mut decoder = Decoder::open_bounded(&mut packed, limit).unwrap();
+            let unpacked: String = std::iter::from_fn(|| decoder.read_chunk().unwrap()).collect();
+            assert_eq!(unpacked, expected);
+            assert_eq!(decoder.problem.is_some(), expected != text);
+        }
+    }
 }

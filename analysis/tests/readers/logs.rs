@@ -1,7 +1,9 @@
-use crate::{assert_warns, load, pick, read};
+use crate::{NOW, assert_warns, load, pick, read};
 use analysis::Options;
+use analysis::input::decode_document;
 use analysis::log::Level;
 use analysis::viewer::{Filter, read_page};
+use evidence::entries::entries;
 use evidence::time::{Micros, Zone};
 use serde_json::json;
 
@@ -101,4 +103,19 @@ fn the_viewer_keeps_a_stack_trace_with_its_entry() {
     let page =
         read_page(&mut text.repeat(200).as_bytes(), &options, &Filter::default(), 301).unwrap();
     assert_eq!((page.previous, page.lines.len(), page.next), (Some(101), 200, Some(501)));
+}
+
+#[test]
+fn stored_citations_keep_their_line() {
+    let log = "2025-03-11 09:14:00 copied 1%\r99%\n\n2025-03-11 09:15:00 cited\n";
+    let filter = Filter { search: "cited".to_owned(), ..Filter::default() };
+    for start in ["", "\n\n", "\u{feff} \r\n\t\r\n", "\n".repeat(300_000).as_str()] {
+        let text = format!("{start}{log}");
+        let page = read_page(&mut text.as_bytes(), &Options::default(), &filter, 0).unwrap();
+        assert_eq!(page.lines[0].number, 3);
+        let decoded = decode_document(&mut text.as_bytes()).unwrap().unwrap();
+        for text in [text, decoded] {
+            assert_eq!(entries(&text, NOW).unwrap().entries[1].index, 3);
+        }
+    }
 }

@@ -33,7 +33,9 @@ impl LogTimeParser {
 }
 
 pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>) -> Option<()> {
-    for (index, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()) {
+    // Stored citations count from the first line that is not blank.
+    let lines = text.trim_start().lines();
+    for (index, line) in (1..).zip(lines).filter(|(_, line)| !line.trim().is_empty()) {
         match LogLine::parse(line, parser) {
             Some(line) if line.is_sentence() => out.skip(index, "with a time inside a sentence"),
             Some(line) => match line.split_origin() {
