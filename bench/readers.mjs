@@ -74,7 +74,7 @@ export async function measureReaders(report, mib = 256) {
       const content = await repeatSample(sample, mib * 2 ** 20);
       await writeFile(file, content);
       const scan = measureThroughput(["wc", "-l", file], content.length);
-      const rate = measureThroughput([process.env.INQUEST_BIN, "read", kind, file], content.length);
+      const rate = measureThroughput([process.env.INQUEST_BIN ?? "inquest", "read", kind, file], content.length);
       report(`read a ${mib} MiB ${kind} (wc -l: ${scan.toFixed(0)} MB/s)`, rate, "MB/s", ">= 200", rate >= 200);
       const peak = await measureMemory(content);
       report(`peak memory for a ${mib} MiB ${kind}`, peak, "MiB", "< 256", peak < 256);
