@@ -1,8 +1,9 @@
 //! Tabs. Each is also a link, so they work without JavaScript.
 
+use super::query_string::with_param;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
+use leptos_router::hooks::{use_location, use_query_map};
 
 pub(crate) struct TabPanel {
     key: &'static str,
@@ -35,7 +36,7 @@ pub(crate) fn Tabs(
     panels: Vec<TabPanel>,
     #[prop(default = "tabs")] class: &'static str,
 ) -> impl IntoView {
-    let query = use_query_map();
+    let (query, search) = (use_query_map(), use_location().search);
     let keys: Vec<_> = panels.iter().map(|panel| panel.key).collect();
     let requested = Memo::new(move |_| {
         keys.iter().position(|key| query.read().get_str(param) == Some(key)).unwrap_or(0)
@@ -46,11 +47,7 @@ pub(crate) fn Tabs(
 
     let tabs = panels.iter().enumerate().map(|(index, panel)| {
         let (key, count) = (panel.key, panel.count);
-        let url = move || {
-            let mut query = query.get();
-            query.replace(param, key.to_owned());
-            query.to_query_string()
-        };
+        let url = move || with_param(&search.read(), param, key);
         let select = move |event: MouseEvent| {
             event.prevent_default();
             chosen.set(index);

@@ -86,6 +86,8 @@ fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
     });
     let row = move |key: String| {
         let row = Memo::new(move |_| {
+            // Leptos can miss a change of `feed` if a memo derived from it is read first.
+            feed.track();
             let index = keys.read().iter().position(|other| *other == key)?;
             feed.read().rows.get(index).cloned()
         });

@@ -37,10 +37,14 @@ use serde::{Deserialize, Serialize};
 pub fn StreamPageView() -> impl IntoView {
     let (slug, params, query) = (use_slug(), use_params_map(), use_query_map());
     let stream = Memo::new(move |_| StreamKey(params.read().get("stream").unwrap_or_default()));
+    let search = use_location().search;
     // The query string is untracked, because reloading would discard unsent input.
     let page = Resource::new_serde_wb(
         move || (slug.get(), stream.get()),
-        move |(slug, stream)| load(slug, stream, query.get_untracked(), fetched_time(query)),
+        move |(slug, stream)| {
+            let paste = find_param(&search.get_untracked(), "paste");
+            load(slug, stream, query.get_untracked(), paste, fetched_time(query))
+        },
     );
     in_frame(page, move || Tab::Stream(stream.get()), render)
 }
@@ -57,12 +61,13 @@ async fn load(
     slug: Slug,
     stream: StreamKey,
     query: ParamsMap,
+    paste: Option<String>,
     at: Option<Micros>,
 ) -> Result<Page<Loaded>, ApiError> {
     let StreamSelection { stream, findings, runs, evidence } = parse_selection(stream, &query);
     let Page { frame, view: (data, examples) } =
         read_workspace(slug.clone(), stream, findings, runs, evidence, at).await?;
-    let paste = match query.get("paste").filter(|text| !text.trim().is_empty()) {
+    let paste = match paste.filter(|text| !text.trim().is_empty()) {
         Some(text) => read_paste(Some(slug.clone()), text).await.ok(),
         None => None,
     };
