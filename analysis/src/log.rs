@@ -50,10 +50,26 @@ pub(crate) fn detect(sample: &Sample<'_>) -> bool {
 }
 
 pub(crate) fn detect_broker(sample: &Sample<'_>) -> bool {
+    sample.has_share(30, |line| is_from_broker(line) && sample.times.has_time(line))
+        || sample.text.contains(PREPARING) && find_json(sample.text).is_none()
+}
+
+/// Brokers and clients share loggers such as `NetworkClient`, so the log context counts too.
+fn is_from_broker(line: &str) -> bool {
     const MARKERS: &[&str] =
         &["(kafka.", "\"kafka.", "(org.apache.kafka.", "(state.change.", "[GroupCoordinator "];
-    sample.has_share(30, |line| contains_any(line, MARKERS) && sample.times.has_time(line))
-        || sample.text.contains(PREPARING) && find_json(sample.text).is_none()
+    const CLIENT_MARKERS: &[&str] = &[
+        "[Producer clientId=",
+        "[Consumer clientId=",
+        "[Consumer instanceId=",
+        "[AdminClient clientId=",
+        "(org.apache.kafka.clients.admin.",
+        "(org.apache.kafka.clients.consumer.",
+        "(org.apache.kafka.clients.producer.",
+        "(org.apache.kafka.connect.",
+        "(org.apache.kafka.streams.",
+    ];
+    contains_any(line, MARKERS) && !contains_any(line, CLIENT_MARKERS)
 }
 
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
