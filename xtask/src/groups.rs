@@ -4,6 +4,7 @@
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::thread::{self, ScopedJoinHandle};
 
 use crate::programs;
 use crate::setup;
@@ -159,7 +160,7 @@ impl Group {
                 let mut node = with_server(workspace, Command::new("node"))?;
                 // Tests spend half their time waiting, so use every CPU instead of Node's default
                 // of one fewer.
-                let files = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
+                let files = thread::available_parallelism().map_or(1, std::num::NonZero::get);
                 node.arg("--test")
                     .arg(format!("--test-concurrency={files}"))
                     .args(browser_tests(workspace)?)
@@ -186,20 +187,7 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
     if groups.iter().any(|group| group.needs_programs()) {
         programs::ensure(steps, &programs::ALL)?;
     }
-    let mut passed = 0;
-    let mut failed = Vec::new();
-    for group in groups {
-        match steps.run(group.name(), || group.check(&workspace)) {
-            Ok(()) => passed += 1,
-            Err(failure) => {
-                eprintln!("\n{failure}\n");
-                failed.push(group.name());
-                if !keep_going {
-                    break;
-                }
-            }
-        }
-    }
+    let (passed, failed) = check_all(steps, &workspace, groups, keep_going);
     steps.report();
     println!("\n{passed} passed, {} failed", failed.len());
     if failed.is_empty() {
@@ -207,6 +195,41 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
     }
     let again = format!("see above, then run `cargo xtask test {}`", failed.join(" "));
     Err(Failure::new("pass every group", format!("failed: {}", failed.join(", ")), again))
+}
+
+/// Returns the number of groups that passed and the names of those that failed.
+fn check_all(
+    steps: &mut Steps,
+    workspace: &Workspace,
+    groups: &[Group],
+    keep_going: bool,
+) -> (usize, Vec<&'static str>) {
+    let (mut passed, mut failed) = (0, Vec::new());
+    thread::scope(|scope| {
+        let mut compiler = None;
+        for &group in groups {
+            // Optimizing the wasm takes minutes on a single core, so it runs beside the lints.
+            if group == Group::Clippy && groups.contains(&Group::Site) {
+                compiler = Some(scope.spawn(|| wasm::build(workspace, Profile::Release).is_ok()));
+            }
+            let outcome = steps.run(group.name(), || {
+                // If that build failed, the check repeats it and reports the error.
+                drop(compiler.take_if(|_| group == Group::Site).map(ScopedJoinHandle::join));
+                group.check(workspace)
+            });
+            match outcome {
+                Ok(()) => passed += 1,
+                Err(failure) => {
+                    eprintln!("\n{failure}\n");
+                    failed.push(group.name());
+                    if !keep_going {
+                        break;
+                    }
+                }
+            }
+        }
+    });
+    (passed, failed)
 }
 
 /// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full
