@@ -114,7 +114,7 @@ impl PageBuilder {
             self.bytes += text.len();
             self.page.lines.push(PageLine {
                 number: line.number,
-                text: text.to_owned(),
+                text: text.replace('\r', " "),
                 level: Level::find(text),
                 is_truncated: text.len() < line.text.len(),
             });

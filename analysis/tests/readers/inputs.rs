@@ -54,7 +54,7 @@ fn no_entry_of_a_file_is_lost() {
 fn tables_give_spans_or_say_why_not() {
     let first = &read(load("inputs/pager-created-on.csv"))["preview"][0];
     assert_eq!(pick(first, "at until"), json!(["2025-03-11T09:14:00Z", "2025-03-11T09:50:00Z"]));
-    assert_warns(&read(r#"[{"text":"a"},]"#), "trailing comma");
+    assert_warns(&read(r#"[{"text":"a"},]"#), "line 1 column 15");
     assert_warns(&read(load("inputs/table-header-only.csv")), "no rows");
     assert_warns(&read("time,text\n2025-03-11 09:14 CST,a\n"), "CST is an ambiguous");
     assert_warns(
