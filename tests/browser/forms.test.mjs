@@ -34,18 +34,17 @@ test("without scripts: sign in, ask, write, record", async () => {
 test("what was typed into a form outlives a reload where the form begins alike, and is never mixed with another", async () => {
   const { context, page } = await demo.open(browser, "demo-metrics", "/i/lock-convoy/s/metrics");
   const open = (path) => page.goto(`${demo.address}${path}`).then(() => hydrated(page));
-  const index = () => page.locator(".time-range [name=from]").inputValue();
+  const index = () => page.locator("input[name=step]:not([type=hidden])").inputValue();
   const begun = await index();
-  await page.locator(".time-range summary").click();
-  await page.locator(".time-range [name=from]").fill("2026-09-10 17:41");
+  await page.locator("input[name=step]:not([type=hidden])").fill("45");
   await open("/i/lock-convoy/s/metrics");
   const again = await index();
   await open("/i/lock-convoy/s/metrics?text=up&from=2026-09-10T13:00:00Z&to=2026-09-10T14:00:00Z");
   const linked = await index();
   await context.close();
   assert.notEqual(begun, again);
-  assert.equal(again, "2026-09-10 17:41");
-  assert.match(linked, /13:00/);
+  assert.equal(again, "45");
+  assert.equal(linked, "");
 });
 
 test("a typed time of a moment is kept on the device, the time at which its form was opened is not", async () => {

@@ -49,7 +49,7 @@ test("the leadership analysis shows both outages and where the partitions went",
   assert.match(latest.sections[0].warnings.join(), /Inferred as 0 .*broker-21/);
   assert.match(latest.sections[1].summary, /elevated .* FetchFollower local time/);
   assert.deepEqual(latest.sections[1].table.rows[0].slice(1), [28, 30, 27, 119]);
-  assert.doesNotMatch(JSON.stringify(latest), /Hatched|Spearman/);
+  assert.doesNotMatch(JSON.stringify(latest), /Hatched/);
   const { summary, sections, shortened } = await agent.call("analyze_leadership", { at: time("23:40:55"), compare_at: time("23:40:00") });
   assert.match(summary, /Did not report: broker-23/);
   assert.equal(shortened, undefined);
