@@ -17,9 +17,9 @@ afterEach(() => room.stop());
 
 const read = async (path) => (await room.ada.get(`/i/${room.slug}/${path}`)).text();
 
-async function assertBoundedMemory() {
+async function assertBoundedMemory(limit = MEMORY_LIMIT_MIB) {
   const peak = await readPeakMemory(room);
-  assert.ok(peak < MEMORY_LIMIT_MIB, `the server took ${peak} MiB`);
+  assert.ok(peak < limit, `the server took ${peak} MiB`);
 }
 
 for (const format of ["csv", "json"]) {
@@ -44,7 +44,8 @@ test("downloads that wait for their readers hold little memory", async () => {
   assert.ok(waiting.every((response) => response.ok));
   assert.equal(await download(room, `/i/${room.slug}/E-1/raw`), MAX_FILE_BYTES);
   await Promise.all(waiting.map((response) => response.body.cancel()));
-  await assertBoundedMemory();
+  // Streaming peaks between 250 and 340 MiB. Buffering either kind of download would add 256.
+  await assertBoundedMemory(448);
 });
 
 test("downloads of several chunks are complete", async () => {
