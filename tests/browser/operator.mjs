@@ -4,17 +4,24 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { databaseUrl, onPostgres } from "./database.mjs";
+import { findProgram, psql } from "./postgres.mjs";
 
 /** Runs the command line and returns its `status`, `stdout` and `stderr`. */
 export const inquest = (args, input) => spawnSync(process.env.INQUEST_BIN, args, { input, encoding: "utf8" });
 
 /** Runs SQL on a data folder's database from another process. */
 export function runSql(data, sql) {
-  execFileSync("python3", ["-c", "import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])", join(data, "inquest.db"), sql]);
+  if (onPostgres) psql(databaseUrl(data), sql);
+  else execFileSync("python3", ["-c", "import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])", join(data, "inquest.db"), sql]);
 }
 
-/** Whether the database or its write-ahead log contains a text. */
+/** Whether the database or its write-ahead log contains a text. On PostgreSQL, whether any row does. */
 export async function databaseContains(data, text) {
+  if (onPostgres) {
+    const dump = execFileSync(findProgram("pg_dump"), ["--data-only", databaseUrl(data)], { maxBuffer: Infinity });
+    return dump.includes(text) || dump.includes(Buffer.from(text).toString("hex"));
+  }
   const names = (await readdir(data)).filter((name) => name.startsWith("inquest.db"));
   const files = await Promise.all(names.map((name) => readFile(join(data, name))));
   return files.some((bytes) => bytes.includes(text));

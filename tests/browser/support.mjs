@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import "./database.mjs";
 
 // The npm packages live in web/; this folder has none of its own.
 const require = createRequire(new URL("../../web/package.json", import.meta.url));
