@@ -4,12 +4,12 @@ mod numbers;
 mod parse;
 
 pub use numbers::{filters_result, unit_of};
+pub use parse::parse;
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;
 use crate::query::Ask;
 use crate::time::{Micros, Window};
-use parse::parse;
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::{Expr, VectorSelector};
 

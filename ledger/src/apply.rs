@@ -28,6 +28,7 @@ mod prediction;
 mod retraction;
 mod source;
 mod touched;
+mod trap;
 
 pub use entry::{Content, Entry};
 pub use touched::Touched;
@@ -173,6 +174,10 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::ALL)
         }
         Event::StatusBackdated { at } => lifecycle::backdate_status(state, *at),
+        Event::TrapRaised(_)
+        | Event::TrapSaved(_)
+        | Event::TrapShared { .. }
+        | Event::TrapMuted { .. } => trap::apply(state, event),
         Event::AttributeSet { .. } | Event::TextEdited { .. } | Event::ChartPinned { .. } => {
             edit::apply(state, stamp, event)
         }

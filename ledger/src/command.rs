@@ -8,6 +8,7 @@ use crate::id::{
     ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
     PredictionId, QuestionId, StreamKey,
 };
+use crate::trap::TrapCommand;
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
@@ -307,6 +308,7 @@ pub enum Command {
         item: Option<AnyId>,
         values: Vec<(Attribute, String)>,
     },
+    Trap(TrapCommand),
     /// Rewords a hypothesis, hunch or action.
     EditText {
         item: AnyId,

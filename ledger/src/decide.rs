@@ -32,6 +32,7 @@ mod prediction;
 mod question;
 mod retraction;
 mod source;
+mod trap;
 mod watch;
 
 pub(crate) use action::windows as effect_windows;
@@ -178,6 +179,7 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::Watch(_)
             | Command::Document(_)
             | Command::FollowUp(_)
+            | Command::Trap(_)
             | Command::Moment(_)
     )
 }
@@ -328,6 +330,7 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::Action(command) => action::decide(context, command),
         Command::Watch(command) => watch::decide(context, command),
         Command::Document(command) => document::decide(context, command),
+        Command::Trap(command) => trap::decide(context, command),
         Command::FollowUp(command) => document::decide_follow_up(context, command),
         Command::WriteImpact { text } => note::write_impact(context, text),
         Command::WriteStand { text } => note::write_status_summary(context, text),

@@ -7,6 +7,7 @@ use crate::id::{
     ActionId, ActorId, AnyId, BodyId, ContradictionId, EvidenceId, FindingId, FollowUpId,
     HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
+use crate::trap::{RaisedTrap, SavedTrap};
 use evidence::query::Query;
 use evidence::reading::{Headline, Outcome, Reason, Summary};
 use evidence::time::{Micros, Window};
@@ -576,6 +577,16 @@ pub enum Event {
     /// A chart or image was added to the overview or removed from it.
     #[serde(rename = "chart.pinned")]
     ChartPinned { pin: Pin, pinned: bool },
+    /// Written together with the query's result.
+    #[serde(rename = "trap.raised")]
+    TrapRaised(RaisedTrap),
+    #[serde(rename = "trap.saved")]
+    TrapSaved(SavedTrap),
+    /// A person confirmed a saved trap for every incident, or withdrew it.
+    #[serde(rename = "trap.shared")]
+    TrapShared { retraction: RetractionId, shared: bool },
+    #[serde(rename = "trap.muted")]
+    TrapMuted { trap: String, muted: bool },
     /// The coordinator set a member's role, or removed the member if `role` is `None`.
     #[serde(rename = "role.assigned")]
     RoleAssigned { member: ActorId, role: Option<Role> },

@@ -24,6 +24,7 @@ pub mod state;
 pub mod system;
 pub mod text;
 pub mod timeline;
+pub mod trap;
 pub mod view;
 
 #[doc(hidden)]

@@ -12,6 +12,7 @@ use crate::event::{Attribute, Material, Role};
 use crate::id::{ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{EvidenceKind, State};
+use crate::trap::TrapCommand;
 
 mod describe;
 
@@ -173,6 +174,9 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
                 | ActionCommand::Correct { .. }
                 | ActionCommand::Confirm { .. },
             ) => Rule::Judge,
+            Command::Trap(TrapCommand::Save(_)) => Rule::Contribute,
+            Command::Trap(TrapCommand::Mute { .. }) => Rule::Judge,
+            Command::Trap(TrapCommand::Share { .. }) => Rule::PersonWithAccount,
             Command::OpenStream(stream) => Rule::OpenStream(stream),
             Command::OwnStream { stream, owner } => Rule::OwnStream(stream, owner.as_ref()),
             Command::AskQuery { stream, .. } | Command::KeepTry { stream, .. } => Rule::Ask(stream),
@@ -530,6 +534,10 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
         (Rule::OpenStream(_), _) => (
             "opening a stream requires an account, and only the coordinator can open one for someone else",
             "Open it without an owner or with yourself as owner, or ask the coordinator.",
+        ),
+        (Rule::PersonWithAccount, _) if matches!(act, Act::Write(Command::Trap(_))) => (
+            "only a person with an account can change the traps of other incidents",
+            "Ask one to review it on the Traps page.",
         ),
         (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => (
             "the creator of an incident becomes its coordinator, which an agent cannot be",

@@ -92,6 +92,10 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         Event::AttributeSet { item, attribute, value, .. } if attribute.is_searchable() => {
             (*item, vec![value])
         }
+        Event::TrapRaised(raised) => (Some(raised.evidence.into()), vec![&raised.warning]),
+        Event::TrapSaved(trap) => {
+            (Some(trap.retraction.into()), vec![&trap.warning, &trap.explanation, &trap.pattern])
+        }
         Event::TextEdited { item, text, .. } => (Some(*item), vec![text]),
         _ => return None,
     };

@@ -9,6 +9,7 @@ use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
     MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
+use crate::trap::Traps;
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
@@ -113,6 +114,8 @@ pub struct State {
     /// Oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub overview_pins: Vec<Pin>,
+    #[serde(default, skip_serializing_if = "Traps::is_empty")]
+    pub traps: Arc<Traps>,
     /// Roles set by the coordinator, which override join links. `None` marks a removed member.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub assigned_roles: BTreeMap<ActorId, Option<Role>>,

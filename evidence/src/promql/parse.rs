@@ -17,7 +17,7 @@ const MAX_OPERATORS: usize = 500;
 const MAX_REGEXES: usize = 256;
 
 /// Parses a query. For a regex matcher, use `Matcher::value`; the compiled `Regex` is a placeholder.
-pub(super) fn parse(text: &str) -> Result<Expr, SyntaxError> {
+pub fn parse(text: &str) -> Result<Expr, SyntaxError> {
     if text.trim().is_empty() {
         return Err(error("the query is empty", None));
     }

@@ -5,6 +5,7 @@ use crate::command::{
     ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, MomentCommand,
     WatchCommand,
 };
+use crate::trap::TrapCommand;
 
 /// Returns a phrase such as "closing the incident".
 pub(crate) fn describe_act(act: Act<'_>) -> String {
@@ -39,6 +40,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::SetAttributes { item: Some(item), .. } | Command::EditText { item, .. } => {
             format!("editing {item}")
         }
+        Command::Trap(TrapCommand::Save(_)) => "saving a trap".to_owned(),
+        Command::Trap(TrapCommand::Share { .. }) => "changing where a trap applies".to_owned(),
+        Command::Trap(TrapCommand::Mute { .. }) => "muting or unmuting a trap".to_owned(),
         Command::PinChart { pin, pinned: true } => format!("pinning {}", pin.evidence),
         Command::PinChart { pin, pinned: false } => format!("unpinning {}", pin.evidence),
         Command::SetMember { role: Some(_), .. } => "assigning a role".to_owned(),

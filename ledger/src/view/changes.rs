@@ -453,6 +453,18 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             row(*item, format!("{} {change}", attribute.label()), value)
         }
         Event::TextEdited { item, text, .. } => row(Some(*item), "edited", text),
+        Event::TrapRaised(raised) => {
+            row(Some(raised.evidence.into()), "known trap", &raised.warning)
+        }
+        Event::TrapSaved(trap) => row(Some(trap.retraction.into()), "trap saved", &trap.warning),
+        Event::TrapShared { retraction, shared } => row(
+            Some((*retraction).into()),
+            if *shared { "trap confirmed" } else { "trap limited to this incident" },
+            "",
+        ),
+        Event::TrapMuted { trap, muted } => {
+            row(None, if *muted { "trap muted" } else { "trap unmuted" }, trap)
+        }
         Event::ChartPinned { pin, pinned } => row(
             Some(pin.evidence.into()),
             if *pinned { "pinned to the overview" } else { "unpinned from the overview" },

@@ -1,6 +1,6 @@
 //! A sample investigation that contains every event kind and folds without problems.
 
-use evidence::query::{Ask, Query};
+use evidence::query::{Ask, Query, SourceKind};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
 use evidence::time::{Micros, Window};
 use ledger::event::{
@@ -13,6 +13,7 @@ use ledger::id::{
     ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
     ParagraphId, PredictionId, QuestionId, RetractionId,
 };
+use ledger::trap::{RaisedTrap, SavedTrap};
 use std::collections::BTreeMap;
 
 fn support(id: impl Into<ledger::id::AnyId>) -> Cite {
@@ -418,6 +419,22 @@ pub fn events(shift: u32) -> Vec<Event> {
             text: "Wide fetches hold a lock.".into(),
             cites: vec![support(e1)],
         },
+        Event::TrapSaved(SavedTrap {
+            retraction: RetractionId(1 + shift),
+            kind: SourceKind::Prometheus,
+            pattern: "queue_size".into(),
+            replacement: "queue_time".into(),
+            only_if_empty: true,
+            warning: "Reads 0 on combined pods.".into(),
+            explanation: "Two queues share one name.".into(),
+        }),
+        Event::TrapShared { retraction: RetractionId(1 + shift), shared: true },
+        Event::TrapRaised(RaisedTrap {
+            evidence: e1,
+            trap: "R-1".into(),
+            warning: "Reads 0 on combined pods.".into(),
+        }),
+        Event::TrapMuted { trap: "R-1".into(), muted: true },
         Event::ChartPinned { pin: Pin { evidence: e1, view: String::new() }, pinned: true },
         Event::RoleAssigned { member: "rita".into(), role: Some(Role::Reader) },
         Event::SoloStarted {},

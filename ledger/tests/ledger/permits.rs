@@ -14,10 +14,11 @@ use ledger::event::{
 };
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
-    ParagraphId, PredictionId, QuestionId, StreamKey,
+    ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
 use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
+use ledger::trap::TrapCommand;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The table's columns. Lena ran E-1 and asked Q-1 in `metrics`, then gave the stream to Max. Carla
@@ -111,6 +112,10 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     vec![
         // Only people with an account; a link is limited to its own incident.
         (open_incident(Vec::new(), false), "nnnnnyyyyn"),
+        (
+            Command::Trap(TrapCommand::Share { retraction: RetractionId(1), shared: true }),
+            "nnnnnyyyyn",
+        ),
         // The coordinator or an administrator.
         (Command::DescribeIncident { title: None, onset: None, description: None }, "nnnnynnyyn"),
         (Command::ChangeState { state: IncidentState::Resolved, why: text() }, "nnnnynnyyn"),
@@ -150,6 +155,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             Command::set_attribute(Some(ActionId(1).into()), Attribute::Outcome, text()),
             "nnnyyyyyyn",
         ),
+        (Command::Trap(TrapCommand::Mute { trap: text(), muted: true }), "nnnyyyyyyn"),
         (Command::EditText { item: h1.into(), text: text() }, "nnnyyyyyyy"),
         (Command::EditText { item: ActionId(1).into(), text: text() }, "nnnyyyyyyn"),
         (

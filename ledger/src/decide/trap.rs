@@ -1,0 +1,62 @@
+//! Decides the commands about traps. The engine checks patterns, because that needs query parsers.
+
+use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use super::{Context, Decision};
+use crate::event::Event;
+use crate::id::RetractionId;
+use crate::refusal::{Refusal, RefusalKind};
+use crate::trap::{SavedTrap, TrapCommand};
+
+pub(super) fn decide(context: &Context<'_>, command: &TrapCommand) -> Result<Decision, Refusal> {
+    let event = match command {
+        TrapCommand::Save(trap) => save(context, trap)?,
+        TrapCommand::Share { retraction, shared } => share(context, *retraction, *shared)?,
+        TrapCommand::Mute { trap, muted } => {
+            let trap = context.text("the trap's ID", trap, MAX_TITLE_CHARS)?;
+            let changes = context.state.traps.muted.contains(&trap) != *muted;
+            changes.then_some(Event::TrapMuted { trap, muted: *muted })
+        }
+    };
+    Ok(event.map(Decision::from).unwrap_or_default())
+}
+
+fn save(context: &Context<'_>, trap: &SavedTrap) -> Result<Option<Event>, Refusal> {
+    let (traps, retraction) = (&context.state.traps, trap.retraction);
+    if !context.state.has(retraction.into()) {
+        return Err(context.not_found(retraction.into()));
+    }
+    let optional = |name, text| context.optional_text(name, text, MAX_SENTENCE_CHARS);
+    let trap = SavedTrap {
+        pattern: context.text("the pattern", &trap.pattern, MAX_SENTENCE_CHARS)?,
+        replacement: optional("the replacement", &trap.replacement)?,
+        warning: context.text("the warning", &trap.warning, MAX_TITLE_CHARS)?,
+        explanation: optional("the explanation", &trap.explanation)?,
+        ..*trap
+    };
+    if traps.find_saved(retraction) == Some(&trap) {
+        return Ok(None);
+    }
+    // Other incidents see only what a person confirmed.
+    if traps.shared.contains(&retraction) {
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            format!("the trap of {retraction} is confirmed for every incident"),
+            "Limit it to this incident on the Traps page first.",
+        ));
+    }
+    Ok(Some(Event::TrapSaved(trap)))
+}
+
+fn share(
+    context: &Context<'_>,
+    retraction: RetractionId,
+    shared: bool,
+) -> Result<Option<Event>, Refusal> {
+    let traps = &context.state.traps;
+    if traps.find_saved(retraction).is_none() {
+        let why = format!("{retraction} has no trap");
+        return Err(context.refuse(RefusalKind::Missing, why, "Save one first."));
+    }
+    let changes = traps.shared.contains(&retraction) != shared;
+    Ok(changes.then_some(Event::TrapShared { retraction, shared }))
+}
