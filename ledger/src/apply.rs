@@ -185,6 +185,12 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             incident_mut(state)?.solo = true;
             Ok(Touched::HEADER)
         }
+        Event::VisibilitySet { private } => {
+            state.private_since = private.then_some(stamp.at);
+            Ok(Touched::HEADER)
+        }
+        // The mode is read from the event's timeline entry.
+        Event::SourceModeSet { .. } => Ok(Touched::STREAMS),
         Event::SoloEnded {} => {
             let incident = incident_mut(state)?;
             incident.solo = false;

@@ -2,7 +2,7 @@
 
 use crate::event::{
     Amendment, Attribute, BodyRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
-    Relation, Role, Score,
+    Relation, Role, Score, SourceMode,
 };
 use crate::id::{
     ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
@@ -331,6 +331,17 @@ pub enum Command {
     },
     /// Lets a coordinator without investigators run queries.
     StartSolo,
+    /// Like [`Self::OpenIncident`], for an incident that only its members ever see.
+    OpenPrivateIncident(NewIncident),
+    SetVisibility {
+        private: bool,
+    },
+    /// Restricts one of the incident's sources, or lifts the incident's restriction.
+    SetSourceMode {
+        source: String,
+        mode: SourceMode,
+        why: String,
+    },
     /// Resolves the incident as of `at`, which defaults to now.
     Resolve {
         summary: String,

@@ -32,7 +32,9 @@ mod prediction;
 mod question;
 mod retraction;
 mod source;
+mod source_mode;
 mod trap;
+mod visibility;
 mod watch;
 
 pub(crate) use action::windows as effect_windows;
@@ -82,7 +84,7 @@ pub fn decide(
     now: Micros,
 ) -> Result<Decision, Refusal> {
     let context = Context { state, permit, now, operation: describe_act(Act::Write(command)) };
-    let opens = matches!(command, Command::OpenIncident(_));
+    let opens = matches!(command, Command::OpenIncident(_) | Command::OpenPrivateIncident(_));
     let permitted = match permit.act() {
         Act::Write(allowed) => allowed == command,
         Act::OpenIncident => opens,
@@ -123,6 +125,7 @@ pub fn decide(
         _ => {}
     }
     let mut decision = decide_command(&context, command)?;
+    source_mode::lift_when_incident_ends(state, &mut decision.events);
     let actor = permit.actor();
     let needs_joining = !opens
         && !matches!(command, Command::Join { .. })
@@ -148,6 +151,8 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::HandOver { .. }
             | Command::TransferCommand { .. }
             | Command::SetMember { .. }
+            | Command::SetVisibility { .. }
+            | Command::SetSourceMode { .. }
             | Command::SetAttributes { .. }
             | Command::EditText { .. }
             | Command::EditIncident { .. }
@@ -203,6 +208,11 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         }
         Command::SetMember { member, role } => member::set_member(context, member, *role),
         Command::StartSolo => member::start_solo(context),
+        Command::OpenPrivateIncident(new) => visibility::open_private(context, new),
+        Command::SetVisibility { private } => Ok(visibility::set(context, *private)),
+        Command::SetSourceMode { source, mode, why } => {
+            source_mode::set(context, source, *mode, why)
+        }
         Command::Resolve { summary, at } => incident::resolve(context, summary, *at),
         Command::EditIncident { title, onset, description, call_link } => {
             incident::edit_details(context, title, *onset, description, call_link)

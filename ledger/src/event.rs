@@ -19,6 +19,7 @@ mod document;
 mod kinds;
 mod occurred;
 mod parts;
+mod source_mode;
 
 pub use attribute::{Attribute, EntryType, Pin, StatedOutcome};
 pub use document::{Part, Profile, RewrittenEvent};
@@ -28,6 +29,7 @@ pub use parts::{
     Material, Measurement, Observed, PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation,
     Replayed, Role, Score,
 };
+pub use source_mode::SourceMode;
 
 #[doc(hidden)]
 pub use crate::compat::event::*;
@@ -592,6 +594,11 @@ pub enum Event {
     RoleAssigned { member: ActorId, role: Option<Role> },
     #[serde(rename = "solo.started")]
     SoloStarted {},
+    #[serde(rename = "incident.visibility_set")]
+    VisibilitySet { private: bool },
+    /// The incident restricted a source for all incidents, or lifted its restriction.
+    #[serde(rename = "source.mode_set")]
+    SourceModeSet { source: String, mode: SourceMode, why: String },
     /// The latest status change took effect before it was recorded.
     #[serde(rename = "status.backdated")]
     StatusBackdated { at: Micros },

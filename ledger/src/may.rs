@@ -14,8 +14,10 @@ use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{EvidenceKind, State};
 use crate::trap::TrapCommand;
 
+mod audience;
 mod describe;
 
+pub use audience::Audience;
 pub(crate) use describe::describe_act;
 
 /// An operation that requires authorization.
@@ -136,7 +138,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
         Act::MakeUploadToken(_) => Rule::Contribute,
         Act::GetHelp(stream) => Rule::Ask(stream),
         Act::Write(command) => match command {
-            Command::OpenIncident(_) => Rule::PersonWithAccount,
+            Command::OpenIncident(_) | Command::OpenPrivateIncident(_) => Rule::PersonWithAccount,
             Command::Join { role } => Rule::Join(*role),
             Command::DescribeIncident { .. }
             | Command::ChangeState { .. }
@@ -148,6 +150,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::SetMember { .. }
             | Command::TransferCommand { .. }
             | Command::StartSolo
+            | Command::SetVisibility { .. }
             | Command::HandOver { .. }
             | Command::EndSolo { .. }
             | Command::Document(DocumentCommand::SetAlias { .. })
@@ -157,6 +160,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::ReassignQuestion { .. }
             | Command::WriteImpact { .. }
             | Command::WriteStand { .. }
+            | Command::SetSourceMode { .. }
             | Command::SetUpdateDue { .. } => Rule::Direct,
             Command::SetAttributes { values, .. } => rule_for_attributes(values),
             // Rewording an action would let an agent change what a person approved.
@@ -294,6 +298,11 @@ fn access_level(state: &State, actor: &Actor) -> AccessLevel {
 
 /// Authorizes `act`, or returns a refusal with the reason and a next step.
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
+    let is_invited =
+        matches!((&actor.via, act), (AuthMethod::Link { .. }, Act::Write(Command::Join { .. })));
+    if !is_invited && !Audience::of(state).includes(actor) {
+        return Err(missing("the incident", "it does not exist", "Check the URL."));
+    }
     let access = access_level(state, actor);
     let coordinates = matches!(access, AccessLevel::Coordinator | AccessLevel::Admin);
     let directs = coordinates || access == AccessLevel::CoordinatingAgent;

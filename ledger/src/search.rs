@@ -22,6 +22,7 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
             (None, [title, description].into_iter().flatten().map(String::as_str).collect())
         }
         Event::StreamOpened { name, .. } => (None, vec![name]),
+        Event::SourceModeSet { why, .. } => (None, vec![why]),
         Event::PassStarted { title, .. } => (None, vec![title]),
         Event::QuestionAsked { question, text, component, metric, .. } => {
             let named = [component, metric].into_iter().flatten().map(String::as_str);

@@ -4,6 +4,7 @@
 
 use crate::event::{
     Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Pin, Provenance, QuestionEnd, Role,
+    SourceMode,
 };
 use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
@@ -119,6 +120,9 @@ pub struct State {
     /// Roles set by the coordinator, which override join links. `None` marks a removed member.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub assigned_roles: BTreeMap<ActorId, Option<Role>>,
+    /// Set while only members can see the incident.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub private_since: Option<Micros>,
     /// Automatic timeline entries, in recording order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lifecycle: Vec<LifecycleEntry>,
@@ -309,6 +313,19 @@ impl State {
     /// The number of the current pass; 0 before the first.
     pub fn current_pass(&self) -> u32 {
         self.passes.last().map_or(0, |pass| pass.number)
+    }
+
+    pub fn is_private(&self) -> bool {
+        self.private_since.is_some()
+    }
+
+    /// The mode that this incident set. Other incidents may restrict the source further.
+    pub fn source_mode(&self, name: &str) -> SourceMode {
+        let latest = self.lifecycle.iter().rev().find_map(|entry| match &entry.change {
+            LifecycleChange::SourceMode(source, mode) if source == name => Some(*mode),
+            _ => None,
+        });
+        latest.unwrap_or_default()
     }
 
     /// Whether an item with this ID exists.

@@ -14,6 +14,11 @@ pub(super) fn record(state: &mut State, stamp: &Stamp, event: &Event) -> Touched
         Event::SeverityChanged { severity, .. } => LifecycleChange::Severity(*severity),
         Event::IncidentClosed { .. } => LifecycleChange::Closed,
         Event::IncidentReopened { .. } => LifecycleChange::Reopened,
+        Event::VisibilitySet { private: true } => LifecycleChange::MadePrivate,
+        Event::VisibilitySet { private: false } => LifecycleChange::MadePublic,
+        Event::SourceModeSet { source, mode, .. } => {
+            LifecycleChange::SourceMode(source.clone(), *mode)
+        }
         _ => return Touched::NOTHING,
     };
     state.lifecycle.push(LifecycleEntry { stamp: stamp.clone(), at: stamp.at, change });

@@ -6,6 +6,7 @@ use crate::actor::{ActorKind, AuthMethod};
 use crate::command::{NewIncident, NewStream};
 use crate::event::{Attribute, Event, IncidentState, Part, Role};
 use crate::id::{ActorId, StreamKey, slug_of};
+use crate::may::Audience;
 use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::milestone_times;
 use evidence::time::Micros;
@@ -233,6 +234,14 @@ pub(super) fn end_solo(
 }
 
 pub(super) fn open_stream(context: &Context<'_>, stream: &NewStream) -> Result<Decision, Refusal> {
+    let audience = Audience::of(context.state);
+    if stream.owner.as_ref().is_some_and(|owner| !audience.includes_id(owner)) {
+        return Err(context.refuse(
+            RefusalKind::Missing,
+            "the owner is not a member of this private incident",
+            "Add them to the incident first.",
+        ));
+    }
     Ok(stream_opened_event(context, stream, &[])?.into())
 }
 

@@ -88,6 +88,8 @@ impl LedgerEvent for Event {
         ("trap.muted", 1),
         ("role.assigned", 1),
         ("solo.started", 1),
+        ("incident.visibility_set", 1),
+        ("source.mode_set", 1),
         ("status.backdated", 1),
         ("action.metric_chosen", 1),
     ];
@@ -176,6 +178,8 @@ impl LedgerEvent for Event {
             Self::TrapMuted { .. } => "trap.muted",
             Self::RoleAssigned { .. } => "role.assigned",
             Self::SoloStarted { .. } => "solo.started",
+            Self::VisibilitySet { .. } => "incident.visibility_set",
+            Self::SourceModeSet { .. } => "source.mode_set",
             Self::StatusBackdated { .. } => "status.backdated",
             Self::MetricChosen { .. } => "action.metric_chosen",
         }

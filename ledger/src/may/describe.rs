@@ -23,7 +23,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Act::Write(command) => command,
     };
     match command {
-        Command::OpenIncident(_) => "opening the incident".to_owned(),
+        Command::OpenIncident(_) | Command::OpenPrivateIncident(_) => {
+            "opening the incident".to_owned()
+        }
         Command::DescribeIncident { .. } | Command::EditIncident { .. } => {
             "describing the incident".to_owned()
         }
@@ -47,6 +49,10 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::PinChart { pin, pinned: false } => format!("unpinning {}", pin.evidence),
         Command::SetMember { role: Some(_), .. } => "assigning a role".to_owned(),
         Command::SetMember { role: None, .. } => "removing a member".to_owned(),
+        Command::SetVisibility { .. } => "changing who can see the incident".to_owned(),
+        Command::SetSourceMode { source, mode, .. } => {
+            format!("marking source {source} as {}", mode.as_str())
+        }
         Command::StartSolo => "starting solo mode".to_owned(),
         Command::EndSolo { .. } => "ending solo mode".to_owned(),
         Command::OpenStream(stream) => format!("opening the stream \"{}\"", stream.name),

@@ -2,7 +2,7 @@
 
 use super::Stamp;
 use crate::actor::Names;
-use crate::event::{IncidentState, Milestone};
+use crate::event::{IncidentState, Milestone, SourceMode};
 use crate::id::ActorId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -25,6 +25,9 @@ pub enum LifecycleChange {
     Severity(u8),
     Closed,
     Reopened,
+    MadePrivate,
+    MadePublic,
+    SourceMode(String, SourceMode),
 }
 
 impl LifecycleEntry {
@@ -48,6 +51,11 @@ impl LifecycleEntry {
             LifecycleChange::Severity(severity) => format!("Severity changed to SEV {severity}"),
             LifecycleChange::Closed => "Incident closed".to_owned(),
             LifecycleChange::Reopened => "Incident reopened".to_owned(),
+            LifecycleChange::MadePrivate => "Incident made private".to_owned(),
+            LifecycleChange::MadePublic => "Incident made visible to all accounts".to_owned(),
+            LifecycleChange::SourceMode(source, mode) => {
+                format!("Source {source} marked as {}", mode.as_str())
+            }
         }
     }
 

@@ -475,6 +475,11 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             if role.is_some() { "role assigned" } else { "member removed" },
             &context.person(member).name,
         ),
+        Event::VisibilitySet { private: true } => row(None, "made private", ""),
+        Event::VisibilitySet { private: false } => row(None, "made visible to all accounts", ""),
+        Event::SourceModeSet { source, mode, why } => {
+            row(None, format!("{source} marked as {}", mode.as_str()), why)
+        }
         Event::SoloStarted {} => row(None, "solo mode started", ""),
         Event::StatusBackdated { at } => {
             row(None, format!("status backdated to {} UTC", at.short()), "")

@@ -7,7 +7,7 @@ use ledger::event::{
     AffirmedClaim, Amendment, Attribute, BodyRef, CitationKind, Cite, Direction, Effect, Event,
     IncidentState, Material, Measurement, Milestone, MomentKind, Observed, Occurred, Part, Pin,
     Precision, PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation,
-    Replayed, RewrittenEvent, Role, Score,
+    Replayed, RewrittenEvent, Role, Score, SourceMode,
 };
 use ledger::id::{
     ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
@@ -438,6 +438,13 @@ pub fn events(shift: u32) -> Vec<Event> {
         Event::ChartPinned { pin: Pin { evidence: e1, view: String::new() }, pinned: true },
         Event::RoleAssigned { member: "rita".into(), role: Some(Role::Reader) },
         Event::SoloStarted {},
+        Event::VisibilitySet { private: true },
+        Event::VisibilitySet { private: false },
+        Event::SourceModeSet {
+            source: "prometheus".into(),
+            mode: SourceMode::Stressed,
+            why: "Queries time out.".into(),
+        },
         Event::StatusBackdated { at },
         Event::MetricChosen { action: ActionId(1 + shift), effect: Box::new(expected_effect()) },
         // Correcting the time moves both windows, so the effect is measured again.

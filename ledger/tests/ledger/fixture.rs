@@ -187,6 +187,13 @@ pub fn open_incident(streams: Vec<NewStream>, solo: bool) -> Command {
     })
 }
 
+pub fn open_private_incident(streams: Vec<NewStream>) -> Command {
+    match open_incident(streams, false) {
+        Command::OpenIncident(new) => Command::OpenPrivateIncident(new),
+        other => panic!("{other:?}"),
+    }
+}
+
 pub fn query(text: &str) -> Query {
     let window = Window::new(START.plus_secs(-3_600), START).expect("an hour");
     Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window }

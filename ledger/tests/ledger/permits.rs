@@ -1,6 +1,8 @@
 //! Checks every operation against every kind of actor.
 
-use crate::fixture::{Fixture, ask_query, by_link, open_incident, person, query, record};
+use crate::fixture::{
+    Fixture, ask_query, by_link, open_incident, open_private_incident, person, query, record,
+};
 use evidence::reading::Reason;
 use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
@@ -11,6 +13,7 @@ use ledger::command::{
 use ledger::event::{
     Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone,
     Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
+    SourceMode,
 };
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
@@ -112,6 +115,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     vec![
         // Only people with an account; a link is limited to its own incident.
         (open_incident(Vec::new(), false), "nnnnnyyyyn"),
+        (open_private_incident(Vec::new()), "nnnnnyyyyn"),
         (
             Command::Trap(TrapCommand::Share { retraction: RetractionId(1), shared: true }),
             "nnnnnyyyyn",
@@ -135,6 +139,11 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::HandOver { to: someone.clone() }, "nnnnynnyyn"),
         (Command::EndSolo { streams_to: None }, "nnnnynnyyn"),
         (Command::StartSolo, "nnnnynnyyn"),
+        (Command::SetVisibility { private: true }, "nnnnynnyyn"),
+        (
+            Command::SetSourceMode { source: text(), mode: SourceMode::Paused, why: text() },
+            "nnnnynnyyn",
+        ),
         (Command::TransferCommand { to: me.clone(), streams_to: None }, "nnnnynnyyn"),
         (Command::SetMember { member: someone.clone(), role: None }, "nnnnynnyyn"),
         (Command::Resolve { summary: text(), at: None }, "nnnnynnyyn"),
@@ -520,6 +529,26 @@ fn every_command_by_every_actor() {
 }
 
 #[test]
+fn a_private_incident_refuses_every_act_of_an_outsider_as_missing() {
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::SetVisibility { private: true });
+    let metrics = StreamKey::from("metrics");
+    for via in [
+        AuthMethod::Account { admin: false },
+        AuthMethod::Account { admin: true },
+        AuthMethod::Upload { stream: metrics.clone() },
+    ] {
+        let outsider = Actor { via, ..person("otto") };
+        let commands = commands(&outsider.id);
+        let writes = commands.iter().map(|(command, _)| Act::Write(command));
+        for act in writes.chain(other_acts(&metrics).into_iter().map(|(act, _)| act)) {
+            let refusal = may(&fixture.state, &outsider, act).expect_err("an outsider");
+            assert_eq!(refusal.to_string(), "the incident: it does not exist", "{act:?}");
+        }
+    }
+}
+
+#[test]
 fn every_other_act_by_every_actor() {
     let fixture = fixture();
     let metrics = StreamKey::from("metrics");
@@ -537,7 +566,7 @@ fn the_table_has_every_command() {
         format!("{} {}", wire["command"], wire["act"])
     });
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 80);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 83);
 }
 
 #[test]

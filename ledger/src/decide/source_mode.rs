@@ -1,0 +1,59 @@
+//! Decides when an incident restricts a source.
+
+use super::check::MAX_SENTENCE_CHARS;
+use super::{Context, Decision};
+use crate::event::{Event, IncidentState, SourceMode};
+use crate::refusal::{Refusal, RefusalKind};
+use crate::state::{Incident, State};
+use std::collections::BTreeSet;
+
+pub(super) fn set(
+    context: &Context<'_>,
+    source: &str,
+    mode: SourceMode,
+    why: &str,
+) -> Result<Decision, Refusal> {
+    let state = context.state;
+    if !list_sources(state).contains(source) {
+        let why = "no stream of this incident uses that source";
+        return Err(context.refuse(RefusalKind::Missing, why, "Check the source's name."));
+    }
+    let has_ended = |incident: &Incident| {
+        incident.closed.is_some() || incident.state == IncidentState::Resolved
+    };
+    let why = match mode {
+        SourceMode::Normal if state.source_mode(source) == mode => return Ok(Decision::default()),
+        SourceMode::Normal => context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?,
+        _ if state.incident.as_deref().is_some_and(has_ended) => {
+            let why = "the incident is resolved or closed";
+            return Err(context.refuse(RefusalKind::Conflict, why, "Use an active incident."));
+        }
+        _ => context.text("the reason", why, MAX_SENTENCE_CHARS)?,
+    };
+    Ok(Event::SourceModeSet { source: source.to_owned(), mode, why }.into())
+}
+
+/// Restrictions affect other incidents, so they must not outlast the one that set them.
+pub(super) fn lift_when_incident_ends(state: &State, events: &mut Vec<Event>) {
+    let ends = |event: &Event| {
+        matches!(
+            event,
+            Event::IncidentClosed { .. }
+                | Event::StateChanged { state: IncidentState::Resolved, .. }
+        )
+    };
+    if !events.iter().any(ends) {
+        return;
+    }
+    let mode = SourceMode::Normal;
+    for source in list_sources(state) {
+        if state.source_mode(source) != mode {
+            let why = "The incident ended.".to_owned();
+            events.push(Event::SourceModeSet { source: source.to_owned(), mode, why });
+        }
+    }
+}
+
+fn list_sources(state: &State) -> BTreeSet<&str> {
+    state.streams.iter().filter_map(|stream| stream.source.as_deref()).collect()
+}

@@ -1,0 +1,35 @@
+//! Decides whether an incident is private.
+
+use super::{Context, Decision, incident};
+use crate::command::NewIncident;
+use crate::event::{Event, Role};
+use crate::id::ActorId;
+use crate::refusal::Refusal;
+use std::collections::BTreeSet;
+
+pub(super) fn open_private(context: &Context<'_>, new: &NewIncident) -> Result<Decision, Refusal> {
+    let mut decision = incident::open(context, new)?;
+    let owners = new.streams.iter().filter_map(|stream| stream.owner.as_ref());
+    decision.events.extend(make_private(context, owners.collect()));
+    Ok(decision)
+}
+
+pub(super) fn set(context: &Context<'_>, private: bool) -> Decision {
+    if context.state.is_private() == private {
+        return Decision::default();
+    }
+    if !private {
+        return Event::VisibilitySet { private }.into();
+    }
+    let owners = context.state.streams.iter().filter_map(|stream| stream.owner.as_ref());
+    Decision { events: make_private(context, owners.collect()), hint: None }
+}
+
+/// Stream owners who have not joined yet become members, so that they keep their access.
+fn make_private(context: &Context<'_>, mut owners: BTreeSet<&ActorId>) -> Vec<Event> {
+    owners.remove(&context.permit.actor().id);
+    owners.retain(|owner| !context.state.members.contains_key(*owner));
+    let role = Some(Role::Investigator);
+    let added = owners.into_iter().map(|owner| Event::RoleAssigned { member: owner.clone(), role });
+    added.chain([Event::VisibilitySet { private: true }]).collect()
+}
