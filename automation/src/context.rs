@@ -11,6 +11,7 @@ use evidence::time::{Micros, Window, parse_timestamp, parse_window};
 use ledger::actor::{Actor, Names};
 use ledger::command::{Command, CommandResult};
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, StreamKey};
+use ledger::may::Audience;
 use ledger::state::{State, Stream};
 use serde::Serialize;
 use std::sync::Arc;
@@ -98,6 +99,9 @@ impl Context {
     ) -> Result<(), Problem> {
         let deadline = self.client.sleep(Duration::from_secs(secs));
         self.state = self.engine().wait_until(&self.ledger, is_ready, deadline).await?;
+        if !self.engine().is_visible(self.session(), &self.slug, &Audience::of(&self.state)) {
+            return Err(ApiError::Missing.into());
+        }
         Ok(())
     }
 

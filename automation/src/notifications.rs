@@ -51,7 +51,8 @@ impl Notifier {
     async fn format_message(&self, change: &Change) -> Option<String> {
         let (mut news, reason) = describe(&change.event)?;
         let slug = self.feed.find_slug(&change.ledger).await.ok()?;
-        let state = self.engine.state(&change.ledger).await.ok()?;
+        let state =
+            self.engine.state(&change.ledger).await.ok().filter(|state| !state.is_private())?;
         if let Event::ClaimRetracted { claim, .. } = &change.event
             && let Some(preview) = chip(&state, *claim)
         {

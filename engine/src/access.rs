@@ -10,6 +10,7 @@ use evidence::paste::KnownSource;
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug};
+use ledger::may::Audience;
 use ledger::state::State;
 use std::collections::BTreeSet;
 
@@ -96,11 +97,12 @@ impl Engine {
             .map_err(failed)?
             .ok_or(ApiError::SignIn)?;
         let ledger = self.ledger_at(slug).await?;
-        if upload.ledger != ledger {
+        let state = self.state(&ledger).await?;
+        if upload.ledger != ledger || !self.is_in_audience(&upload.actor, &Audience::of(&state)) {
             return Err(ApiError::Missing);
         }
         // A token cannot outlast its issuer's permission to write.
-        let assigned = self.state(&ledger).await?.assigned_roles.get(&upload.actor.id).copied();
+        let assigned = state.assigned_roles.get(&upload.actor.id).copied();
         match assigned {
             Some(None | Some(Role::Reader)) => Err(ApiError::SignIn),
             _ => Ok((ledger, upload.actor)),

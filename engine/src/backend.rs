@@ -23,7 +23,7 @@ use ledger::actor::Names;
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::may::{Act, may};
+use ledger::may::{Act, Audience, may};
 use ledger::ratings::Ratings;
 use ledger::state::State;
 use sources::HealthState;
@@ -678,11 +678,12 @@ impl Engine {
         slug: &Slug,
     ) -> Result<(LedgerId, Arc<State>), ApiError> {
         let me = signed_in(session)?;
-        if session.only.as_ref().is_some_and(|only| only != slug) {
-            return Err(ApiError::Missing);
-        }
         let ledger = self.ledger_at(slug).await?;
         let state = self.state(&ledger).await?;
+        // An empty ledger may be about to become a private incident.
+        if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
+            return Err(ApiError::Missing);
+        }
         may(&state, &me.actor, Act::ReadIncident).map_err(|_| ApiError::Missing)?;
         Ok((ledger, state))
     }

@@ -6,7 +6,7 @@ use super::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
-use ledger::command::{Command, CommandResult, NewIncident, SystemCommand, WatchCommand};
+use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
 use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, slug_of};
@@ -15,6 +15,7 @@ use ledger::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use store::{Appended, LedgerKind};
+use uuid::Uuid;
 
 /// Limit on attempts when a concurrent writer causes a conflict.
 const MAX_ATTEMPTS: u32 = 5;
@@ -41,6 +42,7 @@ impl Engine {
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
         for attempt in 0..MAX_ATTEMPTS {
+            self.check_writer_can_see(actor, &folded.state, command)?;
             if let Some(span) = self.store.find_command(ledger, command_id).await.map_err(failed)? {
                 return Ok(Executed {
                     made: self.load_previous_result(ledger, &folded.state, span).await?,
@@ -104,7 +106,7 @@ impl Engine {
         command: &Command,
     ) -> Result<Slug, ApiError> {
         check_command_id(command_id)?;
-        let Command::OpenIncident(NewIncident { title, .. }) = command else {
+        let Some(base) = suggest_slug(command) else {
             return Err(refuse(
                 "open an incident",
                 "the command does not open one",
@@ -114,10 +116,6 @@ impl Engine {
         // Validate against an empty state first, so that a refusal leaves no empty ledger behind.
         let permit = may(&State::default(), actor, Act::Write(command))?;
         decide(&State::default(), &permit, command, self.clock.now())?;
-        let base = match slug_of(title) {
-            slug if slug.is_empty() => "incident".to_owned(),
-            slug => slug,
-        };
         let ledger = crate::ids::ledger_of(&actor.id, command_id);
         if let Some(row) = self
             .store
@@ -241,6 +239,21 @@ impl Engine {
             })
             .collect();
         Ok(summarize_events(state, &events))
+    }
+}
+
+/// `None` unless the command opens an incident.
+fn suggest_slug(command: &Command) -> Option<String> {
+    match command {
+        // A slug made from the title would show in proxy logs, and as a collision to outsiders.
+        Command::OpenPrivateIncident(_) => {
+            Some(format!("p-{:.12}", Uuid::new_v4().simple().to_string()))
+        }
+        Command::OpenIncident(new) => match slug_of(&new.title) {
+            slug if slug.is_empty() => Some("incident".to_owned()),
+            slug => Some(slug),
+        },
+        _ => None,
     }
 }
 

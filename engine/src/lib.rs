@@ -53,6 +53,7 @@ mod subscription;
 pub mod system_ledger;
 mod tokens;
 mod upload;
+mod visibility;
 mod watch;
 mod zones;
 

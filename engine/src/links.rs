@@ -10,9 +10,10 @@ use api::error::ApiError;
 use api::records::{ActiveLink, InvitationPreview, JoinLink};
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::Command;
-use ledger::event::Role;
+use ledger::event::{Event, Role};
 use ledger::id::{LedgerId, Slug};
-use ledger::may::{Act, may};
+use ledger::may::{Act, Audience, may};
+use ledger::state::State;
 use store::links::LinkRow;
 
 const MAX_LINK_HOURS: u32 = 7 * 24;
@@ -50,7 +51,10 @@ impl Engine {
         slug: &Slug,
     ) -> Result<Vec<ActiveLink>, ApiError> {
         let ledger = self.authorize_link_management(session, slug).await?;
-        let links = self.auth.list_active_links(&ledger, self.clock.now()).await.map_err(failed)?;
+        let mut links =
+            self.auth.list_active_links(&ledger, self.clock.now()).await.map_err(failed)?;
+        let state = self.state(&ledger).await?;
+        links.retain(|(link, _)| !predates_privacy(link, &state));
         let names = self.auth.names().await.map_err(failed)?;
         let links = links.into_iter().map(|(link, guests)| {
             let created_by = display_name(&names, &link.made_by);
@@ -137,6 +141,9 @@ impl Engine {
         let actor = &session.account().ok_or(ApiError::SignIn)?.actor;
         let link = self.require_active_link(secret).await?;
         let state = self.state(&link.ledger).await?;
+        if !Audience::of(&state).includes(actor) {
+            return self.admit_outsider(actor, link, &state).await;
+        }
         let role = may(&state, actor, Act::ReadIncident)?.role();
         if link.role != Role::Reader
             && role != Role::Reader
@@ -145,6 +152,22 @@ impl Engine {
             self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role })
                 .await?;
         }
+        Ok(link.slug)
+    }
+
+    /// Adds an account to a private incident with the link's role, unless it was removed before.
+    async fn admit_outsider(
+        &self,
+        actor: &Actor,
+        link: LinkRow,
+        state: &State,
+    ) -> Result<Slug, ApiError> {
+        if state.assigned_roles.contains_key(&actor.id) {
+            return Err(inactive_link());
+        }
+        self.check_admits_guests(&link).await?;
+        let added = Event::RoleAssigned { member: actor.id.clone(), role: Some(link.role) };
+        self.record_events(&link.ledger, &link.made_by, |_| vec![added.clone()]).await?;
         Ok(link.slug)
     }
 
@@ -166,11 +189,10 @@ impl Engine {
     }
 
     async fn require_active_link(&self, secret: &str) -> Result<LinkRow, ApiError> {
-        self.auth
-            .find_active_link(secret, self.clock.now())
-            .await
-            .map_err(failed)?
-            .ok_or_else(inactive_link)
+        let link = self.auth.find_active_link(secret, self.clock.now()).await.map_err(failed)?;
+        let link = link.ok_or_else(inactive_link)?;
+        let state = self.state(&link.ledger).await?;
+        if predates_privacy(&link, &state) { Err(inactive_link()) } else { Ok(link) }
     }
 
     async fn authorize_link_management(
@@ -183,6 +205,13 @@ impl Engine {
         self.reject_token("manage invite links")?;
         Ok(ledger)
     }
+}
+
+/// Such a link may have been shared with anybody.
+fn predates_privacy(link: &LinkRow, state: &State) -> bool {
+    state
+        .private_since
+        .is_some_and(|since| link.created_at().is_none_or(|created| created <= since))
 }
 
 fn inactive_link() -> ApiError {

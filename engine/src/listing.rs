@@ -9,6 +9,7 @@ use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::event::IncidentState;
 use ledger::id::{ActorId, AnyId, LedgerId};
+use ledger::may::Audience;
 use ledger::rules::state_since;
 use ledger::state::State;
 use ledger::text::citations;
@@ -24,6 +25,7 @@ use store::{LedgerKind, LedgerRow};
 pub(super) struct Summary {
     pub ledger: LedgerId,
     pub row: IncidentRow,
+    pub audience: Audience,
     coordinator: Option<ActorId>,
     resolved: Option<Micros>,
     chips: Chips,
@@ -86,6 +88,7 @@ impl Engine {
                 }
             }
         }
+        summaries.retain(|summary| self.is_visible(session, &summary.row.slug, &summary.audience));
         summaries.sort_by_key(|summary| Reverse(summary.row.opened));
         Ok(summaries)
     }
@@ -114,6 +117,7 @@ impl Engine {
             resolved: state_since(&state).filter(|_| row.state == IncidentState::Resolved),
             chips: cited.filter_map(|(id, _)| Some((id, chip(&state, id)?))).collect(),
             row,
+            audience: Audience::of(&state),
             seq: state.seq,
             labels: state.incident.iter().flat_map(|incident| incident.labels.clone()).collect(),
             last_ids: find_last_ids(&state),

@@ -7,7 +7,7 @@ use api::error::ApiError;
 use api::records::{Hit, Hits};
 use ledger::actor::Actor;
 use ledger::id::{AnyId, Slug};
-use ledger::may::{Act, may};
+use ledger::may::{Act, Audience, may};
 use ledger::state::{Incident, State};
 use ledger::text::one_line;
 use ledger::view::chip::{Chip, chip};
@@ -66,7 +66,8 @@ impl Engine {
             }
             if !states.contains_key(&candidate.ledger) {
                 let state = self.state(&candidate.ledger).await?;
-                let readable = may(&state, actor, Act::ReadIncident).is_ok();
+                let readable = self.is_visible(session, slug, &Audience::of(&state))
+                    && may(&state, actor, Act::ReadIncident).is_ok();
                 states.insert(candidate.ledger.clone(), readable.then_some(state));
             }
             let Some(Some(state)) = states.get(&candidate.ledger) else { continue };

@@ -1,0 +1,47 @@
+//! Decides which incidents a caller can see. Every read, list and write goes through this check.
+
+use crate::{Engine, ids};
+use api::backend::Session;
+use api::error::ApiError;
+use ledger::actor::{Actor, AuthMethod};
+use ledger::command::Command;
+use ledger::id::{LedgerId, Slug};
+use ledger::may::Audience;
+use ledger::state::State;
+
+impl Engine {
+    /// If this is false, the caller must be answered as if the incident did not exist.
+    pub fn is_visible(&self, session: &Session, slug: &Slug, audience: &Audience) -> bool {
+        session.only.as_ref().is_none_or(|only| only == slug)
+            && session.me.as_ref().is_some_and(|me| self.is_in_audience(&me.actor, audience))
+    }
+
+    /// Like [`authorize_incident`](Self::authorize_incident), for a ledger ID.
+    pub async fn can_read(&self, session: &Session, ledger: &LedgerId) -> Result<bool, ApiError> {
+        let read = async { self.authorize_incident(session, &self.find_slug(ledger).await?).await };
+        match read.await {
+            Err(ApiError::Missing) => Ok(false),
+            other => other.map(|_| true),
+        }
+    }
+
+    /// Runs before the lookup of a repeated command, whose result would reveal the incident.
+    pub(crate) fn check_writer_can_see(
+        &self,
+        actor: &Actor,
+        state: &State,
+        command: &Command,
+    ) -> Result<(), ApiError> {
+        let is_invited =
+            matches!((&actor.via, command), (AuthMethod::Link { .. }, Command::Join { .. }));
+        let is_visible = is_invited || self.is_in_audience(actor, &Audience::of(state));
+        if is_visible { Ok(()) } else { Err(ApiError::Missing) }
+    }
+
+    /// Whoever created a token knows its secret, so they must be in the audience too.
+    pub(crate) fn is_in_audience(&self, actor: &Actor, audience: &Audience) -> bool {
+        let issuer = self.token().map(|token| &token.created_by);
+        audience.includes(actor)
+            && issuer.is_none_or(|issuer| issuer.0 == ids::SYSTEM || audience.includes_id(issuer))
+    }
+}
