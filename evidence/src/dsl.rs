@@ -55,6 +55,9 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
     match ask {
         Ask::QueryDsl { index, text, time_field } => {
             let mut body = parse(text)?;
+            if ask.kql().is_some() {
+                body.shift_remove(crate::kql::TEXT_KEY);
+            }
             if let Some(range) = time_range(time_field, window) {
                 let filtered = match body.remove("query") {
                     Some(query) => json!({ "bool": { "must": [query], "filter": [range] } }),

@@ -24,6 +24,7 @@ mod json;
 pub mod kafka;
 #[cfg(feature = "readers")]
 pub mod kind;
+pub mod kql;
 pub mod number;
 #[cfg(feature = "readers")]
 pub mod paste;

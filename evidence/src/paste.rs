@@ -17,6 +17,8 @@ mod shell;
 mod sources;
 mod times;
 
+pub use kql::{build_kql_search, translate_kql};
+
 use crate::query::{Query, SourceKind};
 use crate::time::{Micros, TimeError, Zone};
 use params::Params;

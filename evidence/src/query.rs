@@ -121,6 +121,7 @@ impl Ask {
     pub fn language(&self) -> &'static str {
         match self {
             Self::PromqlRange { .. } | Self::PromqlInstant { .. } => "PromQL",
+            Self::QueryDsl { .. } if self.kql().is_some() => "KQL",
             Self::QueryDsl { .. } => "Query DSL",
             Self::QueryString { .. } => "query string",
             Self::Esql { .. } => "ES|QL",

@@ -7,6 +7,7 @@
 mod aggregations;
 mod completeness;
 mod error;
+pub mod histogram;
 mod hits;
 mod lists;
 mod table;
@@ -102,7 +103,8 @@ fn read_search(response: &Json) -> Option<Reading> {
         return Some(failure);
     }
     let found = response.get("hits");
-    let aggregations = response.get("aggregations");
+    let aggregations = (response.get("aggregations"))
+        .filter(|all| !matches!(all.entries(), [(name, _)] if name == histogram::AGGREGATION));
     if found.is_none() && aggregations.is_none() {
         return None;
     }

@@ -181,6 +181,15 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         Event::AttributeSet { .. } | Event::TextEdited { .. } | Event::ChartPinned { .. } => {
             edit::apply(state, stamp, event)
         }
+        Event::QueryLinked { evidence, link } => {
+            state.run_links.push((*evidence, *link));
+            Ok(Touched::ALL)
+        }
+        Event::ResultDiagnosed(diagnosis) => {
+            state.find_run(diagnosis.evidence).ok_or_else(|| not_found(&diagnosis.evidence))?;
+            state.diagnoses.push(Arc::from(diagnosis.clone()));
+            Ok(Touched::ALL)
+        }
         Event::SoloStarted {} => {
             incident_mut(state)?.solo = true;
             Ok(Touched::HEADER)

@@ -7,6 +7,7 @@ use crate::id::{
     ActionId, ActorId, AnyId, BodyId, ContradictionId, EvidenceId, FindingId, FollowUpId,
     HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
+use crate::linked_runs::{Diagnosis, RunLink};
 use crate::trap::{RaisedTrap, SavedTrap};
 use evidence::query::Query;
 use evidence::reading::{Headline, Outcome, Reason, Summary};
@@ -573,6 +574,11 @@ pub enum Event {
         value: String,
         cites: Vec<Cite>,
     },
+    /// Written just before the run's `query.asked`, so that no state has the run without its link.
+    #[serde(rename = "query.linked")]
+    QueryLinked { evidence: EvidenceId, link: RunLink },
+    #[serde(rename = "result.diagnosed")]
+    ResultDiagnosed(Box<Diagnosis>),
     /// A hypothesis or action was reworded. The previous text is kept.
     #[serde(rename = "text.edited")]
     TextEdited { item: AnyId, text: String, cites: Vec<Cite> },

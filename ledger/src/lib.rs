@@ -12,6 +12,7 @@ pub mod decide;
 pub mod event;
 pub mod history;
 pub mod id;
+pub mod linked_runs;
 pub mod may;
 pub mod post_mortem;
 pub mod ratings;

@@ -93,6 +93,9 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         Event::AttributeSet { item, attribute, value, .. } if attribute.is_searchable() => {
             (*item, vec![value])
         }
+        Event::ResultDiagnosed(diagnosis) => {
+            (Some(diagnosis.evidence.into()), vec![&diagnosis.title, &diagnosis.explanation])
+        }
         Event::TrapRaised(raised) => (Some(raised.evidence.into()), vec![&raised.warning]),
         Event::TrapSaved(trap) => {
             (Some(trap.retraction.into()), vec![&trap.warning, &trap.explanation, &trap.pattern])

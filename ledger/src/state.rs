@@ -10,6 +10,7 @@ use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
     MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
+use crate::linked_runs::{Diagnosis, RunLink};
 use crate::trap::Traps;
 use evidence::query::Query;
 use evidence::reading::Reason;
@@ -117,6 +118,12 @@ pub struct State {
     pub overview_pins: Vec<Pin>,
     #[serde(default, skip_serializing_if = "Traps::is_empty")]
     pub traps: Arc<Traps>,
+    /// Oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub run_links: Vec<(EvidenceId, RunLink)>,
+    /// Oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub diagnoses: Vec<Arc<Diagnosis>>,
     /// Roles set by the coordinator, which override join links. `None` marks a removed member.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub assigned_roles: BTreeMap<ActorId, Option<Role>>,

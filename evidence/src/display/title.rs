@@ -47,7 +47,10 @@ pub fn query_title(ask: &Ask) -> String {
             Outline::scan(text).title().unwrap_or_else(|| text.clone())
         }
         Ask::QueryString { text, .. } => format!("Logs matching {text}"),
-        Ask::QueryDsl { index, .. } => format!("Search of {index}"),
+        Ask::QueryDsl { index, .. } => match ask.kql() {
+            Some(kql) => format!("Logs matching {}", kql.text),
+            None => format!("Search of {index}"),
+        },
         Ask::Esql { text, .. } => text.clone(),
     };
     let mut title = title.split_whitespace().collect::<Vec<_>>().join(" ");

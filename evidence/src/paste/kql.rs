@@ -2,8 +2,10 @@
 
 mod parser;
 
-use super::documents::{all_of, any_of, negate};
+use super::documents::{all_of, any_of, negate, sort_by};
 use super::{Result, Untranslatable, times};
+use crate::kql::{Kql, TEXT_KEY};
+use crate::query::Ask;
 use parser::{Expr, Literal};
 use serde_json::{Map, Value, json};
 
@@ -16,6 +18,33 @@ pub(super) struct Scope<'a> {
     pub time_field: &'a str,
     /// The path of the enclosing nested query.
     pub parent: Option<&'a str>,
+}
+
+/// Translates KQL into a Query DSL clause. Dates without an offset are UTC.
+///
+/// # Errors
+/// Why the text cannot be translated.
+pub fn translate_kql(text: &str, time_field: &str) -> std::result::Result<Value, String> {
+    let scope = Scope { zone: None, time_field, parent: None };
+    parser::parse(text).and_then(|expr| scope.emit(&expr)).map_err(|Untranslatable(reason)| reason)
+}
+
+/// The inverse of [`Ask::kql`].
+///
+/// # Errors
+/// See [`translate_kql`].
+pub fn build_kql_search(
+    kql: &Kql,
+    index: &str,
+    time_field: &str,
+) -> std::result::Result<Ask, String> {
+    let query = translate_kql(&kql.text, time_field)?;
+    let mut body = json!({ TEXT_KEY: kql.text, "query": query, "size": kql.size });
+    if let Some(body) = body.as_object_mut().filter(|_| kql.size > 0 && !time_field.is_empty()) {
+        body.insert("sort".to_owned(), json!([sort_by(time_field, "asc")]));
+    }
+    let (index, time_field) = (index.to_owned(), time_field.to_owned());
+    Ok(Ask::QueryDsl { index, text: body.to_string(), time_field })
 }
 
 pub(super) fn translate(text: &str, scope: Scope<'_>) -> Result<Value> {

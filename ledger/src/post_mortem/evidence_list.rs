@@ -43,7 +43,8 @@ fn tabulate(rows: Vec<[String; 3]>) -> Vec<Block> {
 fn build_row(state: &State, record: &Evidence) -> [String; 3] {
     let content = match &record.what {
         EvidenceKind::Run(run) => {
-            let mut query = run.query.ask.text().split_whitespace().collect::<Vec<_>>().join(" ");
+            let mut query =
+                run.query.ask.entered_text().split_whitespace().collect::<Vec<_>>().join(" ");
             if let Some((end, _)) = query.char_indices().nth(MAX_QUERY_CHARS) {
                 query.replace_range(end.., "…");
             }

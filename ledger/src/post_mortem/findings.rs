@@ -73,7 +73,7 @@ fn describe_evidence(state: &State, record: &Evidence) -> Vec<Block> {
         describe_origin(record)
     ))];
     if let EvidenceKind::Run(run) = &record.what {
-        blocks.push(prose(code_block("", run.query.ask.text())));
+        blocks.push(prose(code_block("", &run.query.ask.entered_text())));
         blocks.push(prose(format!("Result: {}", describe_outcome(state, record))));
     }
     blocks

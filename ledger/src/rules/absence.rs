@@ -74,7 +74,8 @@ pub fn absence_of_finding(state: &State, finding: &Finding) -> Option<Absence> {
 /// Returns the latest control of a run and whether it found data.
 fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceId, bool)> {
     let peers = state.shapes.get(&run.shape_key())?;
-    let controls = peers.iter().filter(|peer| **peer != id).filter_map(|peer| {
+    let peers = peers.iter().filter(|peer| **peer != id && !state.is_probe(**peer));
+    let controls = peers.filter_map(|peer| {
         let (other, answered) = answered(&state.evidence.get(peer)?.what)?;
         let found = answered.summary.outcome == Outcome::Value;
         let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;

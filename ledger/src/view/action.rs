@@ -167,7 +167,7 @@ fn find_related_results(
     };
     let mut related: Vec<(EvidenceId, &Run)> = Vec::new();
     for evidence in
-        state.evidence.values().filter(|record| !state.fallen.contains_key(&record.id.into()))
+        state.primary_evidence().filter(|record| !state.fallen.contains_key(&record.id.into()))
     {
         if let EvidenceKind::Run(run) = &evidence.what
             && let Progress::Answered(answered) = &run.progress

@@ -42,7 +42,7 @@ pub(super) fn recent_activity(context: &ViewContext<'_>) -> Vec<Activity> {
             log.add_by(&answer.stamp, question.id.into(), "answered a question");
         }
     }
-    for record in newest(&state.evidence) {
+    for record in state.primary_evidence().rev().take(MAX_ROWS) {
         let verb = match &record.what {
             EvidenceKind::Run(run) if run.progress == Progress::Pending => "is running a query",
             EvidenceKind::Run(_) => "ran a query",

@@ -225,6 +225,11 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
             };
             row(Some((*question).into()), label, why)
         }
+        Event::QueryAsked { evidence, .. } | Event::QueryAnswered { evidence, .. }
+            if context.state.is_probe(*evidence) =>
+        {
+            None
+        }
         // A finished query gets its row from the event that finished it.
         Event::QueryAsked { evidence, .. } => {
             let found = context.state.evidence.get(evidence)?;
@@ -234,7 +239,7 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
                 row(
                     Some((*evidence).into()),
                     "asked, not answered yet",
-                    &format_code(evidence_title(found)),
+                    &format_code(&evidence_title(found)),
                 )
             } else {
                 None
@@ -252,12 +257,14 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
                     .trim_end()
                     .to_owned(),
             };
-            row(Some((*evidence).into()), label, &format_code(evidence_title(found)))
+            row(Some((*evidence).into()), label, &format_code(&evidence_title(found)))
         }
         Event::QueryEnded { evidence, why, .. } => {
             row(Some((*evidence).into()), "ended without an answer", why)
         }
-        Event::QueryNotSent { query, .. } => row(None, "not sent", &format_code(query.ask.text())),
+        Event::QueryNotSent { query, .. } => {
+            row(None, "not sent", &format_code(&query.ask.entered_text()))
+        }
         Event::EvidenceAdded { evidence, title, .. } => {
             row(Some((*evidence).into()), "added", title)
         }
@@ -451,6 +458,9 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         Event::AttributeSet { item, attribute, value, .. } => {
             let change = if value.is_empty() { "cleared" } else { "set" };
             row(*item, format!("{} {change}", attribute.label()), value)
+        }
+        Event::ResultDiagnosed(diagnosis) => {
+            row(Some(diagnosis.evidence.into()), "diagnosed", &diagnosis.title)
         }
         Event::TextEdited { item, text, .. } => row(Some(*item), "edited", text),
         Event::TrapRaised(raised) => {

@@ -102,9 +102,11 @@ fn list_ids(state: &State) -> Vec<AnyId> {
 
 pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {
     let base_status = item_status(state, impact, id);
+    let title;
     let (kind, stream, at, text, shown, standing) = match id {
         AnyId::EvidenceId(id) => {
             let record = state.evidence.get(&id)?;
+            title = evidence_title(record);
             let shown = describe_result(state, record);
             let standing =
                 if shown.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
@@ -112,7 +114,7 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
                 evidence_kind(&record.what),
                 Some(&record.stream),
                 record.recorded.at,
-                evidence_title(record),
+                title.as_str(),
                 Some(shown),
                 standing,
             )

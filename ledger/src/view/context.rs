@@ -80,7 +80,7 @@ impl<'a> ViewContext<'a> {
         Some(EvidenceLine {
             id,
             line,
-            reads: evidence_title(record).to_owned(),
+            reads: evidence_title(record),
             language: query.map(|query| query.ask.language().to_owned()),
             window: query.map(|query| query.window),
             executed_at: record.executed_at(),
@@ -259,17 +259,18 @@ pub(super) fn chart_title(
         Some(question) => format!("{}: {}", question.id, one_line(&question.text, MAX_TITLE_CHARS)),
         None => {
             // A code span keeps the query from being parsed as markup or IDs.
-            let words: Vec<&str> = evidence_title(record).split_whitespace().collect();
+            let title = evidence_title(record);
+            let words: Vec<&str> = title.split_whitespace().collect();
             one_line(&format!("`{}`", words.join(" ").replace('`', "'")), MAX_TITLE_CHARS)
         }
     })
 }
 
 /// The query text, or the title of other evidence.
-pub(crate) fn evidence_title(record: &Evidence) -> &str {
+pub(crate) fn evidence_title(record: &Evidence) -> String {
     match &record.what {
-        EvidenceKind::Run(run) => run.query.ask.text(),
-        EvidenceKind::Material { title, .. } => title,
+        EvidenceKind::Run(run) => run.query.ask.entered_text().into_owned(),
+        EvidenceKind::Material { title, .. } => title.clone(),
     }
 }
 

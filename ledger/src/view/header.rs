@@ -145,7 +145,7 @@ fn watch_view(context: &ViewContext<'_>, watch: &Watch) -> WatchView {
         is_metric: record.is_some_and(
             |record| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. } | Ask::PromqlInstant { .. })),
         ),
-        reads: record.map_or_else(String::new, |record| evidence_title(record).to_owned()),
+        reads: record.map_or_else(String::new, |record| evidence_title(record)),
         every_secs: watch.every_secs,
         pinned: context.attribution(&watch.pinned),
         may_end: watch.pinned.by == *context.viewer || viewer_role(context.state, context.viewer).coordinates,

@@ -158,10 +158,10 @@ fn build_column(
     let title = state
         .title(id)
         .or_else(|| supported_finding_text(state, id))
-        .unwrap_or_else(|| evidence_title(found));
+        .map_or_else(|| evidence_title(found), str::to_owned);
     Some(Column {
         evidence: id,
-        title: one_line(title, MAX_TITLE_CHARS),
+        title: one_line(&title, MAX_TITLE_CHARS),
         splits: if fallen { None } else { deviation(&means) },
         fallen,
     })

@@ -293,7 +293,7 @@ pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryR
         by: context.attribution(&record.recorded),
         source: run.map(|run| run.source.clone()).unwrap_or_default(),
         query: run.map(|run| run.query.clone()),
-        title: evidence_title(record).to_owned(),
+        title: evidence_title(record),
         chart_title: chart_title(context.state, &context.impact, record.id),
         place: Place { number: 1, of: 1 },
         shown: describe_result(context.state, record),
@@ -311,7 +311,7 @@ pub(super) fn try_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> TryRo
         by: context.attribution(&attempt.stamp),
         source: attempt.source.clone(),
         query: Some(attempt.query.clone()),
-        title: attempt.query.ask.text().to_owned(),
+        title: attempt.query.ask.entered_text().into_owned(),
         chart_title: None,
         place: Place { number: 1, of: 1 },
         shown: ResultDisplay {

@@ -66,7 +66,7 @@ pub fn build_workspace(
     for row in &history {
         referenced.ids(row.id.as_slice());
     }
-    let mut evidence = state.evidence.values().rev().filter(|record| record.stream == *key);
+    let mut evidence = state.primary_evidence().rev().filter(|record| record.stream == *key);
     Some(Workspace {
         latest: evidence.clone().next().map(|record| record.id),
         latest_own: evidence.find(|record| record.recorded.by == *viewer).map(|record| record.id),
@@ -85,7 +85,8 @@ fn select_history(
     key: &StreamKey,
     page: PageRequest,
 ) -> (Vec<TryRow>, Paging) {
-    let evidence = context.state.evidence.values().rev().filter(|record| record.stream == *key);
+    let evidence = (context.state.evidence.values().rev())
+        .filter(|record| record.stream == *key && !context.state.is_probe(record.id));
     let unsent = context.state.tries.iter().rev().filter(|attempt| attempt.stream == *key);
     let paging = page.locate(evidence.clone().count() + unsent.clone().count());
     let evidence = evidence.map(|record| (record.recorded.seq, evidence_row(context, record)));

@@ -13,6 +13,7 @@ use ledger::id::{
     ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
     ParagraphId, PredictionId, QuestionId, RetractionId,
 };
+use ledger::linked_runs::{Diagnosis, RunLink};
 use ledger::trap::{RaisedTrap, SavedTrap};
 use std::collections::BTreeMap;
 
@@ -414,6 +415,15 @@ pub fn events(shift: u32) -> Vec<Event> {
             value: "Request queue".into(),
             cites: Vec::new(),
         },
+        Event::QueryLinked { evidence: e2, link: RunLink::BaselineOf(e1) },
+        Event::ResultDiagnosed(Box::new(Diagnosis {
+            evidence: e1,
+            cause: "unknown_metric".into(),
+            title: "Unknown metric".into(),
+            explanation: "No series is named queue_sise.".into(),
+            correction: None,
+            probes: vec![e2],
+        })),
         Event::TextEdited {
             item: h2.into(),
             text: "Wide fetches hold a lock.".into(),

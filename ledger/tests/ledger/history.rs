@@ -257,6 +257,7 @@ fn every_kind_is_listed_or_deliberately_hidden() {
                 Event::QuestionSeen { .. }
                     | Event::EvidenceRated { .. }
                     | Event::QueryAsked { .. }
+                    | Event::QueryLinked { .. }
                     | Event::WatchRead { .. }
             )
         )

@@ -1,0 +1,64 @@
+//! Queries that explain another result, and the diagnoses drawn from them.
+
+use crate::id::EvidenceId;
+use crate::state::{Evidence, EvidenceKind, Run, State};
+use evidence::query::Query;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// Ties a run to the result that it was made for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RunLink {
+    /// A check of why that result is empty.
+    ProbeOf(EvidenceId),
+    /// The same query over another window.
+    BaselineOf(EvidenceId),
+}
+
+/// Why a result is empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Diagnosis {
+    pub evidence: EvidenceId,
+    /// A stable code such as `unknown_metric`.
+    pub cause: String,
+    /// The cause in a few words.
+    pub title: String,
+    /// What the probes showed, as plain text.
+    pub explanation: String,
+    pub correction: Option<Query>,
+    pub probes: Vec<EvidenceId>,
+}
+
+impl State {
+    pub fn find_run(&self, id: EvidenceId) -> Option<&Run> {
+        match &self.evidence.get(&id)?.what {
+            EvidenceKind::Run(run) => Some(run),
+            EvidenceKind::Material { .. } => None,
+        }
+    }
+
+    pub fn find_link(&self, id: EvidenceId) -> Option<RunLink> {
+        self.run_links.iter().find(|(run, _)| *run == id).map(|(_, link)| *link)
+    }
+
+    pub fn is_probe(&self, id: EvidenceId) -> bool {
+        matches!(self.find_link(id), Some(RunLink::ProbeOf(_)))
+    }
+
+    /// All evidence except probes and baselines, which must not be taken for the latest reading.
+    pub fn primary_evidence(&self) -> impl DoubleEndedIterator<Item = &Arc<Evidence>> + Clone {
+        self.evidence.values().filter(|record| self.find_link(record.id).is_none())
+    }
+
+    /// The latest diagnosis of a result.
+    pub fn find_diagnosis(&self, id: EvidenceId) -> Option<&Diagnosis> {
+        self.diagnoses.iter().map(Arc::as_ref).rfind(|diagnosis| diagnosis.evidence == id)
+    }
+
+    /// The run to compare a result with: its latest baseline, or else the run that it repeats.
+    pub fn find_baseline(&self, id: EvidenceId) -> Option<EvidenceId> {
+        let linked = self.run_links.iter().rfind(|(_, link)| *link == RunLink::BaselineOf(id));
+        linked.map(|(run, _)| *run).or(self.find_run(id)?.rerun_of)
+    }
+}
