@@ -3,6 +3,7 @@
 
 use crate::json::ParseError;
 use crate::reading::Reading;
+use crate::transport::is_binary;
 
 /// Describes the expected API in error messages.
 pub(crate) struct Api {
@@ -11,6 +12,9 @@ pub(crate) struct Api {
     pub code: &'static str,
     pub default_port: u16,
 }
+
+pub(crate) const TENANT_HINT: &str =
+    "Set it in the source's configuration: headers = { X-Scope-OrgID = \"...\" }.";
 
 /// Maximum length of a quoted body, in characters.
 const MAX_EXCERPT: usize = 300;
@@ -23,6 +27,9 @@ pub(crate) fn classify_unparsable(
     content_type: Option<&str>,
     body: &[u8],
 ) -> Reading {
+    if is_binary(body) {
+        return classify_binary(api, status, body.len());
+    }
     let text = String::from_utf8_lossy(body.get(..65_536).unwrap_or(body));
     let text = text.trim_start_matches('\u{feff}').trim();
     if text.is_empty() {
@@ -89,6 +96,7 @@ pub(crate) fn classify_status(api: &Api, status: u16, detail: String) -> Reading
     let name = api.name;
     let (code, summary, hint) = match status {
         300..=399 => ("redirected", format!("{name} returned a redirect"), "Configure the redirect target as the source URL.".into()),
+        401 if detail.contains("no org id") => ("unauthorized", "the source requires a tenant ID".into(), TENANT_HINT.into()),
         401 => ("unauthorized", format!("{name} requires authentication"), "Check the source's credentials in the configuration.".into()),
         403 => ("forbidden", format!("{name} denied access"), "Request read access to the queried data.".into()),
         404 => (
@@ -121,6 +129,19 @@ pub(crate) fn classify_status(api: &Api, status: u16, detail: String) -> Reading
         _ => ("refused_request", format!("{name} refused the request (status {status})"), "Check the raw response.".into()),
     };
     Reading::failed(code, summary, detail, hint)
+}
+
+fn classify_binary(api: &Api, status: u16, size: usize) -> Reading {
+    let detail = format!("status {status}, {size} bytes of binary data");
+    if !(200..300).contains(&status) {
+        return classify_status(api, status, detail);
+    }
+    Reading::failed(
+        api.code,
+        format!("the response is not from {}", api.name),
+        detail,
+        "Check the URL in the configuration, and whether a proxy encodes the response.",
+    )
 }
 
 fn classify_empty(api: &Api, status: u16) -> Reading {
@@ -218,5 +239,9 @@ fn extract_title(text: &str) -> Option<String> {
 }
 
 fn excerpt(text: &str) -> String {
-    text.chars().take(MAX_EXCERPT).map(|char| if char.is_control() { ' ' } else { char }).collect()
+    let is_unprintable = |char: char| char.is_control() || char == char::REPLACEMENT_CHARACTER;
+    text.chars()
+        .take(MAX_EXCERPT)
+        .map(|char| if is_unprintable(char) { ' ' } else { char })
+        .collect()
 }

@@ -61,6 +61,8 @@ pub struct Context<'a> {
     pub now: Micros,
     /// Keyed by source name.
     pub search_defaults: BTreeMap<String, SearchDefaults>,
+    /// Scrape intervals in seconds, keyed by source name. Grafana's variables depend on them.
+    pub scrape_intervals: BTreeMap<String, u32>,
     /// The user's time zone, in which dashboards round `now/d`. `None` means UTC.
     pub zone: Option<Zone>,
     /// Looks up an IANA time zone, with its offsets around the given time.
@@ -70,7 +72,14 @@ pub struct Context<'a> {
 impl<'a> Context<'a> {
     /// Creates a context in UTC, without search defaults or named time zones.
     pub fn new(sources: &'a [KnownSource], now: Micros) -> Self {
-        Self { sources, now, search_defaults: BTreeMap::new(), zone: None, find_zone: |_, _| None }
+        Self {
+            sources,
+            now,
+            search_defaults: BTreeMap::new(),
+            scrape_intervals: BTreeMap::new(),
+            zone: None,
+            find_zone: |_, _| None,
+        }
     }
 }
 

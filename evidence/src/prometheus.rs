@@ -90,7 +90,8 @@ pub fn read_version(body: &[u8]) -> Option<String> {
     let data = response.get("data")?;
     let version = data.get("version")?.text().filter(|version| !version.is_empty())?;
     let name = if data.get("goVersion").is_some() { "Prometheus" } else { "Prometheus-compatible" };
-    Some(format!("{name} {version}"))
+    let application = data.get("application").and_then(json::Json::text);
+    Some(format!("{} {version}", application.unwrap_or(name)))
 }
 
 fn read_data(endpoint: Endpoint, data: &RawValue) -> Option<Reading> {

@@ -4,7 +4,7 @@ mod numbers;
 mod parse;
 
 pub use numbers::{filters_result, unit_of};
-pub use parse::parse;
+pub use parse::{check_structure, parse};
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;

@@ -45,6 +45,17 @@ pub enum Endpoint {
 
 /// Reads any response. Invalid input yields a failed reading instead of an error.
 pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
+    read_with_time_field(endpoint, status, content_type, body, "")
+}
+
+/// Like [`read`], but dates the hits by `time_field` unless that is empty.
+pub fn read_with_time_field(
+    endpoint: Endpoint,
+    status: u16,
+    content_type: Option<&str>,
+    body: &[u8],
+    time_field: &str,
+) -> Reading {
     let response = match json::parse(body) {
         Ok(response @ (Json::Object(_) | Json::List(_))) => response,
         Ok(_) => return body::classify_unexpected_json(&API, status, body),
@@ -57,7 +68,7 @@ pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &
         return body::classify_unexpected_json(&API, status, body);
     }
     let reading = match endpoint {
-        Endpoint::Search => read_search(&response),
+        Endpoint::Search => read_search(&response, time_field),
         Endpoint::Count => read_count(&response),
         Endpoint::FieldCaps => lists::read_field_caps(&response),
         Endpoint::Mapping => lists::read_mapping(&response),
@@ -97,7 +108,7 @@ pub(crate) fn guess_endpoint(body: &[u8]) -> Endpoint {
     }
 }
 
-fn read_search(response: &Json) -> Option<Reading> {
+fn read_search(response: &Json, time_field: &str) -> Option<Reading> {
     let completeness = Completeness::of(response);
     if let Some(failure) = completeness.detect_total_failure() {
         return Some(failure);
@@ -111,7 +122,7 @@ fn read_search(response: &Json) -> Option<Reading> {
     let total = completeness.adjust_total(found.map_or(Total::Unknown, hits::total));
     let lines = found
         .and_then(|found| found.get("hits"))
-        .map_or_else(Vec::new, |list| hits::lines(list.items()));
+        .map_or_else(Vec::new, |list| hits::lines(list.items(), time_field));
     let mut reading = match aggregations {
         Some(aggregations) => read_aggregations(aggregations, total, lines.len()),
         None if !lines.is_empty() => Reading::succeeded(

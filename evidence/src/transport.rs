@@ -91,3 +91,12 @@ pub fn reading(source: &str, failure: &Failure) -> Reading {
     };
     Reading::failed(code, summary, detail, hint)
 }
+
+/// Whether a response is unfit to show as text. A few stray bytes, as in Latin-1, are tolerated.
+pub fn is_binary(body: &[u8]) -> bool {
+    let head = String::from_utf8_lossy(body.get(..1_024).unwrap_or(body));
+    let is_unprintable = |char: &char| {
+        *char == char::REPLACEMENT_CHARACTER || (char.is_control() && !char.is_whitespace())
+    };
+    head.contains('\0') || head.chars().filter(is_unprintable).count() * 10 > head.chars().count()
+}

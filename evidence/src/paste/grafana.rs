@@ -9,7 +9,7 @@ use crate::time::{Window, default_step};
 use serde_json::{Value, json};
 use url::Url;
 
-/// The scrape interval that Grafana assumes, unless the query sets "Min step".
+/// The scrape interval that Grafana assumes, unless the source declares one or the query sets "Min step".
 const DEFAULT_SCRAPE_SECS: u32 = 15;
 
 pub(super) fn translate_explore(
@@ -37,7 +37,15 @@ pub(super) fn translate_explore(
     let named = context.sources.iter().find(is_named).map(|source| source.name.clone());
     let source = named.or_else(|| context.find_source(kind, url, "", notes));
     let ask = match kind {
-        SourceKind::Prometheus => translate_promql(query, window, notes)?,
+        SourceKind::Prometheus => {
+            let declared = source.as_ref().and_then(|name| context.scrape_intervals.get(name));
+            translate_promql(
+                query,
+                window,
+                declared.copied().unwrap_or(DEFAULT_SCRAPE_SECS),
+                notes,
+            )?
+        }
         SourceKind::Search => translate_lucene(query, source.as_deref(), context, notes)?,
     };
     Ok(Translation { source, query: Query { ask, window } })
@@ -122,13 +130,18 @@ fn find_kind(plugin: Option<&str>, name: &str, query: &Value) -> Result<SourceKi
     }
 }
 
-fn translate_promql(query: &Value, window: Window, notes: &mut Vec<String>) -> Result<Ask> {
+fn translate_promql(
+    query: &Value,
+    window: Window,
+    source_scrape_secs: u32,
+    notes: &mut Vec<String>,
+) -> Result<Ask> {
     let expr = get_text(query, "expr").ok_or("the query has no PromQL expression")?;
     let min_step = get_text(query, "interval").unwrap_or_default().trim_start_matches('>');
     let is_automatic =
         min_step.is_empty() || min_step.starts_with("$__") || min_step.starts_with("${__");
     let scrape_secs =
-        if is_automatic { DEFAULT_SCRAPE_SECS } else { times::parse_step(min_step, notes)? };
+        if is_automatic { source_scrape_secs } else { times::parse_step(min_step, notes)? };
     let interval_secs = default_step(window, DEFAULT_POINTS).max(scrape_secs);
     let rate_secs = interval_secs.saturating_add(scrape_secs).max(scrape_secs.saturating_mul(4));
     let step_secs = if min_step.contains("__rate_interval") { rate_secs } else { interval_secs };

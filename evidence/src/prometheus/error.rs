@@ -156,12 +156,7 @@ const CAUSES: [(&str, &str, &str, &str); 36] = [
         "the source is overloaded",
         "Wait a minute, then retry once with a smaller query.",
     ),
-    (
-        "no org id",
-        "unauthorized",
-        "the source requires a tenant ID",
-        "Set it in the source's configuration: headers = { X-Scope-OrgID = \"...\" }.",
-    ),
+    ("no org id", "unauthorized", "the source requires a tenant ID", body::TENANT_HINT),
     (
         "not ready",
         "unavailable",

@@ -18,6 +18,27 @@ const MAX_REGEXES: usize = 256;
 
 /// Parses a query. For a regex matcher, use `Matcher::value`; the compiled `Regex` is a placeholder.
 pub fn parse(text: &str) -> Result<Expr, SyntaxError> {
+    let scan = scan_within_limits(text)?;
+    if let Some(error) = scan.invalid_string {
+        return Err(error);
+    }
+    let mut expr = parser::parse(&scan.parser_input).map_err(|message| SyntaxError {
+        position: find_position(&message).filter(|_| scan.parser_input == text),
+        message,
+    })?;
+    restore_patterns(&mut expr, &scan.patterns);
+    Ok(expr)
+}
+
+/// Checks what holds in every dialect of PromQL: balanced brackets and quotes, and the size limits.
+///
+/// # Errors
+/// [`SyntaxError`] if the text is empty, unbalanced or too large.
+pub fn check_structure(text: &str) -> Result<(), SyntaxError> {
+    scan_within_limits(text).map(drop)
+}
+
+fn scan_within_limits(text: &str) -> Result<Scan, SyntaxError> {
     if text.trim().is_empty() {
         return Err(error("the query is empty", None));
     }
@@ -28,12 +49,7 @@ pub fn parse(text: &str) -> Result<Expr, SyntaxError> {
     if count_operators(&scan.code) > MAX_OPERATORS {
         return Err(error(format!("the query has more than {MAX_OPERATORS} operators"), None));
     }
-    let mut expr = parser::parse(&scan.parser_input).map_err(|message| SyntaxError {
-        position: find_position(&message).filter(|_| scan.parser_input == text),
-        message,
-    })?;
-    restore_patterns(&mut expr, &scan.patterns);
-    Ok(expr)
+    Ok(scan)
 }
 
 fn error(message: impl Into<String>, position: Option<usize>) -> SyntaxError {
@@ -49,6 +65,8 @@ struct Scan {
     code: String,
     patterns: Vec<String>,
     open_brackets: Vec<(usize, char)>,
+    /// The first invalid pattern. The scan continues past it, so that the limits cover the whole text.
+    invalid_string: Option<SyntaxError>,
 }
 
 impl Scan {
@@ -63,9 +81,14 @@ impl Scan {
                 }
                 '"' | '\'' | '`' => {
                     match find_closing_quote(&mut chars, char).and_then(|end| text.get(at..=end)) {
-                        Some(literal) => scan.add_string(literal),
+                        Some(literal) => scan.add_string(at, literal),
                         None => Err(format!("the string that begins with {char} is never closed")),
                     }
+                }
+                // MetricsQL escapes any character in a name. The parser rejects the backslash.
+                '\\' => {
+                    chars.next();
+                    scan.add_char(at, char)
                 }
                 _ => scan.add_char(at, char),
             };
@@ -98,12 +121,16 @@ impl Scan {
         }
     }
 
-    fn add_string(&mut self, literal: &str) -> Result<(), String> {
+    fn add_string(&mut self, at: usize, literal: &str) -> Result<(), String> {
         let replacement = if self.parser_input.trim_end().ends_with('~') {
-            self.add_pattern(
-                unquote_string(literal)
-                    .map_err(|_| "the string has an invalid escape sequence or a line break")?,
-            )?
+            if self.patterns.len() == MAX_REGEXES {
+                return Err(format!("the query has more than {MAX_REGEXES} regular expressions"));
+            }
+            self.add_pattern(literal).unwrap_or_else(|message| {
+                self.invalid_string.get_or_insert(error(message, Some(at)));
+                self.patterns.push(String::new());
+                literal.to_owned()
+            })
         } else if literal.starts_with('`') {
             // The parser treats a backslash in a raw string as an escape, and would disagree about where the string ends.
             format!("\"{}\"", escape_string(literal.trim_matches('`')))
@@ -116,11 +143,10 @@ impl Scan {
     }
 
     /// Returns the placeholder. It matches the empty string if the pattern does, because the parser checks selectors for that.
-    fn add_pattern(&mut self, pattern: String) -> Result<String, String> {
+    fn add_pattern(&mut self, literal: &str) -> Result<String, String> {
+        let pattern = unquote_string(literal)
+            .map_err(|_| "the string has an invalid escape sequence or a line break")?;
         let number = self.patterns.len();
-        if number == MAX_REGEXES {
-            return Err(format!("the query has more than {MAX_REGEXES} regular expressions"));
-        }
         let matches_empty = match regex_syntax::ParserBuilder::new()
             .unicode(false)
             .utf8(false)

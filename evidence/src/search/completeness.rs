@@ -30,6 +30,10 @@ impl<'a> Completeness<'a> {
     /// Returns a failed reading if no shard was queried or none responded.
     pub fn detect_total_failure(&self) -> Option<Reading> {
         let total = self.total_shards?;
+        // Amazon OpenSearch Serverless reports zero shards in every response.
+        if total == 0 && self.has_matches() {
+            return None;
+        }
         let clusters = self.missing_clusters();
         if total == 0 && !clusters.is_empty() {
             return Some(Reading::failed(
@@ -80,6 +84,12 @@ impl<'a> Completeness<'a> {
                     .map_or_else(|| note.to_owned(), |other| format!("{other}; {note}")),
             );
         }
+    }
+
+    fn has_matches(&self) -> bool {
+        let counts: [&[&str]; 3] = [&["hits", "total", "value"], &["hits", "total"], &["count"]];
+        counts.iter().any(|path| self.response.at(path).and_then(Json::count) > Some(0))
+            || self.response.at(&["hits", "hits"]).is_some_and(|hits| !hits.items().is_empty())
     }
 
     fn missing(&self) -> Vec<String> {

@@ -20,8 +20,8 @@ pub(super) fn total(hits: &Json) -> Total {
 }
 
 /// The hits as lines, in the source's order.
-pub(super) fn lines(hits: &[Json]) -> Vec<Line> {
-    (1..).zip(hits).map(|(index, hit)| read_hit(index, hit)).collect()
+pub(super) fn lines(hits: &[Json], time_field: &str) -> Vec<Line> {
+    (1..).zip(hits).map(|(index, hit)| read_hit(index, hit, time_field)).collect()
 }
 
 /// Warns about each field whose value was too long to index. Filters on such a field miss the
@@ -46,7 +46,7 @@ pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
     fields.into_iter().map(remark).collect()
 }
 
-fn read_hit(index: u32, hit: &Json) -> Line {
+fn read_hit(index: u32, hit: &Json, time_field: &str) -> Line {
     let source = hit.get("_source").or_else(|| hit.get("fields"));
     let text = |key: &str| hit.get(key).map_or_else(String::new, Json::plain);
     let mut fields = Vec::new();
@@ -55,7 +55,7 @@ fn read_hit(index: u32, hit: &Json) -> Line {
     }
     Line {
         index,
-        at: read_timestamp(hit, source),
+        at: read_timestamp(hit, time_field),
         message: message_of(&mut fields),
         fields,
         origin: (text("_index"), text("_id")),
@@ -65,7 +65,7 @@ fn read_hit(index: u32, hit: &Json) -> Line {
 /// Removes and returns the message field. If there is none, lists the fields instead:
 /// `api Produce, total_ms 22.931`.
 pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
-    let message_fields = ["message", "log", "event.original"];
+    let message_fields = ["message", "log", "event.original", "body.text", "body", "Body"];
     let index =
         message_fields.into_iter().find_map(|key| fields.iter().position(|(name, _)| name == key));
     match index {
@@ -86,13 +86,29 @@ pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
 
 /// Uses the timestamp field, or else a sort value that looks like epoch milliseconds or
 /// nanoseconds.
-fn read_timestamp(hit: &Json, source: Option<&Json>) -> Option<Micros> {
-    let read_field =
-        |json: &Json| TIME_FIELDS.into_iter().find_map(|key| timestamp::read(json.get(key)?));
-    source.and_then(read_field).or_else(|| hit.get("fields").and_then(read_field)).or_else(|| {
+fn read_timestamp(hit: &Json, time_field: &str) -> Option<Micros> {
+    let read_field = |name: &str| {
+        ["_source", "fields"]
+            .into_iter()
+            .find_map(|part| timestamp::read(find_field(hit.get(part)?, name)?))
+    };
+    let at = match time_field {
+        "" | "@timestamp" => TIME_FIELDS.into_iter().find_map(read_field),
+        name => read_field(name),
+    };
+    at.or_else(|| {
         let first = hit.get("sort")?.items().first()?;
         let digits = first.plain().bytes().filter(u8::is_ascii_digit).count();
         matches!(digits, 13 | 19).then(|| timestamp::read(first))?
+    })
+}
+
+/// Looks up a dotted name, whose parts may be nested objects or a single key.
+fn find_field<'a>(document: &'a Json, name: &str) -> Option<&'a Json> {
+    document.get(name).or_else(|| {
+        document.entries().iter().find_map(|(key, child)| {
+            find_field(child, name.strip_prefix(key.as_str())?.strip_prefix('.')?)
+        })
     })
 }
 

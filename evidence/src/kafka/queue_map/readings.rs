@@ -93,6 +93,7 @@ impl RequestMetrics {
                 series.points.iter().map(|point| (point.at, point.value.value())).collect();
             inputs.entry(broker).or_default().push(Input { series, metric, points });
         }
+        remove_dedicated_controllers(&mut inputs);
         let has_timers = inputs.values().flatten().any(|input| input.metric.is_timer());
         // A dedicated controller has queues and threads too, so timers identify brokers wherever they are exported.
         let marks_scrape = |metric: &Metric| match metric {
@@ -156,7 +157,6 @@ impl BrokerMetrics {
         for input in &mut inputs {
             input.points.retain(|_, value| value.is_finite());
         }
-        let has = |metric: Metric| inputs.iter().any(|input| input.metric == metric);
         let network_idle = inputs.iter().filter_map(|input| match &input.metric {
             Metric::NetworkIdle(listener) => Some(listener),
             _ => None,
@@ -177,7 +177,7 @@ impl BrokerMetrics {
             request_queue: read_gauge(&inputs, &Metric::RequestQueue, f64::max),
             response_queue: read_gauge(&inputs, &Metric::ResponseQueue, f64::max),
             produce_purgatory: read_gauge(&inputs, &Metric::ProducePurgatory, f64::max),
-            is_controller: has(Metric::Controller) && !has(Metric::ZooKeeperController),
+            is_controller: is_kraft_controller(&inputs),
             counter_reset: inputs
                 .iter()
                 .filter(|input| input.metric.is_counter())
@@ -197,6 +197,19 @@ impl BrokerMetrics {
 
 pub(super) fn find_broker(series: &Series) -> Option<&str> {
     BROKER_LABELS.into_iter().find_map(|label| series.label(label))
+}
+
+/// A KRaft controller times the fetches of its quorum, but only brokers have Produce metrics.
+fn remove_dedicated_controllers(nodes: &mut BTreeMap<&str, Vec<Input<'_>>>) {
+    let is_produce = |input: &Input<'_>| input.series.label("request") == Some("Produce");
+    if nodes.values().flatten().any(|input| input.metric.is_timer() && is_produce(input)) {
+        nodes.retain(|_, inputs| !is_kraft_controller(inputs) || inputs.iter().any(is_produce));
+    }
+}
+
+fn is_kraft_controller(inputs: &[Input<'_>]) -> bool {
+    let has = |metric: Metric| inputs.iter().any(|input| input.metric == metric);
+    has(Metric::Controller) && !has(Metric::ZooKeeperController)
 }
 
 /// Drops points that may stem from before the window, and points that repeat a scrape.
@@ -322,6 +335,29 @@ mod tests {
         broker.percentiles("Produce", Timer::On(Stage::Local)).unwrap()[&permille]
             .values()
             .collect()
+    }
+
+    #[test]
+    fn a_dedicated_controller_is_not_a_broker() {
+        let timer = |pod, request| {
+            series(
+                &[("__name__", LOCAL), ("pod", pod), ("request", request), ("quantile", "0.75")],
+                &[1.0, 2.0],
+            )
+        };
+        let active = "kafka_controller_kafkacontroller_activecontrollercount";
+        let controller = |pod| series(&[("__name__", active), ("pod", pod)], &[0.0, 0.0]);
+        let nodes = [
+            timer("broker", "Fetch"),
+            timer("combined", "Produce"),
+            controller("combined"),
+            timer("dedicated", "Fetch"),
+            controller("dedicated"),
+        ];
+        assert_eq!(
+            RequestMetrics::read(&nodes).unwrap().brokers(),
+            BTreeSet::from(["broker", "combined"])
+        );
     }
 
     #[test]
