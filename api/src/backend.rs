@@ -75,9 +75,14 @@ pub trait Backend: Send + Sync + 'static {
         &self,
         session: &Session,
     ) -> Result<Vec<IncidentSummary>, ApiError> {
-        let summaries = self.incidents(session).await?.rows.into_iter().map(|(_, row)| {
-            IncidentSummary { ended: row.closed, row, coordinator: None, chips: Default::default() }
-        });
+        let summaries =
+            self.incidents(session).await?.rows.into_iter().map(|(_, row)| IncidentSummary {
+                private: false,
+                ended: row.closed,
+                row,
+                coordinator: None,
+                chips: Default::default(),
+            });
         Ok(summaries.collect())
     }
     fn files(&self) -> Result<&dyn crate::files::Files, ApiError> {

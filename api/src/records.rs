@@ -116,6 +116,7 @@ pub struct IncidentPage {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IncidentSummary {
+    pub private: bool,
     pub row: IncidentRow,
     /// The coordinator's name.
     pub coordinator: Option<String>,

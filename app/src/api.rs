@@ -15,6 +15,8 @@ pub mod document;
 pub mod files;
 pub mod hypotheses;
 pub mod incident;
+#[cfg(feature = "ssr")]
+mod incident_form;
 pub mod leadership;
 pub mod overview;
 pub mod people;

@@ -38,6 +38,7 @@ pub(super) struct Summary {
 impl Summary {
     pub fn to_record(&self, names: &Names) -> IncidentSummary {
         IncidentSummary {
+            private: self.audience != Audience::Everyone,
             row: self.row.clone(),
             coordinator: self.coordinator.as_ref().map(|id| display_name(names, id)),
             ended: self.resolved.or(self.row.closed),

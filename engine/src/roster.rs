@@ -35,7 +35,13 @@ impl Engine {
         }
         let actor = &signed_in(session)?.actor;
         let can_manage = at.is_none() && may(&state, actor, Act::MakeLink).is_ok();
-        let mut roster = Roster { members, can_manage, candidates: Vec::new(), links: Vec::new() };
+        let mut roster = Roster {
+            private: state.is_private(),
+            members,
+            can_manage,
+            candidates: Vec::new(),
+            links: Vec::new(),
+        };
         if can_manage {
             roster.links = self.list_links(session, slug).await?;
             roster.candidates = self.list_colleagues(session).await?;

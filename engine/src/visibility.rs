@@ -13,6 +13,7 @@ impl Engine {
     /// If this is false, the caller must be answered as if the incident did not exist.
     pub fn is_visible(&self, session: &Session, slug: &Slug, audience: &Audience) -> bool {
         session.only.as_ref().is_none_or(|only| only == slug)
+            && !store::bundle::is_being_imported(slug)
             && session.me.as_ref().is_some_and(|me| self.is_in_audience(&me.actor, audience))
     }
 

@@ -228,9 +228,13 @@ pub async fn import(
         writer.write(&bytes).await?;
         writer.finish(body.cut).await?;
     }
-    if store.create_ledger(&bundle.ledger, LedgerKind::Incident, slug, now).await?
+    // An incident that was made private later would be public until that event is appended.
+    let is_staged = bundle.records.iter().any(|record| record.kind == "incident.visibility_set");
+    let first_slug =
+        if is_staged { &Slug(format!("{STAGING_PREFIX}{}", bundle.ledger)) } else { slug };
+    if store.create_ledger(&bundle.ledger, LedgerKind::Incident, first_slug, now).await?
         == Created::SlugTaken
-        && store.find_ledger(slug).await?.as_ref() != Some(&bundle.ledger)
+        && store.find_ledger(first_slug).await?.as_ref() != Some(&bundle.ledger)
     {
         return Err(BundleError::SlugTaken(slug.clone()));
     }
@@ -243,7 +247,18 @@ pub async fn import(
             return Err(BundleError::AlreadyHere(last_seq));
         }
     }
+    if is_staged && !store.rename_ledger(&bundle.ledger, slug).await? {
+        return Err(BundleError::SlugTaken(slug.clone()));
+    }
     Ok(bundle.head.seq)
+}
+
+/// Cannot collide with incident slugs, which start with a letter or digit.
+const STAGING_PREFIX: &str = "_import-";
+
+/// Whether `slug` belongs to an unfinished import, which nobody may see yet.
+pub fn is_being_imported(slug: &Slug) -> bool {
+    slug.0.starts_with(STAGING_PREFIX)
 }
 
 fn parse_salt(text: &str) -> Option<[u8; 32]> {

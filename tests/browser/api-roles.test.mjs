@@ -65,6 +65,7 @@ const REST_ONLY = {
   get_incident: [READERS],
   set_status: [PEOPLE, { status: "mitigated" }],
   set_severity: [PEOPLE, { severity: 1 }],
+  set_visibility: [PEOPLE, { private: false }],
   open_stream: [PEOPLE, { name: "Code" }],
   claim_stream: [PEOPLE, { id: "people" }],
   upload_file: [STREAM_WRITERS, { stream, name: "notes.json", text }],

@@ -196,6 +196,7 @@ const writes = [
   ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["resolve-incident", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["start-solo", {}, [401, 404, 403, 403, 403, 403, 409]],
+  ["set-visibility", { private: "false" }, COORDINATOR],
   ["correct-file", { evidence: "E-1" }, CONTRIBUTORS],
   ["set-title", { id: "E-1", title: "Request rate" }, CONTRIBUTORS],
   ["pin-chart", { evidence: "E-1", pinned: "false" }, CONTRIBUTORS],

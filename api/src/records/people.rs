@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Roster {
+    pub private: bool,
     /// The coordinator first, then people and agents in order of joining.
     pub members: Vec<RosterMember>,
     /// Whether the viewer may change the roster. If not, the lists below are empty.

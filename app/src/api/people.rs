@@ -4,12 +4,16 @@
 
 use super::codec::Text;
 #[cfg(feature = "ssr")]
+use super::incident_form::IncidentForm;
+#[cfg(feature = "ssr")]
 use super::request::{execute, invalid, non_blank, request_context};
 use api::error::ApiError;
 #[cfg(feature = "ssr")]
 use api::records::{AgentRole, NewToken, TokenScope};
 use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 use evidence::time::Micros;
+#[cfg(feature = "ssr")]
+use ledger::command::Command;
 use ledger::command::CommandResult;
 use ledger::event::Role;
 use ledger::id::{ActorId, CommandId, Slug};
@@ -47,30 +51,30 @@ pub async fn create_incident(
     #[server(default)] streams: String,
     #[server(default)] solo: Option<String>,
     #[server(default)] members: Vec<ActorId>,
+    #[server(default)] private: bool,
 ) -> Result<Slug, ApiError> {
     let known = list_colleagues().await?;
     if !members.iter().all(|member| known.iter().any(|account| account.id == *member)) {
         return Err(invalid("create the incident", "a selected account is unknown or disabled"));
     }
-    let id = command_id.clone();
-    let slug = super::write::open_incident(
-        id,
-        title,
-        severity,
-        onset,
-        description,
-        labels,
-        sources,
-        usual,
-        streams,
-        solo,
-    )
-    .await?;
+    let form =
+        IncidentForm { title, severity, onset, description, labels, sources, usual, streams, solo };
+    let open = if private { Command::OpenPrivateIncident } else { Command::OpenIncident };
+    let slug = form.submit(command_id.clone(), open).await?;
     for (index, member) in members.into_iter().enumerate() {
         let id = CommandId(format!("{:.70}-m{index}", command_id.0));
         set_role(slug.clone(), id, member, Role::Investigator).await?;
     }
     Ok(slug)
+}
+
+#[server(prefix = "/rpc", endpoint = "set-visibility")]
+pub async fn set_visibility(
+    slug: Slug,
+    command_id: CommandId,
+    private: bool,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::SetVisibility { private }).await
 }
 
 /// Adds an account to the incident, or changes a member's role.
@@ -104,7 +108,7 @@ pub async fn transfer_command(
     #[server(default)] streams_to: String,
 ) -> Result<CommandResult, ApiError> {
     let streams_to = non_blank(streams_to).map(ActorId);
-    execute(slug, command_id, ledger::command::Command::TransferCommand { to, streams_to }).await
+    execute(slug, command_id, Command::TransferCommand { to, streams_to }).await
 }
 
 /// Creates an agent's token. `role` is `coordinator`, `reader` or `stream:KEY`.

@@ -7,3 +7,4 @@ pub(crate) mod page;
 mod roster;
 pub(crate) mod secret;
 pub(crate) mod tokens;
+mod visibility;

@@ -61,6 +61,7 @@ pub(super) fn incident_items(page: PageContext) -> Vec<MenuItem> {
             MenuItem::dialog("Close incident", "close-incident", &[]),
         ]);
     }
+    items.push(MenuItem::dialog("Change visibility", "visibility", &[]));
     items.push(MenuItem::dialog("Redact text", "redact", &[]).danger());
     items
 }

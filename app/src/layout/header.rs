@@ -15,7 +15,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu, menu};
 use crate::ui::page::PageContext;
 use crate::ui::raw_text::PageTitle;
-use crate::ui::status::{Tone, notice, status};
+use crate::ui::status::{Tone, badge, notice, status};
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
 use ledger::event::IncidentState;
@@ -32,6 +32,8 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
         let href = navigation.read().call_link.clone()?;
         Some(view! { <a class="link" href=href target="_blank" rel="noreferrer">"Join call"</a> })
     };
+    let private =
+        move || navigation.read().private.then(|| badge(Tone::Neutral, Icon::Lock, "Private"));
     let add = move || {
         let face = (icon(Icon::Plus), "Add").into_any();
         page.can_write().then(|| button_menu("Add", "button", face, add_items()))
@@ -44,6 +46,7 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
             <p class="topbar-title truncate" title=title>{title}</p>
             <div class="topbar-facts">
                 {move || status_badge(page)}
+                {private}
                 <span>
                     <span class="meta">"Duration "</span>
                     {move || format_duration(&header.read(), clock.get())}

@@ -14,6 +14,7 @@ use server_fn::codec::GetUrl;
 pub struct Navigation {
     pub(super) streams: Vec<StreamEntry>,
     pub(super) shows_kafka: bool,
+    pub(super) private: bool,
     pub(super) call_link: Option<String>,
     /// The number and end time of each finished pass.
     pub(super) pass_ends: Vec<(u32, Micros)>,
@@ -37,6 +38,7 @@ impl Navigation {
                 .map(|stream| StreamEntry::new(stream, state, names))
                 .collect(),
             shows_kafka: ledger::rules::shows_kafka_views(state),
+            private: state.is_private(),
             call_link: state.call_link().map(str::to_owned),
             pass_ends: passes
                 .filter_map(|pass| Some((pass.number, pass.ended.as_ref()?.stamp.at)))

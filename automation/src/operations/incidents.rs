@@ -25,6 +25,13 @@ pub(super) fn operations() -> Vec<Operation> {
             ),
         Operation::new("set_severity", Route::Post("/severity"), Access::PeopleOnly, set_severity)
             .describe("Change the severity."),
+        Operation::new(
+            "set_visibility",
+            Route::Post("/visibility"),
+            Access::PeopleOnly,
+            set_visibility,
+        )
+        .describe("Make the incident private, or visible to all accounts."),
         Operation::new("list_streams", Route::Get("/streams"), Access::Read, list_streams)
             .describe("List the streams with their sources and owners."),
         Operation::new("open_stream", Route::Post("/streams"), Access::PeopleOnly, open_stream)
@@ -56,6 +63,8 @@ pub(crate) struct Incident {
     #[serde(skip_serializing_if = "Option::is_none")]
     summary: Option<String>,
     url: String,
+    /// Whether only members can see it.
+    private: bool,
 }
 
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -79,8 +88,9 @@ impl IncidentStatus {
 }
 
 impl Incident {
-    pub fn new(engine: &Engine, row: IncidentRow) -> Self {
+    pub fn new(engine: &Engine, row: IncidentRow, private: bool) -> Self {
         Self {
+            private,
             url: format!("{}/i/{}", engine.public_url, row.slug),
             slug: row.slug.0,
             title: row.title,
@@ -93,7 +103,11 @@ impl Incident {
     }
 
     pub fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
-        Ok(Self::new(engine, incident_row(slug, state).ok_or(ApiError::Missing)?))
+        Ok(Self::new(
+            engine,
+            incident_row(slug, state).ok_or(ApiError::Missing)?,
+            state.is_private(),
+        ))
     }
 }
 
@@ -137,6 +151,15 @@ async fn set_severity(context: Context, input: SetSeverity) -> Result<Receipt, P
         .execute(Command::ChangeSeverity { severity: input.severity, why: input.reason })
         .await?
         .into())
+}
+
+#[derive(Deserialize, ToSchema)]
+struct SetVisibility {
+    private: bool,
+}
+
+async fn set_visibility(context: Context, input: SetVisibility) -> Result<Receipt, Problem> {
+    Ok(context.execute(Command::SetVisibility { private: input.private }).await?.into())
 }
 
 #[derive(Serialize, ToSchema)]

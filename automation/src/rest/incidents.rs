@@ -46,12 +46,12 @@ pub(super) async fn list_incidents(
     let arguments = schema.parse_parameters(parameters)?;
     schema.check(&arguments)?;
     let pager = Pager::default().with_params(decode(arguments)?)?;
-    let rows = caller.engine.incidents(&caller.session).await?.rows;
+    let rows = caller.engine.summarize_incidents(&caller.session).await?;
     // Counted from the oldest, so that a new incident does not shift the pages.
     let keyed = (0..rows.len() as u64).rev().zip(rows);
     let rest = keyed.filter(|(key, _)| pager.cursor.is_none_or(|cursor| *key <= cursor));
-    let (items, next_cursor) =
-        pager.fill(rest.map(|(key, (_, row))| (key, Incident::new(&caller.engine, row))));
+    let (items, next_cursor) = pager
+        .fill(rest.map(|(key, one)| (key, Incident::new(&caller.engine, one.row, one.private))));
     Ok(Json(IncidentPage { items, next_cursor }))
 }
 
@@ -75,6 +75,9 @@ pub(super) struct OpenIncident {
     /// Lets you query as well as coordinate.
     #[serde(default)]
     solo: bool,
+    /// Hides the incident from everybody but its members.
+    #[serde(default)]
+    private: bool,
 }
 
 /// Open an incident
@@ -95,7 +98,8 @@ pub(super) async fn open_incident(
     Access::PeopleOnly.check(client.agent_role())?;
     let (engine, session) = (&client.caller.engine, &client.caller.session);
     let input: OpenIncident = decode(body)?;
-    let command = Command::OpenIncident(NewIncident {
+    let open = if input.private { Command::OpenPrivateIncident } else { Command::OpenIncident };
+    let command = open(NewIncident {
         title: input.title,
         severity: input.severity.unwrap_or(DEFAULT_SEVERITY),
         onset: input.onset.map(|onset| parse_timestamp(&onset, engine.now())).transpose()?,

@@ -8,11 +8,11 @@ use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{
-    execute, non_blank, now, parse_event_time, parse_labels, request_context, stream_name,
-};
+use crate::api::incident_form::IncidentForm;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewIncident, NewStream};
+use crate::api::request::{execute, non_blank, now, parse_event_time, request_context};
+#[cfg(feature = "ssr")]
+use ledger::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 
@@ -30,33 +30,9 @@ pub async fn open_incident(
     #[server(default)] streams: String,
     #[server(default)] solo: Option<String>,
 ) -> Result<Slug, ApiError> {
-    let (backend, session) = request_context().await?;
-    let me = session.me.as_ref().ok_or(ApiError::SignIn)?;
-    // In solo mode the creator owns the source streams; otherwise they start unowned.
-    let owner = solo.is_some().then(|| me.actor.id.clone());
-    let from_sources = sources.into_iter().map(|source| NewStream {
-        name: stream_name(&source),
-        source: Some(source),
-        owner: owner.clone(),
-    });
-    let written =
-        streams.lines().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty());
-    let free =
-        usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
-    let streams = from_sources.chain(free).collect();
-    let onset = parse_event_time(&onset, backend.now())?;
-    let command = Command::OpenIncident(NewIncident {
-        title,
-        severity,
-        onset,
-        description,
-        labels: parse_labels(&labels),
-        streams,
-        solo: solo.is_some(),
-    });
-    let slug = backend.open(&session, command_id, command).await?;
-    leptos_axum::redirect(&format!("/i/{slug}"));
-    Ok(slug)
+    let form =
+        IncidentForm { title, severity, onset, description, labels, sources, usual, streams, solo };
+    form.submit(command_id, Command::OpenIncident).await
 }
 
 /// Updates the title, onset or description. Empty fields are left unchanged.

@@ -50,6 +50,7 @@ pub(super) fn new_incident_form(
                     {title_fields()}
                     {source_fields(sources)}
                     {people_fields(form, colleagues)}
+                    <Checkbox name="private" label="Private: only members can see it"/>
                     {optional_fields()}
                     {alert_import(form)}
                     <FormError error=form_error(create)/>

@@ -8,7 +8,7 @@ use crate::layout::site_page::{SitePage, in_site_frame};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
-use crate::ui::status::{Tone, empty_state, status};
+use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::time::{Age, use_clock};
 use api::records::{Colleague, IncidentPage, IncidentSummary, Incidents};
 use evidence::time::Micros;
@@ -84,7 +84,8 @@ fn group(title: &'static str, incidents: Vec<IncidentSummary>) -> Option<impl In
     })
 }
 
-fn incident_row(IncidentSummary { row, coordinator, ended, chips }: IncidentSummary) -> AnyView {
+fn incident_row(incident: IncidentSummary) -> AnyView {
+    let IncidentSummary { row, coordinator, ended, chips, private } = incident;
     let (class, state) = match row.closed {
         Some(_) => ("badge neutral", "closed"),
         None => (state_class(row.state), state_word(row.state)),
@@ -105,6 +106,7 @@ fn incident_row(IncidentSummary { row, coordinator, ended, chips }: IncidentSumm
                     <a class="incident-title" href=href>{row.title}</a>
                     <span class=severity>{format!("SEV {}", row.severity)}</span>
                     <span class=class>{capitalize(state)}</span>
+                    {private.then(|| badge(Tone::Neutral, Icon::Lock, "Private"))}
                 </div>
                 {summary}
                 <p class="meta">{facts}</p>

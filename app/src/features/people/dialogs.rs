@@ -1,6 +1,6 @@
 //! The dialogs that change an incident's members.
 
-use super::{handover, invitations, tokens};
+use super::{handover, invitations, tokens, visibility};
 use crate::api::people::{RemoveMember, SetRole};
 use crate::api::write::OwnStream;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
@@ -23,6 +23,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
             let name = name_of(request, &request.param("member")?.into());
             Some(Dialog::new("Revoke token", tokens::revoke_form(request.param("token")?, &name)))
         }
+        "visibility" => Some(visibility::change_visibility(request)),
         "assign-member" => assign_stream(request),
         "change-role" => change_role(request),
         "remove-member" => remove_member(request),
@@ -101,6 +102,8 @@ fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id = ActorId::from(request.param("member")?);
     let effect = if request.state.members.get(&id)?.by_link {
         "They lose access at once."
+    } else if request.state.is_private() {
+        "They lose access at once, along with the agents that they connected."
     } else {
         "They can still read the incident. Agents that they connected are disconnected."
     };

@@ -3,6 +3,7 @@
 use super::dialogs::role_field;
 use super::invitations::invitation_list;
 use super::roster::roster_table;
+use super::visibility::visibility_notice;
 use crate::api::account::RevokeJoinLink;
 use crate::api::people::{SetRole, read_people};
 use crate::format::count;
@@ -36,6 +37,7 @@ fn render(page: PageContext, initial: Roster) -> AnyView {
     let revoke = Submission::to::<RevokeJoinLink>();
     let roster = follow_roster(page, initial, revoke);
     let can_manage = Memo::new(move |_| roster.read().can_manage);
+    let is_private = Memo::new(move |_| roster.read().private);
     let links = Memo::new(move |_| roster.read().links.clone());
     let is_adding = RwSignal::new(false);
     view! {
@@ -47,6 +49,7 @@ fn render(page: PageContext, initial: Roster) -> AnyView {
                     {move || roster.get().can_manage.then(|| page_actions(page, roster, is_adding))}
                 </div>
             </header>
+            {move || visibility_notice(is_private.get(), can_manage.get())}
             <Show when=move || page.header.read().solo>{solo_notice(can_manage)}</Show>
             <section class="card">{roster_table(page, roster)}</section>
             <Show when=move || can_manage.get()>{invitation_list(page, links, revoke)}</Show>
