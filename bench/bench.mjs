@@ -15,6 +15,7 @@ import { hydrated } from "../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../tests/browser/support.mjs";
 import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
+import { measureParsing } from "./parsing.mjs";
 import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
 
@@ -358,6 +359,7 @@ await prometheus.stop();
 await measureMcp(note);
 await measureScale(note);
 await measureReaders(note);
+await measureParsing(note);
 
 // The fold.
 const fold = execFileSync("cargo", ["run", "--quiet", "--release", "--package", "ledger", "--example", "fold_speed"], { cwd: root }).toString();

@@ -5,18 +5,22 @@ use serde::{Deserialize, Serialize};
 /// A number stored as the source sent it, so that no precision is lost and `NaN` remains a value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Number(String);
+pub struct Number(Box<str>);
 
 impl Number {
     /// Accepts decimal and scientific notation, `NaN`, `+Inf`, `-Inf` and `Infinity`.
+    #[inline]
     pub fn parse(text: &str) -> Option<Self> {
+        if is_plain_decimal(text) {
+            return Some(Self(text.into()));
+        }
         let text = text.trim();
-        text.parse::<f64>().ok().map(|_| Self(text.to_owned()))
+        text.parse::<f64>().ok().map(|_| Self(text.into()))
     }
 
     /// Wraps a locally computed count.
     pub fn count(count: u64) -> Self {
-        Self(count.to_string())
+        Self(count.to_string().into())
     }
 
     pub fn text(&self) -> &str {
@@ -31,6 +35,16 @@ impl Number {
     /// Whether this is exactly zero (`0`, `0.0`, `-0`, `0e0`), never NaN.
     pub fn is_zero(&self) -> bool {
         self.value() == 0.0
+    }
+}
+
+/// Recognizes most samples, at a fraction of the cost of converting them.
+fn is_plain_decimal(text: &str) -> bool {
+    let digits = text.bytes().take_while(u8::is_ascii_digit).count();
+    match text.as_bytes().split_at(digits) {
+        ([_, ..], []) => true,
+        ([_, ..], [b'.', fraction @ ..]) => fraction.iter().all(u8::is_ascii_digit),
+        _ => false,
     }
 }
 
@@ -65,4 +79,22 @@ pub(crate) fn format_with_digits(value: f64, digits: usize) -> String {
 
 fn trim_fraction(text: &str) -> &str {
     if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Number;
+
+    #[test]
+    fn parse_accepts_what_the_standard_library_accepts() {
+        let parts = ["", "0", "19", ".", "-", "+", "e", " ", "Inf", "\u{663}"];
+        let pairs: Vec<_> = parts.iter().flat_map(|a| parts.map(|b| format!("{a}{b}"))).collect();
+        for text in pairs.iter().flat_map(|a| pairs.iter().map(move |b| format!("{a}{b}"))) {
+            assert_eq!(
+                Number::parse(&text).is_some(),
+                text.trim().parse::<f64>().is_ok(),
+                "{text}"
+            );
+        }
+    }
 }

@@ -44,6 +44,12 @@ pub enum Endpoint {
 
 /// Reads any response. Invalid input yields a failed reading instead of an error.
 pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
+    if matches!(endpoint, Endpoint::Query | Endpoint::QueryRange)
+        && (200..300).contains(&status)
+        && let Some(reading) = read_series_in_one_pass(body)
+    {
+        return reading;
+    }
     let envelope = match json::entries(body) {
         Ok(entries) => Envelope(entries),
         Err(_) if json::parse(body).is_ok() => {
@@ -64,8 +70,33 @@ pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &
         ),
         _ => body::classify_unexpected_json(&API, status, body),
     };
-    annotate(&mut reading, &envelope);
+    let is_partial = envelope.raw("isPartial").is_some_and(|raw| raw.get() == "true");
+    annotate(&mut reading, is_partial, envelope.texts("warnings"), envelope.texts("infos"));
     reading
+}
+
+/// Reads a successful matrix or vector, which can be large. [`Envelope`] accepts any response, but
+/// scans it three times.
+fn read_series_in_one_pass(body: &[u8]) -> Option<Reading> {
+    #[derive(serde::Deserialize)]
+    struct Response {
+        status: String,
+        data: data::SeriesData,
+        #[serde(default, rename = "isPartial")]
+        is_partial: bool,
+        #[serde(default)]
+        warnings: Vec<String>,
+        #[serde(default)]
+        infos: Vec<String>,
+    }
+    // Validating UTF-8 once is faster than validating each string.
+    let response: Response = serde_json::from_str(str::from_utf8(body).ok()?).ok()?;
+    if response.status != "success" {
+        return None;
+    }
+    let mut reading = response.data.into_reading()?;
+    annotate(&mut reading, response.is_partial, response.warnings, response.infos);
+    Some(reading)
 }
 
 /// Adds details that depend on the query: the unit of series without a metric name, and a suggested
@@ -107,14 +138,14 @@ fn read_data(endpoint: Endpoint, data: &RawValue) -> Option<Reading> {
 }
 
 /// Copies warnings and infos to the reading, and marks it partial or truncated accordingly.
-fn annotate(reading: &mut Reading, envelope: &Envelope<'_>) {
-    if envelope.raw("isPartial").is_some_and(|raw| raw.get() == "true") {
+fn annotate(reading: &mut Reading, is_partial: bool, warnings: Vec<String>, infos: Vec<String>) {
+    if is_partial {
         reading.missing.push(
             "the source reported a partial response: some of its storage nodes did not respond"
                 .to_owned(),
         );
     }
-    for text in envelope.texts("warnings") {
+    for text in warnings {
         if text.contains("truncated") {
             let (series, items) = reading.data.counts();
             let returned = if matches!(reading.data, Data::Series { .. }) {
@@ -128,9 +159,7 @@ fn annotate(reading: &mut Reading, envelope: &Envelope<'_>) {
         }
         reading.remarks.push(Remark { level: RemarkLevel::Warning, text });
     }
-    reading.remarks.extend(
-        envelope.texts("infos").into_iter().map(|text| Remark { level: RemarkLevel::Info, text }),
-    );
+    reading.remarks.extend(infos.into_iter().map(|text| Remark { level: RemarkLevel::Info, text }));
 }
 
 /// Whether a warning indicates missing data. PromQL evaluation warnings do not.

@@ -24,10 +24,8 @@ pub(super) fn read(data: &RawValue) -> Option<Reading> {
     match kind.as_ref() {
         "matrix" | "vector" => {
             // Some proxies send `null` for an empty list.
-            let rows: Option<Vec<Row>> = serde_json::from_str(result.get()).ok()?;
-            Some(build_reading(
-                rows.unwrap_or_default().into_iter().map(Row::into_series).collect(),
-            ))
+            let rows: Option<Vec<ParsedRow>> = serde_json::from_str(result.get()).ok()?;
+            Some(build_reading(rows.unwrap_or_default().into_iter().map(|row| row.0).collect()))
         }
         // Old versions of Cortex omit the type of an empty result.
         "" if matches!(result.get(), "null" | "[]") => Some(build_reading(Vec::new())),
@@ -52,6 +50,21 @@ pub(super) fn build_reading(series: Vec<Series>) -> Reading {
     )
 }
 
+/// The `data` of a response whose result is a list of series.
+#[derive(serde::Deserialize)]
+pub(super) struct SeriesData {
+    #[serde(rename = "resultType")]
+    kind: String,
+    result: Vec<ParsedRow>,
+}
+
+impl SeriesData {
+    pub(super) fn into_reading(self) -> Option<Reading> {
+        matches!(self.kind.as_str(), "matrix" | "vector")
+            .then(|| build_reading(self.result.into_iter().map(|row| row.0).collect()))
+    }
+}
+
 /// One row of a vector or matrix.
 #[derive(serde::Deserialize)]
 struct Row {
@@ -67,11 +80,16 @@ struct Row {
     histograms: Vec<IgnoredAny>,
 }
 
-impl Row {
-    fn into_series(self) -> Series {
-        let points = self.value.into_iter().chain(self.values).map(|Sample(point)| point).collect();
-        let histograms = self.histograms.len() + usize::from(self.histogram.is_some());
-        Series::new(self.metric.0, points, u64::try_from(histograms).unwrap_or(u64::MAX))
+/// Converts each row as it is read, while its samples are still in the CPU cache.
+#[derive(serde::Deserialize)]
+#[serde(from = "Row")]
+struct ParsedRow(Series);
+
+impl From<Row> for ParsedRow {
+    fn from(row: Row) -> Self {
+        let points = row.value.into_iter().chain(row.values).map(|Sample(point)| point).collect();
+        let histograms = row.histograms.len() + usize::from(row.histogram.is_some());
+        Self(Series::new(row.metric.0, points, u64::try_from(histograms).unwrap_or(u64::MAX)))
     }
 }
 
@@ -79,6 +97,7 @@ impl Row {
 struct Sample(Point);
 
 impl<'de> Deserialize<'de> for Sample {
+    #[inline]
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(serde::Deserialize)]
         struct Pair<'a>(f64, #[serde(borrow)] Cow<'a, str>);
