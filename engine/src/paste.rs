@@ -17,6 +17,7 @@ impl Engine {
         let (sources, cards) =
             (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
         let (zone, now) = (session.zone.clone(), self.clock.now());
+        let scrape_intervals = self.sources.list_scrape_intervals().collect();
         let translate = move || {
             let mut context = Context::new(&sources, now);
             for card in cards.into_iter().filter(|card| card.kind == SourceKind::Search) {
@@ -25,6 +26,7 @@ impl Engine {
                     SearchDefaults { index: card.index, time_field: card.time_field },
                 );
             }
+            context.scrape_intervals = scrape_intervals;
             context.zone = zone.and_then(|name| zones::zone(&name, now));
             context.find_zone = zones::zone;
             read_with(&text, &context)

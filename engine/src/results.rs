@@ -103,7 +103,8 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
         }
         EvidenceKind::Material { .. } => ResultContent::Text,
     };
-    let (raw_head, raw_bytes) = (text_head(bytes, RAW_PREVIEW_BYTES), bytes.len() as u64);
+    let text = if evidence::transport::is_binary(bytes) { &[] } else { bytes };
+    let (raw_head, raw_bytes) = (text_head(text, RAW_PREVIEW_BYTES), bytes.len() as u64);
     ResultView {
         evidence: record.id,
         holds,

@@ -91,9 +91,13 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     if options.demo && !options.listen.ip().is_loopback() {
         return Err(ServeError::DemoInPublic(options.listen));
     }
-    let config = match &options.config {
-        Some(file) => Config::load(file)?,
-        None => Config::parse(&flags.default_config, "the command line".as_ref(), &|_| None)?,
+    let (config, source_options) = match &options.config {
+        Some(file) => Config::load_with_options(file)?,
+        None => {
+            Config::parse_with_options(&flags.default_config, "the command line".as_ref(), &|_| {
+                None
+            })?
+        }
     };
     let automation =
         options.config.as_deref().map(AutomationConfig::load).transpose()?.unwrap_or_default();
@@ -132,7 +136,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
         auth: Auth::new(store.people()),
         store: store.clone(),
         bodies,
-        sources: Sources::new(&sources, clock.clone())?,
+        sources: Sources::with_options(&sources, &source_options, clock.clone())?,
         clock,
         build: build_id(),
         public_url: config.public_url.as_ref().map_or_else(

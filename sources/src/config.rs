@@ -4,9 +4,11 @@
 
 mod automation;
 mod file;
+pub(crate) mod options;
 mod secret;
 
 pub use automation::AutomationConfig;
+pub use options::SourceOptionsMap;
 pub use secret::Secret;
 
 #[doc(hidden)]
@@ -14,7 +16,6 @@ pub use crate::compat::config::*;
 
 use crate::recording::{Recording, RecordingError};
 use evidence::query::SourceKind;
-use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -43,7 +44,7 @@ pub struct SourceConfig {
     pub index: String,
     /// The date field that time windows filter on.
     pub time_field: String,
-    /// Whether to validate PromQL before sending. Disable it for extended dialects.
+    /// Whether to refuse unbalanced or oversized PromQL before sending.
     pub check_syntax: bool,
     pub policy: Policy,
 }
@@ -201,11 +202,18 @@ impl Config {
     /// Loads a configuration file. Paths in it are relative to its directory.
     ///
     /// # Errors
-    /// [`ConfigError`] with the location and cause.
+    /// [`ConfigError`] with the location and cause. Keys that need a [`SourceOptionsMap`] are an
+    /// error here, so that they are never ignored.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let text = std::fs::read_to_string(path)
-            .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
-        Self::parse(&text, path, &read_environment)
+        Self::parse(&read_text(path)?, path, &read_environment)
+    }
+
+    /// Loads a configuration file with all its source options.
+    ///
+    /// # Errors
+    /// [`ConfigError`] with the location and cause.
+    pub fn load_with_options(path: &Path) -> Result<(Self, SourceOptionsMap), ConfigError> {
+        Self::parse_with_options(&read_text(path)?, path, &read_environment)
     }
 
     /// Parses `text` as if it were the file at `path`, looking up secrets in `environment`.
@@ -217,9 +225,27 @@ impl Config {
         path: &Path,
         environment: &dyn Fn(&str) -> Option<String>,
     ) -> Result<Self, ConfigError> {
-        let (public_url, sources) = file::read(text, path, environment)?;
-        Ok(Self { public_url, sources, digest: hex::encode(Sha256::digest(text)) })
+        file::read(text, path, environment, None)
     }
+
+    /// Like [`Config::parse`], with all source options.
+    ///
+    /// # Errors
+    /// [`ConfigError`] with the location and cause.
+    pub fn parse_with_options(
+        text: &str,
+        path: &Path,
+        environment: &dyn Fn(&str) -> Option<String>,
+    ) -> Result<(Self, SourceOptionsMap), ConfigError> {
+        let mut options = SourceOptionsMap::default();
+        let config = file::read(text, path, environment, Some(&mut options))?;
+        Ok((config, options))
+    }
+}
+
+fn read_text(path: &Path) -> Result<String, ConfigError> {
+    std::fs::read_to_string(path)
+        .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })
 }
 
 #[expect(clippy::disallowed_methods, reason = "this is the one place that reads secrets")]

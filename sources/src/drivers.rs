@@ -5,6 +5,8 @@
 mod prometheus;
 mod search;
 
+pub(crate) use search::field_caps_path;
+
 use crate::config::SourceConfig;
 use crate::fetch::Request;
 use crate::{CompletionRequest, Offer, QueryRejection};
@@ -56,17 +58,20 @@ pub(crate) trait SourceDriver: Sync {
 
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading;
 
-    fn build_probe(&self) -> Request;
+    /// The cheapest request that needs the same rights as a user's query.
+    fn build_probe(&self, source: &SourceConfig) -> Request;
 
-    /// The health check to try if the first one returns 404.
-    fn build_fallback_probe(&self) -> Option<Request> {
-        None
+    fn build_version_request(&self) -> Request;
+
+    /// Whether a source with this response to the version request may move a range to its step.
+    fn may_align_ranges(&self, _version: HttpResponse<'_>) -> bool {
+        false
     }
 
     /// Returns the reason if the response to a health check indicates a failure.
     fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason>;
 
-    /// Extracts the product and version from the response to a health check.
+    /// Extracts the product and version from the response to the version request.
     fn parse_version(&self, body: &[u8]) -> Option<String>;
 
     fn build_completion_request(

@@ -4,7 +4,7 @@ use super::fetch::FetchResult;
 use super::queue::{EnqueueError, Entry, MAX_WAITING};
 use super::reading::{parse_response, summarize};
 use super::recording::RecordedSource;
-use super::{Inner, QueryRejection, Target, health, pieces, policy};
+use super::{Inner, QueryRejection, Target, health, pieces, time_field};
 use crate::config::Connection;
 use evidence::query::Query;
 use evidence::reading::{Reading, Reason, Remark, Summary};
@@ -75,7 +75,7 @@ pub(super) async fn execute(
     cancel: CancellationToken,
 ) -> QueryOutcome {
     // Check again, so that no caller can bypass the policy.
-    if let Err(refused) = policy::check(&target.config, &request.query) {
+    if let Err(refused) = target.check_configured(&request.query) {
         return QueryOutcome::Refused(refused.reason);
     }
     let entry = Entry {
@@ -157,7 +157,7 @@ async fn run(
                     let body = recorded.body.clone().into_bytes();
                     let (status, media_type) = (Some(recorded.status), recorded.media_type.clone());
                     let fetched =
-                        FetchResult { status, media_type, date: None, body, failure: None };
+                        FetchResult { status, media_type, body, ..FetchResult::default() };
                     store_response(fetched, request, bodies, recorded.took_us).await
                 }
                 None => {
@@ -208,50 +208,29 @@ pub(super) struct StoredResponse {
     pub remark: Option<Remark>,
 }
 
-/// Streams a live response to disk as it arrives.
 async fn fetch_and_store(
     target: &Target,
     request: &QueryRequest,
     bodies: &dyn BlobStore,
     started: Instant,
 ) -> Result<StoredResponse, BlobError> {
-    let (Some(fetcher), Some(http_request)) =
-        (&target.fetcher, target.driver().build_request(&request.query))
-    else {
-        return Ok(StoredResponse {
-            fetched: invalid_request(),
-            writer: None,
-            took_us: 0,
-            remark: None,
-        });
-    };
-    let mut pending = fetcher.open(&http_request).await;
-    let Some(media_type) = pending.media_type() else {
-        return Ok(StoredResponse {
-            fetched: pending.finish(),
-            writer: None,
-            took_us: micros_since(started),
-            remark: None,
-        });
-    };
-    let mut writer = bodies.begin(&request.ledger, media_type).await?;
-    while let Some(chunk) = pending.next_chunk().await {
-        writer.write(&chunk).await?;
-    }
-    let fetched = pending.finish();
+    let mut fetched = fetch_query(target, &request.query).await;
     let took_us = micros_since(started);
-    if fetched.failure.is_none() {
-        return Ok(StoredResponse { fetched, writer: Some(writer), took_us, remark: None });
+    if fetched.status == Some(200) && fetched.failure.is_none() {
+        fetched.annotations.missing = time_field::describe_gap(target, &request.query).await;
     }
-    // Store only the start of an incomplete response. The partial blob may be as large as the
-    // limit.
-    drop(writer);
     store_response(fetched, request, bodies, took_us).await
 }
 
+pub(super) async fn fetch_query(target: &Target, query: &Query) -> FetchResult {
+    match (&target.fetcher, target.driver().build_request(query)) {
+        (Some(fetcher), Some(request)) => fetcher.fetch(&request).await,
+        _ => invalid_request(),
+    }
+}
+
 pub(super) fn invalid_request() -> FetchResult {
-    let failure = Some(Failure::Other("could not build a request for this query".to_owned()));
-    FetchResult { status: None, media_type: String::new(), date: None, body: Vec::new(), failure }
+    FetchResult::failed(Failure::Other("could not build a request for this query".to_owned()))
 }
 
 /// Writes a buffered response, unless it failed before its first byte.
@@ -281,18 +260,8 @@ pub(super) async fn summarize_in_background(
         return (transport::reading(&target.config.name, failure).summary(), fetched);
     }
     let (query, max_series) = (query.clone(), target.config.policy.max_series);
-    let reading = tokio::task::spawn_blocking(move || {
-        (
-            summarize(
-                &query,
-                fetched.status.unwrap_or(0),
-                &fetched.media_type,
-                &fetched.body,
-                max_series,
-            ),
-            fetched,
-        )
-    });
+    let reading =
+        tokio::task::spawn_blocking(move || (summarize(&query, &fetched, max_series), fetched));
     reading.await.unwrap_or_else(|error| {
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
         let what = "the response could not be parsed";
@@ -317,7 +286,7 @@ pub(super) async fn fetch_for_recording(
     inner: &Inner,
     query: &Query,
 ) -> Result<CapturedResponse, QueryRejection> {
-    policy::check(&target.config, query)?;
+    target.check_configured(query)?;
     if query.pieces().len() > 1 {
         return Err(QueryRejection::new(
             "recording",

@@ -3,16 +3,30 @@
 //! Responses may be unbounded, truncated or from the wrong server. The client therefore ignores
 //! redirects and system proxies, limits the decompressed size and classifies every failure.
 
-use crate::config::{Auth, ConfigError, Live, Policy, SourceConfig};
-use bytes::Bytes;
+mod annotations;
+mod client;
+mod credentials;
+mod decode;
+mod msearch;
+mod prepare;
+mod verifier;
+
+use crate::clock::Clock;
+use crate::config::options::SourceOptions;
+use crate::config::{ConfigError, Live, SourceConfig};
+use crate::drivers::HttpResponse;
+use annotations::Annotations;
+use credentials::SentSecrets;
+use evidence::query::SourceKind;
 use evidence::transport::Failure;
-use reqwest::header::{
-    AUTHORIZATION, CONTENT_TYPE, DATE, HeaderMap, HeaderName, HeaderValue, LOCATION,
-};
-use reqwest::{Certificate, Client, RequestBuilder, Response, redirect};
+use prepare::encode_params;
+use reqwest::header::{CONTENT_TYPE, DATE, HeaderMap, LOCATION};
+use reqwest::{Client, Response};
 use serde_json::Value;
 use std::error::Error;
 use std::io;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, SystemTime};
 use url::Url;
 
@@ -27,9 +41,10 @@ pub(super) enum Request {
     Get { path: String, params: Vec<(String, String)> },
     PostForm { path: String, params: Vec<(String, String)> },
     PostJson { path: String, body: Value },
+    MultiSearch { lines: String },
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct FetchResult {
     /// `None` if no response arrived.
     pub status: Option<u16>,
@@ -39,145 +54,134 @@ pub(super) struct FetchResult {
     /// Decompressed, and truncated to 64 KiB after a failure.
     pub body: Vec<u8>,
     pub failure: Option<Failure>,
+    pub annotations: Annotations,
 }
 
-/// A response whose body is still being read.
-pub(super) struct PendingResponse<'a> {
-    fetcher: &'a Fetcher,
-    /// `None` once there is nothing left to read.
-    response: Option<Response>,
-    fetched: FetchResult,
-}
-
-impl PendingResponse<'_> {
-    /// `None` if there is no body to read.
-    pub fn media_type(&self) -> Option<&str> {
-        self.response.as_ref().map(|_| self.fetched.media_type.as_str())
+impl FetchResult {
+    pub fn failed(failure: Failure) -> Self {
+        Self { failure: Some(failure), ..Self::default() }
     }
 
-    /// Returns `None` at the end of the body or on failure.
-    pub async fn next_chunk(&mut self) -> Option<Bytes> {
-        let response = self.response.as_mut()?;
-        let limit_bytes = self.fetcher.max_body_bytes;
-        match response.chunk().await {
-            Ok(Some(chunk)) => {
-                self.fetched.body.extend_from_slice(&chunk);
-                if self.fetched.body.len() as u64 <= limit_bytes {
-                    return Some(chunk);
-                }
-                self.fetched.failure = Some(Failure::TooLarge { limit_bytes });
-            }
-            Ok(None) => {}
-            Err(error) => self.fetched.failure = Some(self.fetcher.classify(&error)),
-        }
-        // Dropping the response closes the connection if data remains.
-        self.response = None;
-        None
-    }
-
-    pub fn finish(mut self) -> FetchResult {
-        if self.fetched.failure.is_some() {
-            self.fetched.body.truncate(MAX_PARTIAL_BYTES);
-            self.fetched.body.shrink_to_fit();
-        }
-        self.fetched
+    pub fn as_response(&self) -> HttpResponse<'_> {
+        let media_type = Some(self.media_type.as_str());
+        HttpResponse { status: self.status.unwrap_or(0), media_type, body: &self.body }
     }
 }
 
 /// Sends requests to one source.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Fetcher {
     client: Client,
-    base: Url,
-    auth: Auth,
+    kind: SourceKind,
+    live: Live,
+    options: Arc<SourceOptions>,
+    clock: Clock,
     timeout: Duration,
     max_body_bytes: u64,
+    aligns_ranges: AtomicBool,
 }
 
 impl Fetcher {
-    pub fn new(config: &SourceConfig, live: &Live) -> Result<Self, ConfigError> {
-        let client_error = |source| ConfigError::Client { name: config.name.clone(), source };
-        let mut builder = Client::builder()
-            .user_agent(concat!("inquest/", env!("CARGO_PKG_VERSION")))
-            .no_proxy()
-            .redirect(redirect::Policy::none())
-            .connect_timeout(CONNECT_TIMEOUT);
-        if let Some(pem) = &live.ca_pem {
-            builder =
-                builder.tls_certs_only(Certificate::from_pem_bundle(pem).map_err(client_error)?);
-        } else if live.url.scheme() == "http" {
-            // Plain HTTP must work on hosts without root certificates.
-            builder = builder.tls_certs_only([]);
-        }
-        // Headers were validated when the configuration was loaded.
-        let header = |(name, value): (&String, &String)| {
-            Some((
-                HeaderName::from_bytes(name.as_bytes()).ok()?,
-                HeaderValue::from_str(value).ok()?,
-            ))
-        };
-        builder = builder.default_headers(live.headers.iter().filter_map(header).collect());
-        let Policy { timeout, .. } = config.policy;
+    pub fn new(
+        config: &SourceConfig,
+        live: &Live,
+        options: &Arc<SourceOptions>,
+        clock: &Clock,
+    ) -> Result<Self, ConfigError> {
         Ok(Self {
-            client: builder.build().map_err(client_error)?,
-            base: live.url.clone(),
-            auth: live.auth.clone(),
-            timeout,
+            client: client::build(&config.name, live, options)?,
+            kind: config.kind,
+            live: live.clone(),
+            options: options.clone(),
+            clock: clock.clone(),
+            timeout: config.policy.timeout,
             max_body_bytes: config.policy.max_body_bytes(),
+            aligns_ranges: AtomicBool::new(true),
         })
-    }
-
-    /// Sends a request and waits for the response headers. Failures are reported by `finish`.
-    pub async fn open(&self, request: &Request) -> PendingResponse<'_> {
-        let mut fetched = FetchResult {
-            status: None,
-            media_type: String::new(),
-            date: None,
-            body: Vec::new(),
-            failure: None,
-        };
-        let response = match self.send(request).await {
-            Ok(response) => response,
-            Err(error) => {
-                fetched.failure = Some(self.classify(&error));
-                return PendingResponse { fetcher: self, response: None, fetched };
-            }
-        };
-        let status = response.status();
-        fetched.status = Some(status.as_u16());
-        fetched.media_type = header_text(response.headers(), CONTENT_TYPE.as_str());
-        fetched.date =
-            httpdate::parse_http_date(&header_text(response.headers(), DATE.as_str())).ok();
-        if status.is_redirection() && response.headers().contains_key(LOCATION) {
-            fetched.failure =
-                Some(Failure::Redirected { to_host: self.redirect_target(&response) });
-            return PendingResponse { fetcher: self, response: None, fetched };
-        }
-        PendingResponse { fetcher: self, response: Some(response), fetched }
     }
 
     /// Sends a request and buffers the response.
     pub async fn fetch(&self, request: &Request) -> FetchResult {
-        let mut pending = self.open(request).await;
-        while pending.next_chunk().await.is_some() {}
-        pending.finish()
-    }
-
-    async fn send(&self, request: &Request) -> Result<Response, reqwest::Error> {
-        let response = self.build(request).send().await?;
+        let request = self.prepare(request);
+        let mut fetched = self.exchange(&request).await.unwrap_or_else(FetchResult::failed);
         match request {
             // Some proxies and old servers accept Prometheus queries only by GET.
-            Request::PostForm { path, params } if response.status().as_u16() == 405 => {
-                self.build(&Request::Get { path: path.clone(), params: params.clone() })
-                    .send()
-                    .await
+            Request::PostForm { path, params } if fetched.status == Some(405) => self
+                .exchange(&Request::Get { path, params })
+                .await
+                .unwrap_or_else(FetchResult::failed),
+            Request::MultiSearch { .. } => {
+                msearch::extract_response(&mut fetched);
+                fetched
             }
-            _ => Ok(response),
+            _ => fetched,
         }
     }
 
-    fn build(&self, request: &Request) -> RequestBuilder {
-        let builder = match request {
+    async fn exchange(&self, request: &Request) -> Result<FetchResult, Failure> {
+        let mut request = self.build(request).map_err(|error| self.classify(&error))?;
+        let secrets = credentials::authenticate(
+            &mut request,
+            &self.live.auth,
+            &self.options,
+            self.clock.now(),
+        )
+        .await
+        .map_err(|error| Failure::Other(format!("nothing was sent: {error}")))?;
+        let response = self.client.execute(request).await.map_err(|error| self.classify(&error))?;
+        Ok(self.receive(response, &secrets).await)
+    }
+
+    async fn receive(&self, response: Response, secrets: &SentSecrets) -> FetchResult {
+        let (status, headers) = (response.status(), response.headers());
+        let date = httpdate::parse_http_date(&header_text(headers, DATE.as_str())).ok();
+        let mut fetched = FetchResult {
+            status: Some(status.as_u16()),
+            media_type: header_text(headers, CONTENT_TYPE.as_str()),
+            date,
+            annotations: Annotations::from_headers(headers, date, secrets),
+            ..FetchResult::default()
+        };
+        fetched.failure = if status.is_redirection() && headers.contains_key(LOCATION) {
+            Some(Failure::Redirected {
+                to_host: secrets.redact_header(&self.redirect_target(&response)),
+            })
+        } else {
+            self.read_body(response, &mut fetched.body).await.err()
+        };
+        secrets.redact(&mut fetched.body, status.is_success());
+        if fetched.failure.is_some() {
+            fetched.body.truncate(MAX_PARTIAL_BYTES);
+            fetched.body.shrink_to_fit();
+        }
+        fetched
+    }
+
+    /// After a failure, `body` holds the part that arrived.
+    async fn read_body(&self, mut response: Response, body: &mut Vec<u8>) -> Result<(), Failure> {
+        let limit_bytes = self.max_body_bytes;
+        let check_size = |size: usize| {
+            if size as u64 > limit_bytes { Err(Failure::TooLarge { limit_bytes }) } else { Ok(()) }
+        };
+        while let Some(chunk) = response.chunk().await.map_err(|error| self.classify(&error))? {
+            body.extend_from_slice(&chunk);
+            check_size(body.len())?;
+        }
+        if !decode::starts_as_text(body) {
+            let raw = std::mem::take(body);
+            let decode = move || decode::decompress(&raw, limit_bytes).unwrap_or(raw);
+            *body = tokio::task::spawn_blocking(decode)
+                .await
+                .map_err(|error| Failure::Other(error.to_string()))?;
+        }
+        check_size(body.len())
+    }
+
+    fn build(&self, request: &Request) -> reqwest::Result<reqwest::Request> {
+        let post = |path: &str, media_type: &str, body: String| {
+            self.client.post(self.build_url(path)).header(CONTENT_TYPE, media_type).body(body)
+        };
+        let mut builder = match request {
             Request::Get { path, params } => {
                 let mut url = self.build_url(path);
                 if !params.is_empty() {
@@ -186,40 +190,26 @@ impl Fetcher {
                 self.client.get(url)
             }
             Request::PostForm { path, params } => {
-                let form = url::form_urlencoded::Serializer::new(String::new())
-                    .extend_pairs(params)
-                    .finish();
-                self.client
-                    .post(self.build_url(path))
-                    .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
-                    .body(form)
+                post(path, "application/x-www-form-urlencoded", encode_params(params))
             }
-            Request::PostJson { path, body } => self
-                .client
-                .post(self.build_url(path))
-                .header(CONTENT_TYPE, "application/json")
-                .body(body.to_string()),
+            Request::PostJson { path, body } => post(path, "application/json", body.to_string()),
+            Request::MultiSearch { lines } => {
+                post("/_msearch", "application/x-ndjson", lines.clone())
+            }
         };
-        let builder = builder.timeout(self.timeout);
-        match &self.auth {
-            Auth::None => builder,
-            Auth::Basic { user, password } => builder.basic_auth(user, Some(password.reveal())),
-            Auth::Bearer(token) => builder.bearer_auth(token.reveal()),
-            Auth::ApiKey(key) => match HeaderValue::from_str(&format!("ApiKey {}", key.reveal())) {
-                Ok(mut value) => {
-                    value.set_sensitive(true);
-                    builder.header(AUTHORIZATION, value)
-                }
-                // The configuration rejects such keys. Without one, the source reports the error.
-                Err(_) => builder,
-            },
+        for (name, value) in &self.live.headers {
+            builder = builder.header(name, value);
         }
+        builder.timeout(self.timeout).build()
     }
 
-    /// `path` is already percent-encoded, which [`Url::set_path`] preserves.
-    fn build_url(&self, path: &str) -> Url {
-        let mut url = self.base.clone();
-        url.set_path(&format!("{}{path}", self.base.path().trim_end_matches('/')));
+    /// `target` is already percent-encoded, which [`Url::set_path`] preserves.
+    fn build_url(&self, target: &str) -> Url {
+        let (path, query) =
+            target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
+        let mut url = self.live.url.clone();
+        url.set_path(&format!("{}{path}", self.live.url.path().trim_end_matches('/')));
+        url.set_query(query);
         url
     }
 
@@ -239,9 +229,16 @@ impl Fetcher {
             return Failure::TimedOut { secs: limit.as_secs() };
         }
         let detail = describe_error(error);
+        // In TLS 1.3, a client certificate is rejected after the handshake.
+        if detail.contains("received fatal alert") {
+            return Failure::Tls(detail);
+        }
         if error.is_connect() {
             let mut causes = std::iter::successors(error.source(), |cause| (*cause).source());
             return match () {
+                () if self.options.proxy.is_some() && !detail.contains("certificate") => {
+                    Failure::Other(format!("the connection through the proxy failed: {detail}"))
+                }
                 () if detail.contains("dns error") || detail.contains("failed to lookup") => {
                     Failure::Dns(detail)
                 }

@@ -1,10 +1,10 @@
-//! Health checks: reachability, version and clock skew.
+//! Health checks: a real query, the version and clock skew.
 
 use super::Target;
-use super::fetch::FetchResult;
+use super::fetch::{FetchResult, Fetcher};
 use crate::clock::Clock;
 use crate::config::Connection;
-use crate::drivers::HttpResponse;
+use crate::time_field;
 use evidence::reading::Reason;
 use evidence::time::Micros;
 use evidence::transport;
@@ -60,16 +60,12 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     let Some(_ticket) = target.queue.try_enter() else { return target.health() };
     let driver = target.driver();
     let started = Instant::now();
-    let mut fetched = fetcher.fetch(&driver.build_probe()).await;
-    if fetched.status == Some(404)
-        && let Some(fallback) = driver.build_fallback_probe()
-    {
-        fetched = fetcher.fetch(&fallback).await;
-    }
+    let fetched = fetcher.fetch(&driver.build_probe(&target.config)).await;
     let millis = u32::try_from(started.elapsed().as_millis()).unwrap_or(u32::MAX);
     let now = clock.now();
+    let build = if fetched.failure.is_none() { fetch_version(target, fetcher).await } else { None };
     let before = target.health();
-    let state = match find_failure(target, &fetched) {
+    let state = match find_failure(target, &fetched).await {
         None => HealthState::Answers { millis },
         Some(reason) => {
             let since =
@@ -77,7 +73,6 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
             HealthState::Fails { reason, since }
         }
     };
-    let build = driver.parse_version(&fetched.body);
     target.set_health(Health {
         state,
         build: build.or(before.build),
@@ -86,12 +81,22 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     })
 }
 
-fn find_failure(target: &Target, fetched: &FetchResult) -> Option<Reason> {
+/// The version is optional, because read-only credentials may not be allowed to see it.
+async fn fetch_version(target: &Target, fetcher: &Fetcher) -> Option<String> {
+    let driver = target.driver();
+    let fetched = fetcher.fetch(&driver.build_version_request()).await;
+    fetcher.set_aligns_ranges(driver.may_align_ranges(fetched.as_response()));
+    driver.parse_version(&fetched.body)
+}
+
+async fn find_failure(target: &Target, fetched: &FetchResult) -> Option<Reason> {
     if let Some(failure) = &fetched.failure {
         return transport::reading(&target.config.name, failure).reason;
     }
-    let (status, media_type) = (fetched.status.unwrap_or(0), Some(fetched.media_type.as_str()));
-    target.driver().find_probe_failure(HttpResponse { status, media_type, body: &fetched.body })
+    match target.driver().find_probe_failure(fetched.as_response()) {
+        Some(reason) => Some(reason),
+        None => time_field::check_defaults(target).await,
+    }
 }
 
 fn skew(fetched: &FetchResult, now: Micros) -> Option<i64> {

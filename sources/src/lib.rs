@@ -5,11 +5,13 @@
 //! source. Failures become results with an explanation and are not retried.
 
 mod admission;
+mod allow_list;
 pub mod clock;
 mod compat;
 mod completion;
 pub mod config;
 mod drivers;
+mod esql;
 mod execute;
 mod fetch;
 mod health;
@@ -20,6 +22,7 @@ mod queue;
 mod reading;
 pub mod recording;
 mod request;
+mod time_field;
 
 pub use admission::Admission;
 pub use completion::{CompletionItem, CompletionRequest};
@@ -34,7 +37,8 @@ pub use request::RequestPreview;
 pub use crate::compat::root::*;
 
 use crate::clock::Clock;
-use crate::config::{ConfigError, Connection, SourceConfig};
+use crate::config::options::SourceOptions;
+use crate::config::{ConfigError, Connection, SourceConfig, SourceOptionsMap};
 use admission::AdmissionControl;
 use completion::CacheEntry;
 use drivers::{SourceDriver, driver_for};
@@ -73,6 +77,8 @@ struct Inner {
 /// A source's configuration and runtime state.
 struct Target {
     config: SourceConfig,
+    options: Arc<SourceOptions>,
+    time_fields: time_field::VerifiedFields,
     /// `None` for a recording.
     fetcher: Option<Fetcher>,
     queue: Arc<QueryQueue>,
@@ -84,6 +90,12 @@ struct Target {
 impl Target {
     fn driver(&self) -> &'static dyn SourceDriver {
         driver_for(self.config.kind)
+    }
+
+    /// Applies the configured limits and allowed indices.
+    fn check_configured(&self, query: &Query) -> Result<(), QueryRejection> {
+        policy::check(&self.config, query)?;
+        self.options.check_indices(query)
     }
 
     fn health(&self) -> Health {
@@ -144,18 +156,33 @@ impl Sources {
     /// Creates a client and a queue for each source, without connecting.
     ///
     /// # Errors
-    /// [`ConfigError::Client`] if the certificates are unusable.
+    /// [`ConfigError`] if the certificates are unusable.
     pub fn new(config: &[SourceConfig], clock: Clock) -> Result<Self, ConfigError> {
+        Self::with_options(config, &SourceOptionsMap::default(), clock)
+    }
+
+    /// Like [`Sources::new`], with the options from [`config::Config::load_with_options`].
+    ///
+    /// # Errors
+    /// [`ConfigError`] if the certificates are unusable.
+    pub fn with_options(
+        config: &[SourceConfig],
+        options: &SourceOptionsMap,
+        clock: Clock,
+    ) -> Result<Self, ConfigError> {
         // Fails only if a provider is already installed, which is fine.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let target = |config: &SourceConfig| {
+            let options = Arc::new(options.get(&config.name));
             let fetcher = match &config.reach {
-                Connection::Live(live) => Some(Fetcher::new(config, live)?),
+                Connection::Live(live) => Some(Fetcher::new(config, live, &options, &clock)?),
                 Connection::Recorded(_) => None,
             };
             let queue = QueryQueue::new(config.policy.permits);
             Ok(Target {
                 config: config.clone(),
+                options,
+                time_fields: Default::default(),
                 fetcher,
                 queue,
                 admission: AdmissionControl::new(config.policy.permits),
@@ -186,12 +213,19 @@ impl Sources {
             .collect()
     }
 
+    /// The declared scrape intervals in seconds, by source name.
+    pub fn list_scrape_intervals(&self) -> impl Iterator<Item = (String, u32)> {
+        self.0.targets.iter().filter_map(|target| {
+            Some((target.config.name.clone(), target.options.scrape_interval_secs?))
+        })
+    }
+
     /// Validates a query without sending it.
     ///
     /// # Errors
     /// [`QueryRejection`] for an unknown source, a wrong language, a syntax error or an exceeded limit.
     pub fn check(&self, source: &str, query: &Query) -> Result<(), QueryRejection> {
-        policy::check(&self.target(source)?.config, query)
+        self.target(source)?.check_configured(query)
     }
 
     /// Accepts a query that is about to be queued. Returns `None` for an unknown source, and for an
@@ -279,7 +313,7 @@ impl Sources {
 
     /// `None` for recordings, unknown sources and invalid queries.
     pub fn preview_request(&self, source: &str, query: &Query) -> Option<RequestPreview> {
-        request::show(&self.target(source).ok()?.config, query)
+        request::show(self.target(source).ok()?, query)
     }
 
     /// Rejects new queries and waits for pending ones. After `deadline`, they end with
@@ -327,6 +361,11 @@ impl Sources {
 
 fn card(target: &Target) -> SourceCard {
     let config = &target.config;
+    let allowed = target
+        .options
+        .allowed_indices
+        .iter()
+        .map(|list| ("allowed indices".to_owned(), list.to_expression()));
     let languages = target.driver().languages();
     SourceCard {
         name: config.name.clone(),
@@ -341,7 +380,7 @@ fn card(target: &Target) -> SourceCard {
             String::new()
         },
         ui_addresses: config.ui_urls.iter().map(ToString::to_string).collect(),
-        policy: config.policy.describe_limits(),
+        policy: config.policy.describe_limits().into_iter().chain(allowed).collect(),
         max_points: config.policy.max_points,
         max_series: config.policy.max_series,
         health: target.health(),

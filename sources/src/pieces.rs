@@ -2,7 +2,7 @@
 
 use super::Target;
 use super::execute::{
-    QueryRequest, StoredResponse, invalid_request, micros_since, store_response,
+    QueryRequest, StoredResponse, fetch_query, invalid_request, micros_since, store_response,
     summarize_in_background,
 };
 use super::fetch::FetchResult;
@@ -27,7 +27,7 @@ pub(super) async fn fetch_and_store(
     let mut remark = None;
     for (index, piece) in pieces.iter().enumerate() {
         let (summary, fetched) =
-            summarize_in_background(target, request, piece, fetch_piece(target, piece).await).await;
+            summarize_in_background(target, request, piece, fetch_query(target, piece).await).await;
         let Some(before) = &mut combined else {
             combined = Some(fetched);
             if summary.outcome == Outcome::CouldNotAsk {
@@ -62,13 +62,6 @@ pub(super) async fn fetch_and_store(
     .await?;
     stored.remark = remark;
     Ok(stored)
-}
-
-async fn fetch_piece(target: &Target, piece: &Query) -> FetchResult {
-    match (&target.fetcher, target.driver().build_request(piece)) {
-        (Some(fetcher), Some(http_request)) => fetcher.fetch(&http_request).await,
-        _ => invalid_request(),
-    }
 }
 
 fn reason(summary: Summary) -> String {

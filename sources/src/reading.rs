@@ -1,6 +1,7 @@
 //! Response parsing. Large responses take seconds, so call this on a blocking thread.
 
 use crate::drivers::{HttpResponse, driver_for};
+use crate::fetch::FetchResult;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Data, Reading, Summary};
@@ -23,14 +24,10 @@ pub fn parse_response(
 }
 
 /// Summarizes all series and notes whether the display will be truncated.
-pub(super) fn summarize(
-    query: &Query,
-    status: u16,
-    media_type: &str,
-    body: &[u8],
-    max_series: usize,
-) -> Summary {
-    let mut reading = parse_untruncated(query, status, media_type, body);
+pub(super) fn summarize(query: &Query, fetched: &FetchResult, max_series: usize) -> Summary {
+    let status = fetched.status.unwrap_or(0);
+    let mut reading = parse_untruncated(query, status, &fetched.media_type, &fetched.body);
+    fetched.annotations.apply(&mut reading);
     let (series, items) = reading.data.counts();
     reduce_to_measurement(&mut reading, query.ask.text());
     note_truncation(&mut reading, max_series);

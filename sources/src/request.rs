@@ -1,8 +1,9 @@
 //! Formats a query as a curl command and a link.
 
 use super::fetch::Request;
-use crate::config::{Auth, Connection, Live, SourceConfig};
-use crate::drivers::driver_for;
+use crate::Target;
+use crate::config::options::{DynamicAuth, SourceOptions};
+use crate::config::{Auth, Connection, Live, Secret};
 use evidence::query::Query;
 use evidence::request::{Payload, build_source_link, curl};
 
@@ -15,20 +16,28 @@ pub struct RequestPreview {
 }
 
 /// `None` for a recording or an invalid query.
-pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestPreview> {
+pub(super) fn show(target: &Target, query: &Query) -> Option<RequestPreview> {
+    let (source, fetcher) = (&target.config, target.fetcher.as_ref()?);
     let Connection::Live(live) = &source.reach else { return None };
-    let driver = driver_for(source.kind);
+    let driver = target.driver();
     let base = live.url.as_str().trim_end_matches('/');
     let line = |piece: &Query| {
-        let line = match driver.build_request(piece)? {
+        let line = match fetcher.prepare(&driver.build_request(piece)?) {
             Request::Get { path, params } => curl(base, "GET", &path, Payload::Params(&params)),
             Request::PostForm { path, params } => {
                 curl(base, "POST", &path, Payload::Params(&params))
             }
             Request::PostJson { path, body } => curl(base, "POST", &path, Payload::Json(&body)),
+            Request::MultiSearch { lines } => format!(
+                "curl -sS {} -H 'Content-Type: application/x-ndjson' --data-raw {}",
+                quote(&format!("{base}/_msearch")),
+                quote(&lines)
+            ),
         };
         Some(match line.strip_prefix("curl ") {
-            Some(rest) => format!("curl {}{rest}", credentials(live)),
+            Some(rest) => {
+                format!("curl {}{}{rest}", credentials(live), format_options(&target.options))
+            }
             None => line,
         })
     };
@@ -46,14 +55,59 @@ fn credentials(live: &Live) -> String {
     let headers = live
         .headers
         .iter()
-        .map(|(name, value)| format!("-H '{name}: {}' ", value.replace('\'', r"'\''")));
+        .map(|(name, value)| format!("-H {} ", quote(&format!("{name}: {value}"))));
     let auth = match &live.auth {
         Auth::None => String::new(),
         Auth::Basic { user, password } => {
-            format!("-u '{}':\"${}\" ", user.replace('\'', r"'\''"), password.variable())
+            format!("-u {} ", format_login(user, password))
         }
         Auth::Bearer(token) => format!("-H \"Authorization: Bearer ${}\" ", token.variable()),
         Auth::ApiKey(key) => format!("-H \"Authorization: ApiKey ${}\" ", key.variable()),
     };
     headers.chain([auth]).collect()
+}
+
+/// Files on the server appear as variables, like secrets.
+fn format_options(options: &SourceOptions) -> String {
+    let header = |name: &str, secret: &Secret| format!("-H \"{name}: ${}\" ", secret.variable());
+    let mut flags: Vec<String> =
+        options.secret_headers.iter().map(|(name, secret)| header(name, secret)).collect();
+    match &options.auth {
+        Some(DynamicAuth::BearerFile(_)) => {
+            flags.push("-H \"Authorization: Bearer $TOKEN\" ".to_owned())
+        }
+        Some(DynamicAuth::SigV4(aws)) => {
+            flags.push(format!("--aws-sigv4 aws:amz:{}:{} ", aws.region, aws.service));
+            flags.push(format!(
+                "-u \"${}:${}\" ",
+                aws.access_key.variable(),
+                aws.secret_key.variable()
+            ));
+            flags.extend(
+                aws.session_token.iter().map(|token| header("X-Amz-Security-Token", token)),
+            );
+        }
+        None => {}
+    }
+    if options.identity.is_some() {
+        flags.push("--cert \"$CERT_FILE\" --key \"$KEY_FILE\" ".to_owned());
+    }
+    if let Some(proxy) = &options.proxy {
+        flags.push(format!("--proxy {} ", quote(proxy.url.as_str())));
+        flags.extend(
+            proxy
+                .login
+                .iter()
+                .map(|(user, password)| format!("--proxy-user {} ", format_login(user, password))),
+        );
+    }
+    flags.concat()
+}
+
+fn format_login(user: &str, password: &Secret) -> String {
+    format!("{}:\"${}\"", quote(user), password.variable())
+}
+
+fn quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
 }

@@ -42,8 +42,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         let context = format!("could not use the configuration {}", check.config.display());
         CliError::new(context, &error, "Correct the problem and check again.")
     };
-    let config = Config::load(&check.config).map_err(unusable)?;
-    let sources = Sources::new(&config.sources, Clock::system()).map_err(unusable)?;
+    let (config, options) = Config::load_with_options(&check.config).map_err(unusable)?;
+    let sources =
+        Sources::with_options(&config.sources, &options, Clock::system()).map_err(unusable)?;
     let mut code = EXIT_SUCCESS;
     for card in sources.cards() {
         sources.probe(&card.name).await;

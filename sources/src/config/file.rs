@@ -1,14 +1,20 @@
 //! The TOML schema and its validation.
 
-use super::{Auth, ConfigError, Connection, Live, Policy, Secret, SourceConfig};
+mod options;
+
+use super::{
+    Auth, Config, ConfigError, Connection, Live, Policy, Secret, SourceConfig, SourceOptionsMap,
+};
 use crate::recording::Recording;
 use evidence::query::SourceKind;
+use options::{OptionsReader, ProxyTable, SigV4Table};
 use reqwest::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue,
     PROXY_AUTHORIZATION,
 };
 use serde::Deserialize;
 use serde::de::IgnoredAny;
+use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
@@ -54,6 +60,16 @@ struct SourceTable {
     ca_file: Option<String>,
     #[serde(default)]
     headers: BTreeMap<String, String>,
+    #[serde(default)]
+    headers_env: BTreeMap<String, String>,
+    cert_file: Option<String>,
+    key_file: Option<String>,
+    proxy: Option<ProxyTable>,
+    #[serde(default)]
+    params: BTreeMap<String, String>,
+    msearch: Option<bool>,
+    allowed_indices: Option<Vec<String>>,
+    scrape_interval_secs: Option<u32>,
     file: Option<String>,
     #[serde(default)]
     policy: PolicyTable,
@@ -85,7 +101,9 @@ impl Default for OneOrMore {
 enum AuthTable {
     Basic(BasicTable),
     BearerEnv(String),
+    BearerFile(String),
     ApiKeyEnv(String),
+    Sigv4(SigV4Table),
 }
 
 #[derive(Deserialize)]
@@ -112,7 +130,8 @@ pub(super) fn read(
     text: &str,
     path: &Path,
     environment: Environment<'_>,
-) -> Result<(Option<Url>, Vec<SourceConfig>), ConfigError> {
+    mut options: Option<&mut SourceOptionsMap>,
+) -> Result<Config, ConfigError> {
     let file = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let tables: FileTable = toml::from_str(text).map_err(|error| ConfigError::Syntax {
         file: file.clone(),
@@ -135,7 +154,7 @@ pub(super) fn read(
         .transpose()?;
     let mut sources: Vec<SourceConfig> = Vec::new();
     for table in tables.source {
-        let (line, table) = (line_of(table.span().start), table.into_inner());
+        let (line, mut table) = (line_of(table.span().start), table.into_inner());
         let location = Location {
             file: &file,
             line,
@@ -147,9 +166,20 @@ pub(super) fn read(
                 location.invalid("name", "is taken by an earlier source; names must be unique")
             );
         }
+        if let Some(options) = &mut options {
+            let reader = OptionsReader { table: &table, location: &location, environment };
+            let own = reader.read()?;
+            // Completion and health checks use the default index, so it must be within the list.
+            if let Some(list) = own.allowed_indices.as_ref().filter(|_| table.index.is_empty()) {
+                table.index = list.to_expression();
+            }
+            options.0.insert(table.name.clone(), own);
+        } else if let Some((key, _)) = options::list_keys(&table).next() {
+            return Err(location.invalid(key, "requires Config::load_with_options"));
+        }
         sources.push(read_source(table, &location, environment)?);
     }
-    Ok((public_url, sources))
+    Ok(Config { public_url, sources, digest: hex::encode(Sha256::digest(text)) })
 }
 
 /// The location of a source's table, for error messages and relative paths.
@@ -303,16 +333,13 @@ fn read_headers(
 ) -> Result<BTreeMap<String, String>, ConfigError> {
     const RESERVED: [HeaderName; 6] =
         [AUTHORIZATION, PROXY_AUTHORIZATION, COOKIE, HOST, CONTENT_TYPE, CONTENT_LENGTH];
-    // Every reader of an incident can see headers in its curl commands.
-    const SECRET: [&str; 5] = ["key", "token", "secret", "password", "auth"];
     for (name, value) in &headers {
-        let is_secret = SECRET.iter().any(|part| name.to_ascii_lowercase().contains(part));
         let known = HeaderName::from_bytes(name.as_bytes())
             .ok()
-            .filter(|name| !RESERVED.contains(name) && !is_secret);
+            .filter(|name| !RESERVED.contains(name) && !looks_secret(name.as_str()));
         if known.is_none() || HeaderValue::from_str(value).is_err() {
             let why = format!(
-                "contains \"{name}\", which is invalid or not allowed; credentials belong under auth"
+                "contains \"{name}\", which is invalid or not allowed; credentials belong under auth or headers_env"
             );
             return Err(location.invalid("headers", why));
         }
@@ -320,32 +347,42 @@ fn read_headers(
     Ok(headers)
 }
 
+/// Every reader of an incident can see plain headers and parameters in its curl commands.
+fn looks_secret(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    ["key", "token", "secret", "password", "auth"].iter().any(|part| name.contains(part))
+}
+
+fn read_secret(
+    key: &'static str,
+    variable: &str,
+    location: &Location<'_>,
+    environment: Environment<'_>,
+) -> Result<Secret, ConfigError> {
+    let problem = match environment(variable).filter(|value| !value.is_empty()) {
+        Some(value) if value.bytes().all(|byte| (b' '..=b'~').contains(&byte)) => {
+            return Ok(Secret::new(variable, value));
+        }
+        Some(_) => "contains a control or non-ASCII character",
+        None => "is not set; set it in the environment of this server",
+    };
+    Err(location.invalid(key, format!("names ${variable}, which {problem}")))
+}
+
 fn read_auth(
     auth: AuthTable,
     location: &Location<'_>,
     environment: Environment<'_>,
 ) -> Result<Auth, ConfigError> {
-    let secret = |variable: String| match environment(&variable).filter(|value| !value.is_empty()) {
-        Some(value) if value.bytes().all(|byte| (b' '..=b'~').contains(&byte)) => {
-            Ok(Secret::new(variable, value))
-        }
-        Some(_) => Err(location.invalid(
-            "auth",
-            format!("names ${variable}, which contains a control or non-ASCII character"),
-        )),
-        None => Err(location.invalid(
-            "auth",
-            format!(
-                "names ${variable}, which is not set; set it in the environment of this server"
-            ),
-        )),
-    };
+    let secret = |variable: String| read_secret("auth", &variable, location, environment);
     Ok(match auth {
         AuthTable::Basic(basic) => {
             Auth::Basic { user: basic.user, password: secret(basic.password_env)? }
         }
         AuthTable::BearerEnv(variable) => Auth::Bearer(secret(variable)?),
         AuthTable::ApiKeyEnv(variable) => Auth::ApiKey(secret(variable)?),
+        // Read by `OptionsReader`.
+        AuthTable::BearerFile(_) | AuthTable::Sigv4(_) => Auth::None,
     })
 }
 

@@ -9,8 +9,12 @@ use crate::{CompletionRequest, Offer, QueryRejection};
 use evidence::prometheus::{self, Endpoint};
 use evidence::promql;
 use evidence::query::{Ask, MAX_PIECES, Query};
-use evidence::reading::{Reading, Reason};
+use evidence::reading::{Data, Reading, Reason, Remark};
 use evidence::time::{Window, default_step, duration_text};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
+/// The characters to percent-encode in a label name.
+const LABEL: AsciiSet = NON_ALPHANUMERIC.remove(b'_').remove(b'.').remove(b'-').remove(b':');
 
 pub(super) struct PrometheusDriver;
 
@@ -26,7 +30,7 @@ impl SourceDriver for PrometheusDriver {
     fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
         let text = query.ask.text();
         if source.check_syntax {
-            check_syntax(text)?;
+            check_structure(text)?;
         } else if text.trim().is_empty() {
             return Err(QueryRejection::new(
                 "syntax",
@@ -126,26 +130,31 @@ impl SourceDriver for PrometheusDriver {
             _ => parse(Endpoint::Query, response),
         };
         prometheus::apply_query_context(&mut reading, query);
+        if reading.reason.is_none() {
+            reading.remarks.extend(warn_outside_window(query, &reading.data));
+            reading.remarks.extend(warn_unparsed(query.ask.text()));
+        }
         reading
     }
 
-    fn build_probe(&self) -> Request {
+    fn build_probe(&self, _source: &SourceConfig) -> Request {
+        Request::PostForm {
+            path: "/api/v1/query".to_owned(),
+            params: vec![("query".to_owned(), "1".to_owned())],
+        }
+    }
+
+    fn build_version_request(&self) -> Request {
         Request::Get { path: "/api/v1/status/buildinfo".to_owned(), params: Vec::new() }
     }
 
-    /// Some compatible servers have no build information endpoint.
-    fn build_fallback_probe(&self) -> Option<Request> {
-        Some(Request::Get {
-            path: "/api/v1/query".to_owned(),
-            params: vec![("query".to_owned(), "1".to_owned())],
-        })
+    /// VictoriaMetrics has the endpoint, but omits the Go version.
+    fn may_align_ranges(&self, version: HttpResponse<'_>) -> bool {
+        version.status != 404 && memchr::memmem::find(version.body, b"goVersion").is_none()
     }
 
     fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
-        // A server built from source reports an empty version.
-        let is_build_info = serde_json::from_slice::<serde_json::Value>(response.body)
-            .is_ok_and(|body| body.pointer("/data/version").is_some());
-        if is_build_info { None } else { parse(Endpoint::Query, response).reason }
+        parse(Endpoint::Query, response).reason
     }
 
     fn parse_version(&self, body: &[u8]) -> Option<String> {
@@ -190,8 +199,29 @@ fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
     prometheus::read(endpoint, response.status, response.media_type, response.body)
 }
 
-fn check_syntax(text: &str) -> Result<(), QueryRejection> {
-    promql::check(text).map_err(|error| {
+fn warn_unparsed(text: &str) -> Option<Remark> {
+    let cause = promql::check(text).err()?.message;
+    Some(Remark::warning(format!(
+        "The source accepted this query, but Inquest cannot parse it to check units and traps: {cause}"
+    )))
+}
+
+fn warn_outside_window(query: &Query, data: &Data) -> Option<Remark> {
+    let (Ask::PromqlRange { .. }, Data::Series { series }) = (&query.ask, data) else {
+        return None;
+    };
+    // Sources round timestamps.
+    let window = query.window.start.plus_secs(-1)..=query.window.end.plus_secs(1);
+    let mut ends = series.iter().flat_map(|one| [one.points.first(), one.points.last()]).flatten();
+    let at = ends.find(|point| !window.contains(&point.at))?.at.day_time();
+    Some(Remark::warning(format!(
+        "The source returned points outside the window, such as at {at} UTC."
+    )))
+}
+
+/// Everything beyond the structure is for the source to judge, because dialects differ.
+fn check_structure(text: &str) -> Result<(), QueryRejection> {
+    promql::check_structure(text).map_err(|error| {
         let position = error.position.map_or_else(String::new, |bytes| {
             format!("position {}", characters_before(text, bytes) + 1)
         });
@@ -205,14 +235,14 @@ fn check_syntax(text: &str) -> Result<(), QueryRejection> {
 }
 
 fn label_values_path(label: &str) -> Result<String, Reason> {
-    if !is_name(label) {
+    if !is_name(label) || label.contains('/') || label.chars().all(|char| char == '.') {
         return Err(reason(
             "bad_name",
             format!("\"{label}\" is not the name of a label"),
             "Complete the name first.",
         ));
     }
-    Ok(format!("/api/v1/label/{label}/values"))
+    Ok(format!("/api/v1/label/{}/values", utf8_percent_encode(label, &LABEL)))
 }
 
 /// `None` if `metric` is empty, which selects all series.
@@ -227,17 +257,24 @@ fn build_selector(metric: &str, matchers: &str) -> Result<Option<String>, Reason
             "Complete the name first.",
         ));
     }
-    Ok(Some(if matchers.is_empty() {
+    Ok(Some(if !is_identifier(metric) {
+        // A JSON string is also a valid PromQL string.
+        format!("{{__name__={},{matchers}}}", serde_json::Value::from(metric))
+    } else if matchers.is_empty() {
         metric.to_owned()
     } else {
         format!("{metric}{{{matchers}}}")
     }))
 }
 
-/// Whether `text` is a valid metric or label name, and therefore safe in a URL path.
+/// Since Prometheus 3, a name may contain any character.
 fn is_name(text: &str) -> bool {
-    text.len() <= 256
-        && text.starts_with(|char: char| char.is_ascii_alphabetic() || matches!(char, '_' | ':'))
+    text.len() <= 256 && !text.contains(char::is_control)
+}
+
+/// Whether a name can be written without quotes.
+fn is_identifier(text: &str) -> bool {
+    text.starts_with(|char: char| char.is_ascii_alphabetic() || matches!(char, '_' | ':'))
         && text.chars().all(|char| char.is_ascii_alphanumeric() || matches!(char, '_' | ':'))
 }
 

@@ -5,12 +5,15 @@ use crate::completion::{reason, unsupported};
 use crate::config::SourceConfig;
 use crate::fetch::Request;
 use crate::policy::split_window;
-use crate::{CompletionRequest, Offer, QueryRejection};
+use crate::{CompletionRequest, Offer, QueryRejection, esql};
 use evidence::dsl::{self, DslError};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
 use evidence::search::{self, Endpoint};
 use evidence::time::{Micros, Window};
+
+/// A pattern that matches nothing, because restricted credentials may not search all indices.
+const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
 
 pub(super) struct SearchDriver;
 
@@ -40,17 +43,37 @@ impl SourceDriver for SearchDriver {
     }
 
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
-        let endpoint =
-            if matches!(query.ask, Ask::Esql { .. }) { Endpoint::Esql } else { Endpoint::Search };
-        parse(endpoint, response)
+        match &query.ask {
+            Ask::Esql { text, .. } => {
+                let mut reading = parse(Endpoint::Esql, response);
+                esql::mark_truncation(&mut reading, esql::find_row_limit(text));
+                reading
+            }
+            Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } => {
+                let HttpResponse { status, media_type, body } = response;
+                search::read_with_time_field(Endpoint::Search, status, media_type, body, time_field)
+            }
+            Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => {
+                parse(Endpoint::Search, response)
+            }
+        }
     }
 
-    fn build_probe(&self) -> Request {
+    fn build_probe(&self, source: &SourceConfig) -> Request {
+        Request::PostJson {
+            path: search_path(&source.index).unwrap_or_else(|_| PROBE_WITHOUT_INDEX.to_owned()),
+            body: serde_json::json!({ "size": 0, "query": { "match_none": {} } }),
+        }
+    }
+
+    fn build_version_request(&self) -> Request {
         Request::Get { path: "/".to_owned(), params: Vec::new() }
     }
 
+    /// A search of zero shards still shows that the source answers.
     fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
-        parse(Endpoint::Root, response).reason
+        let reason = parse(Endpoint::Search, response).reason;
+        reason.filter(|reason| response.status != 200 || reason.code != "no_such_index")
     }
 
     fn parse_version(&self, body: &[u8]) -> Option<String> {
@@ -119,7 +142,11 @@ fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), Quer
 }
 
 /// Reuses the search path, so that the index name is validated and encoded the same way.
-fn field_caps_path(index: &str) -> Result<String, Reason> {
+pub(crate) fn field_caps_path(index: &str) -> Result<String, Reason> {
+    Ok(format!("{}_field_caps", search_path(index)?.trim_end_matches("_search")))
+}
+
+fn search_path(index: &str) -> Result<String, Reason> {
     let any = Ask::QueryString {
         index: index.to_owned(),
         text: "*".to_owned(),
@@ -134,5 +161,5 @@ fn field_caps_path(index: &str) -> Result<String, Reason> {
                 "Correct the index of this source in the configuration.",
             )
         })?;
-    Ok(format!("{}_field_caps", path.trim_end_matches("_search")))
+    Ok(path)
 }

@@ -1,0 +1,79 @@
+//! Source settings beyond [`SourceConfig`](super::SourceConfig).
+
+use super::Secret;
+use crate::QueryRejection;
+use crate::allow_list::AllowList;
+use evidence::query::Query;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::PathBuf;
+use url::Url;
+
+/// The options of each source in a configuration file, for [`crate::Sources::with_options`].
+#[derive(Clone, Debug, Default)]
+pub struct SourceOptionsMap(pub(super) BTreeMap<String, SourceOptions>);
+
+impl SourceOptionsMap {
+    pub(crate) fn get(&self, source: &str) -> SourceOptions {
+        self.0.get(source).cloned().unwrap_or_default()
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SourceOptions {
+    pub auth: Option<DynamicAuth>,
+    pub identity: Option<ClientIdentity>,
+    pub secret_headers: BTreeMap<String, Secret>,
+    pub proxy: Option<ProxyConfig>,
+    /// Extra URL parameters. An empty value suppresses a parameter that Inquest would add.
+    pub params: BTreeMap<String, String>,
+    /// The time limit that Prometheus is asked to enforce.
+    pub query_timeout_secs: Option<u64>,
+    /// Whether to send searches to `_msearch`.
+    pub msearch: bool,
+    pub allowed_indices: Option<AllowList>,
+    pub scrape_interval_secs: Option<u32>,
+}
+
+impl SourceOptions {
+    /// Applies the allow-list to every index that a query reads.
+    pub fn check_indices(&self, query: &Query) -> Result<(), QueryRejection> {
+        self.allowed_indices.as_ref().map_or(Ok(()), |list| list.check_query(&query.ask))
+    }
+}
+
+/// Credentials that can differ for each request.
+#[derive(Clone, Debug)]
+pub(crate) enum DynamicAuth {
+    BearerFile(PathBuf),
+    SigV4(Box<SigV4Config>),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct SigV4Config {
+    pub region: String,
+    pub service: String,
+    pub access_key: Secret,
+    pub secret_key: Secret,
+    pub session_token: Option<Secret>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ProxyConfig {
+    pub url: Url,
+    /// A user name and password.
+    pub login: Option<(String, Secret)>,
+}
+
+/// A PEM certificate chain and its private key.
+#[derive(Clone)]
+pub(crate) struct ClientIdentity {
+    pub cert_pem: Vec<u8>,
+    pub key_pem: Vec<u8>,
+}
+
+impl fmt::Debug for ClientIdentity {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("ClientIdentity").finish_non_exhaustive()
+    }
+}

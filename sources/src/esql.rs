@@ -1,0 +1,160 @@
+//! Finds the indices and the row limit of an ES|QL query. Errors describe the part that is not
+//! understood.
+
+use evidence::reading::Reading;
+
+const WHITESPACE: [char; 4] = [' ', '\t', '\r', '\n'];
+const DEFAULT_ROW_LIMIT: u64 = 1_000;
+const MAX_ROW_LIMIT: u64 = 10_000;
+
+type Result<T> = std::result::Result<T, &'static str>;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Token<'a> {
+    Word(&'a str),
+    /// The content of a string, still escaped.
+    Quoted(&'a str),
+    /// A name in backticks.
+    Identifier,
+    Symbol(char),
+}
+
+impl Token<'_> {
+    fn is_any(self, keywords: &[&str]) -> bool {
+        matches!(self, Self::Word(word) if keywords.iter().any(|keyword| word.eq_ignore_ascii_case(keyword)))
+    }
+
+    fn is_operator(self) -> bool {
+        self.is_any(&["is", "in", "not", "like", "rlike", "-", "<", "<="])
+            || matches!(self, Self::Word(word) if word.starts_with(['=', '!', '>', '+', '/', ':']))
+    }
+}
+
+/// The number of rows at which Elasticsearch cuts the result with its default settings.
+pub(crate) fn find_row_limit(text: &str) -> u64 {
+    let tokens = tokenize(text).unwrap_or_default();
+    let is_limit = |pair: &[Token<'_>]| matches!(pair, [Token::Symbol('|'), command] if command.is_any(&["limit"]));
+    if tokens.windows(2).any(is_limit) { MAX_ROW_LIMIT } else { DEFAULT_ROW_LIMIT }
+}
+
+/// Marks a result that reached the row limit, which the response itself does not say.
+pub(crate) fn mark_truncation(reading: &mut Reading, limit: u64) {
+    if reading.reason.is_none() && reading.data.counts().1 == limit {
+        reading.headline.unit = "rows or more".to_owned();
+        reading.truncated = Some(format!("at least {limit} rows matched; ES|QL stops there"));
+    }
+}
+
+/// Lists the index expressions of `FROM` or `TS`, then of each `JOIN` and `ENRICH`. An enrich policy
+/// appears as `.enrich-POLICY`.
+pub(crate) fn list_indices(text: &str) -> Result<Vec<String>> {
+    let tokens = tokenize(text)?;
+    let mut indices = match tokens.as_slice() {
+        [command, rest @ ..] if command.is_any(&["from", "ts"]) => vec![read_expression(rest)?],
+        [command, ..] if command.is_any(&["row", "show"]) => Vec::new(),
+        _ => return Err("a query that does not start with FROM, TS, ROW or SHOW"),
+    };
+    for start in 0..tokens.len() {
+        let Some([before, command, rest @ ..]) = tokens.get(start..) else { break };
+        let starts_command = match (before, rest.first()) {
+            (Token::Symbol('|'), _) => true,
+            // After a parenthesis, the word may be a field, as in `MAX(ts)`.
+            (Token::Symbol('('), Some(next)) => {
+                !matches!(next, Token::Symbol(',' | ')')) && !next.is_operator()
+            }
+            _ => false,
+        };
+        if command.is_any(&["join"]) && before.is_any(&["lookup", "left", "right", "full", "inner"])
+        {
+            indices.push(read_expression(rest)?);
+        } else if starts_command && command.is_any(&["enrich"]) {
+            indices.push(format!(".enrich-{}", read_expression(rest)?));
+        } else if starts_command && command.is_any(&["from", "ts", "promql"]) {
+            return Err("a subquery");
+        }
+    }
+    Ok(indices)
+}
+
+/// Reads comma-separated names up to the end of their clause.
+fn read_expression(mut tokens: &[Token<'_>]) -> Result<String> {
+    let mut names = Vec::new();
+    while let [Token::Word(name) | Token::Quoted(name), rest @ ..] = tokens {
+        names.push(*name);
+        match rest {
+            [Token::Symbol(','), more @ ..] => tokens = more,
+            [] | [Token::Symbol('|'), ..] => return Ok(names.join(",")),
+            [next, ..] if next.is_any(&["metadata", "on", "with"]) => return Ok(names.join(",")),
+            _ => break,
+        }
+    }
+    Err("this list of indices")
+}
+
+fn tokenize(text: &str) -> Result<Vec<Token<'_>>> {
+    let mut tokens = Vec::new();
+    let mut rest = skip_blanks(text)?;
+    while !rest.is_empty() {
+        let (token, after) = read_token(rest).ok_or("an unclosed quote")?;
+        tokens.push(token);
+        rest = skip_blanks(after)?;
+    }
+    Ok(tokens)
+}
+
+/// Skips whitespace and comments.
+fn skip_blanks(mut text: &str) -> Result<&str> {
+    loop {
+        text = text.trim_start_matches(WHITESPACE);
+        if text.starts_with("//") {
+            text = text.split_once(['\r', '\n']).map_or("", |(_, rest)| rest);
+        } else if let Some(comment) = text.strip_prefix("/*") {
+            // Where a nested comment ends depends on the rest of the query.
+            let is_flat = |(body, _): &(&str, &str)| !body.contains("/*") && !body.ends_with('/');
+            text =
+                comment.split_once("*/").filter(is_flat).ok_or("a nested or unclosed comment")?.1;
+        } else {
+            return Ok(text);
+        }
+    }
+}
+
+fn read_token(text: &str) -> Option<(Token<'_>, &str)> {
+    if let Some(string) = text.strip_prefix(r#"""""#) {
+        let end = string.find(r#"""""#)?;
+        // The content may end with up to two quotes.
+        let quotes =
+            string.get(end + 3..)?.bytes().take(2).take_while(|byte| *byte == b'"').count();
+        let (content, rest) = string.split_at(end + quotes);
+        return Some((Token::Quoted(content), rest.get(3..)?));
+    }
+    let mut chars = text.chars();
+    match chars.next()? {
+        '"' => read_string(chars.as_str()),
+        '`' => Some((Token::Identifier, chars.as_str().split_once('`')?.1)),
+        symbol @ ('|' | '(' | ')' | ',') => Some((Token::Symbol(symbol), chars.as_str())),
+        _ => {
+            let ends_word = |(at, char): &(usize, char)| {
+                WHITESPACE.contains(char)
+                    || "|(),\"`".contains(*char)
+                    || matches!(text.get(*at..at + 2), Some("//" | "/*"))
+            };
+            let (word, rest) = text.split_at(
+                text.char_indices().skip(1).find(ends_word).map_or(text.len(), |(at, _)| at),
+            );
+            Some((Token::Word(word), rest))
+        }
+    }
+}
+
+/// `text` starts after the opening quote.
+fn read_string(text: &str) -> Option<(Token<'_>, &str)> {
+    let mut chars = text.char_indices();
+    loop {
+        match chars.next()? {
+            (at, '"') => return Some((Token::Quoted(text.get(..at)?), chars.as_str())),
+            (_, '\\') => drop(chars.next()),
+            _ => {}
+        }
+    }
+}

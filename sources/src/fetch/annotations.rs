@@ -1,0 +1,81 @@
+//! Facts about a response that are not in its body.
+
+use super::credentials::SentSecrets;
+use super::header_text;
+use evidence::reading::{Reading, Remark};
+use evidence::time::duration_text;
+use reqwest::header::{HeaderMap, RETRY_AFTER, WARNING};
+use std::time::SystemTime;
+
+const DEFAULT_LIMIT_WARNING: &str = "No limit defined, adding default limit of [";
+/// Elasticsearch 7 adds this to every response.
+const SECURITY_WARNING: &str = "Elasticsearch built-in security features are not enabled";
+
+#[derive(Debug, Default)]
+pub(crate) struct Annotations {
+    warnings: Vec<String>,
+    retry_after_secs: Option<u32>,
+    /// Describes data that the query could not have matched.
+    pub missing: Option<String>,
+}
+
+impl Annotations {
+    pub(super) fn from_headers(
+        headers: &HeaderMap,
+        date: Option<SystemTime>,
+        secrets: &SentSecrets,
+    ) -> Self {
+        let values = headers.get_all(WARNING).iter().filter_map(|value| value.to_str().ok());
+        let warnings =
+            values.flat_map(parse_warnings).filter(|text| !text.starts_with(SECURITY_WARNING));
+        Self {
+            warnings: warnings.map(|text| secrets.redact_header(&text)).collect(),
+            retry_after_secs: parse_delay(&header_text(headers, RETRY_AFTER.as_str()), date),
+            missing: None,
+        }
+    }
+
+    pub fn apply(&self, reading: &mut Reading) {
+        for text in &self.warnings {
+            match text
+                .strip_prefix(DEFAULT_LIMIT_WARNING)
+                .and_then(|rest| rest.trim_end_matches(']').parse().ok())
+            {
+                Some(limit) => crate::esql::mark_truncation(reading, limit),
+                None => reading.remarks.push(Remark::warning(text)),
+            }
+        }
+        match (&mut reading.reason, self.retry_after_secs) {
+            (Some(reason), Some(secs @ 1..)) => {
+                reason.todo =
+                    format!("The source asks you to wait {} before retrying.", duration_text(secs));
+            }
+            (Some(_), _) => {}
+            (None, _) => reading.missing.extend(self.missing.clone()),
+        }
+    }
+}
+
+/// `Retry-After` is a number of seconds or a date.
+fn parse_delay(text: &str, now: Option<SystemTime>) -> Option<u32> {
+    text.parse().ok().or_else(|| {
+        let delay = httpdate::parse_http_date(text).ok()?.duration_since(now?).ok()?;
+        u32::try_from(delay.as_secs()).ok()
+    })
+}
+
+/// Extracts the texts from `299 agent "text" "date", 299 agent "text"`.
+fn parse_warnings(header: &str) -> Vec<String> {
+    let mut texts = Vec::new();
+    let mut chars = header.chars();
+    while chars.any(|char| char == '"') {
+        let mut text = String::new();
+        while let Some(char) = chars.next().filter(|char| *char != '"') {
+            text.extend(if char == '\\' { chars.next() } else { Some(char) });
+        }
+        if httpdate::parse_http_date(&text).is_err() {
+            texts.push(text);
+        }
+    }
+    texts
+}

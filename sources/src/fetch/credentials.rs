@@ -1,0 +1,157 @@
+//! Adds credentials to a request, and removes them from a response that repeats them.
+
+use crate::config::options::{DynamicAuth, SigV4Config, SourceOptions};
+use crate::config::{Auth, Secret};
+use aws_credential_types::Credentials;
+use aws_sigv4::http_request::{
+    PayloadChecksumKind, SignableBody, SignableRequest, SigningSettings, sign,
+};
+use aws_sigv4::sign::v4::SigningParams;
+use base64::prelude::{BASE64_STANDARD, Engine};
+use evidence::time::Micros;
+use memchr::memmem;
+use reqwest::Request;
+use reqwest::header::{HeaderName, HeaderValue};
+use std::error::Error;
+use std::path::Path;
+use std::time::{Duration, UNIX_EPOCH};
+
+type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
+
+const PLACEHOLDER: &[u8] = b"[redacted]";
+
+/// The credentials of one request, in the form in which they were sent.
+#[derive(Default)]
+pub(super) struct SentSecrets(Vec<String>);
+
+pub(super) async fn authenticate(
+    request: &mut Request,
+    auth: &Auth,
+    options: &SourceOptions,
+    now: Micros,
+) -> Result<SentSecrets> {
+    let mut sent = SentSecrets::default();
+    for (name, secret) in &options.secret_headers {
+        sent.set_header(request, name, secret.reveal())?;
+    }
+    let authorization = match (&options.auth, auth) {
+        (Some(DynamicAuth::BearerFile(path)), _) => {
+            Some(format!("Bearer {}", read_token(path).await?))
+        }
+        (_, Auth::Basic { user, password }) => {
+            Some(format!("Basic {}", encode_login(user, password)))
+        }
+        (_, Auth::Bearer(token)) => Some(format!("Bearer {}", token.reveal())),
+        (_, Auth::ApiKey(key)) => Some(format!("ApiKey {}", key.reveal())),
+        (_, Auth::None) => None,
+    };
+    if let Some(value) = authorization {
+        sent.set_header(request, "authorization", &value)?;
+    }
+    if let Some(DynamicAuth::SigV4(config)) = &options.auth {
+        sign_request(request, config, now)?;
+        sent.0.extend(config.session_token.iter().map(|token| token.reveal().to_owned()));
+    }
+    let proxy_login = options.proxy.iter().filter_map(|proxy| proxy.login.as_ref());
+    sent.0.extend(proxy_login.map(|(user, password)| encode_login(user, password)));
+    Ok(sent)
+}
+
+impl SentSecrets {
+    fn set_header(&mut self, request: &mut Request, name: &str, value: &str) -> Result<()> {
+        insert_sensitive(request, name, value)?;
+        // A server may repeat the credential without its scheme.
+        self.0.push(value.split_once(' ').map_or(value, |(_, credential)| credential).to_owned());
+        Ok(())
+    }
+
+    /// Replaces each secret. In a successful response, a short one is more likely to be data.
+    pub fn redact(&self, body: &mut Vec<u8>, is_success: bool) {
+        let min_length = if is_success { 16 } else { 4 };
+        for secret in self.0.iter().filter(|secret| secret.len() >= min_length) {
+            replace_all(body, secret);
+            // Some JSON encoders escape slashes.
+            if secret.contains('/') {
+                replace_all(body, &secret.replace('/', "\\/"));
+            }
+        }
+    }
+
+    pub fn redact_header(&self, text: &str) -> String {
+        let mut bytes = text.as_bytes().to_vec();
+        self.redact(&mut bytes, false);
+        String::from_utf8_lossy(&bytes).into_owned()
+    }
+}
+
+fn replace_all(body: &mut Vec<u8>, secret: &str) {
+    let (mut redacted, mut copied) = (Vec::new(), 0);
+    for start in memmem::find_iter(body, secret) {
+        redacted.extend_from_slice(body.get(copied..start).unwrap_or_default());
+        redacted.extend_from_slice(PLACEHOLDER);
+        copied = start + secret.len();
+    }
+    body.splice(..copied, redacted);
+}
+
+fn insert_sensitive(request: &mut Request, name: &str, value: &str) -> Result<()> {
+    let mut value = HeaderValue::from_str(value)?;
+    value.set_sensitive(true);
+    request.headers_mut().insert(HeaderName::from_bytes(name.as_bytes())?, value);
+    Ok(())
+}
+
+fn encode_login(user: &str, password: &Secret) -> String {
+    BASE64_STANDARD.encode(format!("{user}:{}", password.reveal()))
+}
+
+/// Reads the file for every request, so that a rotated token applies at once.
+async fn read_token(path: &Path) -> Result<String> {
+    let text = tokio::fs::read_to_string(path)
+        .await
+        .map_err(|error| format!("bearer_file cannot be read: {error}"))?;
+    let token = text.trim_start_matches('\u{feff}').trim();
+    if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return Err("bearer_file must contain one token of printable ASCII".into());
+    }
+    Ok(token.to_owned())
+}
+
+fn sign_request(request: &mut Request, config: &SigV4Config, now: Micros) -> Result<()> {
+    // AWS services disagree on whether `+` in a query string is a space.
+    let query = request.url().query().map(|query| query.replace('+', "%20"));
+    request.url_mut().set_query(query.as_deref());
+    let token = config.session_token.as_ref().map(|token| token.reveal().to_owned());
+    let identity = Credentials::new(
+        config.access_key.reveal(),
+        config.secret_key.reveal(),
+        token,
+        None,
+        "inquest",
+    )
+    .into();
+    let mut settings = SigningSettings::default();
+    // OpenSearch Serverless requires this header.
+    settings.payload_checksum_kind = PayloadChecksumKind::XAmzSha256;
+    let params = SigningParams::builder()
+        .identity(&identity)
+        .region(&config.region)
+        .name(&config.service)
+        .time(UNIX_EPOCH + Duration::from_secs(u64::try_from(now.secs())?))
+        .settings(settings)
+        .build()?;
+    let headers = request.headers().iter().filter(|(_, value)| !value.is_sensitive());
+    let headers = headers.filter_map(|(name, value)| Some((name.as_str(), value.to_str().ok()?)));
+    let body = request.body().and_then(reqwest::Body::as_bytes).unwrap_or_default();
+    let signable = SignableRequest::new(
+        request.method().as_str(),
+        request.url().as_str(),
+        headers,
+        SignableBody::Bytes(body),
+    )?;
+    let (instructions, _) = sign(signable, &params.into())?.into_parts();
+    for (name, value) in instructions.headers() {
+        insert_sensitive(request, name, value)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,105 @@
+//! Detects indices that lack a search's time field. A range on an unmapped field matches nothing
+//! and raises no error.
+
+use crate::drivers::field_caps_path;
+use crate::fetch::Request;
+use crate::{Target, esql};
+use evidence::query::{Ask, Query};
+use evidence::reading::{Reading, Reason};
+use serde::Deserialize;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+const CACHE_TTL: Duration = Duration::from_secs(60);
+const MAX_NAMED_INDICES: usize = 3;
+
+/// When each pair of index expression and field was last found to be mapped everywhere.
+#[derive(Default)]
+pub(crate) struct VerifiedFields(Mutex<HashMap<(String, String), Instant>>);
+
+impl VerifiedFields {
+    fn lock(&self) -> MutexGuard<'_, HashMap<(String, String), Instant>> {
+        let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        entries.retain(|_, at| at.elapsed() < CACHE_TTL);
+        entries
+    }
+}
+
+#[derive(Deserialize)]
+struct FieldCaps {
+    indices: Vec<String>,
+    /// By field name, then by type.
+    fields: BTreeMap<String, BTreeMap<String, Capability>>,
+}
+
+#[derive(Deserialize)]
+struct Capability {
+    /// Absent if the type applies to all indices.
+    indices: Option<Vec<String>>,
+}
+
+impl FieldCaps {
+    fn list_unmapped(&self, field: &str) -> &[String] {
+        match self.fields.get(field).map(|types| types.get("unmapped")) {
+            Some(None) => &[],
+            Some(Some(Capability { indices: Some(indices) })) => indices,
+            _ => &self.indices,
+        }
+    }
+}
+
+/// Describes the indices that the window filtered out entirely. The caller must hold a permit.
+pub(crate) async fn describe_gap(target: &Target, query: &Query) -> Option<String> {
+    let (index, field) = match &query.ask {
+        Ask::QueryDsl { index, time_field, .. } | Ask::QueryString { index, time_field, .. } => {
+            (index.clone(), time_field)
+        }
+        Ask::Esql { text, time_field } => {
+            (esql::list_indices(text).ok()?.into_iter().next()?, time_field)
+        }
+        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => return None,
+    };
+    let caps = find_incomplete_mapping(target, &index, field).await?;
+    let unmapped = caps.list_unmapped(field);
+    let names = match unmapped.split_at_checked(MAX_NAMED_INDICES) {
+        Some((named, more @ [_, ..])) => format!("{} and {} more", named.join(", "), more.len()),
+        _ => unmapped.join(", "),
+    };
+    (!unmapped.is_empty()).then(|| {
+        format!("the time field {field} does not exist in {names}, so nothing there can match")
+    })
+}
+
+/// Explains why no search with the source's default index and time field can match.
+pub(crate) async fn check_defaults(target: &Target) -> Option<Reason> {
+    let (index, field) = (&target.config.index, &target.config.time_field);
+    let caps = find_incomplete_mapping(target, index, field).await?;
+    let (code, what, key) = if caps.indices.is_empty() {
+        ("no_such_index", format!("no readable index matches {index}"), "index")
+    } else if caps.list_unmapped(field).len() == caps.indices.len() {
+        ("no_time_field", format!("the time field {field} does not exist in {index}"), "time_field")
+    } else {
+        return None;
+    };
+    Reading::failed(code, what, "", format!("Correct {key} in the source's configuration.")).reason
+}
+
+/// `None` if every index has the field, or if the source cannot be asked.
+async fn find_incomplete_mapping(target: &Target, index: &str, field: &str) -> Option<FieldCaps> {
+    let key = (index.to_owned(), field.to_owned());
+    let is_verified = target.time_fields.lock().contains_key(&key);
+    if field.is_empty() || is_verified || target.config.policy.stressed {
+        return None;
+    }
+    let params = [("fields", field), ("include_unmapped", "true")]
+        .map(|(name, value)| (name.to_owned(), value.to_owned()));
+    let request = Request::Get { path: field_caps_path(index).ok()?, params: params.into() };
+    let fetched = target.fetcher.as_ref()?.fetch(&request).await;
+    let caps: FieldCaps = serde_json::from_slice(&fetched.body).ok()?;
+    if caps.fields.contains_key(field) && caps.list_unmapped(field).is_empty() {
+        target.time_fields.lock().insert(key, Instant::now());
+        return None;
+    }
+    Some(caps)
+}
