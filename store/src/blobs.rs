@@ -1,15 +1,18 @@
 //! Blob storage for the bodies of evidence: responses, files and images.
 //!
 //! A blob must be durable before an event refers to it, and an aborted write must leave nothing
-//! behind. Each blob is therefore written to a temporary file, renamed, and then synced along with
-//! its directory.
+//! behind.
 //!
 //! Ledgers never share blobs, so a redaction affects only one incident.
 
+mod digests;
 mod files;
+mod shared;
 mod writer;
 
 pub use files::FileBlobStore;
+pub use shared::S3Config;
+pub(crate) use shared::open_shared;
 pub use writer::BlobWriter;
 
 #[doc(hidden)]
@@ -19,9 +22,11 @@ use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
 use ledger::event::{BodyRef, Event};
 use ledger::id::{BodyId, LedgerId};
+use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use uuid::Uuid;
 
 /// The default limit on a blob's uncompressed size.
 pub const DEFAULT_LIMIT_BYTES: u64 = 32 * 1024 * 1024;
@@ -64,10 +69,11 @@ pub trait BlobStore: Send + Sync {
     /// Deletes a blob and its salt. Succeeds if it does not exist.
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError>;
 
-    /// Deletes unreferenced and unfinished blobs, and returns the number of files deleted.
+    /// Deletes unreferenced and unfinished blobs, and returns the number of files or uploads deleted.
     ///
-    /// Blobs started after this store was created are spared, since their events may still follow.
-    /// A sweep can therefore run alongside requests, but only in the process that writes blobs.
+    /// Recent blobs are spared, since their events may still follow. For files, these are the ones
+    /// started after this store was created, so only the process that writes blobs may sweep.
+    /// Shared stores spare the last 24 hours, so any server may.
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError>;
 }
 
@@ -80,7 +86,17 @@ pub struct BlobIdentity {
     pub salt: [u8; 32],
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+impl BlobIdentity {
+    fn generate() -> Result<Self, BlobError> {
+        let mut salt = [0; 32];
+        getrandom::fill(&mut salt).map_err(BlobError::Random)?;
+        Ok(Self { body: new_id(), salt })
+    }
+}
+
+/// Stored as JSON. Redaction deletes it too, because without the salt nobody can test guesses
+/// against the ledger's digest.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BlobMetadata {
     /// The hex SHA-256 of the uncompressed content. Deleted along with the blob.
     pub sha256: String,
@@ -92,6 +108,18 @@ pub struct BlobMetadata {
     pub cut: bool,
     /// The hex salt of the ledger's digest. Expose it only in bundles, together with the content.
     pub salt: String,
+}
+
+impl BlobMetadata {
+    fn to_json(&self) -> String {
+        serde_json::json!(self).to_string()
+    }
+
+    fn from_json(body: &BodyId, json: &[u8]) -> Result<Self, BlobError> {
+        serde_json::from_slice(json).map_err(|error| {
+            digests::damaged(body, format!("its metadata cannot be read ({error})"))
+        })
+    }
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -107,7 +135,7 @@ pub enum BlobError {
     #[error("\"{0}\" is not a valid ledger or body ID")]
     NotAnId(String),
     /// The blob was never written, or was swept or redacted.
-    #[error("body {body} is missing from the data folder")]
+    #[error("body {body} is missing from the evidence store")]
     Missing { body: BodyId },
     #[error("body {body} is damaged: {what}; restore it from a backup")]
     Damaged { body: BodyId, what: String },
@@ -130,4 +158,27 @@ pub fn redacted_blobs(event: &Event) -> &[BodyId] {
         Event::TextRedacted { bodies, .. } => bodies,
         _ => &[],
     }
+}
+
+/// Validates an ID for use in a path. IDs can come from untrusted URLs.
+fn check_id(id: &str) -> Result<&str, BlobError> {
+    let is_valid = (1..=64).contains(&id.len())
+        && id
+            .bytes()
+            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
+    if is_valid { Ok(id) } else { Err(BlobError::NotAnId(id.chars().take(64).collect())) }
+}
+
+fn new_id() -> BodyId {
+    BodyId(Uuid::now_v7().to_string())
+}
+
+fn io_error(attempted: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BlobError {
+    move |source| BlobError::Io { attempted, path: path.to_owned(), source }
+}
+
+async fn run_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, BlobError> + Send + 'static,
+) -> Result<T, BlobError> {
+    tokio::task::spawn_blocking(work).await.unwrap_or(Err(BlobError::GivenUp))
 }

@@ -52,6 +52,11 @@ impl StoreError {
     pub(super) fn database(attempted: &'static str) -> impl FnOnce(sqlx::Error) -> Self {
         move |source| Self::Database { attempted, source }
     }
+
+    /// An unusable setting.
+    pub(super) fn invalid(attempted: &'static str, why: impl Into<String>) -> Self {
+        Self::Database { attempted, source: sqlx::Error::InvalidArgument(why.into()) }
+    }
 }
 
 /// `SQLITE_FULL`, `SQLITE_IOERR_SHMSIZE` and PostgreSQL's `disk_full`.
@@ -60,7 +65,7 @@ const DISK_FULL_CODES: [&str; 3] = ["13", "4874", "53100"];
 /// Whether any cause of `error` is a lack of disk space, reported by the database or by the file
 /// system.
 pub fn is_disk_full(error: &dyn Error) -> bool {
-    std::iter::successors(error.source(), |&cause| cause.source()).any(|cause| {
+    list_causes(error).any(|cause| {
         if let Some(sqlx::Error::Database(error)) = cause.downcast_ref() {
             return error.code().is_some_and(|code| DISK_FULL_CODES.contains(&&*code));
         }
@@ -68,5 +73,36 @@ pub fn is_disk_full(error: &dyn Error) -> bool {
             cause.downcast_ref().map(io::Error::kind),
             Some(io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
         )
+    })
+}
+
+/// Prefixes of SQLSTATE codes: connection failures, shutdowns and cancellations, a read-only
+/// server, a timed-out transaction, and a lack of memory or connections.
+const OUTAGE_CODES: [&str; 6] = ["08", "57", "25006", "25P03", "53200", "53300"];
+
+/// Whether `error` is caused by a database or bucket that is unreachable, overloaded or read-only.
+/// A write that fails this way may still have been committed.
+pub fn is_unavailable(error: &dyn Error) -> bool {
+    list_causes(error).any(|cause| match cause.downcast_ref() {
+        Some(
+            sqlx::Error::Io(_)
+            | sqlx::Error::Tls(_)
+            | sqlx::Error::PoolTimedOut
+            | sqlx::Error::PoolClosed,
+        ) => true,
+        Some(sqlx::Error::Database(error)) => error
+            .try_downcast_ref::<sqlx::postgres::PgDatabaseError>()
+            .is_some_and(|error| OUTAGE_CODES.iter().any(|code| error.code().starts_with(code))),
+        _ => matches!(cause.downcast_ref(), Some(object_store::Error::Generic { .. })),
+    })
+}
+
+/// Includes the error inside an [`io::Error`], which `source` skips.
+fn list_causes(error: &dyn Error) -> impl Iterator<Item = &(dyn Error + 'static)> {
+    std::iter::successors(error.source(), |&cause| {
+        match cause.downcast_ref().and_then(io::Error::get_ref) {
+            Some(inner) => Some(inner as &(dyn Error + 'static)),
+            None => cause.source(),
+        }
     })
 }

@@ -1,4 +1,5 @@
-//! Persistence: events in SQLite or Postgres, accounts in SQLite, and blobs in files.
+//! Persistence: events and accounts in SQLite or Postgres, and blobs in files, Postgres or S3.
+//! [`Storage`] opens all of them.
 //!
 //! Each append is one durable transaction. The expected sequence number detects concurrent writes,
 //! and the command ID makes retries idempotent. All SQL lives in this crate.
@@ -8,6 +9,7 @@ pub mod bundle;
 pub mod chunks;
 mod compat;
 mod error;
+mod events;
 mod folder;
 pub mod links;
 mod migrations;
@@ -15,15 +17,20 @@ pub mod people;
 mod postgres;
 mod revocation;
 mod rows;
+mod search;
+mod sql;
 mod sqlite;
+mod storage;
 pub mod tokens;
 
-pub use error::StoreError;
-pub use error::is_disk_full;
+pub use blobs::S3Config;
+pub use error::{StoreError, is_disk_full, is_unavailable};
 pub use folder::{DataFolder, WriterLock};
 pub use people::People;
-pub use postgres::PostgresStore;
+pub use postgres::{EVENTS_CHANNEL, PostgresStore};
+pub use search::SearchScope;
 pub use sqlite::SqliteStore;
+pub use storage::{Location, Storage};
 
 #[doc(hidden)]
 pub use crate::compat::root::*;
@@ -54,7 +61,8 @@ pub trait Ledgers: Send + Sync {
     /// Appends one command's records atomically. They are durable once `Written` is returned.
     ///
     /// The records must directly follow `expected_seq` and chain to that event's hash. A known
-    /// command ID returns `Repeated`, regardless of the other arguments.
+    /// command ID returns `Repeated`, regardless of the other arguments, so an append whose
+    /// outcome is unknown is safe to repeat.
     async fn append(
         &self,
         ledger: &LedgerId,
@@ -92,8 +100,20 @@ pub trait Ledgers: Send + Sync {
         self.data_version().await.map(drop)
     }
 
-    /// Finds texts that contain all `words` as case-insensitive substrings.
+    /// Finds texts that contain all `words` as case-insensitive substrings. Finds nothing unless
+    /// one word has at least three characters.
     async fn search(&self, words: &[String], limit: u32) -> Result<Vec<SearchHit>, StoreError>;
+
+    /// Like [`search`](Ledgers::search). Matches outside `scope` do not count towards `limit`.
+    async fn search_in(
+        &self,
+        words: &[String],
+        scope: &SearchScope,
+        limit: u32,
+    ) -> Result<Vec<SearchHit>, StoreError> {
+        let hits = self.search(words, u32::MAX).await?.into_iter();
+        Ok(hits.filter(|hit| scope.contains(&hit.ledger)).take(limit as usize).collect())
+    }
 
     /// Rebuilds a ledger's search index and returns the number of rows that were wrong.
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError>;

@@ -1,6 +1,7 @@
 //! Join links, guests and upload tokens.
 
 use super::{People, StoreError};
+use crate::sql::sql;
 use evidence::time::Micros;
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
@@ -49,7 +50,7 @@ pub struct UploadRow {
     pub expires_at: Micros,
 }
 
-type LinkColumns = (String, String, String, String, String, i64, u32);
+type LinkColumns = (String, String, String, String, String, i64, i64);
 
 impl People {
     pub async fn add_link(
@@ -61,16 +62,20 @@ impl People {
         made_by: &ActorId,
         expires_at: Micros,
     ) -> Result<(), StoreError> {
-        sqlx::query("insert into links (link_id, secret_sha256, ledger_id, role, made_by, expires_at_us) values ($1, $2, $3, $4, $5, $6)")
-            .bind(link)
-            .bind(secret_sha256.as_slice())
-            .bind(&ledger.0)
-            .bind(role_column(role))
-            .bind(&made_by.0)
-            .bind(expires_at.0)
-            .execute(&self.writer)
-            .await
-            .map_err(StoreError::database("store a join link"))?;
+        sql(
+            "store a join link",
+            "insert into links \
+             (link_id, secret_sha256, ledger_id, role, made_by, expires_at_us) \
+             values ($1, $2, $3, $4, $5, $6)",
+        )
+        .bind(link)
+        .bind(secret_sha256)
+        .bind(&ledger.0)
+        .bind(role_column(role))
+        .bind(&made_by.0)
+        .bind(expires_at.0)
+        .execute(&self.database)
+        .await?;
         Ok(())
     }
 
@@ -79,85 +84,80 @@ impl People {
         &self,
         secret_sha256: &[u8; 32],
     ) -> Result<Option<LinkRow>, StoreError> {
-        let found: Option<LinkColumns> = sqlx::query_as(
+        let found: Option<LinkColumns> = sql(
+            "look up a join link",
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
              from links k join ledgers l on l.ledger_id = k.ledger_id where k.secret_sha256 = $1",
         )
-        .bind(secret_sha256.as_slice())
-        .fetch_optional(&self.reader)
-        .await
-        .map_err(StoreError::database("look up a join link"))?;
+        .bind(secret_sha256)
+        .fetch_optional(&self.database)
+        .await?;
         found.map(to_link).transpose()
     }
 
     /// Includes expired links.
     pub async fn find_link(&self, link: &str) -> Result<Option<LinkRow>, StoreError> {
-        let found: Option<LinkColumns> = sqlx::query_as(
+        let found: Option<LinkColumns> = sql(
+            "look up a join link",
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
              from links k join ledgers l on l.ledger_id = k.ledger_id where k.link_id = $1",
         )
         .bind(link)
-        .fetch_optional(&self.reader)
-        .await
-        .map_err(StoreError::database("look up a join link"))?;
+        .fetch_optional(&self.database)
+        .await?;
         found.map(to_link).transpose()
     }
 
     /// Lists a ledger's links, newest first, including expired ones.
     pub async fn list_links(&self, ledger: &LedgerId) -> Result<Vec<LinkRow>, StoreError> {
-        let found: Vec<LinkColumns> = sqlx::query_as(
+        let found: Vec<LinkColumns> = sql(
+            "list the join links",
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
-             from links k join ledgers l on l.ledger_id = k.ledger_id where k.ledger_id = $1 order by k.link_id desc",
+             from links k join ledgers l on l.ledger_id = k.ledger_id where k.ledger_id = $1 \
+             order by k.link_id desc",
         )
         .bind(&ledger.0)
-        .fetch_all(&self.reader)
-        .await
-        .map_err(StoreError::database("list the join links"))?;
+        .fetch_all(&self.database)
+        .await?;
         found.into_iter().map(to_link).collect()
     }
 
     /// Lists the names of a link's guests in the order they joined.
     pub async fn list_guest_names(&self, link: &str) -> Result<Vec<String>, StoreError> {
-        sqlx::query_scalar("select name from guests where link_id = $1 order by created_at_us")
-            .bind(link)
-            .fetch_all(&self.reader)
-            .await
-            .map_err(StoreError::database("list the guests of a join link"))
+        let found = sql(
+            "list the guests of a join link",
+            "select name from guests where link_id = $1 order by created_at_us",
+        )
+        .bind(link)
+        .fetch_all(&self.database)
+        .await?;
+        Ok(found.into_iter().map(|(name,)| name).collect())
     }
 
     /// Also increments the link's use count.
     pub async fn add_guest(&self, guest: &Guest) -> Result<(), StoreError> {
-        let attempted = "add a guest";
-        let mut transaction = self
-            .writer
-            .begin_with("begin immediate")
-            .await
-            .map_err(StoreError::database(attempted))?;
-        sqlx::query(
+        let insert = sql(
+            "add a guest",
             "insert into guests (actor_id, name, link_id, created_at_us) values ($1, $2, $3, $4)",
         )
         .bind(&guest.actor.0)
         .bind(&guest.name)
         .bind(&guest.link)
-        .bind(guest.created_at.0)
-        .execute(&mut *transaction)
-        .await
-        .map_err(StoreError::database(attempted))?;
-        sqlx::query("update links set uses = uses + 1 where link_id = $1")
-            .bind(&guest.link)
-            .execute(&mut *transaction)
-            .await
-            .map_err(StoreError::database(attempted))?;
-        transaction.commit().await.map_err(StoreError::database(attempted))
+        .bind(guest.created_at);
+        let count =
+            sql("count a link's use", "update links set uses = uses + 1 where link_id = $1")
+                .bind(&guest.link);
+        self.database.begin(&guest.link).await?.commit_with(vec![insert, count]).await
     }
 
     pub async fn find_guest(&self, actor: &ActorId) -> Result<Option<Guest>, StoreError> {
-        let found: Option<(String, String, i64)> =
-            sqlx::query_as("select name, link_id, created_at_us from guests where actor_id = $1")
-                .bind(&actor.0)
-                .fetch_optional(&self.reader)
-                .await
-                .map_err(StoreError::database("look up a guest"))?;
+        let found: Option<(String, String, i64)> = sql(
+            "look up a guest",
+            "select name, link_id, created_at_us from guests where actor_id = $1",
+        )
+        .bind(&actor.0)
+        .fetch_optional(&self.database)
+        .await?;
         let to_guest = |(name, link, created_at_us)| Guest {
             actor: actor.clone(),
             name,
@@ -168,15 +168,18 @@ impl People {
     }
 
     pub async fn add_upload(&self, upload: &UploadRow) -> Result<(), StoreError> {
-        sqlx::query("insert into uploads (token_sha256, ledger_id, stream, made_by, expires_at_us) values ($1, $2, $3, $4, $5)")
-            .bind(upload.token_sha256.as_slice())
-            .bind(&upload.ledger.0)
-            .bind(&upload.stream.0)
-            .bind(&upload.made_by.0)
-            .bind(upload.expires_at.0)
-            .execute(&self.writer)
-            .await
-            .map_err(StoreError::database("store an upload token"))?;
+        sql(
+            "store an upload token",
+            "insert into uploads (token_sha256, ledger_id, stream, made_by, expires_at_us) \
+             values ($1, $2, $3, $4, $5)",
+        )
+        .bind(upload.token_sha256)
+        .bind(&upload.ledger.0)
+        .bind(&upload.stream.0)
+        .bind(&upload.made_by.0)
+        .bind(upload.expires_at.0)
+        .execute(&self.database)
+        .await?;
         Ok(())
     }
 
@@ -187,16 +190,16 @@ impl People {
         stream: &StreamKey,
         now: Micros,
     ) -> Result<u64, StoreError> {
-        let removed = sqlx::query(
+        let removed = sql(
+            "revoke upload tokens",
             "delete from uploads where ledger_id = $1 and stream = $2 and expires_at_us > $3",
         )
         .bind(&ledger.0)
         .bind(&stream.0)
         .bind(now.0)
-        .execute(&self.writer)
-        .await
-        .map_err(StoreError::database("revoke upload tokens"))?;
-        Ok(removed.rows_affected())
+        .execute(&self.database)
+        .await?;
+        Ok(removed)
     }
 
     /// Includes expired tokens.
@@ -204,13 +207,14 @@ impl People {
         &self,
         token_sha256: &[u8; 32],
     ) -> Result<Option<UploadRow>, StoreError> {
-        let found: Option<(String, String, String, i64)> = sqlx::query_as(
-            "select ledger_id, stream, made_by, expires_at_us from uploads where token_sha256 = $1",
+        let found: Option<(String, String, String, i64)> = sql(
+            "look up an upload token",
+            "select ledger_id, stream, made_by, expires_at_us from uploads \
+             where token_sha256 = $1",
         )
-        .bind(token_sha256.as_slice())
-        .fetch_optional(&self.reader)
-        .await
-        .map_err(StoreError::database("look up an upload token"))?;
+        .bind(token_sha256)
+        .fetch_optional(&self.database)
+        .await?;
         Ok(found.map(|(ledger, stream, made_by, expires_at_us)| UploadRow {
             token_sha256: *token_sha256,
             ledger: LedgerId(ledger),
@@ -232,6 +236,7 @@ fn to_link(
         "reader" => Role::Reader,
         other => return Err(damaged(format!("\"{other}\" is not a role"))),
     };
+    let uses = u32::try_from(uses).map_err(|error| damaged(error.to_string()))?;
     let (ledger, slug, made_by, expires_at) =
         (LedgerId(ledger), Slug(slug), ActorId(made_by), Micros(expires_at_us));
     Ok(LinkRow { link, ledger, slug, role, made_by, expires_at, uses })

@@ -1,46 +1,53 @@
-//! Embedded migrations. Add each new one to both lists, with the same number and name.
+//! Embedded migrations. Each has one file per database.
 
 use sqlx::SqlSafeStr;
 use sqlx::migrate::{Migration, MigrationType, Migrator};
 
-/// Number, name and SQL.
-type Script = (i64, &'static str, &'static str);
+struct Script {
+    number: i64,
+    name: &'static str,
+    sqlite: &'static str,
+    postgres: &'static str,
+}
 
-const SQLITE: [Script; 5] = [
-    (1, "ledgers", include_str!("../../migrations/sqlite/0001_ledgers.sql")),
-    (2, "people", include_str!("../../migrations/sqlite/0002_people.sql")),
-    (
-        3,
-        "redaction_and_search",
-        include_str!("../../migrations/sqlite/0003_redaction_and_search.sql"),
-    ),
-    (4, "disabled_accounts", include_str!("../../migrations/sqlite/0004_disabled_accounts.sql")),
-    (5, "api_tokens", include_str!("../../migrations/sqlite/0005_api_tokens.sql")),
-];
+macro_rules! script {
+    ($number:literal, $prefix:literal, $name:literal) => {
+        Script {
+            number: $number,
+            name: $name,
+            sqlite: include_str!(concat!("../../migrations/sqlite/", $prefix, "_", $name, ".sql")),
+            postgres: include_str!(concat!(
+                "../../migrations/postgres/",
+                $prefix,
+                "_",
+                $name,
+                ".sql"
+            )),
+        }
+    };
+}
 
-const POSTGRES: [Script; 5] = [
-    (1, "ledgers", include_str!("../../migrations/postgres/0001_ledgers.sql")),
-    (2, "people", include_str!("../../migrations/postgres/0002_people.sql")),
-    (
-        3,
-        "redaction_and_search",
-        include_str!("../../migrations/postgres/0003_redaction_and_search.sql"),
-    ),
-    (4, "disabled_accounts", include_str!("../../migrations/postgres/0004_disabled_accounts.sql")),
-    (5, "api_tokens", include_str!("../../migrations/postgres/0005_api_tokens.sql")),
+const SCRIPTS: &[Script] = &[
+    script!(1, "0001", "ledgers"),
+    script!(2, "0002", "people"),
+    script!(3, "0003", "redaction_and_search"),
+    script!(4, "0004", "disabled_accounts"),
+    script!(5, "0005", "api_tokens"),
+    script!(6, "0006", "shared_storage"),
 ];
 
 pub(super) fn sqlite() -> Migrator {
-    migrator(&SQLITE)
+    migrator(SCRIPTS, |script| script.sqlite)
 }
 
 pub(super) fn postgres() -> Migrator {
-    migrator(&POSTGRES)
+    migrator(SCRIPTS, |script| script.postgres)
 }
 
-fn migrator(scripts: &[Script]) -> Migrator {
-    let migration = |(number, name, text): &Script| {
-        Migration::new(*number, (*name).into(), MigrationType::Simple, text.into_sql_str(), false)
+fn migrator(scripts: &[Script], select: fn(&Script) -> &'static str) -> Migrator {
+    let migration = |script: &Script| {
+        let text = select(script).into_sql_str();
+        Migration::new(script.number, script.name.into(), MigrationType::Simple, text, false)
     };
     Migrator::with_migrations(scripts.iter().map(migration).collect())
 }
@@ -50,26 +57,28 @@ mod tests {
     use super::*;
     use std::path::Path;
 
-    fn check(folder: &str, scripts: &[Script]) {
+    fn check(folder: &str) {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../migrations").join(folder);
         let mut files: Vec<String> = std::fs::read_dir(folder)
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .collect();
         files.sort();
-        let listed: Vec<String> =
-            scripts.iter().map(|(number, name, _)| format!("{number:04}_{name}.sql")).collect();
+        let listed: Vec<String> = SCRIPTS
+            .iter()
+            .map(|Script { number, name, .. }| format!("{number:04}_{name}.sql"))
+            .collect();
         assert_eq!(files, listed);
     }
 
     #[test]
     fn every_file_for_sqlite_is_listed() {
-        check("sqlite", &SQLITE);
+        check("sqlite");
     }
 
     #[test]
     fn every_file_for_postgres_is_listed() {
-        check("postgres", &POSTGRES);
+        check("postgres");
     }
 
     #[tokio::test]
@@ -77,12 +86,12 @@ mod tests {
         use crate::{DataFolder, SqliteStore};
         use sqlx::{SqlitePool, sqlite::SqliteConnectOptions};
 
-        for version in 2..SQLITE.len() {
+        for version in 2..SCRIPTS.len() {
             let directory = tempfile::tempdir().unwrap();
             let folder = DataFolder::create(directory.path()).unwrap();
             let options = SqliteConnectOptions::new().filename(folder.database());
             let old = SqlitePool::connect_with(options.create_if_missing(true)).await.unwrap();
-            migrator(&SQLITE[..version]).run(&old).await.unwrap();
+            migrator(&SCRIPTS[..version], |script| script.sqlite).run(&old).await.unwrap();
             let insert = "insert into people \
                 (actor_id, name, name_key, password_hash, admin, agent, created_at_us) \
                 values ('a', 'Ada', 'ada', 'hash', 1, 0, 7)";
@@ -95,13 +104,5 @@ mod tests {
             assert_eq!(people.list_names().await.unwrap().0[&ada.actor].name, "Ada");
             assert_eq!(people.list_active_tokens(ada.created_at).await.unwrap(), []);
         }
-    }
-
-    #[test]
-    fn both_databases_have_the_same_numbers_and_names() {
-        let names = |scripts: &[Script]| {
-            scripts.iter().map(|(number, name, _)| (*number, *name)).collect::<Vec<_>>()
-        };
-        assert_eq!(names(&SQLITE), names(&POSTGRES));
     }
 }

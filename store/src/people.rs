@@ -1,18 +1,19 @@
 //! Accounts and sessions. Only hashes of secrets are stored.
 
 use super::StoreError;
+use crate::sql::{Database, Statement, sql};
 use evidence::time::Micros;
 use ledger::actor::{Name, Names};
 use ledger::id::ActorId;
-use sqlx::SqlitePool;
 use std::fmt;
+
+/// Held while accounts are added, disabled or demoted.
+pub(crate) const ACCOUNTS_LOCK: &str = "accounts";
 
 /// The store for accounts, sessions, join links and tokens.
 #[derive(Clone, Debug)]
 pub struct People {
-    pub(super) writer: SqlitePool,
-    pub(super) unsynced_writer: SqlitePool,
-    pub(super) reader: SqlitePool,
+    pub(crate) database: Database,
 }
 
 /// An account.
@@ -58,103 +59,112 @@ type PersonRow = (String, String, String, bool, bool, i64);
 impl People {
     /// Returns `false` if the name is taken, ignoring case.
     pub async fn add_person(&self, person: &Person) -> Result<bool, StoreError> {
-        let inserted = sqlx::query(
-            "insert into people (actor_id, name, name_key, password_hash, admin, agent, created_at_us) \
-             values ($1, $2, $3, $4, $5, $6, $7) on conflict (name_key) do nothing",
-        )
-        .bind(&person.actor.0)
-        .bind(&person.name)
-        .bind(name_key(&person.name))
-        .bind(&person.password_hash)
-        .bind(person.admin)
-        .bind(person.agent)
-        .bind(person.created_at.0)
-        .execute(&self.writer)
-        .await
-        .map_err(StoreError::database("add a person"))?;
-        Ok(inserted.rows_affected() == 1)
+        let mut transaction = self.database.begin(ACCOUNTS_LOCK).await?;
+        let inserted = insert_person(person).execute(&mut transaction).await?;
+        transaction.commit().await?;
+        Ok(inserted == 1)
+    }
+
+    /// Returns `false` if any account exists.
+    pub async fn add_first_person(&self, person: &Person) -> Result<bool, StoreError> {
+        let mut transaction = self.database.begin(ACCOUNTS_LOCK).await?;
+        let (is_first,): (bool,) =
+            sql("look for an account", "select not exists (select 1 from people)")
+                .fetch_one(&mut transaction)
+                .await?;
+        if is_first {
+            transaction.commit_with(vec![insert_person(person)]).await?;
+        }
+        Ok(is_first)
     }
 
     /// Ignores case.
     pub async fn find_person_by_name(&self, name: &str) -> Result<Option<Person>, StoreError> {
-        let found: Option<PersonRow> =
-            sqlx::query_as("select actor_id, name, password_hash, admin, agent, created_at_us from people where name_key = $1")
-                .bind(name_key(name))
-                .fetch_optional(&self.reader)
-                .await
-                .map_err(StoreError::database("look up a person by name"))?;
+        let found: Option<PersonRow> = sql(
+            "look up a person by name",
+            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
+             where name_key = $1",
+        )
+        .bind(name_key(name))
+        .fetch_optional(&self.database)
+        .await?;
         Ok(found.map(to_person))
     }
 
     pub async fn find_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
-        let found: Option<PersonRow> =
-            sqlx::query_as("select actor_id, name, password_hash, admin, agent, created_at_us from people where actor_id = $1")
-                .bind(&actor.0)
-                .fetch_optional(&self.reader)
-                .await
-                .map_err(StoreError::database("look up a person"))?;
+        let found: Option<PersonRow> = sql(
+            "look up a person",
+            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
+             where actor_id = $1",
+        )
+        .bind(&actor.0)
+        .fetch_optional(&self.database)
+        .await?;
         Ok(found.map(to_person))
     }
 
     /// Like [`find_person`](Self::find_person), but `None` for a disabled account.
     pub async fn find_enabled_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
-        let found: Option<PersonRow> = sqlx::query_as(
-            "select actor_id, name, password_hash, admin, agent, created_at_us from people where actor_id = $1 and not disabled",
+        let found: Option<PersonRow> = sql(
+            "look up a person",
+            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
+             where actor_id = $1 and not disabled",
         )
         .bind(&actor.0)
-        .fetch_optional(&self.reader)
-        .await
-        .map_err(StoreError::database("look up a person"))?;
+        .fetch_optional(&self.database)
+        .await?;
         Ok(found.map(to_person))
     }
 
     /// Sorted by name.
     pub async fn list_people(&self) -> Result<Vec<Person>, StoreError> {
-        let found: Vec<PersonRow> =
-            sqlx::query_as("select actor_id, name, password_hash, admin, agent, created_at_us from people order by name_key")
-                .fetch_all(&self.reader)
-                .await
-                .map_err(StoreError::database("list the people"))?;
+        let found: Vec<PersonRow> = sql(
+            "list the people",
+            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
+             order by name_key",
+        )
+        .fetch_all(&self.database)
+        .await?;
         Ok(found.into_iter().map(to_person).collect())
     }
 
     pub async fn list_disabled(&self) -> Result<Vec<ActorId>, StoreError> {
-        let found = sqlx::query_scalar("select actor_id from people where disabled = 1")
-            .fetch_all(&self.reader)
-            .await
-            .map_err(StoreError::database("list the disabled accounts"))?;
-        Ok(found.into_iter().map(ActorId).collect())
+        let found = sql("list the disabled accounts", "select actor_id from people where disabled")
+            .fetch_all(&self.database)
+            .await?;
+        Ok(found.into_iter().map(|(actor,)| ActorId(actor)).collect())
     }
 
     /// Returns the display names of all accounts, guests and agents.
     pub async fn list_names(&self) -> Result<Names, StoreError> {
-        let found: Vec<(String, String, bool, bool)> = sqlx::query_as(
-            "select actor_id, name, agent, 0 as by_link from people \
-             union all select actor_id, name, 0, 1 from guests \
-             union all select actor_id, name, 1, 0 from tokens where scope <> 'personal'",
+        let found: Vec<(String, String, bool, bool)> = sql(
+            "list the names",
+            "select actor_id, name, agent, false as by_link from people \
+             union all select actor_id, name, false, true from guests \
+             union all select actor_id, name, true, false from tokens where scope <> 'personal'",
         )
-        .fetch_all(&self.reader)
-        .await
-        .map_err(StoreError::database("list the names"))?;
+        .fetch_all(&self.database)
+        .await?;
         let to_name =
             |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
         Ok(Names(found.into_iter().map(to_name).collect()))
     }
 
     pub async fn add_session(&self, session: &SessionRow) -> Result<(), StoreError> {
-        sqlx::query(
-            "insert into sessions (token_sha256, actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us) \
+        sql(
+            "store a session",
+            "insert into sessions \
+             (token_sha256, actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us) \
              values ($1, $2, $3, $4, $5, $6)",
         )
-        .bind(session.token_sha256.as_slice())
+        .bind(session.token_sha256)
         .bind(&session.actor.0)
         .bind(&session.link)
         .bind(session.created_at.0)
         .bind(session.expires_at.0)
         .bind(session.last_seen_at.0)
-        .execute(&self.writer)
-        .await
-        .map_err(StoreError::database("store a session"))?;
+        .execute(&self.database)
+        .await?;
         Ok(())
     }
 
@@ -163,12 +173,14 @@ impl People {
         &self,
         token_sha256: &[u8; 32],
     ) -> Result<Option<SessionRow>, StoreError> {
-        let found: Option<(String, Option<String>, i64, i64, i64)> =
-            sqlx::query_as("select actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us from sessions where token_sha256 = $1")
-                .bind(token_sha256.as_slice())
-                .fetch_optional(&self.reader)
-                .await
-                .map_err(StoreError::database("look up a session"))?;
+        let found: Option<(String, Option<String>, i64, i64, i64)> = sql(
+            "look up a session",
+            "select actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us \
+             from sessions where token_sha256 = $1",
+        )
+        .bind(token_sha256)
+        .fetch_optional(&self.database)
+        .await?;
         Ok(found.map(|(actor, link, created_at_us, expires_at_us, last_seen_at_us)| SessionRow {
             token_sha256: *token_sha256,
             actor: ActorId(actor),
@@ -185,24 +197,23 @@ impl People {
         seen_at: Micros,
         expires_at: Micros,
     ) -> Result<(), StoreError> {
-        sqlx::query(
+        sql(
+            "extend a session",
             "update sessions set last_seen_at_us = $2, expires_at_us = $3 where token_sha256 = $1",
         )
-        .bind(token_sha256.as_slice())
+        .bind(token_sha256)
         .bind(seen_at.0)
         .bind(expires_at.0)
-        .execute(&self.writer)
-        .await
-        .map_err(StoreError::database("extend a session"))?;
+        .execute(&self.database)
+        .await?;
         Ok(())
     }
 
     pub async fn remove_session(&self, token_sha256: &[u8; 32]) -> Result<(), StoreError> {
-        sqlx::query("delete from sessions where token_sha256 = $1")
-            .bind(token_sha256.as_slice())
-            .execute(&self.writer)
-            .await
-            .map_err(StoreError::database("end a session"))?;
+        sql("end a session", "delete from sessions where token_sha256 = $1")
+            .bind(token_sha256)
+            .execute(&self.database)
+            .await?;
         Ok(())
     }
 
@@ -212,14 +223,29 @@ impl People {
             "delete from sessions where expires_at_us <= $1",
             "delete from uploads where expires_at_us <= $1",
         ] {
-            sqlx::query(statement)
+            sql("remove expired sessions and tokens", statement)
                 .bind(now.0)
-                .execute(&self.writer)
-                .await
-                .map_err(StoreError::database("remove expired sessions and tokens"))?;
+                .execute(&self.database)
+                .await?;
         }
         Ok(())
     }
+}
+
+pub(crate) fn insert_person(person: &Person) -> Statement {
+    sql(
+        "add a person",
+        "insert into people \
+         (actor_id, name, name_key, password_hash, admin, agent, created_at_us) \
+         values ($1, $2, $3, $4, $5, $6, $7) on conflict (name_key) do nothing",
+    )
+    .bind(&person.actor.0)
+    .bind(&person.name)
+    .bind(name_key(&person.name))
+    .bind(&person.password_hash)
+    .bind(person.admin)
+    .bind(person.agent)
+    .bind(person.created_at.0)
 }
 
 /// Names that differ only in case would be mistaken for each other.

@@ -1,68 +1,15 @@
-//! SQL statements and row conversions shared by SQLite and Postgres.
+//! Conversions between rows and the types of the event store.
 
 use super::{Head, LedgerKind, LedgerRow, SearchHit, StoreError};
 use evidence::time::Micros;
-use ledger::apply::Content;
-use ledger::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
-use ledger::record::{Chain, Record, decode};
+use ledger::record::{Chain, Record};
 
-pub(super) const INSERT_LEDGER: &str = "insert into ledgers (ledger_id, kind, slug, created_at_us) values ($1, $2, $3, $4) on conflict (slug) do nothing";
-
-pub(super) const RENAME_LEDGER: &str = "update ledgers set slug = $2 where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)";
-
-pub(super) const FIND_LEDGER: &str = "select ledger_id from ledgers where slug = $1";
-
-pub(super) const LIST_LEDGERS: &str = "select l.ledger_id, l.kind, l.slug, l.created_at_us, \
-     coalesce((select max(e.seq) from events e where e.ledger_id = l.ledger_id), 0) \
-     from ledgers l order by l.created_at_us, l.ledger_id";
-
-/// Returns no row for a missing ledger and a row of nulls for an empty one.
-pub(super) const HEAD: &str = "select e.seq, e.at_us, e.hash from ledgers l left join events e on e.ledger_id = l.ledger_id \
-     where l.ledger_id = $1 order by e.seq desc limit 1";
-
-pub(super) const FIND_COMMAND: &str =
-    "select first_seq, last_seq from commands where ledger_id = $1 and command_id = $2";
-
-/// The columns of [`HEAD`] and [`FIND_COMMAND`] in one round trip.
-pub(super) const HEAD_AND_COMMAND: &str = "select e.seq, e.at_us, e.hash, c.first_seq, c.last_seq from ledgers l \
-     left join events e on e.ledger_id = $1 and e.seq = (select max(seq) from events where ledger_id = $1) \
-     left join commands c on c.ledger_id = $1 and c.command_id = $2 \
-     where l.ledger_id = $1";
-
-/// A row of [`HEAD_AND_COMMAND`].
-pub(super) type AppendRow = (Option<i64>, Option<i64>, Option<Vec<u8>>, Option<i64>, Option<i64>);
-
-pub(super) const INSERT_COMMAND: &str =
-    "insert into commands (ledger_id, command_id, first_seq, last_seq) values ($1, $2, $3, $4)";
-
-pub(super) const INSERT_EVENT: &str = "insert into events \
-     (ledger_id, seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, prev_hash, hash, command_id) \
-     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)";
-
-/// A trigger rejects updates that keep the nonce.
-pub(super) const REWRITE_EVENT: &str =
-    "update events set nonce = null, body = $3 where ledger_id = $1 and seq = $2";
-
-pub(super) const INSERT_DOC: &str =
-    "insert into docs (text, ledger_id, seq, thing) values ($1, $2, $3, $4)";
-
-pub(super) const DELETE_DOC: &str = "delete from docs where ledger_id = $1 and seq = $2";
-
-pub(super) const LIST_DOCS: &str =
-    "select seq, thing, text from docs where ledger_id = $1 order by seq";
+/// The head's sequence number, time and hash, then a command's first and last sequence numbers.
+pub(super) type PositionRow = (Option<i64>, Option<i64>, Option<Vec<u8>>, Option<i64>, Option<i64>);
 
 /// Ledger ID, sequence number, item ID and text.
 pub(super) type SearchRow = (String, i64, String, String);
-
-/// Returns the item ID and text to index for a record.
-pub(super) fn to_search_doc(record: &Record) -> Option<(String, String)> {
-    match decode::<Event>(record).event {
-        Content::Event(event) => ledger::search::extract_document(&event)
-            .map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text)),
-        Content::Redacted | Content::Unreadable { .. } => None,
-    }
-}
 
 pub(super) fn to_search_hit(
     (ledger, seq, thing, text): SearchRow,
@@ -71,29 +18,6 @@ pub(super) fn to_search_hit(
     Ok(SearchHit { ledger: LedgerId(ledger), seq, thing: thing.parse().ok(), text })
 }
 
-/// Counts missing, outdated and orphaned rows in the search index.
-pub(super) fn count_index_errors(
-    records: &[Record],
-    indexed: &[(i64, String, String)],
-) -> Result<u64, StoreError> {
-    let mut mismatches = 0;
-    let mut expected = std::collections::BTreeMap::new();
-    for record in records {
-        if let Some(doc) = to_search_doc(record) {
-            expected.insert(to_column(record.seq)?, doc);
-        }
-    }
-    for (seq, thing, text) in indexed {
-        let right = expected.remove(seq).is_some_and(|doc| (&doc.0, &doc.1) == (thing, text));
-        mismatches += u64::from(!right);
-    }
-    Ok(mismatches + expected.len() as u64)
-}
-
-pub(super) const READ_AFTER: &str = "select seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, prev_hash, hash, command_id \
-     from events where ledger_id = $1 and seq > $2 order by seq limit $3";
-
-/// A row of [`READ_AFTER`].
 pub(super) type EventRow = (
     i64,
     i64,
@@ -108,31 +32,6 @@ pub(super) type EventRow = (
     Vec<u8>,
     String,
 );
-
-/// A row of [`HEAD`].
-pub(super) type HeadRow = (Option<i64>, Option<i64>, Option<Vec<u8>>);
-
-/// Binds the parameters of [`INSERT_EVENT`]. This is a macro because the query types share no
-/// trait.
-macro_rules! bind_event {
-    ($query:expr, $record:expr) => {
-        $query
-            .bind(&$record.ledger.0)
-            .bind($crate::rows::to_column($record.seq)?)
-            .bind($record.at.0)
-            .bind($record.wall.0)
-            .bind(&$record.actor.0)
-            .bind(&$record.kind)
-            .bind(i64::from($record.version))
-            .bind($record.nonce.as_ref().map(<[u8; 32]>::as_slice))
-            .bind($record.body_digest.as_slice())
-            .bind($record.body.as_deref())
-            .bind($record.prev_hash.as_slice())
-            .bind($record.hash.as_slice())
-            .bind(&$record.command.0)
-    };
-}
-pub(super) use bind_event;
 
 pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, StoreError> {
     let (
@@ -168,10 +67,10 @@ pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, Stor
     })
 }
 
-pub(super) fn to_head(ledger: &LedgerId, row: Option<HeadRow>) -> Result<Head, StoreError> {
+pub(super) fn to_head(ledger: &LedgerId, row: Option<PositionRow>) -> Result<Head, StoreError> {
     match row {
         None => Err(StoreError::NoLedger { ledger: ledger.clone() }),
-        Some((Some(seq), Some(at_us), Some(hash))) => {
+        Some((Some(seq), Some(at_us), Some(hash), ..)) => {
             let what = || format!("event {seq} of ledger {ledger}");
             Ok(Head {
                 seq: from_column(seq, what)?,
@@ -226,13 +125,13 @@ pub(super) fn to_column(seq: u64) -> Result<i64, StoreError> {
     i64::try_from(seq).map_err(|_| damaged(format!("seq {seq}"), "it is out of range".to_owned()))
 }
 
-/// Checks that `records` continue from `head`, and returns their first and last sequence numbers.
+/// Checks that `records` continue from `head`.
 pub(super) fn check_chain(
     ledger: &LedgerId,
     command: &CommandId,
     head: Head,
     records: &[Record],
-) -> Result<(u64, u64), StoreError> {
+) -> Result<(), StoreError> {
     let refused =
         |why: String| StoreError::NotAChain { ledger: ledger.clone(), after_seq: head.seq, why };
     let mut chain = Chain::default();
@@ -251,12 +150,14 @@ pub(super) fn check_chain(
                 record.seq
             )));
         }
+        // These are hashed, so they must be stored unchanged.
+        if [&ledger.0, &command.0, &record.actor.0, &record.kind].iter().any(|id| id.contains('\0'))
+        {
+            return Err(refused(format!("an ID of event {} contains NUL", record.seq)));
+        }
         chain.follow(record).map_err(|broken| refused(broken.to_string()))?;
     }
-    match records {
-        [] => Err(refused("the batch is empty".to_owned())),
-        [first, ..] => Ok((first.seq, chain.head.seq)),
-    }
+    if records.is_empty() { Err(refused("the batch is empty".to_owned())) } else { Ok(()) }
 }
 
 fn from_column(value: i64, what: impl Fn() -> String) -> Result<u64, StoreError> {

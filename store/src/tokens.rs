@@ -1,10 +1,9 @@
 //! API tokens of agents and scripts.
 
 use super::{People, StoreError};
+use crate::sql::sql;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
-use sqlx::sqlite::SqliteRow;
-use sqlx::{FromRow, Row};
 
 /// An API token, without its secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +33,9 @@ pub enum StoredScope {
 macro_rules! select_active {
     ($rest:literal) => {
         concat!(
-            "select t.*, l.slug from tokens t left join ledgers l on l.ledger_id = t.ledger_id ",
+            "select t.token_id, t.name, t.actor_id, t.scope, l.slug, t.stream, t.created_by, ",
+            "t.created_at_us, t.expires_at_us, t.query_budget, t.queries_used ",
+            "from tokens t left join ledgers l on l.ledger_id = t.ledger_id ",
             "where t.expires_at_us > $1 ",
             $rest
         )
@@ -53,14 +54,15 @@ impl People {
             StoredScope::Coordinator(slug) => ("coordinator", Some(&slug.0), None),
             StoredScope::Reader(slug) => ("reader", Some(&slug.0), None),
         };
-        sqlx::query(
+        sql(
+            "store a token",
             "insert into tokens (token_id, secret_sha256, name, actor_id, scope, ledger_id, \
                  stream, created_by, created_at_us, expires_at_us, query_budget, queries_used) \
              values ($1, $2, $3, $4, $5, (select ledger_id from ledgers where slug = $6), \
                  $7, $8, $9, $10, $11, $12)",
         )
         .bind(&token.id)
-        .bind(secret_sha256.as_slice())
+        .bind(secret_sha256)
         .bind(&token.name)
         .bind(&token.actor.0)
         .bind(scope)
@@ -69,12 +71,11 @@ impl People {
         .bind(&token.created_by.0)
         .bind(token.created_at.0)
         .bind(token.expires_at.0)
-        .bind(i64::from(token.query_budget))
-        .bind(i64::from(token.queries_used))
-        .execute(&self.writer)
+        .bind(token.query_budget)
+        .bind(token.queries_used)
+        .execute(&self.database)
         .await
         .map(drop)
-        .map_err(StoreError::database("store a token"))
     }
 
     pub async fn find_active_token(
@@ -82,21 +83,24 @@ impl People {
         secret_sha256: &[u8; 32],
         now: Micros,
     ) -> Result<Option<TokenRow>, StoreError> {
-        sqlx::query_as(select_active!("and t.secret_sha256 = $2"))
+        sql("look up a token", select_active!("and t.secret_sha256 = $2"))
             .bind(now.0)
-            .bind(secret_sha256.as_slice())
-            .fetch_optional(&self.reader)
-            .await
-            .map_err(StoreError::database("look up a token"))
+            .bind(secret_sha256)
+            .fetch_optional(&self.database)
+            .await?
+            .map(to_token)
+            .transpose()
     }
 
     /// Oldest first.
     pub async fn list_active_tokens(&self, now: Micros) -> Result<Vec<TokenRow>, StoreError> {
-        sqlx::query_as(select_active!("order by t.created_at_us, t.token_id"))
+        sql("list the tokens", select_active!("order by t.created_at_us, t.token_id"))
             .bind(now.0)
-            .fetch_all(&self.reader)
-            .await
-            .map_err(StoreError::database("list the tokens"))
+            .fetch_all(&self.database)
+            .await?
+            .into_iter()
+            .map(to_token)
+            .collect()
     }
 
     /// Returns the ledger and stream of an agent that was created with a token, active or not.
@@ -104,13 +108,13 @@ impl People {
         &self,
         agent: &ActorId,
     ) -> Result<Option<(LedgerId, Option<StreamKey>)>, StoreError> {
-        let found: Option<(String, Option<String>)> = sqlx::query_as(
+        let found: Option<(String, Option<String>)> = sql(
+            "look up an agent",
             "select ledger_id, stream from tokens where actor_id = $1 and scope <> 'personal'",
         )
         .bind(&agent.0)
-        .fetch_optional(&self.reader)
-        .await
-        .map_err(StoreError::database("look up an agent"))?;
+        .fetch_optional(&self.database)
+        .await?;
         Ok(found.map(|(ledger, stream)| (LedgerId(ledger), stream.map(StreamKey))))
     }
 
@@ -118,50 +122,49 @@ impl People {
     ///
     /// The count becomes durable together with the next event, which records that query.
     pub async fn charge_query(&self, token: &str) -> Result<bool, StoreError> {
-        let attempted = "count a token's query";
-        // Queues behind this process's other writes instead of polling for the database lock.
-        let _turn = self.writer.acquire().await.map_err(StoreError::database(attempted))?;
-        let updated = sqlx::query(
+        let updated = sql(
+            "count a token's query",
             "update tokens set queries_used = queries_used + 1 \
              where token_id = $1 and queries_used < query_budget",
         )
         .bind(token)
-        .execute(&self.unsynced_writer)
-        .await
-        .map_err(StoreError::database(attempted))?;
-        Ok(updated.rows_affected() == 1)
+        .execute_unsynced(&self.database)
+        .await?;
+        Ok(updated == 1)
     }
 
     pub async fn revoke_token(&self, token: &str) -> Result<(), StoreError> {
-        sqlx::query("update tokens set expires_at_us = 0 where token_id = $1")
+        sql("revoke a token", "update tokens set expires_at_us = 0 where token_id = $1")
             .bind(token)
-            .execute(&self.writer)
+            .execute(&self.database)
             .await
             .map(drop)
-            .map_err(StoreError::database("revoke a token"))
     }
 }
 
-impl FromRow<'_, SqliteRow> for TokenRow {
-    fn from_row(row: &SqliteRow) -> sqlx::Result<Self> {
-        let slug = || row.try_get("slug").map(Slug);
-        let scope = match row.try_get::<&str, _>("scope")? {
-            "personal" => StoredScope::Personal,
-            "investigator" => StoredScope::Investigator(slug()?, StreamKey(row.try_get("stream")?)),
-            "coordinator" => StoredScope::Coordinator(slug()?),
-            "reader" => StoredScope::Reader(slug()?),
-            other => return Err(sqlx::Error::Decode(format!("unknown scope {other}").into())),
-        };
-        Ok(Self {
-            id: row.try_get("token_id")?,
-            name: row.try_get("name")?,
-            actor: ActorId(row.try_get("actor_id")?),
-            scope,
-            created_by: ActorId(row.try_get("created_by")?),
-            created_at: Micros(row.try_get("created_at_us")?),
-            expires_at: Micros(row.try_get("expires_at_us")?),
-            query_budget: row.try_get("query_budget")?,
-            queries_used: row.try_get("queries_used")?,
-        })
-    }
+type TokenColumns =
+    (String, String, String, String, Option<String>, Option<String>, String, i64, i64, i64, i64);
+
+fn to_token(row: TokenColumns) -> Result<TokenRow, StoreError> {
+    let (id, name, actor, scope, slug, stream, created_by, created, expires, budget, used) = row;
+    let damaged = |why: String| StoreError::Damaged { what: format!("token {id}"), why };
+    let to_count = |column: i64| u32::try_from(column).map_err(|error| damaged(error.to_string()));
+    let scope = match (scope.as_str(), slug.map(Slug), stream.map(StreamKey)) {
+        ("personal", ..) => StoredScope::Personal,
+        ("investigator", Some(slug), Some(stream)) => StoredScope::Investigator(slug, stream),
+        ("coordinator", Some(slug), _) => StoredScope::Coordinator(slug),
+        ("reader", Some(slug), _) => StoredScope::Reader(slug),
+        (other, ..) => return Err(damaged(format!("its scope {other} is invalid"))),
+    };
+    Ok(TokenRow {
+        name,
+        actor: ActorId(actor),
+        scope,
+        created_by: ActorId(created_by),
+        created_at: Micros(created),
+        expires_at: Micros(expires),
+        query_budget: to_count(budget)?,
+        queries_used: to_count(used)?,
+        id,
+    })
 }

@@ -1,19 +1,21 @@
 //! Stores each blob as `<folder>/<ledger>/<id>.zst`, with its metadata in `<id>.json`.
 
-use super::writer::io_error;
-use super::{BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, DEFAULT_LIMIT_BYTES};
+mod write;
+
+use super::digests::{self, Verifier, damaged};
+use super::{
+    BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, DEFAULT_LIMIT_BYTES, check_id,
+    io_error, new_id, run_blocking,
+};
 use crate::chunks::{CHUNK_BYTES, read_chunk, stream_blocking};
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
-use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Read, Take};
 use std::path::{Path, PathBuf};
-use uuid::Uuid;
 use zstd::stream::read::Decoder;
 
 #[derive(Clone, Debug)]
@@ -23,27 +25,6 @@ pub struct FileBlobStore {
     first: BodyId,
 }
 
-/// A blob's metadata file. Redaction deletes it too, because without the salt nobody can test
-/// guesses against the ledger's digest.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Sidecar {
-    /// 32 random bytes, in hex.
-    pub(super) salt: String,
-    /// The hex SHA-256 of the uncompressed content.
-    pub(super) sha256: String,
-    /// The uncompressed size.
-    pub(super) size_bytes: u64,
-    pub(super) media_type: String,
-    /// Whether the content was truncated.
-    pub(super) cut: bool,
-}
-
-impl Sidecar {
-    pub(super) fn to_bytes(&self) -> Vec<u8> {
-        serde_json::json!(self).to_string().into_bytes()
-    }
-}
-
 impl FileBlobStore {
     /// `folder` is created on the first write.
     pub fn new(folder: PathBuf) -> Self {
@@ -51,7 +32,7 @@ impl FileBlobStore {
     }
 
     fn ledger_path(&self, ledger: &LedgerId) -> Result<PathBuf, BlobError> {
-        Ok(self.folder.join(path_part(&ledger.0)?))
+        Ok(self.folder.join(check_id(&ledger.0)?))
     }
 
     /// Runs file I/O on a blocking thread.
@@ -60,18 +41,16 @@ impl FileBlobStore {
         T: Send + 'static,
         W: FnOnce(&BlobLocation) -> Result<T, BlobError> + Send + 'static,
     {
-        path_part(&body.0)?;
+        check_id(&body.0)?;
         let stored = BlobLocation { folder: self.ledger_path(ledger)?, body: body.clone() };
-        tokio::task::spawn_blocking(move || work(&stored)).await.unwrap_or(Err(BlobError::GivenUp))
+        run_blocking(move || work(&stored)).await
     }
 }
 
 #[async_trait]
 impl BlobStore for FileBlobStore {
     async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BlobWriter, BlobError> {
-        let mut salt = [0; 32];
-        getrandom::fill(&mut salt).map_err(BlobError::Random)?;
-        Ok(BlobWriter::start(self.ledger_path(ledger)?, new_id(), media_type.to_owned(), salt))
+        self.begin_known(ledger, BlobIdentity::generate()?, media_type).await
     }
 
     async fn begin_known(
@@ -80,17 +59,17 @@ impl BlobStore for FileBlobStore {
         known: BlobIdentity,
         media_type: &str,
     ) -> Result<BlobWriter, BlobError> {
-        path_part(&known.body.0)?;
-        Ok(BlobWriter::start(
-            self.ledger_path(ledger)?,
-            known.body,
-            media_type.to_owned(),
-            known.salt,
-        ))
+        check_id(&known.body.0)?;
+        let (folder, media_type) = (self.ledger_path(ledger)?, media_type.to_owned());
+        Ok(BlobWriter::start(|messages| {
+            tokio::task::spawn_blocking(move || {
+                write::write_blob(&folder, known, media_type, messages)
+            })
+        }))
     }
 
     async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
-        self.work(ledger, body, |stored| Ok(stored.read()?.1)).await
+        self.work(ledger, body, BlobLocation::read).await
     }
 
     async fn stream(
@@ -103,14 +82,11 @@ impl BlobStore for FileBlobStore {
     }
 
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
-        let sidecar = self.work(ledger, body, BlobLocation::sidecar).await?;
-        let Sidecar { salt, sha256, size_bytes, media_type, cut } = sidecar;
-        Ok(BlobMetadata { sha256, size_bytes, media_type, cut, salt })
+        self.work(ledger, body, BlobLocation::read_metadata).await
     }
 
     async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
-        let (digest, size_bytes) = (raw.digest.clone(), raw.size_bytes);
-        self.work(ledger, &raw.body, move |stored| stored.check(&digest, size_bytes)).await
+        digests::check(self, ledger, raw).await
     }
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
@@ -119,45 +95,28 @@ impl BlobStore for FileBlobStore {
 
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
         let (folder, first, known) = (self.folder.clone(), self.first.clone(), known.clone());
-        tokio::task::spawn_blocking(move || sweep_folder(&folder, &first, &known))
-            .await
-            .unwrap_or(Err(BlobError::GivenUp))
+        run_blocking(move || sweep_folder(&folder, &first, &known)).await
     }
 }
 
 /// Unpacks a body and verifies it before returning its last chunk.
 struct BlobReader {
-    stored: BlobLocation,
-    sidecar: Sidecar,
+    body: BodyId,
+    size_bytes: u64,
     decoder: Take<Decoder<'static, BufReader<File>>>,
-    digest: Sha256,
-    bytes_read: u64,
+    verifier: Verifier,
 }
 
 impl BlobReader {
     /// Returns an empty chunk at the end.
     fn next_chunk(&mut self) -> Result<Vec<u8>, BlobError> {
         let chunk = read_chunk(&mut self.decoder)
-            .map_err(|error| self.stored.damaged(format!("it cannot be unpacked ({error})")))?;
-        self.digest.update(&chunk);
-        self.bytes_read += chunk.len() as u64;
-        if chunk.len() < CHUNK_BYTES || self.bytes_read >= self.sidecar.size_bytes {
-            self.verify()?;
+            .map_err(|error| damaged(&self.body, format!("it cannot be unpacked ({error})")))?;
+        self.verifier.update(&chunk);
+        if chunk.len() < CHUNK_BYTES || self.verifier.is_complete() {
+            self.verifier.verify()?;
         }
         Ok(chunk)
-    }
-
-    fn verify(&self) -> Result<(), BlobError> {
-        if self.bytes_read != self.sidecar.size_bytes {
-            return Err(self.stored.damaged(format!(
-                "{} bytes were written, {} can be read",
-                self.sidecar.size_bytes, self.bytes_read
-            )));
-        }
-        if hex::encode(self.digest.clone().finalize()) != self.sidecar.sha256 {
-            return Err(self.stored.damaged("its SHA-256 does not match".to_owned()));
-        }
-        Ok(())
     }
 }
 
@@ -168,38 +127,37 @@ struct BlobLocation {
 }
 
 impl BlobLocation {
-    fn sidecar(&self) -> Result<Sidecar, BlobError> {
+    fn read_metadata(&self) -> Result<BlobMetadata, BlobError> {
         let path = self.folder.join(format!("{}.json", self.body));
         let bytes = fs::read(&path).map_err(|error| self.unreadable(&path, error))?;
-        serde_json::from_slice(&bytes)
-            .map_err(|error| self.damaged(format!("its metadata cannot be read ({error})")))
+        BlobMetadata::from_json(&self.body, &bytes)
     }
 
     fn open(&self) -> Result<BlobReader, BlobError> {
-        let sidecar = self.sidecar()?;
+        let metadata = self.read_metadata()?;
         let path = self.folder.join(format!("{}.zst", self.body));
         let file = File::open(&path).map_err(|error| self.unreadable(&path, error))?;
         let decoder = Decoder::new(file).map_err(io_error("read", &path))?;
         // A corrupt or replaced file could decompress to any size.
-        let decoder = decoder.take(sidecar.size_bytes.saturating_add(1));
+        let decoder = decoder.take(metadata.size_bytes.saturating_add(1));
+        let verifier = Verifier::against_metadata(&self.body, &metadata);
         Ok(BlobReader {
-            stored: self.clone(),
-            sidecar,
+            body: self.body.clone(),
+            size_bytes: metadata.size_bytes,
             decoder,
-            digest: Sha256::new(),
-            bytes_read: 0,
+            verifier,
         })
     }
 
-    fn read(&self) -> Result<(Sidecar, Vec<u8>), BlobError> {
+    fn read(&self) -> Result<Vec<u8>, BlobError> {
         let mut reader = self.open()?;
         let mut bytes = Vec::with_capacity(
-            usize::try_from(reader.sidecar.size_bytes.min(DEFAULT_LIMIT_BYTES)).unwrap_or_default(),
+            usize::try_from(reader.size_bytes.min(DEFAULT_LIMIT_BYTES)).unwrap_or_default(),
         );
         loop {
             let chunk = reader.next_chunk()?;
             if chunk.is_empty() {
-                return Ok((reader.sidecar, bytes));
+                return Ok(bytes);
             }
             bytes.extend_from_slice(&chunk);
         }
@@ -219,45 +177,12 @@ impl BlobLocation {
         Ok(())
     }
 
-    fn check(&self, digest: &str, size_bytes: u64) -> Result<(), BlobError> {
-        let (sidecar, bytes) = self.read()?;
-        let salt = hex::decode(&sidecar.salt)
-            .map_err(|error| self.damaged(format!("its salt cannot be read ({error})")))?;
-        if bytes.len() as u64 != size_bytes {
-            return Err(self.damaged(format!(
-                "the ledger records {size_bytes} bytes, but {} are stored",
-                bytes.len()
-            )));
-        }
-        if hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize()) != digest {
-            return Err(self.damaged("its digest does not match the ledger".to_owned()));
-        }
-        Ok(())
-    }
-
     fn unreadable(&self, path: &Path, error: io::Error) -> BlobError {
         match error.kind() {
             io::ErrorKind::NotFound => BlobError::Missing { body: self.body.clone() },
             _ => io_error("read", path)(error),
         }
     }
-
-    fn damaged(&self, what: String) -> BlobError {
-        BlobError::Damaged { body: self.body.clone(), what }
-    }
-}
-
-/// Validates an ID for use in a path. IDs can come from untrusted URLs.
-fn path_part(id: &str) -> Result<&str, BlobError> {
-    let is_valid = (1..=64).contains(&id.len())
-        && id
-            .bytes()
-            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
-    if is_valid { Ok(id) } else { Err(BlobError::NotAnId(id.chars().take(64).collect())) }
-}
-
-fn new_id() -> BodyId {
-    BodyId(Uuid::now_v7().to_string())
 }
 
 fn sweep_folder(

@@ -1,0 +1,100 @@
+//! Computes and verifies the size and digests of a blob.
+
+use super::{BlobError, BlobMetadata, BlobStore};
+use futures::StreamExt;
+use ledger::event::BodyRef;
+use ledger::id::{BodyId, LedgerId};
+use sha2::{Digest, Sha256};
+
+/// Measures a blob while it is written.
+pub(super) struct Digests {
+    salt: [u8; 32],
+    plain: Sha256,
+    salted: Sha256,
+    size_bytes: u64,
+}
+
+impl Digests {
+    pub fn new(salt: [u8; 32]) -> Self {
+        Self { salt, plain: Sha256::new(), salted: Sha256::new_with_prefix(salt), size_bytes: 0 }
+    }
+
+    pub fn update(&mut self, bytes: &[u8]) {
+        self.plain.update(bytes);
+        self.salted.update(bytes);
+        self.size_bytes += bytes.len() as u64;
+    }
+
+    pub fn finish(self, body: BodyId, media_type: String, cut: bool) -> (BodyRef, BlobMetadata) {
+        let (size_bytes, salt) = (self.size_bytes, hex::encode(self.salt));
+        let [sha256, digest] = [self.plain, self.salted].map(|hash| hex::encode(hash.finalize()));
+        let raw = BodyRef { body, digest, size_bytes, media_type: media_type.clone(), cut };
+        (raw, BlobMetadata { sha256, size_bytes, media_type, cut, salt })
+    }
+}
+
+/// Checks a blob while it is read.
+pub(super) struct Verifier {
+    body: BodyId,
+    hash: Sha256,
+    bytes_read: u64,
+    size_bytes: u64,
+    digest: String,
+}
+
+impl Verifier {
+    pub fn against_metadata(body: &BodyId, metadata: &BlobMetadata) -> Self {
+        let (size_bytes, digest) = (metadata.size_bytes, metadata.sha256.clone());
+        Self { body: body.clone(), hash: Sha256::new(), bytes_read: 0, size_bytes, digest }
+    }
+
+    pub fn update(&mut self, chunk: &[u8]) {
+        self.hash.update(chunk);
+        self.bytes_read += chunk.len() as u64;
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.bytes_read >= self.size_bytes
+    }
+
+    pub fn verify(&self) -> Result<(), BlobError> {
+        let Self { size_bytes, bytes_read, .. } = self;
+        if bytes_read != size_bytes {
+            let what = format!("{size_bytes} bytes were written, {bytes_read} can be read");
+            return Err(damaged(&self.body, what));
+        }
+        if hex::encode(self.hash.clone().finalize()) != self.digest {
+            return Err(damaged(&self.body, "its SHA-256 does not match"));
+        }
+        Ok(())
+    }
+}
+
+/// Compares a stored blob with the size and salted digest in its event.
+pub(super) async fn check(
+    store: &dyn BlobStore,
+    ledger: &LedgerId,
+    raw: &BodyRef,
+) -> Result<(), BlobError> {
+    let BlobMetadata { salt, size_bytes, .. } = store.facts(ledger, &raw.body).await?;
+    let salt = hex::decode(salt)
+        .map_err(|error| damaged(&raw.body, format!("its salt cannot be read ({error})")))?;
+    let mut hash = Sha256::new_with_prefix(salt);
+    let mut chunks = store.stream(ledger, &raw.body).await?;
+    while let Some(chunk) = chunks.next().await {
+        hash.update(chunk.map_err(|error| error.downcast().unwrap_or(BlobError::GivenUp))?);
+    }
+    if size_bytes != raw.size_bytes {
+        let what =
+            format!("the ledger records {} bytes, but {size_bytes} are stored", raw.size_bytes);
+        return Err(damaged(&raw.body, what));
+    }
+    if hex::encode(hash.finalize()) != raw.digest {
+        return Err(damaged(&raw.body, "its digest does not match the ledger"));
+    }
+    Ok(())
+}
+
+pub(super) fn damaged(body: &BodyId, what: impl Into<String>) -> BlobError {
+    BlobError::Damaged { body: body.clone(), what: what.into() }
+}

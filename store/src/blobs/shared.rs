@@ -1,0 +1,174 @@
+//! Blobs that several servers share.
+//!
+//! Each upload has a row in the Postgres table `blobs`, written before any content, and becomes
+//! visible when that row gets its metadata. The content is a series of separately compressed
+//! chunks, in Postgres or in a bucket. No connection is held between chunks.
+
+mod bucket;
+mod download;
+mod location;
+mod table;
+mod upload;
+
+pub use bucket::S3Config;
+pub(crate) use location::open_shared;
+
+use super::digests;
+use super::{BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, check_id};
+use crate::StoreError;
+use crate::postgres::purge;
+use crate::sql::{Database, sql};
+use async_trait::async_trait;
+use download::Download;
+use futures::stream::BoxStream;
+use futures::{StreamExt, TryStreamExt};
+use ledger::event::BodyRef;
+use ledger::id::{BodyId, LedgerId};
+use std::collections::HashSet;
+use std::io;
+use std::sync::Arc;
+use upload::Upload;
+
+/// The uncompressed size of every stored chunk but the last. A multiple of three.
+const STORED_CHUNK_BYTES: usize = 3 * 512 * 1024;
+
+/// Holds the chunks of uploads.
+#[async_trait]
+trait ChunkStore: Send + Sync {
+    async fn put(&self, upload: &str, index: u32, bytes: Vec<u8>) -> Result<(), BlobError>;
+
+    async fn get(&self, upload: &str, index: u32) -> Result<Option<Vec<u8>>, BlobError>;
+
+    async fn delete_all(&self, upload: &str) -> Result<(), BlobError>;
+}
+
+#[derive(Clone)]
+pub(crate) struct SharedBlobStore {
+    database: Database,
+    chunks: Arc<dyn ChunkStore>,
+}
+
+impl SharedBlobStore {
+    /// Returns the ID and metadata of a blob's latest finished upload.
+    async fn find(
+        &self,
+        ledger: &LedgerId,
+        body: &BodyId,
+    ) -> Result<(String, BlobMetadata), BlobError> {
+        let found: Option<(String, String)> = sql(
+            "look up a body",
+            "select upload_id, metadata from blobs \
+             where ledger_id = $1 and body_id = $2 and metadata is not null \
+             order by started_at desc limit 1",
+        )
+        .bind(check_id(&ledger.0)?)
+        .bind(check_id(&body.0)?)
+        .fetch_optional(&self.database)
+        .await
+        .map_err(database_error)?;
+        let (upload, metadata) = found.ok_or_else(|| BlobError::Missing { body: body.clone() })?;
+        Ok((upload, BlobMetadata::from_json(body, metadata.as_bytes())?))
+    }
+
+    /// Deletes the row last, so that a sweep can finish the job after a failure.
+    async fn delete_upload(&self, upload: &str) -> Result<u64, BlobError> {
+        self.chunks.delete_all(upload).await?;
+        let delete = sql("delete a body", "delete from blobs where upload_id = $1").bind(upload);
+        delete.execute(&self.database).await.map_err(database_error)
+    }
+
+    async fn erase(&self, uploads: Vec<String>) -> Result<u64, BlobError> {
+        let mut deleted = 0;
+        for upload in uploads {
+            deleted += self.delete_upload(&upload).await?;
+        }
+        if deleted > 0 {
+            purge::schedule().execute(&self.database).await.map_err(database_error)?;
+        }
+        Ok(deleted)
+    }
+}
+
+#[async_trait]
+impl BlobStore for SharedBlobStore {
+    async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BlobWriter, BlobError> {
+        self.begin_known(ledger, BlobIdentity::generate()?, media_type).await
+    }
+
+    async fn begin_known(
+        &self,
+        ledger: &LedgerId,
+        known: BlobIdentity,
+        media_type: &str,
+    ) -> Result<BlobWriter, BlobError> {
+        check_id(&ledger.0)?;
+        check_id(&known.body.0)?;
+        let upload = Upload::new(self.clone(), ledger.clone(), known, media_type.to_owned());
+        Ok(BlobWriter::start(|messages| tokio::spawn(upload.run(messages))))
+    }
+
+    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
+        Download::start(self, ledger, body).await?.try_concat().await
+    }
+
+    async fn stream(
+        &self,
+        ledger: &LedgerId,
+        body: &BodyId,
+    ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
+        Ok(Download::start(self, ledger, body).await?.map_err(io::Error::other).boxed())
+    }
+
+    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
+        Ok(self.find(ledger, body).await?.1)
+    }
+
+    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
+        digests::check(self, ledger, raw).await
+    }
+
+    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
+        // Hides the blob and ends its grace period, in case the bucket cannot be reached now.
+        let uploads: Vec<(String,)> = sql(
+            "remove a body",
+            "update blobs set metadata = null, started_at = '-infinity' \
+             where ledger_id = $1 and body_id = $2 returning upload_id",
+        )
+        .bind(check_id(&ledger.0)?)
+        .bind(check_id(&body.0)?)
+        .fetch_all(&self.database)
+        .await
+        .map_err(database_error)?;
+        self.erase(uploads.into_iter().map(|(upload,)| upload).collect()).await.map(drop)
+    }
+
+    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+        // Another server may still be writing a younger blob, or the event that refers to it.
+        let old: Vec<(String, String, String, bool)> = sql(
+            "list the bodies",
+            "select upload_id, ledger_id, body_id, metadata is not null from blobs \
+             where started_at < now() - interval '24 hours' order by started_at desc",
+        )
+        .fetch_all(&self.database)
+        .await
+        .map_err(database_error)?;
+        let mut kept = HashSet::new();
+        let mut unused = Vec::new();
+        for (upload, ledger, body, is_finished) in old {
+            let referenced = known.get(&(LedgerId(ledger), BodyId(body)));
+            let is_current = is_finished && referenced.is_some_and(|blob| kept.insert(blob));
+            if !is_current {
+                unused.push(upload);
+            }
+        }
+        self.erase(unused).await
+    }
+}
+
+fn database_error(error: StoreError) -> BlobError {
+    BlobError::Io {
+        attempted: "access evidence in",
+        path: "Postgres".into(),
+        source: io::Error::other(error),
+    }
+}

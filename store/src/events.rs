@@ -1,0 +1,320 @@
+//! The event store's logic, shared by both databases.
+
+use crate::rows;
+use crate::search::{self, Document, SearchScope};
+use crate::sql::{Database, Statement, Target, sql};
+use crate::{
+    Appended, Created, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError, WriterLock,
+};
+use async_trait::async_trait;
+use evidence::time::Micros;
+use ledger::id::{CommandId, LedgerId, Slug};
+use ledger::record::Record;
+
+const SLUGS_LOCK: &str = "slugs";
+
+/// The records of one command.
+#[derive(Clone, Copy)]
+pub(crate) struct Batch<'a> {
+    pub ledger: &'a LedgerId,
+    pub expected_seq: u64,
+    pub command: &'a CommandId,
+    pub records: &'a [Record],
+}
+
+/// What each database does in its own way.
+#[async_trait]
+pub(crate) trait Dialect: Send + Sync {
+    fn database(&self) -> &Database;
+
+    /// Appends without a transaction. After `false`, nothing is written and the caller uses one.
+    async fn append_directly(&self, _batch: Batch<'_>) -> Result<bool, StoreError> {
+        Ok(false)
+    }
+
+    /// Inserts a validated batch: its events, their search documents and the command.
+    fn insert_batch(&self, batch: Batch<'_>) -> Result<Vec<Statement>, StoreError>;
+
+    fn insert_documents(&self, ledger: &LedgerId, documents: &[Document]) -> Vec<Statement>;
+
+    /// Selects the ledger, sequence number, item and text of each match.
+    fn select_matches(&self, words: &[String], scope: &SearchScope, limit: u32) -> Statement;
+
+    fn announce_rename(&self, _ledger: &LedgerId) -> Option<Statement> {
+        None
+    }
+
+    fn schedule_purge(&self) -> Option<Statement> {
+        None
+    }
+
+    async fn purge(&self) -> Result<bool, StoreError>;
+
+    async fn check_writable(&self) -> Result<(), StoreError>;
+
+    async fn read_version(&self) -> Result<i64, StoreError>;
+
+    async fn lock(&self) -> Result<WriterLock, StoreError>;
+
+    async fn disconnect(&self);
+}
+
+#[async_trait]
+impl<T: Dialect> Ledgers for T {
+    async fn create_ledger(
+        &self,
+        ledger: &LedgerId,
+        kind: LedgerKind,
+        slug: &Slug,
+        at: Micros,
+    ) -> Result<Created, StoreError> {
+        let mut transaction = self.database().begin(SLUGS_LOCK).await?;
+        let inserted = sql(
+            "create a ledger",
+            "insert into ledgers (ledger_id, kind, slug, created_at_us) values ($1, $2, $3, $4) \
+             on conflict (slug) do nothing",
+        )
+        .bind(&ledger.0)
+        .bind(rows::kind_column(kind))
+        .bind(&slug.0)
+        .bind(at)
+        .execute(&mut transaction)
+        .await?;
+        transaction.commit().await?;
+        Ok(if inserted == 1 { Created::Yes } else { Created::SlugTaken })
+    }
+
+    async fn rename_ledger(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, StoreError> {
+        let mut transaction = self.database().begin(SLUGS_LOCK).await?;
+        let updated = sql(
+            "rename a ledger",
+            "update ledgers set slug = $2 \
+             where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)",
+        )
+        .bind(&ledger.0)
+        .bind(&slug.0)
+        .execute(&mut transaction)
+        .await?;
+        transaction.commit_with(Vec::from_iter(self.announce_rename(ledger))).await?;
+        Ok(updated == 1)
+    }
+
+    async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError> {
+        let found = sql("look up a slug", "select ledger_id from ledgers where slug = $1")
+            .bind(&slug.0)
+            .fetch_optional(self.database())
+            .await?;
+        Ok(found.map(|(id,)| LedgerId(id)))
+    }
+
+    async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
+        let select = sql(
+            "list the ledgers",
+            "select l.ledger_id, l.kind, l.slug, l.created_at_us, \
+                 coalesce((select max(e.seq) from events e where e.ledger_id = l.ledger_id), 0) \
+             from ledgers l order by l.created_at_us, l.ledger_id",
+        );
+        select.fetch_all(self.database()).await?.into_iter().map(rows::to_ledger_row).collect()
+    }
+
+    async fn head(&self, ledger: &LedgerId) -> Result<Head, StoreError> {
+        Ok(read_position(self.database().into(), ledger, None).await?.0)
+    }
+
+    async fn append(
+        &self,
+        ledger: &LedgerId,
+        expected_seq: u64,
+        command: &CommandId,
+        records: &[Record],
+    ) -> Result<Appended, StoreError> {
+        let batch = Batch { ledger, expected_seq, command, records };
+        if self.append_directly(batch).await? {
+            return Ok(Appended::Written);
+        }
+        write(self, batch, Vec::new()).await
+    }
+
+    async fn redact(
+        &self,
+        ledger: &LedgerId,
+        expected_seq: u64,
+        command: &CommandId,
+        records: &[Record],
+        rewritten: &[Record],
+    ) -> Result<Appended, StoreError> {
+        let batch = Batch { ledger, expected_seq, command, records };
+        let appended = write(self, batch, rewrite(self, ledger, rewritten)?).await?;
+        // The redaction is committed, so a failure from here on is not a failed write.
+        if let Err(error) = self.purge().await {
+            tracing::warn!(%error, "redacted content remains in the database files");
+        }
+        Ok(appended)
+    }
+
+    async fn purge_redacted(&self) -> Result<bool, StoreError> {
+        self.purge().await
+    }
+
+    async fn check_ready(&self) -> Result<(), StoreError> {
+        self.check_writable().await
+    }
+
+    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<SearchHit>, StoreError> {
+        self.search_in(words, &SearchScope::Except(Vec::new()), limit).await
+    }
+
+    async fn search_in(
+        &self,
+        words: &[String],
+        scope: &SearchScope,
+        limit: u32,
+    ) -> Result<Vec<SearchHit>, StoreError> {
+        if !words.iter().any(|word| search::is_indexed(word)) {
+            return Ok(Vec::new());
+        }
+        let found = self.select_matches(words, scope, limit).fetch_all(self.database()).await?;
+        found.into_iter().map(rows::to_search_hit).collect()
+    }
+
+    async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError> {
+        let attempted = "rebuild the search index";
+        // Reading under the lock keeps text that is being redacted out of the index.
+        let mut transaction = self.database().begin(&ledger.0).await?;
+        let records = read_records((&mut transaction).into(), ledger, 0, u32::MAX).await?;
+        let expected = search::extract_documents(&records)?;
+        let indexed = sql(attempted, "select seq, thing, text from docs where ledger_id = $1")
+            .bind(&ledger.0)
+            .fetch_all(&mut transaction)
+            .await?;
+        let mismatches = search::count_index_errors(&expected, indexed);
+        if mismatches > 0 {
+            let delete = sql(attempted, "delete from docs where ledger_id = $1").bind(&ledger.0);
+            delete.execute(&mut transaction).await?;
+            transaction.commit_with(self.insert_documents(ledger, &expected)).await?;
+        }
+        Ok(mismatches)
+    }
+
+    async fn read_after(
+        &self,
+        ledger: &LedgerId,
+        after_seq: u64,
+        limit: u32,
+    ) -> Result<Vec<Record>, StoreError> {
+        read_records(self.database().into(), ledger, after_seq, limit).await
+    }
+
+    async fn find_command(
+        &self,
+        ledger: &LedgerId,
+        command: &CommandId,
+    ) -> Result<Option<(u64, u64)>, StoreError> {
+        let row = sql(
+            "look up a command",
+            "select first_seq, last_seq from commands where ledger_id = $1 and command_id = $2",
+        )
+        .bind(&ledger.0)
+        .bind(&command.0)
+        .fetch_optional(self.database())
+        .await?;
+        rows::to_seq_range(command, row)
+    }
+
+    async fn data_version(&self) -> Result<i64, StoreError> {
+        self.read_version().await
+    }
+
+    async fn lock_writer(&self) -> Result<WriterLock, StoreError> {
+        self.lock().await
+    }
+
+    async fn close(&self) {
+        self.disconnect().await;
+    }
+}
+
+/// Appends a batch and runs `statements` in the same transaction.
+async fn write(
+    store: &dyn Dialect,
+    batch: Batch<'_>,
+    mut statements: Vec<Statement>,
+) -> Result<Appended, StoreError> {
+    let Batch { ledger, expected_seq, command, records } = batch;
+    let mut transaction = store.database().begin(&ledger.0).await?;
+    let (head, earlier) = read_position((&mut transaction).into(), ledger, Some(command)).await?;
+    if let Some((first_seq, last_seq)) = rows::to_seq_range(command, earlier)? {
+        return Ok(Appended::Repeated { first_seq, last_seq });
+    }
+    if head.seq != expected_seq {
+        return Ok(Appended::Conflict { last_seq: head.seq });
+    }
+    rows::check_chain(ledger, command, head, records)?;
+    statements.extend(store.insert_batch(batch)?);
+    transaction.commit_with(statements).await?;
+    Ok(Appended::Written)
+}
+
+/// Builds the statements that replace redacted bodies and their search documents.
+fn rewrite(
+    store: &dyn Dialect,
+    ledger: &LedgerId,
+    rewritten: &[Record],
+) -> Result<Vec<Statement>, StoreError> {
+    let mut statements = Vec::new();
+    for record in rewritten {
+        let seq = rows::to_column(record.seq)?;
+        // A trigger rejects updates that keep the nonce.
+        let [update, delete] = [
+            "update events set nonce = null, body = $3 where ledger_id = $1 and seq = $2",
+            "delete from docs where ledger_id = $1 and seq = $2",
+        ]
+        .map(|text| sql("redact an event", text).bind(&ledger.0).bind(seq));
+        statements.extend([update.bind(&record.body), delete]);
+    }
+    statements.extend(store.insert_documents(ledger, &search::extract_documents(rewritten)?));
+    statements.extend(store.schedule_purge());
+    Ok(statements)
+}
+
+/// Returns a ledger's head, and the sequence numbers that `command` has written.
+async fn read_position(
+    target: Target<'_>,
+    ledger: &LedgerId,
+    command: Option<&CommandId>,
+) -> Result<(Head, Option<(i64, i64)>), StoreError> {
+    let row: Option<rows::PositionRow> = sql(
+        "read the head of a ledger",
+        "select e.seq, e.at_us, e.hash, c.first_seq, c.last_seq from ledgers l \
+         left join events e on e.ledger_id = $1 \
+             and e.seq = (select max(seq) from events where ledger_id = $1) \
+         left join commands c on c.ledger_id = $1 and c.command_id = $2 \
+         where l.ledger_id = $1",
+    )
+    .bind(&ledger.0)
+    .bind(command.map(|command| &command.0))
+    .fetch_optional(target)
+    .await?;
+    let written = row.as_ref().and_then(|(.., first, last)| first.zip(*last));
+    Ok((rows::to_head(ledger, row)?, written))
+}
+
+async fn read_records(
+    target: Target<'_>,
+    ledger: &LedgerId,
+    after_seq: u64,
+    limit: u32,
+) -> Result<Vec<Record>, StoreError> {
+    let found = sql(
+        "read events",
+        "select seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, \
+             prev_hash, hash, command_id \
+         from events where ledger_id = $1 and seq > $2 order by seq limit $3",
+    )
+    .bind(&ledger.0)
+    .bind(rows::to_column(after_seq)?)
+    .bind(limit)
+    .fetch_all(target)
+    .await?;
+    found.into_iter().map(|row| rows::to_record(ledger, row)).collect()
+}
