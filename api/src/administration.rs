@@ -6,11 +6,12 @@ use crate::records::{
     Account, AccountChange, Colleague, InvitationPreview, IssuedToken, NewToken, Roster,
     SourceStatus, TokenInfo,
 };
+use crate::restrictions::SourceRestriction;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::event::Role;
-use ledger::id::{ActorId, CommandId, Slug};
+use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 
 /// Each method authorizes against the session it is given.
 #[async_trait]
@@ -74,6 +75,15 @@ pub trait Administration: Send + Sync {
     ) -> Result<(), ApiError>;
 
     async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError>;
+    /// Describes whether a stream's source is stressed or paused.
+    async fn load_restriction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<SourceRestriction, ApiError>;
+    /// Lifts every incident's restriction of a source.
+    async fn lift_restrictions(&self, session: &Session, source: &str) -> Result<(), ApiError>;
     /// Repeats the health check of every source that is not busy.
     async fn check_sources(&self, session: &Session) -> Result<(), ApiError>;
 }

@@ -13,4 +13,5 @@ pub mod files;
 pub mod plan;
 pub mod playbooks;
 pub mod records;
+pub mod restrictions;
 pub mod thread_dumps;

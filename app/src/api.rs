@@ -28,6 +28,7 @@ pub mod read;
 pub mod redaction;
 #[cfg(feature = "ssr")]
 mod request;
+pub mod restrictions;
 pub(crate) mod streams;
 pub mod timeline;
 pub mod upload;

@@ -15,6 +15,7 @@ mod queries;
 mod questions;
 mod results;
 mod source;
+mod source_mode;
 
 use crate::operation::Operation;
 use serde::Deserialize;
@@ -28,6 +29,7 @@ pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(
         ("Incidents", incidents::operations()),
         ("Questions", questions::operations()),
         ("Queries", source::operations()),
+        ("Queries", source_mode::operations()),
         ("Queries", queries::operations()),
         ("Evidence", results::operations()),
         ("Evidence", attachments::operations()),

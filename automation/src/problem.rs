@@ -28,6 +28,18 @@ pub(crate) struct Problem {
     /// Set if the same request can succeed later.
     #[serde(skip_serializing_if = "Option::is_none")]
     retry_after_secs: Option<u64>,
+    /// With `query_rejected`: similar queries that the source would accept.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Vec<QueryOffer>>)]
+    offers: Option<Box<[QueryOffer]>>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct QueryOffer {
+    /// How it differs from the rejected query.
+    pub change: String,
+    /// Pass these to run_query.
+    pub arguments: serde_json::Value,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -75,6 +87,7 @@ impl Problem {
             detail: detail.into(),
             hint: hint.into(),
             retry_after_secs: None,
+            offers: None,
         }
     }
 
@@ -91,6 +104,10 @@ impl Problem {
     /// Logs the cause and reveals only a reference to it.
     pub fn internal(error: impl std::error::Error) -> Self {
         engine::failed(error).into()
+    }
+
+    pub fn with_offers(self, offers: Vec<QueryOffer>) -> Self {
+        Self { offers: Some(offers.into()), ..self }
     }
 
     pub fn retry_after(self, secs: u64) -> Self {

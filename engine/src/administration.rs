@@ -11,12 +11,13 @@ use api::records::{
     Account, AccountChange, Colleague, InvitationPreview, IssuedToken, NewToken, Roster,
     SourceStatus, TokenInfo, TokenScope,
 };
+use api::restrictions::SourceRestriction;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use futures::future::join_all;
 use ledger::command::CommandResult;
 use ledger::event::Role;
-use ledger::id::{ActorId, CommandId, Slug};
+use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::state::State;
 use ledger::system::SystemEvent;
@@ -144,14 +145,34 @@ impl Administration for Engine {
 
     async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError> {
         self.require_admin(session)?;
-        let statuses = self.list_sources(None).into_iter().map(|card| {
-            Ok(SourceStatus {
+        let mut statuses = Vec::new();
+        for card in self.list_sources(None) {
+            statuses.push(SourceStatus {
                 url: self.find_source(&card.name)?.address,
                 pending_queries: self.sources.list_queue(&card.name).len(),
+                restriction: self.explain_restriction(session, &card.name).await?,
                 card,
-            })
-        });
-        statuses.collect()
+            });
+        }
+        Ok(statuses)
+    }
+
+    async fn load_restriction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<SourceRestriction, ApiError> {
+        let (_, state) = self.authorize_incident(session, slug).await?;
+        match &state.stream(stream).ok_or(ApiError::Missing)?.source {
+            Some(source) => self.explain_restriction(session, source).await,
+            None => Ok(SourceRestriction::default()),
+        }
+    }
+
+    async fn lift_restrictions(&self, session: &Session, source: &str) -> Result<(), ApiError> {
+        self.require_admin(session)?;
+        self.lift_all_restrictions(&signed_in(session)?.actor.id, source).await
     }
 
     async fn check_sources(&self, session: &Session) -> Result<(), ApiError> {

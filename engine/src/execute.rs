@@ -213,6 +213,9 @@ impl Engine {
         {
             Appended::Written => {
                 incident.advance(folded, &records);
+                if events.iter().any(|event| matches!(event, Event::SourceModeSet { .. })) {
+                    self.sources.refresh_modes().await;
+                }
                 self.0.watches.sync(&incident.ledger, &folded.state);
                 Ok(true)
             }

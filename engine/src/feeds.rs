@@ -82,7 +82,7 @@ impl Engine {
             *piece_secs = None;
         }
         // A long window may need several requests, which are recorded as one run.
-        if let Some(not_sent) = self.find_refusal(&run.source, &query).await? {
+        if let Some(not_sent) = self.find_refusal(state, &run.source, &query).await? {
             let in_pieces =
                 |offer: &Query| matches!(offer.ask, Ask::PromqlRange { piece_secs: Some(_), .. });
             query = not_sent

@@ -41,6 +41,7 @@ mod queue_map;
 mod redact;
 mod refusal;
 mod responses;
+mod restrictions;
 mod results;
 mod roster;
 mod runs;
@@ -150,6 +151,7 @@ impl Engine {
     }
 
     fn from_parts(parts: Parts, is_server: bool) -> Self {
+        parts.sources.follow_restrictions(&parts.store);
         let inner = Arc::new(Inner {
             parts,
             is_server,

@@ -121,6 +121,7 @@ impl Engine {
     ) -> Result<RunStarted, ApiError> {
         let RunRequest { stream, source, query, question, rerun_of, control_of, expects, then } =
             query_request;
+        self.sources.refresh_modes().await;
         let policy = self
             .find_source(&source)?
             .policy
@@ -140,7 +141,7 @@ impl Engine {
         };
         // Authorize first, because a policy refusal reveals the source's limits.
         may(state, actor, Act::Write(&ask))?;
-        if let Some(not_sent) = self.find_refusal(&source, &query).await? {
+        if let Some(not_sent) = self.find_refusal(state, &source, &query).await? {
             let reason = not_sent.reason.clone();
             self.execute(
                 actor,
@@ -182,13 +183,17 @@ impl Engine {
     /// thread.
     pub(super) async fn find_refusal(
         &self,
+        state: &State,
         source: &str,
         query: &Query,
     ) -> Result<Option<QueryRejection>, ApiError> {
+        let failures = self.list_recent_failures(state, source);
         let (sources, source, query) = (self.sources.clone(), source.to_owned(), query.clone());
-        tokio::task::spawn_blocking(move || sources.check(&source, &query).err())
-            .await
-            .map_err(failed)
+        tokio::task::spawn_blocking(move || {
+            sources.check_with_failures(&source, &query, &failures).err()
+        })
+        .await
+        .map_err(failed)
     }
 
     /// Records a cancellation, and aborts the run if it belongs to this process.

@@ -62,7 +62,7 @@ pub(super) async fn complete(
     if let Connection::Recorded(_) = &target.config.reach {
         return Ok(list_recorded_names(target, &kind));
     }
-    let stressed = target.config.policy.stressed;
+    let stressed = !target.allows_background_requests().await;
     let cached_items = target
         .with_completions(|cache| cache.get(&kind).map(|cached| (cached.at, cached.items.clone())));
     if let Some((at, items)) = &cached_items
@@ -74,7 +74,7 @@ pub(super) async fn complete(
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| !stressed) else {
         return Err(reason(
             "stressed",
-            format!("{name} is stressed, so autocompletion is disabled"),
+            format!("{name} is stressed or paused, so autocompletion is disabled"),
             "Write the query by hand.",
         ));
     };

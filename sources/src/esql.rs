@@ -76,6 +76,24 @@ pub(crate) fn list_indices(text: &str) -> Result<Vec<String>> {
     Ok(indices)
 }
 
+/// Splits a query at its top-level pipes, dropping comments.
+pub(crate) fn split_commands(text: &str) -> Result<Vec<String>> {
+    let (mut commands, mut command, mut depth) = (Vec::new(), String::new(), 0);
+    let mut rest = skip_blanks(text)?;
+    while !rest.is_empty() {
+        let (token, after) = read_token(rest).ok_or("an unclosed quote")?;
+        depth += i32::from(token == Token::Symbol('(')) - i32::from(token == Token::Symbol(')'));
+        match token {
+            Token::Symbol('|') if depth == 0 => commands.push(std::mem::take(&mut command)),
+            _ => command.extend(rest.strip_suffix(after)),
+        }
+        rest = skip_blanks(after)?;
+        command.extend((rest.len() < after.len()).then_some(' '));
+    }
+    commands.push(command);
+    Ok(commands.iter().map(|command| command.trim().to_owned()).collect())
+}
+
 /// Reads comma-separated names up to the end of their clause.
 fn read_expression(mut tokens: &[Token<'_>]) -> Result<String> {
     let mut names = Vec::new();

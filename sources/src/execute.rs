@@ -10,7 +10,7 @@ use evidence::query::Query;
 use evidence::reading::{Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
 use evidence::transport::{self, Failure};
-use ledger::event::{BodyRef, Replayed};
+use ledger::event::{BodyRef, Replayed, SourceMode};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
 use store::blobs::{BlobError, BlobStore, BlobWriter};
@@ -84,25 +84,25 @@ pub(super) async fn execute(
         stream: request.stream.clone(),
         since: inner.clock.now(),
     };
-    let mut ticket = match target.queue.enter(entry) {
-        Ok(ticket) => ticket,
-        Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
-        Err(EnqueueError::Full) => {
-            let what =
-                format!("{MAX_WAITING} queries are already queued for {}", target.config.name);
-            let todo = "Wait for some to finish, or cancel them. Nothing was sent.";
-            return QueryOutcome::Refused(QueryRejection::new("line_full", what, "", todo).reason);
-        }
-    };
     let run = async {
-        ticket.turn().await;
-        run(target, inner, &request, bodies).await
+        let _ticket = match target.wait_for_turn(entry).await {
+            Ok(ticket) => ticket,
+            Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
+            Err(EnqueueError::Full) => return QueryOutcome::Refused(reject_full(target).reason),
+        };
+        // The source may have been restricted while the query waited.
+        if target.mode() != SourceMode::Normal
+            && let Err(refused) = target.check_limits(&request.query, &[])
+        {
+            return QueryOutcome::Refused(refused.reason);
+        }
+        QueryOutcome::Answered(Box::new(run(target, inner, &request, bodies).await))
     };
     let outcome = tokio::select! {
         biased;
         () = cancel.cancelled() => QueryOutcome::Cancelled,
         () = inner.stopping.cancelled() => QueryOutcome::ServerStopped,
-        answer = run => QueryOutcome::Answered(Box::new(answer)),
+        outcome = run => outcome,
     };
     match &outcome {
         QueryOutcome::Answered(answer) => tracing::info!(
@@ -119,6 +119,12 @@ pub(super) async fn execute(
         }
     }
     outcome
+}
+
+fn reject_full(target: &Target) -> QueryRejection {
+    let what = format!("{MAX_WAITING} queries are already queued for {}", target.config.name);
+    let hint = "Wait for some to finish, or cancel them. Nothing was sent.";
+    QueryRejection::new("line_full", what, "", hint)
 }
 
 async fn run(

@@ -54,7 +54,8 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
             checked_at: Some(clock.now()),
         });
     }
-    let Some(fetcher) = target.fetcher.as_ref().filter(|_| !target.config.policy.stressed) else {
+    let is_allowed = target.allows_background_requests().await;
+    let Some(fetcher) = target.fetcher.as_ref().filter(|_| is_allowed) else {
         return target.health();
     };
     let Some(_ticket) = target.queue.try_enter() else { return target.health() };

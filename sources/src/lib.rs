@@ -22,6 +22,8 @@ mod queue;
 mod reading;
 pub mod recording;
 mod request;
+mod restriction;
+mod stressed;
 mod time_field;
 
 pub use admission::Admission;
@@ -32,6 +34,7 @@ pub use lookup::LookupScope;
 pub use policy::{Offer, QueryRejection};
 pub use reading::parse_response;
 pub use request::RequestPreview;
+pub use restriction::{Restriction, Restrictions};
 
 #[doc(hidden)]
 pub use crate::compat::root::*;
@@ -49,6 +52,7 @@ use evidence::time::Micros;
 use fetch::Fetcher;
 use futures::future::join_all;
 use ledger::actor::ActorKind;
+use ledger::event::SourceMode;
 use ledger::id::{LedgerId, StreamKey};
 use queue::QueryQueue;
 use serde::{Deserialize, Serialize};
@@ -84,6 +88,7 @@ struct Target {
     queue: Arc<QueryQueue>,
     admission: Arc<AdmissionControl>,
     health: Mutex<Health>,
+    mode: restriction::ModeCache,
     completions: Mutex<HashMap<CompletionRequest, CacheEntry>>,
 }
 
@@ -187,6 +192,7 @@ impl Sources {
                 queue,
                 admission: AdmissionControl::new(config.policy.permits),
                 health: Mutex::new(Health::unknown()),
+                mode: Default::default(),
                 completions: Mutex::default(),
             })
         };
@@ -225,7 +231,17 @@ impl Sources {
     /// # Errors
     /// [`QueryRejection`] for an unknown source, a wrong language, a syntax error or an exceeded limit.
     pub fn check(&self, source: &str, query: &Query) -> Result<(), QueryRejection> {
-        self.target(source)?.check_configured(query)
+        self.check_with_failures(source, query, &[])
+    }
+
+    /// Like [`check`](Self::check). A stressed source also refuses to retry any of `failed`.
+    pub fn check_with_failures(
+        &self,
+        source: &str,
+        query: &Query,
+        failed: &[Query],
+    ) -> Result<(), QueryRejection> {
+        self.target(source)?.check_limits(query, failed)
     }
 
     /// Accepts a query that is about to be queued. Returns `None` for an unknown source, and for an
@@ -258,8 +274,11 @@ impl Sources {
             .collect()
     }
 
+    /// Also true for a paused source.
     pub fn is_stressed(&self, source: &str) -> bool {
-        self.target(source).is_ok_and(|target| target.config.policy.stressed)
+        self.target(source).is_ok_and(|target| {
+            target.config.policy.stressed || target.mode() != SourceMode::Normal
+        })
     }
 
     /// Lists running and queued queries in order. Empty for an unknown source.
@@ -297,8 +316,13 @@ impl Sources {
         self.target(source).map_or_else(|_| Health::unknown(), Target::health)
     }
 
-    /// Checks all sources every 30 s until [`drain`](Self::drain). Spawn this once.
+    /// Keeps every source's health and mode current until [`drain`](Self::drain). Spawn this once.
     pub async fn keep_probing(self) {
+        let modes = self.0.stopping.run_until_cancelled(self.keep_refreshing_modes());
+        tokio::join!(self.keep_checking_health(), modes);
+    }
+
+    async fn keep_checking_health(&self) {
         let mut ticks = tokio::time::interval(PROBE_INTERVAL);
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
@@ -380,7 +404,7 @@ fn card(target: &Target) -> SourceCard {
             String::new()
         },
         ui_addresses: config.ui_urls.iter().map(ToString::to_string).collect(),
-        policy: config.policy.describe_limits().into_iter().chain(allowed).collect(),
+        policy: target.describe_limits().into_iter().chain(allowed).collect(),
         max_points: config.policy.max_points,
         max_series: config.policy.max_series,
         health: target.health(),

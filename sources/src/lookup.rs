@@ -9,6 +9,7 @@ use evidence::query::SourceKind;
 use evidence::reading::{Data, Outcome, Reason};
 use evidence::time::Window;
 use evidence::{prometheus, transport};
+use ledger::event::SourceMode;
 use ledger::id::{LedgerId, StreamKey};
 
 const NAME_LABEL: &str = "__name__";
@@ -119,13 +120,15 @@ impl Sources {
         let unavailable = || {
             reason("busy", format!("{source} is not accepting more queries"), "Try again shortly.")
         };
-        let mut ticket = target.queue.enter(entry).map_err(|_| unavailable())?;
-        let request = build_request(target, scope.window, label, selectors);
         let fetch = async {
-            ticket.turn().await;
-            fetcher.fetch(&request).await
+            let _ticket = target.wait_for_turn(entry).await.map_err(|_| unavailable())?;
+            if target.mode() == SourceMode::Paused {
+                return Err(target.reject_paused().reason);
+            }
+            Ok(fetcher.fetch(&build_request(target, scope.window, label, selectors)).await)
         };
-        let fetched = self.0.stopping.run_until_cancelled(fetch).await.ok_or_else(unavailable)?;
+        let fetched =
+            self.0.stopping.run_until_cancelled(fetch).await.ok_or_else(unavailable)??;
         if let Some(failure) = &fetched.failure {
             return Err(into_reason(transport::reading(source, failure)).into());
         }
@@ -145,8 +148,7 @@ impl Sources {
 /// The window is cut to the source's limit.
 fn build_request(target: &Target, window: Window, label: &str, selectors: Vec<String>) -> Request {
     let earliest = target
-        .config
-        .policy
+        .effective_policy()
         .max_window_hours
         .map_or(window.start, |hours| window.end.plus_secs(-3_600 * i64::from(hours)));
     let range = [("start", window.start.max(earliest)), ("end", window.end)]

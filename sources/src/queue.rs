@@ -34,7 +34,6 @@ pub(super) enum EnqueueError {
 }
 
 pub(super) struct QueryQueue {
-    permits: usize,
     /// Never held across an await.
     state: Mutex<State>,
     /// The number of queued and running requests.
@@ -43,6 +42,7 @@ pub(super) struct QueryQueue {
 
 #[derive(Default)]
 struct State {
+    permits: usize,
     closed: bool,
     next_id: u64,
     running: Vec<(u64, Option<Entry>)>,
@@ -86,7 +86,16 @@ impl Turns {
 
 impl QueryQueue {
     pub fn new(permits: usize) -> Arc<Self> {
-        Arc::new(Self { permits, state: Mutex::default(), taken: watch::Sender::new(0) })
+        Arc::new(Self {
+            state: Mutex::new(State { permits, ..State::default() }),
+            taken: watch::Sender::new(0),
+        })
+    }
+
+    pub fn set_permits(&self, permits: usize) {
+        let mut state = self.lock();
+        state.permits = permits;
+        self.dispatch(&mut state);
     }
 
     pub fn enter(self: &Arc<Self>, entry: Entry) -> Result<Ticket, EnqueueError> {
@@ -95,7 +104,7 @@ impl QueryQueue {
             return Err(EnqueueError::Closed);
         }
         // The limit applies only to requests that would have to wait.
-        if state.running.len() >= self.permits && state.waiting.len() >= MAX_WAITING {
+        if state.running.len() >= state.permits && state.waiting.len() >= MAX_WAITING {
             return Err(EnqueueError::Full);
         }
         let id = state.take_id();
@@ -108,7 +117,7 @@ impl QueryQueue {
     /// Takes a permit only if one is free and no query is waiting.
     pub fn try_enter(self: &Arc<Self>) -> Option<Ticket> {
         let mut state = self.lock();
-        if state.closed || state.running.len() >= self.permits || !state.waiting.is_empty() {
+        if state.closed || state.running.len() >= state.permits || !state.waiting.is_empty() {
             return None;
         }
         let id = state.take_id();
@@ -158,7 +167,7 @@ impl QueryQueue {
 
     /// Starts queued requests while permits are free, and publishes the new count.
     fn dispatch(&self, state: &mut State) {
-        while state.running.len() < self.permits {
+        while state.running.len() < state.permits {
             let Some(next) = state.turns.next(state.waiting.iter().map(|waiter| &waiter.entry))
             else {
                 break;

@@ -89,7 +89,7 @@ pub(crate) async fn check_defaults(target: &Target) -> Option<Reason> {
 async fn find_incomplete_mapping(target: &Target, index: &str, field: &str) -> Option<FieldCaps> {
     let key = (index.to_owned(), field.to_owned());
     let is_verified = target.time_fields.lock().contains_key(&key);
-    if field.is_empty() || is_verified || target.config.policy.stressed {
+    if field.is_empty() || is_verified || !target.allows_background_requests().await {
         return None;
     }
     let params = [("fields", field), ("include_unmapped", "true")]

@@ -126,6 +126,16 @@ pub trait Ledgers: Send + Sync {
         limit: u32,
     ) -> Result<Vec<Record>, StoreError>;
 
+    /// Returns the records of one kind from all ledgers, each ledger's in sequence order.
+    async fn read_kind(&self, kind: &str) -> Result<Vec<Record>, StoreError> {
+        let mut found = Vec::new();
+        for row in self.list_ledgers().await? {
+            let records = self.read_after(&row.ledger, 0, u32::MAX).await?;
+            found.extend(records.into_iter().filter(|record| record.kind == kind));
+        }
+        Ok(found)
+    }
+
     /// Returns the first and last sequence numbers written by a command.
     async fn find_command(
         &self,

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { connectHttp, createToken, restClient } from "./agents.mjs";
+import { addOutsiders } from "./outsiders.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 
 // `stranger` is an agent of another incident, and `neighbour` of another stream. `person` is in command.
@@ -53,6 +54,7 @@ const TOOLS = {
   record_prediction: [WRITERS, { stream, subject: "The next dump", expected: text }],
   propose_action: [WRITERS, { text }],
   add_timeline_entry: [WRITERS, { text, at: window.from }],
+  set_source_mode: [COORDINATORS, { stream, mode: "normal" }],
   write_note: [COORDINATORS, { text }],
   start_pass: [COORDINATORS, { title: text }],
   end_pass: [COORDINATORS, () => person.call("/passes", { title: text }).then(() => ({ conclusion: text }))],
@@ -104,14 +106,14 @@ after(async () => {
 });
 
 /** Puts each argument where the OpenAPI document says it belongs. */
-async function callRoute(role, name, args) {
+async function callRoute(role, name, args, incident = slug) {
   const route = routes.find(({ operationId }) => operationId === name);
   const [body, query] = [{ ...args }, new URLSearchParams()];
   for (const parameter of route.parameters.filter((one) => one.name in args)) {
     if (parameter.in === "query") query.set(parameter.name, args[parameter.name]);
     delete body[parameter.name];
   }
-  const path = route.path.replace("/api/v1", "").replace(/\{(\w+)\}/g, (_, key) => args[key] ?? slug);
+  const path = route.path.replace("/api/v1", "").replace(/\{(\w+)\}/g, (_, key) => args[key] ?? incident);
   return restClient(room.address, tokens[role]).send(`${path}?${query}`, route.requestBody && body);
 }
 
@@ -158,4 +160,30 @@ test("MCP needs an agent token, and tokens and cookies are not interchangeable",
   assert.equal(await post("/mcp", { authorization: `Bearer ${tokens.person}` }), 403);
   const headers = { authorization: `Bearer ${tokens.investigator}` };
   assert.equal((await fetch(`${room.address}/i/${slug}/state`, { headers })).status, 401);
+});
+
+test("to an outsider, a private incident is a missing one on every route and tool", async (context) => {
+  const { root } = await addOutsiders(room);
+  for (const user of ["Otto", "Root"]) tokens[user] = createToken(room.data, user, { user });
+  // An MCP token names its incident, so an outsider can only hold one from before it became private.
+  const issued = await root.send("connect-agent", { slug, name: "Early", role: "coordinator", hours: "1", query_budget: "9" });
+  tokens.early = issued.secret;
+  agents.early = await connectHttp(room.address, tokens.early);
+  await agents.early.call("get_briefing");
+  for (const { operationId: name } of routes.filter(({ path }) => path.includes("{incident}"))) {
+    await context.test(name, async () => {
+      const [statuses, args = {}] = TOOLS[name] ?? REST_ONLY[name];
+      const input = typeof args === "function" ? await args() : args;
+      await person.call("/visibility", { private: true });
+      for (const role of ["Otto", "Root", "early", "stranger"]) {
+        const [hidden, missing] = [await callRoute(role, name, input), await callRoute(role, name, input, "missing")];
+        assert.deepEqual([hidden.status, hidden.body], [404, missing.body], role);
+      }
+      if (name in TOOLS) await assert.rejects(agents.early.client.callTool({ name, arguments: input }), /does not exist/);
+      const member = statuses.findLastIndex((status) => status !== 403);
+      assert.equal((await callRoute(ROLES[member], name, input)).status, statuses[member]);
+    });
+  }
+  await assert.rejects(agents.early.client.readResource({ uri: `inquest://${slug}/note` }), /does not exist/);
+  await agents.reader.client.readResource({ uri: `inquest://${slug}/note` });
 });

@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 import { readFile, readdir } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { signIn } from "./desk.mjs";
+import { addOutsiders, assertHidden } from "./outsiders.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 
 let room;
@@ -196,6 +197,8 @@ const writes = [
   ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["resolve-incident", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["start-solo", {}, [401, 404, 403, 403, 403, 403, 409]],
+  ["set-source-mode", { source: "prometheus", mode: "normal" }, COORDINATOR],
+  ["lift-restrictions", { source: "prometheus" }, ADMINS],
   ["set-visibility", { private: "false" }, COORDINATOR],
   ["correct-file", { evidence: "E-1" }, CONTRIBUTORS],
   ["set-title", { id: "E-1", title: "Request rate" }, CONTRIBUTORS],
@@ -303,6 +306,7 @@ const queries = [
   ...["war-room", "overview", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
   ...["chart-cards", "kafka-stream", "leadership-dashboard", "consumer-groups"].map((name) => [name, "", MEMBERS]),
   ["stream", "stream=people", MEMBERS],
+  ["source-restriction", "stream=prometheus", MEMBERS],
   ["stream-page", "stream=people", MEMBERS],
   ["thing", "id=E-2", MEMBERS],
   ["item", "id=E-2", MEMBERS],
@@ -499,8 +503,35 @@ test("a command that is sent twice is carried out once", async () => {
   assert.deepEqual(second.ids, first.ids);
 });
 
+test("to an outsider, a private incident is a missing one on every route and server function", async (context) => {
+  const { otto, root } = await addOutsiders(room);
+  Object.assign(people, { otto: otto.cookie, root: root.cookie });
+  // private.test.mjs covers the rows that address no incident.
+  const addressesIncident = (row) => row.at(-1)[0] !== 404 && row.at(-1)[1] === 404;
+  const check = (name, expected, request, fields = {}) =>
+    context.test(name, async () => {
+      const values = {};
+      for (const [field, value] of Object.entries(await evaluate(fields))) values[field] = await evaluate(value);
+      await send("set-visibility", { private: "true" });
+      const member = columns.findLast((_, index) => expected[index] !== 403);
+      await assertHidden((person, slug) => request(person, slug, values), room.slug, ["otto", "root", "stranger"], member);
+    });
+  for (const [path, expected] of reads) {
+    await check(`GET /i/…${path}`, expected, (person, slug) => fetchAs(person, `/i/${slug}${path}`));
+  }
+  for (const method of ["PUT", "POST"]) {
+    await check(`${method} upload`, CONTRIBUTORS, (person, slug) => fetchAs(person, `/i/${slug}${uploadPath}`, { method, body: "a dump" }));
+  }
+  for (const [endpoint, query, expected] of queries.filter(addressesIncident)) {
+    await check(endpoint, expected, (person, slug) => fetchAs(person, `/rpc/${endpoint}?slug=${slug}&${query}`));
+  }
+  for (const [endpoint, fields, expected] of writes.filter(addressesIncident)) {
+    await check(endpoint, expected, (person, slug, values) => form(endpoint, { slug, ...values }, people[person]), fields);
+  }
+});
+
 test("every server function is in this table", async () => {
-  const folder = new URL("../../app/src/api/", import.meta.url);
+  const folder = new URL("../../app/src/", import.meta.url);
   const files = (await readdir(folder, { recursive: true })).filter((name) => name.endsWith(".rs"));
   const sources = await Promise.all(files.map((name) => readFile(new URL(name, folder), "utf8")));
   const all = sources.flatMap((text) => [...text.matchAll(/endpoint = "([a-z-]+)"/g)].map(([, endpoint]) => endpoint));

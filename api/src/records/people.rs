@@ -90,4 +90,5 @@ pub struct SourceStatus {
     pub url: String,
     /// The number of running and queued queries of all incidents.
     pub pending_queries: usize,
+    pub restriction: crate::restrictions::SourceRestriction,
 }

@@ -5,5 +5,6 @@ pub(crate) mod dialogs;
 pub(crate) mod header;
 pub(crate) mod page;
 pub(crate) mod rail;
+pub(crate) mod restriction;
 pub(crate) mod source;
 pub(crate) mod upload_token;

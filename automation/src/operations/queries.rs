@@ -4,10 +4,10 @@ use super::results::{Evidence, QuerySpec, describe_run};
 use super::source::find_source;
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
-use crate::problem::{Problem, ProblemCode};
+use crate::problem::{Problem, ProblemCode, QueryOffer};
 use crate::shorten::remove_nulls;
 use api::plan::INSTANT;
-use api::records::{RunForm, RunStarted};
+use api::records::{Offer, RunForm, RunStarted};
 use evidence::query::SourceKind;
 use ledger::command::Expectation;
 use ledger::id::{EvidenceId, QuestionId};
@@ -198,13 +198,19 @@ pub(super) fn require_queued(started: RunStarted) -> Result<EvidenceId, Problem>
         RunStarted::NotSent { reason, offers } => (reason, offers),
     };
     let mut hint = reason.todo;
-    if let Some(offer) = offers.first() {
-        let mut arguments = json!(QuerySpec::from(&offer.query));
-        remove_nulls(&mut arguments);
+    let offers: Vec<_> = offers.into_iter().map(describe_offer).collect();
+    if let Some(QueryOffer { arguments, .. }) = offers.first() {
         hint = format!("{hint} This would be accepted: {arguments}");
     }
     let detail = format!("{}: {}", reason.what, reason.detail);
-    Err(Problem::new(ProblemCode::QueryRejected, detail.trim_end_matches(": "), hint))
+    Err(Problem::new(ProblemCode::QueryRejected, detail.trim_end_matches(": "), hint)
+        .with_offers(offers))
+}
+
+fn describe_offer(offer: Offer) -> QueryOffer {
+    let mut arguments = json!(QuerySpec::from(&offer.query));
+    remove_nulls(&mut arguments);
+    QueryOffer { change: offer.words, arguments }
 }
 
 pub(super) fn find_run(state: &State, id: EvidenceId) -> Option<&Run> {

@@ -1,5 +1,6 @@
 //! Describes a stream's source, so that a client need not guess names or limits.
 
+use super::source_mode::Restriction;
 use crate::context::{Context, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
@@ -49,6 +50,7 @@ struct Source {
     default_index: Option<String>,
     time_field: Option<String>,
     policy: BTreeMap<String, String>,
+    restriction: Restriction,
     warnings: Vec<String>,
     /// What `names` holds: `metrics`, `labels`, `label_values` or `fields`.
     listing: &'static str,
@@ -78,7 +80,7 @@ async fn describe_source(context: Context, input: DescribeSource) -> Result<Sour
     let (listing, request) = choose_listing(card.kind, input.metric, input.label)?;
     let found =
         context.engine().look_up_names(context.session(), &context.slug, &stream, request).await?;
-    let mut source = Source::new(card, listing);
+    let mut source = Source::new(card, Restriction::load(&context, &stream).await?, listing);
     match found {
         Ok(mut items) => {
             let filter = input.filter.to_lowercase();
@@ -120,7 +122,7 @@ fn choose_listing(
 }
 
 impl Source {
-    fn new(card: SourceCard, listing: &'static str) -> Self {
+    fn new(card: SourceCard, restriction: Restriction, listing: &'static str) -> Self {
         let mut warnings = Vec::new();
         if let Health::Fails { reason, .. } = card.health {
             warnings.push(format!("The latest health check failed: {}.", reason.what));
@@ -138,6 +140,7 @@ impl Source {
             default_index: non_empty(&card.index),
             time_field: non_empty(&card.time_field),
             policy: card.policy.into_iter().collect(),
+            restriction,
             warnings,
             listing,
             total: None,

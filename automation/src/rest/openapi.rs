@@ -30,7 +30,7 @@ pub(super) static DOCUMENT: LazyLock<Value> = LazyLock::new(build_document);
         files::export_bundle,
         alertmanager::receive_alerts,
     ),
-    components(schemas(Problem)),
+    components(schemas(Problem, problem::QueryOffer)),
     security(("token" = []))
 )]
 struct AnnotatedRoutes;

@@ -1,8 +1,11 @@
 //! The health and limits of the configured sources.
 
 use crate::api::admin::{CheckSources, list_source_statuses};
+use crate::api::restrictions::LiftRestrictions;
+use crate::features::streams::restriction::restriction_notice;
 use crate::format::{capitalize, count, millis, span};
 use crate::layout::site_page::{in_site_frame, load_site_page};
+use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::reload::reloading;
@@ -26,8 +29,10 @@ fn render(_: Incidents, initial: Vec<SourceStatus>) -> AnyView {
         view! { <div class="card">{empty_state(Icon::Bars, "No sources", text, None)}</div> }
     });
     let check = Submission::to::<CheckSources>();
+    let lift = Submission::to::<LiftRestrictions>();
     let sources = reloading(initial, move || {
         check.version.track();
+        lift.version.track();
         list_source_statuses()
     });
     view! {
@@ -39,17 +44,24 @@ fn render(_: Incidents, initial: Vec<SourceStatus>) -> AnyView {
             </CommandForm>
         </header>
         {empty}
-        {move || sources.read().iter().map(source_card).collect_view()}
+        {move || sources.read().iter().map(|source| source_card(source, lift)).collect_view()}
     }
     .into_any()
 }
 
-fn source_card(source: &SourceStatus) -> AnyView {
+fn source_card(source: &SourceStatus, lift: Submission<()>) -> AnyView {
     let card = &source.card;
+    let name = card.name.clone();
+    let lift = view! {
+        <CommandForm action=lift name="lift-restrictions">
+            {hidden("source", name)} <button class="button">"Lift"</button>
+        </CommandForm>
+    };
     view! {
         <section class="card source-status" aria-label=card.name.clone()>
             <header class="card-header"><h2>{card.name.clone()}</h2> {health_badge(card)}</header>
             <div class="card-body stack">
+                {restriction_notice(&card.name, source.restriction.clone(), Some(lift.into_any()))}
                 {failure_notice(&card.health)}
                 {properties(&list_facts(source))}
                 <details class="disclosure">

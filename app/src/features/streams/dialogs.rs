@@ -1,5 +1,6 @@
 //! Dialogs that add or manage a stream.
 
+use super::restriction::change_mode;
 use super::source::SourceDetails;
 use super::upload_token::UploadTokenForm;
 use crate::api::write::{OpenStream, OwnStream};
@@ -18,6 +19,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "add-stream" => Some(add_stream(request.page)),
         "assign-stream" => Some(assign(request.page, stream()?)),
         "source" => show_source(request.page, stream()?.source.clone()?),
+        "source-mode" => Some(change_mode(request.state, stream()?.source.clone()?)),
         "upload-token" => {
             let stream = stream()?.key.clone();
             Some(Dialog::new("Upload token", view! { <UploadTokenForm stream/> }).wide())

@@ -70,6 +70,9 @@ fn list_actions(page: PageContext, card: &StreamCard) -> Vec<MenuItem> {
         items.push(dialog("Create an upload token", "upload-token"));
     }
     items.push(MenuItem::external("Download findings", page.path(&format!("s/{key}/findings.md"))));
+    if card.source.is_some() && page.coordinates() {
+        items.push(dialog("Limit or pause the source", "source-mode"));
+    }
     items.extend(card.source.is_some().then(|| dialog("View source limits", "source")));
     items
 }

@@ -3,7 +3,9 @@
 use super::access::{QueryAccess, render_access};
 use super::header::StreamHeader;
 use super::rail::StreamRail;
+use super::restriction::follow_restriction;
 use crate::api::read::read_paste;
+use crate::api::restrictions::read_restriction;
 use crate::api::streams::{StreamData, StreamSelection, read_workspace};
 use crate::features::evidence::card::ResultCard;
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
@@ -21,6 +23,7 @@ use crate::ui::query_string::find_param;
 use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;
 use api::records::{Page, ParsedPaste, SourceCard};
+use api::restrictions::SourceRestriction;
 use evidence::query::Query;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug, StreamKey};
@@ -55,6 +58,7 @@ struct Loaded {
     examples: Vec<Query>,
     paste: Option<ParsedPaste>,
     results: ResultMap,
+    restriction: SourceRestriction,
 }
 
 async fn load(
@@ -72,7 +76,8 @@ async fn load(
         None => None,
     };
     let results = preload_result(&slug, data.expanded.as_ref().map(|(record, _)| record)).await;
-    Ok(Page { frame, view: Loaded { data, examples, paste, results } })
+    let restriction = read_restriction(slug, data.workspace.card.key.clone()).await?;
+    Ok(Page { frame, view: Loaded { data, examples, paste, results, restriction } })
 }
 
 fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
@@ -82,7 +87,7 @@ fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { data, examples, paste, results } = loaded;
+    let Loaded { data, examples, paste, results, restriction } = loaded;
     let initial = data.workspace.card.clone();
     let (data, selected) = follow_stream(page, data);
     let workspace = Memo::new(move |_| data.read().workspace.clone());
@@ -99,6 +104,8 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let source = initial.source.and_then(|name| context.source(&name)).map(|first| {
         Memo::new(move |_| context.source(&first.name).unwrap_or_else(|| first.clone()))
     });
+    let restriction =
+        source.map(|source| follow_restriction(page, initial.key.clone(), source, restriction));
     let access = Memo::new(move |_| QueryAccess::of(&context.me.read(), &card.read()));
     let can_write = Memo::new(move |_| page.can_write());
     let can_start_solo = Memo::new(move |_| data.read().can_start_solo);
@@ -120,6 +127,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
             <StreamHeader page card source/>
             <div class="with-rail">
                 <div class="stack">
+                    {restriction}
                     {editor}
                     <For each=move || expanded.get() key=|id| *id let:id>
                         {render_expanded(id, data, selected)}

@@ -1,0 +1,39 @@
+//! Stressed and paused sources.
+
+use super::codec::Text;
+#[cfg(feature = "ssr")]
+use super::request::{execute, request_context};
+use api::error::ApiError;
+use api::restrictions::SourceRestriction;
+use ledger::command::CommandResult;
+use ledger::event::SourceMode;
+use ledger::id::{CommandId, Slug, StreamKey};
+use leptos::prelude::*;
+use server_fn::codec::GetUrl;
+
+#[server(prefix = "/rpc", endpoint = "source-restriction", input = GetUrl, output = Text)]
+pub async fn read_restriction(
+    slug: Slug,
+    stream: StreamKey,
+) -> Result<SourceRestriction, ApiError> {
+    let (backend, session) = request_context().await?;
+    let Ok(administration) = backend.administration() else { return Ok(Default::default()) };
+    administration.load_restriction(&session, &slug, &stream).await
+}
+
+#[server(prefix = "/rpc", endpoint = "set-source-mode")]
+pub async fn set_source_mode(
+    slug: Slug,
+    command_id: CommandId,
+    source: String,
+    mode: SourceMode,
+    #[server(default)] why: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, ledger::command::Command::SetSourceMode { source, mode, why }).await
+}
+
+#[server(prefix = "/rpc", endpoint = "lift-restrictions")]
+pub async fn lift_restrictions(source: String) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.lift_restrictions(&session, &source).await
+}

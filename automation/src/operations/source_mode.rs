@@ -1,0 +1,69 @@
+//! Marks a source as stressed or paused.
+
+use super::source::find_source;
+use crate::context::Context;
+use crate::operation::{Access, Operation, Route};
+use crate::problem::Problem;
+use api::administration::Administration;
+use ledger::command::Command;
+use ledger::event::SourceMode;
+use ledger::id::StreamKey;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+pub(super) fn operations() -> Vec<Operation> {
+    let route = Route::Post("/source/mode");
+    vec![Operation::new("set_source_mode", route, Access::Coordinate, set_source_mode).describe(
+        "Protect an overloaded source, for all incidents. `stressed` allows one aggregation at a \
+         time over at most an hour, without retries. `paused` allows no queries. `normal` lifts \
+         this incident's restriction, as does resolving it.",
+    )]
+}
+
+#[derive(Deserialize, ToSchema)]
+struct SetSourceMode {
+    /// A stream that uses the source.
+    stream: String,
+    mode: RequestedMode,
+    /// Required unless the mode is `normal`.
+    #[serde(default)]
+    reason: String,
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum RequestedMode {
+    Normal,
+    Stressed,
+    Paused,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Restriction {
+    /// `normal`, `stressed` or `paused`: the strictest mode that any incident has set.
+    mode: &'static str,
+    /// The reasons given in incidents that you can see.
+    reasons: Vec<String>,
+}
+
+impl Restriction {
+    pub async fn load(context: &Context, stream: &StreamKey) -> Result<Self, Problem> {
+        let found =
+            context.engine().load_restriction(context.session(), &context.slug, stream).await?;
+        let reasons = found.reasons.into_iter().map(|reason| reason.text).collect();
+        Ok(Self { mode: found.mode.as_str(), reasons })
+    }
+}
+
+async fn set_source_mode(context: Context, input: SetSourceMode) -> Result<Restriction, Problem> {
+    let (stream, source) = find_source(&context, Some(input.stream))?;
+    let mode = match input.mode {
+        RequestedMode::Normal => SourceMode::Normal,
+        RequestedMode::Stressed => SourceMode::Stressed,
+        RequestedMode::Paused => SourceMode::Paused,
+    };
+    context
+        .execute(Command::SetSourceMode { source: source.name, mode, why: input.reason })
+        .await?;
+    Restriction::load(&context, &stream).await
+}

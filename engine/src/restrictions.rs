@@ -1,0 +1,70 @@
+//! Explains and lifts the restrictions of stressed and paused sources.
+
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::error::ApiError;
+use api::restrictions::{RestrictionReason, SourceRestriction};
+use evidence::query::Query;
+use evidence::reading::Outcome;
+use ledger::event::{Event, SourceMode};
+use ledger::id::ActorId;
+use ledger::may::Audience;
+use ledger::state::{EvidenceKind, Progress, State};
+use sources::Restrictions;
+
+/// How long a stressed source refuses a query that has failed.
+const RETRY_BAN_SECS: i64 = 5 * 60;
+
+impl Engine {
+    /// Includes only the reasons of incidents that the session can see.
+    pub(crate) async fn explain_restriction(
+        &self,
+        session: &Session,
+        source: &str,
+    ) -> Result<SourceRestriction, ApiError> {
+        let restrictions = Restrictions::load(self.store.as_ref()).await.map_err(failed)?;
+        let mut reasons = Vec::new();
+        for restriction in restrictions.list(source) {
+            let slug = self.find_slug(&restriction.ledger).await?;
+            let state = self.state(&restriction.ledger).await?;
+            if self.is_visible(session, &slug, &Audience::of(&state))
+                && let Some(incident) = &state.incident
+            {
+                let (title, text) = (incident.title.clone(), restriction.reason.clone());
+                reasons.push(RestrictionReason { slug, title, text });
+            }
+        }
+        Ok(SourceRestriction { mode: restrictions.mode(source), reasons })
+    }
+
+    /// Records the change in every incident concerned, without making `admin` a member.
+    pub(crate) async fn lift_all_restrictions(
+        &self,
+        admin: &ActorId,
+        source: &str,
+    ) -> Result<(), ApiError> {
+        let lifted = Event::SourceModeSet {
+            source: self.find_source(source)?.name,
+            mode: SourceMode::Normal,
+            why: "Lifted by an administrator.".to_owned(),
+        };
+        let restrictions = Restrictions::load(self.store.as_ref()).await.map_err(failed)?;
+        for restriction in restrictions.list(source) {
+            self.record_events(&restriction.ledger, admin, |_| vec![lifted.clone()]).await?;
+        }
+        Ok(())
+    }
+
+    /// Considers one incident only, because a refusal would reveal another one's query.
+    pub(crate) fn list_recent_failures(&self, state: &State, source: &str) -> Vec<Query> {
+        let since = self.clock.now().plus_secs(-RETRY_BAN_SECS);
+        let failures = state.evidence.values().filter_map(|evidence| {
+            let EvidenceKind::Run(run) = &evidence.what else { return None };
+            let Progress::Answered(answer) = &run.progress else { return None };
+            let is_recent = answer.executed_at.plus_secs(answer.took_us / 1_000_000) > since;
+            (is_recent && answer.summary.outcome == Outcome::CouldNotAsk && run.source == source)
+                .then(|| run.query.clone())
+        });
+        failures.collect()
+    }
+}

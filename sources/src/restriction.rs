@@ -1,0 +1,187 @@
+//! The restrictions that incidents put on sources.
+//!
+//! The incidents' events are the only record. They are read again before each request, so every
+//! server obeys a restriction from the moment it is acknowledged.
+
+use crate::config::Policy;
+use crate::queue::{EnqueueError, Entry, Ticket};
+use crate::{QueryRejection, Sources, Target, stressed};
+use evidence::query::Query;
+use ledger::apply::Content;
+use ledger::event::{Event, SourceMode};
+use ledger::id::LedgerId;
+use ledger::record::decode;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
+use store::{Ledgers, StoreError};
+
+/// How long pages may show an outdated mode after another server has changed it.
+const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
+
+/// One incident's restriction of one source.
+pub struct Restriction {
+    pub ledger: LedgerId,
+    pub mode: SourceMode,
+    /// Only for those who can see the incident.
+    pub reason: String,
+    source: String,
+}
+
+/// The restrictions in force.
+pub struct Restrictions {
+    active: Vec<Restriction>,
+    /// The number of events read, which only grows.
+    version: usize,
+}
+
+impl Restrictions {
+    pub async fn load(store: &dyn Ledgers) -> Result<Self, StoreError> {
+        let records = store.read_kind("source.mode_set").await?;
+        let mut latest = BTreeMap::new();
+        for record in &records {
+            if let Content::Event(Event::SourceModeSet { source, mode, why }) = decode(record).event
+            {
+                let key = (&record.ledger, source.clone());
+                let ledger = record.ledger.clone();
+                latest.insert(key, Restriction { ledger, mode, reason: why, source });
+            }
+        }
+        let active = latest.into_values().filter(|one| one.mode != SourceMode::Normal).collect();
+        Ok(Self { active, version: records.len() })
+    }
+
+    pub fn list(&self, source: &str) -> Vec<&Restriction> {
+        self.active.iter().filter(|one| one.source == source).collect()
+    }
+
+    /// The strictest mode that any incident has set.
+    pub fn mode(&self, source: &str) -> SourceMode {
+        self.list(source).iter().map(|one| one.mode).max().unwrap_or_default()
+    }
+}
+
+/// A source's last known mode.
+#[derive(Default)]
+pub(crate) struct ModeCache {
+    store: OnceLock<Arc<dyn Ledgers>>,
+    /// The version keeps a slow read from overwriting a newer one.
+    latest: Mutex<(usize, SourceMode)>,
+}
+
+impl ModeCache {
+    async fn load_restrictions(&self) -> Option<Restrictions> {
+        let loaded = Restrictions::load(self.store.get()?.as_ref()).await;
+        loaded.inspect_err(|error| tracing::warn!(%error, "could not read source modes")).ok()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, (usize, SourceMode)> {
+        self.latest.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Sources {
+    /// Obeys the restrictions recorded in `store`. Only the first call has an effect.
+    pub fn follow_restrictions(&self, store: &Arc<dyn Ledgers>) {
+        for target in &self.0.targets {
+            target.mode.store.get_or_init(|| store.clone());
+        }
+    }
+
+    /// Updates every source's mode. While the store is unreachable, the last known ones apply.
+    pub async fn refresh_modes(&self) {
+        if let Some(first) = self.0.targets.first()
+            && let Some(restrictions) = first.mode.load_restrictions().await
+        {
+            self.0.targets.iter().for_each(|target| target.apply(&restrictions));
+        }
+    }
+
+    pub(crate) async fn keep_refreshing_modes(&self) {
+        loop {
+            self.refresh_modes().await;
+            tokio::time::sleep(REFRESH_INTERVAL).await;
+        }
+    }
+}
+
+impl Target {
+    pub(crate) fn mode(&self) -> SourceMode {
+        self.mode.lock().1
+    }
+
+    pub(crate) async fn refresh_mode(&self) -> SourceMode {
+        if let Some(restrictions) = self.mode.load_restrictions().await {
+            self.apply(&restrictions);
+        }
+        self.mode()
+    }
+
+    fn apply(&self, restrictions: &Restrictions) {
+        let mode = restrictions.mode(&self.config.name);
+        let mut latest = self.mode.lock();
+        if restrictions.version >= latest.0 {
+            *latest = (restrictions.version, mode);
+            self.queue.set_permits(self.permits_in(mode));
+        }
+    }
+
+    fn permits_in(&self, mode: SourceMode) -> usize {
+        if mode == SourceMode::Normal { self.config.policy.permits } else { 1 }
+    }
+
+    /// Waits for a permit that is valid in the current mode.
+    pub(crate) async fn wait_for_turn(&self, entry: Entry) -> Result<Ticket, EnqueueError> {
+        loop {
+            let permits = self.permits_in(self.mode());
+            let mut ticket = self.queue.enter(entry.clone())?;
+            ticket.turn().await;
+            // Otherwise the permit may have been granted before this server knew the lower limit.
+            if self.permits_in(self.refresh_mode().await) >= permits {
+                return Ok(ticket);
+            }
+        }
+    }
+
+    /// Whether to send requests that nobody asked for, such as health checks.
+    pub(crate) async fn allows_background_requests(&self) -> bool {
+        !self.config.policy.stressed && self.refresh_mode().await == SourceMode::Normal
+    }
+
+    /// Checks the configured limits and those of the last known mode.
+    pub(crate) fn check_limits(
+        &self,
+        query: &Query,
+        failed: &[Query],
+    ) -> Result<(), QueryRejection> {
+        match self.mode() {
+            SourceMode::Normal => self.check_configured(query),
+            SourceMode::Stressed => {
+                self.options.check_indices(query)?;
+                stressed::check(&self.config, query, failed)
+            }
+            SourceMode::Paused => Err(self.reject_paused()),
+        }
+    }
+
+    /// Omits the coordinator's reason, because other incidents record the rejection.
+    pub(crate) fn reject_paused(&self) -> QueryRejection {
+        let hint = "Use the existing evidence until a coordinator or administrator resumes it.";
+        QueryRejection::new("paused", format!("{} is paused", self.config.name), "", hint)
+    }
+
+    pub(crate) fn effective_policy(&self) -> Policy {
+        let configured = self.config.policy.clone();
+        match self.mode() {
+            SourceMode::Normal => configured,
+            _ => Policy { permits: 1, max_window_hours: Some(stressed::MAX_HOURS), ..configured },
+        }
+    }
+
+    /// The limits in force, as label and value.
+    pub(crate) fn describe_limits(&self) -> Vec<(String, String)> {
+        let mode = Some(self.mode()).filter(|mode| *mode != SourceMode::Normal);
+        let mode = mode.map(|mode| ("mode".to_owned(), mode.as_str().to_owned()));
+        mode.into_iter().chain(self.effective_policy().describe_limits()).collect()
+    }
+}

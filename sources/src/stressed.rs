@@ -1,0 +1,98 @@
+//! The rules for a source that an incident has marked as stressed.
+
+mod promql;
+mod search;
+#[cfg(test)]
+mod tests;
+
+use crate::config::SourceConfig;
+use crate::{Offer, QueryRejection, policy};
+use evidence::query::{Ask, Query, SourceKind};
+use evidence::time::{Window, default_step, duration_text};
+
+/// Limits the window and, separately, how far a PromQL expression looks back from it.
+pub(crate) const MAX_HOURS: u32 = 1;
+const MAX_SECS: u32 = MAX_HOURS * 3_600;
+
+/// A rewritten query, with a phrase for each change.
+#[derive(Clone)]
+struct Rewrite {
+    ask: Ask,
+    changes: Vec<String>,
+}
+
+/// Includes the configured limits. `failed` lists the queries that must not be retried.
+pub(crate) fn check(
+    source: &SourceConfig,
+    query: &Query,
+    failed: &[Query],
+) -> Result<(), QueryRejection> {
+    let (configured, violation) = (policy::check(source, query), find_violation(query, failed));
+    let rejection = match (configured, violation) {
+        (Ok(()), None) => return Ok(()),
+        (Err(rejection), _) => rejection,
+        (Ok(()), Some(violation)) => {
+            let what = format!("{} is stressed, and {violation}", source.name);
+            let hint =
+                format!("It accepts only aggregations over at most {MAX_HOURS} h, and no retries.");
+            QueryRejection::new("stressed", what, "", hint)
+        }
+    };
+    let rewrites = match query.ask.source_kind() {
+        SourceKind::Prometheus => promql::rewrite(&query.ask),
+        SourceKind::Search => Vec::from_iter(search::rewrite(&query.ask, &source.time_field)),
+    };
+    let offers = rewrites
+        .into_iter()
+        .map(|rewrite| narrow(source, rewrite, query.window, failed))
+        .filter(|offer| find_violation(&offer.query, failed).is_none())
+        .filter(|offer| policy::check(source, &offer.query).is_ok());
+    Err(QueryRejection { offers: offers.collect(), ..rejection })
+}
+
+fn find_violation(query: &Query, failed: &[Query]) -> Option<&'static str> {
+    let secs = count_queried_secs(query);
+    if secs > i64::from(MAX_SECS) {
+        return Some("the window is too long");
+    }
+    if find_shortest_failure(&query.ask, failed).is_some_and(|shortest| secs >= shortest) {
+        return Some("this query failed in the last few minutes");
+    }
+    match query.ask.source_kind() {
+        SourceKind::Prometheus => promql::find_violation(query.ask.text()),
+        SourceKind::Search => search::find_violation(&query.ask),
+    }
+}
+
+fn count_queried_secs(query: &Query) -> i64 {
+    if matches!(query.ask, Ask::PromqlInstant { .. }) { 0 } else { query.window.secs() }
+}
+
+/// The shortest window, in seconds, over which the same query has failed.
+fn find_shortest_failure(ask: &Ask, failed: &[Query]) -> Option<i64> {
+    let is_same = |other: &&Query| {
+        other.ask.index() == ask.index()
+            && other.ask.text().split_whitespace().eq(ask.text().split_whitespace())
+    };
+    failed.iter().filter(is_same).map(count_queried_secs).min()
+}
+
+/// Keeps the end of the window, and fits the step to it.
+fn narrow(source: &SourceConfig, rewrite: Rewrite, mut window: Window, failed: &[Query]) -> Offer {
+    let Rewrite { mut ask, mut changes } = rewrite;
+    let half = find_shortest_failure(&ask, failed).and_then(|secs| u32::try_from(secs / 2).ok());
+    let max_secs = half.unwrap_or(MAX_SECS).clamp(1, MAX_SECS);
+    if window.secs() > i64::from(max_secs) {
+        window.start = window.end.plus_secs(-i64::from(max_secs));
+        changes.push(format!("the last {} of the window", duration_text(max_secs)));
+    }
+    if let Ask::PromqlRange { step_secs, piece_secs, .. } = &mut ask {
+        changes.extend(piece_secs.take().map(|_| "one request".to_owned()));
+        let finest = default_step(window, source.policy.max_points);
+        if *step_secs < finest {
+            *step_secs = finest;
+            changes.push(format!("a step of {}", duration_text(finest)));
+        }
+    }
+    Offer { words: changes.join(", "), query: Query { ask, window } }
+}

@@ -1,0 +1,87 @@
+//! Limits searches to counts and aggregations within their window.
+
+use super::Rewrite;
+use crate::esql::split_commands;
+use evidence::query::Ask;
+use serde_json::{Map, Value};
+
+const AGGREGATION_KEYS: [&str; 2] = ["aggs", "aggregations"];
+/// The first ignores the time filter, and the second fetches documents.
+const REFUSED_AGGREGATIONS: [&str; 2] = ["global", "top_hits"];
+/// Parts of a search that the time filter does not apply to.
+const UNFILTERED_KEYS: [&str; 3] = ["knn", "retriever", "suggest"];
+/// Parts of a search that only concern its hits.
+const HIT_KEYS: [&str; 6] = ["collapse", "from", "highlight", "rescore", "search_after", "sort"];
+
+pub(super) fn find_violation(ask: &Ask) -> Option<&'static str> {
+    if time_field_mut(&mut ask.clone()).is_some_and(|field| field.is_empty()) {
+        return Some("the search has no time filter");
+    }
+    (!is_aggregation(ask)).then_some("the search is not just a count or aggregation of its window")
+}
+
+pub(super) fn rewrite(ask: &Ask, default_time_field: &str) -> Option<Rewrite> {
+    let (mut ask, mut changes) = (ask.clone(), Vec::new());
+    if !is_aggregation(&ask) {
+        match &mut ask {
+            Ask::QueryString { size, .. } => *size = 0,
+            Ask::QueryDsl { text, .. } => *text = count_dsl(serde_json::from_str(text).ok()?),
+            Ask::Esql { text, .. } => *text = count_esql(split_commands(text).ok()?),
+            Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => return None,
+        }
+        changes.push("a count without documents".to_owned());
+    }
+    if let Some(field) = time_field_mut(&mut ask).filter(|field| field.is_empty()) {
+        default_time_field.clone_into(field);
+        changes.push(format!("limited to the window by {field}"));
+    }
+    Some(Rewrite { ask, changes })
+}
+
+fn time_field_mut(ask: &mut Ask) -> Option<&mut String> {
+    match ask {
+        Ask::QueryDsl { time_field, .. }
+        | Ask::QueryString { time_field, .. }
+        | Ask::Esql { time_field, .. } => Some(time_field),
+        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => None,
+    }
+}
+
+fn is_aggregation(ask: &Ask) -> bool {
+    match ask {
+        Ask::QueryString { size, .. } => *size == 0,
+        Ask::QueryDsl { text, .. } => serde_json::from_str(text).is_ok_and(|body: Map<_, _>| {
+            body.get("size").and_then(Value::as_u64) == Some(0)
+                && !body.iter().any(|(key, value)| is_refused_part(key, value))
+        }),
+        Ask::Esql { text, .. } => {
+            split_commands(text).iter().flatten().any(|command| is_command(command, "STATS"))
+        }
+        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => false,
+    }
+}
+
+/// Checks one entry of a search body or of an aggregation's definition.
+fn is_refused_part(key: &str, value: &Value) -> bool {
+    if !AGGREGATION_KEYS.contains(&key) {
+        return UNFILTERED_KEYS.contains(&key) || REFUSED_AGGREGATIONS.contains(&key);
+    }
+    let definitions = value.as_object().into_iter().flat_map(Map::values);
+    definitions.filter_map(Value::as_object).flatten().any(|(key, part)| is_refused_part(key, part))
+}
+
+fn count_dsl(mut body: Map<String, Value>) -> String {
+    body.retain(|key, value| !HIT_KEYS.contains(&key.as_str()) && !is_refused_part(key, value));
+    body.insert("size".to_owned(), 0.into());
+    Value::Object(body).to_string()
+}
+
+fn count_esql(mut commands: Vec<String>) -> String {
+    // A limit would cap the count.
+    commands.retain(|command| !is_command(command, "LIMIT") && !is_command(command, "SORT"));
+    format!("{} | STATS COUNT(*)", commands.join(" | "))
+}
+
+fn is_command(command: &str, name: &str) -> bool {
+    command.split_whitespace().next().is_some_and(|word| word.eq_ignore_ascii_case(name))
+}

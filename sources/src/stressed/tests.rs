@@ -1,0 +1,153 @@
+use super::*;
+use crate::config::Config;
+use evidence::time::Micros;
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+use serde_json::{Value, json};
+use std::path::Path;
+
+const END: Micros = Micros(1_789_045_200_000_000);
+
+fn configure(ask: &Ask, policy: &str) -> SourceConfig {
+    let kind = json!(ask.source_kind());
+    let text = format!(
+        "[[source]]\nname = 's'\nkind = {kind}\nurl = 'http://127.0.0.1'\npolicy = {{ {policy} }}"
+    );
+    Config::parse(&text, Path::new("inquest.toml"), &|_| None).unwrap().sources.remove(0)
+}
+
+fn over(secs: i64, ask: Ask) -> Query {
+    Query { ask, window: Window { start: END.plus_secs(-secs), end: END } }
+}
+
+fn range(text: &str) -> Ask {
+    Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }
+}
+
+fn dsl(body: &Value) -> Ask {
+    Ask::QueryDsl { index: "logs".into(), text: body.to_string(), time_field: "at".into() }
+}
+
+fn esql(text: &str) -> Ask {
+    Ask::Esql { text: text.into(), time_field: "at".into() }
+}
+
+/// `None` if the query is accepted.
+fn first_offer(query: &Query, failed: &[Query]) -> Option<Query> {
+    Some(check(&configure(&query.ask, ""), query, failed).err()?.offers.remove(0).query)
+}
+
+#[test]
+fn narrow_aggregations_are_accepted() {
+    for ask in [
+        range("sum by (job) (rate(errors[1h] offset 1w)) / sum by (job) (up) > 0.1"),
+        range("histogram_quantile(0.99, sum by (le) (rate(latency_bucket[5m])))"),
+        range("max_over_time(sum(rate(errors{path='[7d]'}[5m]))[55m:])"),
+        range("absent(up)"),
+        dsl(&json!({"size": 0, "aggs": {"global": {"terms": {"field": "top_hits"}}}})),
+        esql("from logs | stats count(*) by host | limit 5"),
+    ] {
+        assert_eq!(first_offer(&over(3_600, ask), &[]), None);
+    }
+}
+
+#[test]
+fn other_queries_are_rewritten() {
+    for (refused, offered) in [
+        (range("up # all"), "max(up)"),
+        (range("up{job=~'a.+'} / 2"), r#"max(up{job=~"a.+"} / 2)"#),
+        (range("sum(up) or up"), "max(sum(up) or up)"),
+        (range("sum(rate(errors[61m]))"), "sum(rate(errors[1h]))"),
+        (
+            range("max_over_time(sum(rate(a[45m]))[45m:1m])"),
+            "max_over_time(sum(rate(a[30m]))[30m:1m])",
+        ),
+        (Ask::PromqlInstant { text: "up[5m]".into() }, "max(max_over_time(up[5m]))"),
+        (dsl(&json!({"sort": "at"})), r#"{"size":0}"#),
+        (dsl(&json!({"size": 0, "aggs": {"all": {"global": {}}}})), r#"{"size":0}"#),
+        (
+            dsl(&json!({"size": 0, "aggs": {"a": {"aggs": {"b": {"top_hits": {}}}}}})),
+            r#"{"size":0}"#,
+        ),
+        (esql("FROM logs | SORT at | LIMIT 5"), "FROM logs | STATS COUNT(*)"),
+        (
+            esql(r#"FROM a | WHERE b == "| STATS c" // | STATS d"#),
+            r#"FROM a | WHERE b == "| STATS c" | STATS COUNT(*)"#,
+        ),
+    ] {
+        assert_eq!(first_offer(&over(600, refused), &[]).unwrap().ask.text(), offered);
+    }
+}
+
+#[test]
+fn a_long_or_failed_window_is_narrowed_towards_its_end() {
+    let query = |secs| over(secs, range("sum(up)"));
+    assert_eq!(first_offer(&query(3_601), &[]), Some(query(3_600)));
+    assert_eq!(first_offer(&query(600), &[query(600)]), Some(query(300)));
+    assert_eq!(first_offer(&query(600), &[over(600, range("max(up)"))]), None);
+}
+
+#[test]
+fn promql_that_cannot_be_parsed_is_refused() {
+    let query = over(600, range("sum(rollup(up[30d])) keep_metric_names"));
+    assert!(check(&configure(&query.ask, ""), &query, &[]).is_err());
+}
+
+fn any_promql() -> impl Strategy<Value = String> {
+    let leaf = r#"up|up\{a=~"b\\\\.c"\}|rate\(x\[[1-9][0-9]?[smhd]\]( offset 1d| @ 100)?\)"#;
+    leaf.prop_recursive(4, 12, 2, |inner| {
+        prop_oneof![
+            ("sum|count by \\(a\\) |abs|-|", inner.clone())
+                .prop_map(|(name, x)| format!("{name}({x})")),
+            (inner.clone(), "/|or|> bool", inner.clone())
+                .prop_map(|(a, op, b)| format!("{a} {op} {b}")),
+            (inner, "[1-9]0?[mh]:(5m)?")
+                .prop_map(|(x, range)| format!("max_over_time(({x})[{range}])")),
+        ]
+    })
+}
+
+fn any_ask() -> impl Strategy<Value = Ask> {
+    let bodies = select(vec![
+        json!({}),
+        json!({"size": "5", "from": 10, "query": {"term": {"a": 1}}}),
+        json!({"size": 0, "suggest": {}, "aggs": {"a": {"terms": {"field": "a"}}}}),
+        json!({"aggregations": {"a": {"top_hits": {}}}}),
+    ]);
+    let commands = r"FROM logs( \| (WHERE a > 1|LIMIT 5|KEEP a|STATS MAX\(a\))){0,3}( // a)?";
+    prop_oneof![
+        4 => (any_promql(), 1..600_u32, prop::option::of(60..9_000_u32))
+            .prop_map(|(text, step_secs, piece_secs)| Ask::PromqlRange { text, step_secs, piece_secs }),
+        1 => any_promql().prop_map(|text| Ask::PromqlInstant { text }),
+        1 => bodies.prop_map(|body| dsl(&body)),
+        1 => (commands, "(at)?").prop_map(|(text, time_field)| Ask::Esql { text, time_field }),
+        1 => (0..3_u32, "(at)?").prop_map(|(size, time_field)| {
+            Ask::QueryString { index: "logs".into(), text: "error".into(), time_field, size }
+        }),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(500) })]
+
+    #[test]
+    fn every_refusal_offers_queries_that_pass(
+        ask in any_ask(),
+        secs in prop_oneof![2..4_000_i64, 4_000..3_000_000_i64],
+        policy in "|max_points = [2-9]0?|max_window_hours = [1-9]|stressed = true",
+        has_failed in any::<bool>(),
+    ) {
+        let (source, query) = (configure(&ask, &policy), over(secs, ask));
+        // An instant query has no window to narrow.
+        let has_window = !matches!(query.ask, Ask::PromqlInstant { .. });
+        let failed = Vec::from_iter((has_failed && has_window).then(|| query.clone()));
+        if let Err(rejection) = check(&source, &query, &failed) {
+            prop_assert!(!rejection.offers.is_empty(), "{:?}", rejection);
+            for offer in rejection.offers {
+                prop_assert_eq!(check(&source, &offer.query, &failed), Ok(()));
+                prop_assert!(offer.query.window.secs() <= 3_600 && !offer.words.is_empty());
+            }
+        }
+    }
+}
