@@ -1,5 +1,6 @@
 //! The operations that manage members, accounts, tokens and sources.
 
+use crate::audit::{AuditFilter, AuditPage};
 use crate::backend::Session;
 use crate::error::ApiError;
 use crate::records::{
@@ -7,6 +8,7 @@ use crate::records::{
     SourceStatus, TokenInfo,
 };
 use crate::restrictions::SourceRestriction;
+use crate::sign_in::{AccountAccess, SignInMethods};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
@@ -51,6 +53,27 @@ pub trait Administration: Send + Sync {
         current: &str,
         new: &str,
     ) -> Result<String, ApiError>;
+
+    fn sign_in_methods(&self) -> SignInMethods;
+    /// Notes the browser of a new session.
+    async fn label_session(&self, cookie: &str, user_agent: &str);
+    async fn load_account_access(
+        &self,
+        session: &Session,
+        cookie: &str,
+    ) -> Result<AccountAccess, ApiError>;
+    /// Ends the caller's session `id`, or all of them, but never that of `cookie`.
+    async fn end_other_sessions(
+        &self,
+        session: &Session,
+        cookie: &str,
+        id: Option<&str>,
+    ) -> Result<(), ApiError>;
+    async fn load_audit_log(
+        &self,
+        session: &Session,
+        filter: &AuditFilter,
+    ) -> Result<AuditPage, ApiError>;
 
     async fn list_accounts(&self, session: &Session) -> Result<Vec<Account>, ApiError>;
     async fn create_account(

@@ -52,6 +52,11 @@ pub fn find_cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
         .map(|(_, value)| value)
 }
 
+/// Empty if the header is missing or is not text.
+pub fn find_user_agent(headers: &HeaderMap) -> &str {
+    headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
 /// An incident at one sequence number, loaded for an authorized reader.
 #[derive(Clone)]
 pub struct IncidentSnapshot {

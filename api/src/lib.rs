@@ -3,6 +3,7 @@
 
 #[cfg(feature = "backend")]
 pub mod administration;
+pub mod audit;
 #[cfg(feature = "backend")]
 pub mod backend;
 pub mod charts;
@@ -14,4 +15,5 @@ pub mod plan;
 pub mod playbooks;
 pub mod records;
 pub mod restrictions;
+pub mod sign_in;
 pub mod thread_dumps;

@@ -22,7 +22,6 @@ pub mod ui;
 #[doc(hidden)]
 pub use compat::root::*;
 
-use features::accounts::sign_in::SignInPage;
 use features::overview::page::OverviewPage;
 use layout::shortcuts::GlobalHandlers;
 use layout::site::NotFoundPage;
@@ -58,8 +57,9 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/account") view={Lazy::<routes::Account>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/admin/users") view={Lazy::<routes::Users>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/admin/sources") view={Lazy::<routes::Sources>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/admin/audit") view={Lazy::<routes::AuditLog>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/people") view={Lazy::<routes::People>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/sign-in") view=SignInPage ssr=SsrMode::Async/>
+                <Route path=path!("/sign-in") view={Lazy::<routes::SignIn>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/join/:secret") view={Lazy::<routes::Join>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/setup/:secret") view={Lazy::<routes::Setup>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug") view=OverviewPage ssr=SsrMode::Async/>

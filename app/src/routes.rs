@@ -5,6 +5,8 @@
 use crate::features::accounts::account::AccountPage;
 use crate::features::accounts::join::JoinPage;
 use crate::features::accounts::setup::SetupPage;
+use crate::features::accounts::sign_in::SignInPage;
+use crate::features::admin::audit::AuditLogPage;
 use crate::features::admin::sources::SourcesPage;
 use crate::features::admin::users::UsersPage;
 use crate::features::hypotheses::page::HypothesesPage;
@@ -83,6 +85,8 @@ lazy_routes! {
     People: PeoplePage in site, people_page, fetch_people;
     Account: AccountPage in site, account_page, fetch_account;
     Users: UsersPage in site, users_page, fetch_users;
+    AuditLog: AuditLogPage in site, audit_log_page, fetch_audit_log;
+    SignIn: SignInPage in site, sign_in_page, fetch_sign_in;
     Sources: SourcesPage in site, sources_page, fetch_sources;
 }
 
@@ -112,7 +116,7 @@ impl Parts {
     /// The files that the page at `path` needs beyond the main module.
     pub fn of(&self, path: &str) -> &[String] {
         let part = match path.split('/').skip(1).collect::<Vec<_>>().as_slice() {
-            ["" | "new" | "search" | "account"]
+            ["" | "new" | "search" | "account" | "sign-in"]
             | ["join" | "setup" | "admin", _]
             | ["i", _, "people"] => "site",
             ["i", _, "timeline" | "leadership" | "queue-map" | "consumer-groups"] => "analyses",
@@ -142,7 +146,7 @@ mod tests {
             ("/i/x/brief", "reports"),
             ("/join/secret", "site"),
             ("/", "site"),
-            ("/sign-in", ""),
+            ("/sign-in", "site"),
         ];
         for (path, part) in cases {
             assert_eq!(parts.of(path).concat(), part, "{path}");

@@ -1,10 +1,12 @@
 //! Implements [`Administration`].
 
+use crate::audit::{AuditAction, Entry};
 use crate::auth::{NewPerson, SignIn};
 use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::{Engine, failed, system_ledger};
 use api::administration::Administration;
+use api::audit::{AuditFilter, AuditPage};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{
@@ -12,6 +14,7 @@ use api::records::{
     SourceStatus, TokenInfo, TokenScope,
 };
 use api::restrictions::SourceRestriction;
+use api::sign_in::{AccountAccess, SignInMethods};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use futures::future::join_all;
@@ -88,14 +91,71 @@ impl Administration for Engine {
     ) -> Result<String, ApiError> {
         let operation = "change the password";
         let (me, now) = (self.require_account(session, operation)?, self.clock.now());
+        self.require_password_account(&me.actor.id, operation).await?;
         // Signing in applies the same delay to repeated guesses as the sign-in page does.
         let attempt = self.auth.sign_in(&me.name.name, current, now).await.map_err(failed)?;
         if matches!(attempt, SignIn::No) {
+            self.audit_wrong_password(Some(me.actor.id.clone())).await;
             return Err(refuse(operation, "the current password is incorrect", "Enter it again."));
         }
         let changed = self.auth.set_password(&me.actor.id, new).await;
         changed.map_err(|error| error.into_api_error(operation))?;
+        self.audit(Entry::new(AuditAction::PasswordChanged, &me.actor.id)).await;
         self.auth.session_for(&me.actor.id, now).await.map_err(failed)
+    }
+
+    fn sign_in_methods(&self) -> SignInMethods {
+        SignInMethods {
+            passwords: self.auth.allows_passwords(),
+            provider: self.auth.oidc().map(|oidc| oidc.name.clone()),
+        }
+    }
+
+    async fn label_session(&self, cookie: &str, user_agent: &str) {
+        self.auth.label_session(cookie, user_agent).await;
+    }
+
+    async fn load_account_access(
+        &self,
+        session: &Session,
+        cookie: &str,
+    ) -> Result<AccountAccess, ApiError> {
+        let me = &self.require_account(session, "open the account settings")?.actor.id;
+        let identity = self.auth.find_identity(me).await.map_err(failed)?;
+        Ok(AccountAccess {
+            provider: self.sign_in_methods().provider,
+            groups: identity.map(|identity| identity.groups),
+            sessions: self
+                .auth
+                .list_sessions(me, cookie, self.clock.now())
+                .await
+                .map_err(failed)?,
+        })
+    }
+
+    async fn end_other_sessions(
+        &self,
+        session: &Session,
+        cookie: &str,
+        id: Option<&str>,
+    ) -> Result<(), ApiError> {
+        let me = &self.require_account(session, "end the sign-in")?.actor.id;
+        let ended =
+            self.auth.end_other_sessions(me, cookie, id, self.clock.now()).await.map_err(failed)?;
+        if ended > 0 {
+            let entry = Entry::new(AuditAction::SignedOut, me);
+            self.audit(entry.detail(format!("Other sign-ins: {ended}"))).await;
+        }
+        Ok(())
+    }
+
+    async fn load_audit_log(
+        &self,
+        session: &Session,
+        filter: &AuditFilter,
+    ) -> Result<AuditPage, ApiError> {
+        self.require_admin(session)?;
+        self.build_audit_page(session, filter).await
     }
 
     async fn list_accounts(&self, session: &Session) -> Result<Vec<Account>, ApiError> {
@@ -112,7 +172,10 @@ impl Administration for Engine {
     ) -> Result<(), ApiError> {
         self.require_admin(session)?;
         let new = NewPerson { name, admin, agent: false };
-        self.add_account(new, password, "create the account").await.map(drop)
+        self.require_passwords("create the account")?;
+        let account = self.add_account(new, password, "create the account").await?;
+        self.audit(Entry::account_created(&signed_in(session)?.actor.id, &account, admin)).await;
+        Ok(())
     }
 
     async fn change_account(
@@ -139,8 +202,12 @@ impl Administration for Engine {
         password: &str,
     ) -> Result<(), ApiError> {
         self.authorize_account_change(session, account).await?;
+        self.require_password_account(account, "reset the password").await?;
         let changed = self.auth.set_password(account, password).await;
-        changed.map_err(|error| error.into_api_error("reset the password"))
+        changed.map_err(|error| error.into_api_error("reset the password"))?;
+        let entry = Entry::new(AuditAction::PasswordChanged, &signed_in(session)?.actor.id);
+        self.audit(entry.target(account)).await;
+        Ok(())
     }
 
     async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError> {
@@ -201,9 +268,11 @@ impl Engine {
 
     async fn load_accounts(&self) -> Result<Vec<Account>, ApiError> {
         let disabled = self.auth.people.list_disabled().await.map_err(failed)?;
+        let linked = self.auth.people.list_linked_accounts().await.map_err(failed)?;
         let people = self.auth.people.list_people().await.map_err(failed)?;
         let accounts = people.into_iter().map(|person| Account {
             disabled: disabled.contains(&person.actor),
+            linked: linked.contains(&person.actor),
             id: person.actor,
             name: person.name,
             admin: person.admin,

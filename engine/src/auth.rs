@@ -10,9 +10,14 @@ mod error;
 mod links;
 mod name;
 mod password;
+mod policy;
+mod sessions;
+mod sso;
 mod token;
 
 pub use error::AuthError;
+pub(crate) use policy::shares_group;
+pub use sso::{ProviderUser, SsoRefusal};
 
 use backoff::Backoff;
 use evidence::time::Micros;
@@ -20,6 +25,7 @@ use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use password::Passwords;
+use sources::config::SignInConfig;
 use std::sync::Arc;
 use store::People;
 use store::links::{Guest, UploadRow};
@@ -40,6 +46,7 @@ const EXTEND_INTERVAL_US: i64 = 5 * 60_000_000;
 pub struct Auth {
     pub(crate) people: People,
     passwords: Passwords,
+    config: Arc<SignInConfig>,
     backoff: Arc<Backoff>,
 }
 
@@ -105,7 +112,12 @@ pub struct Upload {
 
 impl Auth {
     pub fn new(people: People) -> Self {
-        Self { people, passwords: Passwords::default(), backoff: Arc::default() }
+        Self {
+            people,
+            passwords: Passwords::default(),
+            config: Arc::default(),
+            backoff: Arc::default(),
+        }
     }
 
     /// Creates an account. The password must have at least 10 characters.
@@ -165,6 +177,10 @@ impl Auth {
             .verify(password, person.as_ref().map(|person| person.password_hash.as_str()))
             .await?;
         let Some(person) = person.filter(|_| is_valid) else { return Ok(SignIn::No) };
+        // A password would keep working after the user is removed at the provider.
+        if self.find_identity(&person.actor).await?.is_some() {
+            return Ok(SignIn::No);
+        }
         let cookie = self.open_session(&person.actor, None, now, Micros(i64::MAX)).await?;
         // Checked after the session is stored, so that a concurrent password change either ends the
         // session or is seen here.
@@ -194,8 +210,12 @@ impl Auth {
         else {
             return Ok(None);
         };
+        let deadline = self.find_session_deadline(&session).await?;
+        if deadline <= now {
+            return Ok(None);
+        }
         let (visitor, latest) = match &session.link {
-            None => (self.find_account(&session.actor).await?, Micros(i64::MAX)),
+            None => (self.find_account(&session.actor).await?, deadline),
             Some(link) => self.load_guest(&session.actor, link, now).await?,
         };
         if visitor.is_some() && now.0.saturating_sub(session.last_seen_at.0) >= EXTEND_INTERVAL_US {

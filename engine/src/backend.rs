@@ -2,6 +2,7 @@
 
 use super::refusal::refuse;
 use super::{Engine, failed};
+use crate::audit::{AuditAction, Entry};
 use crate::zones::zone;
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::charts::{ChartCards, LeadershipDashboard};
@@ -590,6 +591,8 @@ impl Backend for Engine {
             .create_upload_token(&ledger, stream, &actor.id, latest)
             .await
             .map_err(failed)?;
+        let entry = Entry::new(AuditAction::TokenCreated, &actor.id);
+        self.audit(entry.incident(&ledger).detail("Upload token")).await;
         let url = format!("{}/i/{slug}/s/{stream}/upload", self.public_url);
         Ok(UploadToken {
             curl: format!("curl -sS -T FILE -H 'Authorization: Bearer {token}' '{url}?name=FILE'"),
@@ -616,7 +619,14 @@ impl Backend for Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
         self.reject_token("manage upload tokens")?;
-        self.auth.revoke_upload_tokens(&ledger, stream, self.clock.now()).await.map_err(failed)
+        let count = self
+            .auth
+            .revoke_upload_tokens(&ledger, stream, self.clock.now())
+            .await
+            .map_err(failed)?;
+        let entry = Entry::new(AuditAction::TokenRevoked, &signed_in(session)?.actor.id);
+        self.audit(entry.incident(&ledger).detail(format!("Upload tokens: {count}"))).await;
+        Ok(count)
     }
 
     async fn sign_in(&self, name: &str, password: &str) -> Result<String, ApiError> {
@@ -633,7 +643,7 @@ impl Backend for Engine {
     }
 
     async fn sign_out(&self, cookie: &str) {
-        if let Err(error) = self.auth.end_session(cookie).await {
+        if let Err(error) = self.end_own_session(cookie).await {
             tracing::warn!(%error, "a session could not be ended");
         }
     }

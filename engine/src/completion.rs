@@ -6,7 +6,6 @@ use api::backend::Session;
 use api::error::ApiError;
 use evidence::reading::Reason;
 use ledger::id::{Slug, StreamKey};
-use ledger::may::{Act, may};
 use sources::{CompletionItem, CompletionRequest};
 
 impl Engine {
@@ -30,7 +29,7 @@ impl Engine {
         request: CompletionRequest,
     ) -> Result<Result<Vec<CompletionItem>, Reason>, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
-        may(&state, &signed_in(session)?.actor, Act::GetHelp(stream))?;
+        self.authorize_lookup(&state, &signed_in(session)?.actor, stream).await?;
         let source = state
             .stream(stream)
             .and_then(|stream| stream.source.clone())

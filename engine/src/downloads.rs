@@ -28,6 +28,10 @@ impl Engine {
             .filter(|raw| !is_redacted(&state, &raw.body))
             .ok_or(ApiError::Missing)?;
         let chunks = self.bodies.stream(&ledger, &raw.body).await.map_err(failed)?;
+        // Pages embed images, so loading one is not an export.
+        if !raw.media_type.starts_with("image/") {
+            self.audit_export(session, slug, &format!("Raw data of {evidence}")).await?;
+        }
         Ok((raw.media_type.clone(), chunks))
     }
 
@@ -49,6 +53,7 @@ impl Engine {
         )
         .await
         .map_err(failed)?;
+        self.audit_export(session, slug, "Bundle").await?;
         Ok(stream_bundle(outline, self.bodies.clone()))
     }
 

@@ -52,6 +52,7 @@ impl Engine {
             let at = folded.state.at.max(self.clock.now());
             let permit = may(&folded.state, actor, Act::Write(command))?;
             self.check_token_scope(actor, command)?;
+            self.check_source_access(&folded.state, actor, command).await?;
             self.check_external_rules(&folded.state, command).await?;
             let decision = decide(&folded.state, &permit, command, at)?;
             self.check_new_owners(ledger, &decision.events).await?;
@@ -217,6 +218,7 @@ impl Engine {
                     self.sources.refresh_modes().await;
                 }
                 self.0.watches.sync(&incident.ledger, &folded.state);
+                self.audit_events(actor, &incident.ledger, events).await;
                 Ok(true)
             }
             Appended::Conflict { .. } | Appended::Repeated { .. } => Ok(false),

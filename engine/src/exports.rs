@@ -79,6 +79,7 @@ impl Engine {
             request.format,
         )
         .await;
+        self.audit_export(session, slug, &format!("Post-mortem ({profile:?})")).await?;
         content.render(&signed_in(session)?.name.name, &head).map_err(failed)
     }
 
@@ -101,19 +102,25 @@ impl Engine {
         stream: &StreamKey,
     ) -> Result<String, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
-        to_markdown(findings_file(&state, stream))
+        let text = to_markdown(findings_file(&state, stream))?;
+        self.audit_export(session, slug, "Findings").await?;
+        Ok(text)
     }
 
     /// The running note as Markdown.
     pub async fn export_note(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
-        to_markdown(running_note(&state))
+        let text = to_markdown(running_note(&state))?;
+        self.audit_export(session, slug, "Running note").await?;
+        Ok(text)
     }
 
     /// The handover brief as Markdown.
     pub async fn export_brief(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
         let (_, state, names) = self.authorize_read(session, slug).await?;
-        to_markdown(brief_with_names(&state, &names))
+        let text = to_markdown(brief_with_names(&state, &names))?;
+        self.audit_export(session, slug, "Handover brief").await?;
+        Ok(text)
     }
 
     async fn find_hash(&self, ledger: &LedgerId, seq: u64) -> Result<String, ApiError> {

@@ -10,6 +10,7 @@
 mod access;
 mod administration;
 mod admission;
+pub mod audit;
 pub mod auth;
 mod backend;
 mod changes;
@@ -49,6 +50,7 @@ mod search;
 mod selection;
 mod setup;
 mod sign_in;
+mod source_access;
 mod startup;
 mod subscription;
 pub mod system_ledger;

@@ -3,6 +3,7 @@
 use super::backend::signed_in;
 use super::refusal::refuse;
 use super::{Engine, failed};
+use crate::audit::{AuditAction, Entry};
 use crate::auth::AuthError;
 use crate::roster::display_name;
 use api::backend::Session;
@@ -42,6 +43,8 @@ impl Engine {
         let requested = self.clock.now().plus_secs(i64::from(hours) * 3600);
         let expires = self.auth.effective_expiry(issuer, requested).await.map_err(failed)?;
         let secret = self.auth.make_link(&ledger, role, issuer, expires).await.map_err(failed)?;
+        let entry = Entry::new(AuditAction::LinkCreated, issuer).incident(&ledger);
+        self.audit(entry.detail(format!("{role:?}"))).await;
         Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
     }
 
@@ -77,6 +80,8 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let ledger = self.authorize_link_management(session, slug).await?;
         if self.auth.revoke_link(&ledger, link).await.map_err(failed)? {
+            let entry = Entry::new(AuditAction::LinkRevoked, &signed_in(session)?.actor.id);
+            self.audit(entry.incident(&ledger)).await;
             Ok(())
         } else {
             Err(ApiError::Missing)
@@ -128,6 +133,8 @@ impl Engine {
             &Command::Join { role: guest.role },
         )
         .await?;
+        let entry = Entry::new(AuditAction::SignedIn, &actor.id).incident(&guest.ledger);
+        self.audit(entry.detail("Invite link")).await;
         Ok((guest.cookie, link.slug))
     }
 
@@ -174,6 +181,7 @@ impl Engine {
     /// Closing an incident suspends its links. One created afterwards, for example to review the
     /// post-mortem, works.
     async fn check_admits_guests(&self, link: &LinkRow) -> Result<(), ApiError> {
+        self.require_passwords(JOIN_FAILED)?;
         let state = self.state(&link.ledger).await?;
         let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
         if closed

@@ -32,6 +32,7 @@ impl Engine {
         let runs = history::list_runs(&state);
         let queries = history::select(&runs, selection).into_iter().flat_map(|run| &run.queries);
         let executed: Vec<_> = queries.map(|recorded| recorded.query).collect();
+        self.audit_export(session, slug, "Alerting rules").await?;
         Ok(alerting_rules(self.playbooks(), &executed))
     }
 

@@ -1,9 +1,13 @@
 //! Signing in: by password, and in the demo by picking a person.
 
-use super::refusal::refuse;
+use super::refusal::{forbid, refuse};
 use super::{Engine, failed};
+use crate::audit::{AuditAction, Entry};
 use crate::auth::SignIn;
 use api::error::ApiError;
+use ledger::id::ActorId;
+
+const SSO_HINT: &str = "Use your organization's identity provider.";
 
 impl Engine {
     /// Verifies a password and returns the session cookie's value.
@@ -12,14 +16,64 @@ impl Engine {
         name: &str,
         password: &str,
     ) -> Result<String, ApiError> {
-        match self.auth.sign_in(name, password, self.clock.now()).await.map_err(failed)? {
-            SignIn::Yes { cookie } => Ok(cookie),
-            SignIn::No => Err(refuse(
-                "sign in",
-                "the name or password is incorrect",
-                "Check both. An administrator can reset your password.",
-            )),
+        self.require_passwords("sign in")?;
+        let attempt = self.auth.sign_in(name, password, self.clock.now()).await.map_err(failed)?;
+        let person = self.auth.people.find_person_by_name(name.trim()).await.map_err(failed)?;
+        let account = person.map(|person| person.actor);
+        if let (SignIn::Yes { cookie }, Some(account)) = (attempt, &account) {
+            self.audit(Entry::new(AuditAction::SignedIn, account).detail("Password")).await;
+            return Ok(cookie);
         }
+        self.audit_wrong_password(account).await;
+        let hint = match self.auth.oidc() {
+            Some(_) => "Check both. A linked account can use only single sign-on.",
+            None => "Check both. An administrator can reset your password.",
+        };
+        Err(refuse("sign in", "the name or password is incorrect", hint))
+    }
+
+    pub(crate) async fn audit_wrong_password(&self, account: Option<ActorId>) {
+        self.audit(Entry::failed_sign_in(account, "Name or password not accepted")).await;
+    }
+
+    pub(crate) async fn end_own_session(&self, cookie: &str) -> Result<(), ApiError> {
+        let session = self.authenticate(Some(cookie)).await?;
+        self.auth.end_session(cookie).await.map_err(failed)?;
+        if let Some(me) = session.account() {
+            self.audit(Entry::new(AuditAction::SignedOut, &me.actor.id)).await;
+        }
+        Ok(())
+    }
+
+    /// Guards every way to get a session or an account without the identity provider.
+    pub(crate) fn require_passwords(&self, operation: &str) -> Result<(), ApiError> {
+        if self.auth.allows_passwords() {
+            return Ok(());
+        }
+        Err(forbid(operation, "this server allows only single sign-on", SSO_HINT))
+    }
+
+    pub(crate) async fn require_password_account(
+        &self,
+        account: &ActorId,
+        operation: &str,
+    ) -> Result<(), ApiError> {
+        self.require_passwords(operation)?;
+        match self.auth.find_identity(account).await.map_err(failed)? {
+            Some(_) => Err(forbid(operation, "the account uses single sign-on", SSO_HINT)),
+            None => Ok(()),
+        }
+    }
+
+    /// Refuses a change of rights that the account's next sign-in would undo.
+    pub(crate) async fn require_local_rights(&self, account: &ActorId) -> Result<(), ApiError> {
+        if self.auth.oidc().is_some_and(|oidc| oidc.admin_groups.is_some())
+            && self.auth.find_identity(account).await.map_err(failed)?.is_some()
+        {
+            let hint = "Change its groups at the identity provider.";
+            return Err(refuse("change the account", "its rights come from its groups", hint));
+        }
+        Ok(())
     }
 
     /// Opens a session as a demo user; `Missing` outside demo mode.

@@ -4,6 +4,7 @@ mod limits;
 
 pub use limits::is_budget_exhausted;
 
+use crate::audit::{AuditAction, Entry};
 use crate::backend::signed_in;
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
@@ -68,6 +69,7 @@ impl Engine {
             self.auth.people.revoke_token(&info.id).await.map_err(failed)?;
             return Err(error);
         }
+        self.audit_token(AuditAction::TokenCreated, &issuer.id, &info).await?;
         Ok(IssuedToken { secret, info, server_url: self.public_url.clone() })
     }
 
@@ -91,11 +93,26 @@ impl Engine {
             }
         }
         self.auth.people.revoke_token(id).await.map_err(failed)?;
+        self.audit_token(AuditAction::TokenRevoked, &actor.id, &token).await?;
         self.release_stream(&token, &actor.id).await
     }
 
     pub(crate) async fn list_tokens(&self) -> Result<Vec<TokenInfo>, ApiError> {
         self.auth.list_tokens(self.clock.now()).await.map_err(failed)
+    }
+
+    async fn audit_token(
+        &self,
+        action: AuditAction,
+        actor: &ActorId,
+        token: &TokenInfo,
+    ) -> Result<(), ApiError> {
+        let mut entry = Entry::new(action, actor).target(&token.actor).detail(&token.id);
+        if let Some(slug) = token.scope.incident() {
+            entry = entry.incident(&self.ledger_at(slug).await?);
+        }
+        self.audit(entry).await;
+        Ok(())
     }
 
     fn bind(&self, token: &TokenInfo) -> Self {

@@ -4,6 +4,7 @@ pub mod cli;
 mod compat;
 pub mod demo;
 pub mod http;
+mod oidc;
 pub mod serve;
 
 #[doc(hidden)]

@@ -6,10 +6,12 @@ mod automation;
 mod file;
 pub(crate) mod options;
 mod secret;
+mod sign_in;
 
 pub use automation::AutomationConfig;
 pub use options::SourceOptionsMap;
 pub use secret::Secret;
+pub use sign_in::{OidcConfig, SignInConfig};
 
 #[doc(hidden)]
 pub use crate::compat::config::*;

@@ -238,6 +238,7 @@ const writes = [
   ["change-account", { account: () => ownerId, change: "promote" }, ADMINS],
   ["reset-password", { account: () => ownerId, password: "a new password" }, ADMINS],
   ["check-sources", {}, ADMINS],
+  ["end-sessions", { id: "unknown" }, ACCOUNTS],
   ["create-incident", { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS],
   ["preview-invitation", { secret: addLink }, everyone(200)],
   ["see-question", { question: addQuestion }, OWNER],
@@ -326,6 +327,9 @@ const queries = [
   ["colleagues", "", SIGNED_IN],
   ["personal-tokens", "", ACCOUNTS],
   ["accounts", "", ADMINS],
+  ["audit-log", "", ADMINS],
+  ["account-access", "", ACCOUNTS],
+  ["sign-in-methods", "", everyone(200)],
   ["source-statuses", "", ADMINS],
   ["incidents", "", SIGNED_IN],
   ["incident-page", "", SIGNED_IN],
@@ -339,7 +343,9 @@ const siteRoutes = [
   // These accept only API tokens, whatever the session.
   ...["/mcp", "/api/v1/incidents"].map((path) => [path, everyone(401)]),
   ["/account", ACCOUNTS.with(0, 303)],
-  ...["/admin/users", "/admin/sources"].map((path) => [path, ADMINS.with(0, 303)]),
+  // This server has no identity provider; sso.test.mjs has one.
+  ...["/sign-in/sso", "/sign-in/sso/callback"].map((path) => [path, everyone(404)]),
+  ...["/admin/users", "/admin/audit", "/admin/sources"].map((path) => [path, ADMINS.with(0, 303)]),
   ...["/", "/new", "/search"].map((path) => [path, SIGNED_IN_PAGE]),
   ...["/sign-in", "/join/secret", "/setup/secret", "/healthz", "/readyz", "/metrics", "/pkg/BUILD/inquest.css"].map((path) => [path, everyone(200)]),
 ];

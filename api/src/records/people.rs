@@ -69,6 +69,8 @@ pub struct Account {
     pub admin: bool,
     pub agent: bool,
     pub disabled: bool,
+    /// Whether it is linked to a user of the identity provider.
+    pub linked: bool,
     pub created: Micros,
 }
 
@@ -81,6 +83,8 @@ pub enum AccountChange {
     /// Grants administrator rights.
     Promote,
     Demote,
+    /// Detaches the account from the identity provider and revokes its secrets.
+    Unlink,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -3,11 +3,12 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{
-    clear_cookies, invalid, redirect_locally, request_context, session_cookie, set_session_cookie,
-    set_zone,
+    clear_cookies, invalid, redirect_locally, request_context, session_cookie, set_zone,
+    start_session,
 };
 use api::error::ApiError;
 use api::records::{ActiveLink, InvitationPreview};
+use api::sign_in::{AccountAccess, SignInMethods};
 use ledger::id::Slug;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -20,7 +21,7 @@ pub async fn sign_in(
     #[server(default)] next: String,
 ) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    set_session_cookie(&backend.sign_in(&name, &password).await?)?;
+    start_session(&backend.sign_in(&name, &password).await?).await?;
     redirect_locally(&next);
     Ok(())
 }
@@ -29,7 +30,7 @@ pub async fn sign_in(
 #[server(prefix = "/rpc", endpoint = "create-admin")]
 pub async fn create_admin(secret: String, name: String, password: String) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    set_session_cookie(&backend.create_admin(&secret, &name, &password).await?)?;
+    start_session(&backend.create_admin(&secret, &name, &password).await?).await?;
     redirect_locally("/");
     Ok(())
 }
@@ -53,6 +54,27 @@ pub async fn account_name() -> Result<Option<String>, ApiError> {
     Ok(session.account().map(|me| me.name.name.clone()))
 }
 
+#[server(prefix = "/rpc", endpoint = "sign-in-methods", input = GetUrl, output = Text)]
+pub async fn list_sign_in_methods() -> Result<SignInMethods, ApiError> {
+    let (backend, _) = request_context().await?;
+    Ok(backend.administration()?.sign_in_methods())
+}
+
+#[server(prefix = "/rpc", endpoint = "account-access", input = GetUrl, output = Text)]
+pub async fn load_account_access() -> Result<AccountAccess, ApiError> {
+    let (backend, session) = request_context().await?;
+    let cookie = session_cookie().unwrap_or_default();
+    backend.administration()?.load_account_access(&session, &cookie).await
+}
+
+/// Ends one of the caller's other sessions, or all of them without an `id`.
+#[server(prefix = "/rpc", endpoint = "end-sessions")]
+pub async fn end_sessions(id: Option<String>) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    let cookie = session_cookie().unwrap_or_default();
+    backend.administration()?.end_other_sessions(&session, &cookie, id.as_deref()).await
+}
+
 /// Signs the account out everywhere else.
 #[server(prefix = "/rpc", endpoint = "change-password")]
 pub async fn change_password(
@@ -65,7 +87,7 @@ pub async fn change_password(
         return Err(invalid("change the password", "the two new passwords differ"));
     }
     let cookie = backend.administration()?.change_password(&session, &current, &password).await?;
-    set_session_cookie(&cookie)
+    start_session(&cookie).await
 }
 
 /// A POST request, to keep the secret out of access logs. `None` if the backend has no previews.
@@ -84,7 +106,7 @@ pub async fn join(secret: String, #[server(default)] name: String) -> Result<(),
         backend.join_with_account(&session, &secret).await?
     } else {
         let (cookie, slug) = backend.join(&secret, &name).await?;
-        set_session_cookie(&cookie)?;
+        start_session(&cookie).await?;
         slug
     };
     redirect_locally(&format!("/i/{slug}"));
@@ -112,7 +134,7 @@ pub async fn become_person(
     #[server(default)] next: String,
 ) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    set_session_cookie(&backend.become_person(&person).await?)?;
+    start_session(&backend.become_person(&person).await?).await?;
     redirect_locally(&next);
     Ok(())
 }

@@ -3,6 +3,7 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
+use api::audit::{AuditFilter, AuditPage};
 use api::error::ApiError;
 use api::records::{Account, AccountChange, SourceStatus};
 use ledger::id::ActorId;
@@ -47,4 +48,10 @@ pub async fn list_source_statuses() -> Result<Vec<SourceStatus>, ApiError> {
 pub async fn check_sources() -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     backend.administration()?.check_sources(&session).await
+}
+
+#[server(prefix = "/rpc", endpoint = "audit-log", input = GetUrl, output = Text)]
+pub async fn load_audit_log(#[server(default)] filter: AuditFilter) -> Result<AuditPage, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.load_audit_log(&session, &filter).await
 }

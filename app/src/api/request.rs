@@ -1,6 +1,6 @@
 //! Server-side helpers for server functions: request context, form field parsing and cookies.
 
-use api::backend::{Backend, Session, find_cookie};
+use api::backend::{Backend, Session, find_cookie, find_user_agent};
 use api::error::ApiError;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
@@ -387,7 +387,11 @@ pub(super) fn session_cookie() -> Option<String> {
 
 /// The cookie lasts until the browser closes; the server expires the session after twelve idle
 /// hours.
-pub(super) fn set_session_cookie(value: &str) -> Result<(), ApiError> {
+pub(super) async fn start_session(value: &str) -> Result<(), ApiError> {
+    let (backend, _) = request_context().await?;
+    if let (Ok(administration), Some(parts)) = (backend.administration(), use_context::<Parts>()) {
+        administration.label_session(value, find_user_agent(&parts.headers)).await;
+    }
     write_cookie(&format!("{SESSION_COOKIE}={value}"))
 }
 
@@ -414,14 +418,8 @@ fn write_cookie(text: &str) -> Result<(), ApiError> {
 }
 
 /// Redirects to `next` if it is a path on this server, otherwise to the start page.
-/// Browsers read a backslash as a slash and drop tabs and line breaks, so either could hide a
-/// leading `//`.
 pub(super) fn redirect_locally(next: &str) {
-    let safe = next.starts_with('/')
-        && !next.starts_with("//")
-        && !next.contains('\\')
-        && !next.contains(char::is_control);
-    leptos_axum::redirect(if safe { next } else { "/" });
+    leptos_axum::redirect(api::sign_in::to_local_path(next));
 }
 
 #[cfg(test)]

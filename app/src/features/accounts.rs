@@ -1,5 +1,6 @@
 //! Signing in and managing accounts.
 
+mod access;
 pub(crate) mod account;
 pub(crate) mod join;
 pub(crate) mod setup;

@@ -1,4 +1,5 @@
 //! Pages for administrators.
 
+pub(crate) mod audit;
 pub(crate) mod sources;
 pub(crate) mod users;

@@ -45,7 +45,8 @@ impl Auth {
         let Some(sha256) = secret.strip_prefix(PREFIX).and_then(token::sha256_of) else {
             return Ok(None);
         };
-        Ok(self.people.find_active_token(&sha256, now).await?.map(to_info))
+        let Some(row) = self.people.find_active_token(&sha256, now).await? else { return Ok(None) };
+        Ok((self.find_token_deadline(&row.actor).await? > now).then(|| to_info(row)))
     }
 
     /// Lists all active tokens, oldest first.

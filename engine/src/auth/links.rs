@@ -13,6 +13,7 @@ impl Auth {
         issuer: &ActorId,
         expires_at: Micros,
     ) -> Result<Micros, AuthError> {
+        let expires_at = expires_at.min(self.find_token_deadline(issuer).await?);
         Ok(self.people.effective_expiry(issuer, expires_at).await?)
     }
 

@@ -53,6 +53,9 @@ impl Engine {
             title: find_title(&state, id).filter(|_| !request.alone).unwrap_or_default(),
             source: format!("{id} of {slug}{}, Inquest", describe_source(&state, id)),
         });
+        if request.file {
+            self.audit_export(session, slug, &format!("Chart of {id}")).await?;
+        }
         self.render_with_caption(option, size_of(request), caption).await
     }
 
@@ -64,7 +67,9 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<ByteStream, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        self.stream_csv(&ledger, &state, id).await
+        let file = self.stream_csv(&ledger, &state, id).await?;
+        self.audit_export(session, slug, &format!("Table of {id}")).await?;
+        Ok(file)
     }
 
     /// The ECharts option of a chart of the Leadership page.
@@ -91,6 +96,9 @@ impl Engine {
             Caption { title, source: format!("{source} of {slug}, Inquest") }
         });
         let size = if request.part == "broker" { Size::SMALL } else { Size::WIDE };
+        if request.file {
+            self.audit_export(session, slug, "Leadership chart").await?;
+        }
         self.render_with_caption(select_chart(&view, request)?, size, caption).await
     }
 
@@ -101,7 +109,9 @@ impl Engine {
         slug: &Slug,
         request: &LeadershipChartRequest,
     ) -> Result<Vec<u8>, ApiError> {
-        self.load_requested_view(session, slug, request).await?.table(request.sheet)
+        let file = self.load_requested_view(session, slug, request).await?.table(request.sheet)?;
+        self.audit_export(session, slug, "Leadership table").await?;
+        Ok(file)
     }
 
     async fn load_requested_view(

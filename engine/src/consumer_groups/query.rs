@@ -12,7 +12,6 @@ use api::plan::INSTANT;
 use api::records::RunStarted;
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId};
-use ledger::may::{Act, may};
 use ledger::state::State;
 use sources::LookupScope;
 
@@ -25,7 +24,7 @@ impl Engine {
         command_id: &CommandId,
         ConsumerGroupsQuery { stream, from, to, only }: ConsumerGroupsQuery,
     ) -> Result<RunStarted, ApiError> {
-        may(state, actor, Act::GetHelp(&stream))?;
+        self.authorize_lookup(state, actor, &stream).await?;
         let (source, matchers) = (source_of(state, &stream)?, parse_matchers(&only)?);
         let form = |text: String, step: &str| {
             promql_run(stream.clone(), text, from.clone(), to.clone(), step.to_owned())

@@ -15,7 +15,6 @@ use evidence::query::SourceKind;
 use evidence::time::Window;
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId, StreamKey};
-use ledger::may::{Act, may};
 use ledger::state::State;
 use sources::LookupScope;
 
@@ -28,7 +27,7 @@ impl Engine {
         command_id: &CommandId,
         form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
-        may(state, actor, Act::GetHelp(&form.stream))?;
+        self.authorize_lookup(state, actor, &form.stream).await?;
         let source = source_of(state, &form.stream)?;
         let wanted = parse_wanted(&form.what)?;
         let only = Only {
@@ -94,7 +93,7 @@ impl Engine {
             let Some(source) = &stream.source else { continue };
             let has_metrics =
                 self.find_source(source).is_ok_and(|source| source.kind == SourceKind::Prometheus);
-            if !has_metrics || may(state, actor, Act::GetHelp(&stream.key)).is_err() {
+            if !has_metrics || self.authorize_lookup(state, actor, &stream.key).await.is_err() {
                 continue;
             }
             let scope = LookupScope { ledger, stream: &stream.key, source, matchers: "", window };

@@ -16,7 +16,6 @@ use evidence::time::{Window, default_step};
 use ledger::command::Command;
 use ledger::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, Slug};
-use ledger::may::{Act, may};
 use ledger::text::one_line;
 use sources::LookupScope;
 
@@ -44,7 +43,7 @@ impl Engine {
     ) -> Result<Vec<EvidenceId>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
-        may(&state, actor, Act::GetHelp(&request.stream))?;
+        self.authorize_lookup(&state, actor, &request.stream).await?;
         let source = source_of(&state, &request.stream)?;
         let (window, form) = self.plan_checks(request, &source)?;
         let matchers = parse_matchers(&request.matchers)?;

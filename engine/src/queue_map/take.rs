@@ -13,7 +13,6 @@ use evidence::query::Query;
 use evidence::time::Window;
 use ledger::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId};
-use ledger::may::{Act, may};
 use ledger::state::State;
 use sources::LookupScope;
 
@@ -27,7 +26,7 @@ impl Engine {
         command_id: &CommandId,
         form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
-        may(state, actor, Act::GetHelp(&form.stream))?;
+        self.authorize_lookup(state, actor, &form.stream).await?;
         let source = source_of(state, &form.stream)?;
         let (incident, healthy) = self.parse_map_windows(&form, &source)?;
         let scope = LookupScope {

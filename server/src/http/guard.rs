@@ -9,7 +9,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 
 /// The name of the session cookie; `app` sets it on signing in.
-const SESSION_COOKIE: &str = "inquest";
+pub(super) const SESSION_COOKIE: &str = "inquest";
 /// The cookie with the user's time zone; `app` sets it.
 const ZONE_COOKIE: &str = "inquest-zone";
 
@@ -36,7 +36,9 @@ pub async fn guard(
         Err(error) => return error_response(&error),
     };
     let path = request.uri().path();
-    if session.me.is_none() && !writes && is_page(path) {
+    // Without guests, an invite link is of use only after signing in.
+    let needs_account = path.starts_with("/join/") && !state.engine.auth.allows_passwords();
+    if session.me.is_none() && !writes && (is_page(path) || needs_account) {
         let next = request.uri().path_and_query().map_or("/", |target| target.as_str());
         return Redirect::to(&format!("/sign-in?next={}", encode(next))).into_response();
     }
@@ -90,7 +92,7 @@ fn same_origin(headers: &HeaderMap, public_url: &str) -> bool {
     }
 }
 
-fn encode(path: &str) -> String {
+pub(super) fn encode(path: &str) -> String {
     use std::fmt::Write;
     path.bytes().fold(String::new(), |mut text, byte| {
         if byte.is_ascii_alphanumeric() || matches!(byte, b'/' | b'-' | b'_' | b'.' | b'~') {

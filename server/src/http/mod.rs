@@ -10,6 +10,7 @@ mod isolation;
 mod live;
 mod log;
 mod metrics;
+mod sso;
 mod status;
 mod timeline;
 mod upload;
@@ -25,7 +26,7 @@ use axum::extract::{FromRef, Request};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
 use axum::response::Response;
 use axum::routing::{get, put};
-use axum::{Router, middleware};
+use axum::{Extension, Router, middleware};
 use engine::Engine;
 use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
@@ -67,12 +68,13 @@ impl FromRef<AppState> for Engine {
 
 /// Builds the router without binding a socket.
 pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
-    build_router(engine, &AutomationConfig::default(), stopped)
+    build_router(engine, &AutomationConfig::default(), None, stopped)
 }
 
 pub(crate) fn build_router(
     engine: Engine,
     config: &AutomationConfig,
+    provider: sso::SharedProvider,
     stopped: watch::Receiver<bool>,
 ) -> Router {
     let automation = automation::router(&engine, config, stopped.clone());
@@ -106,6 +108,8 @@ pub(crate) fn build_router(
         // People: pages and their server functions (app/src/lib.rs, app/src/api)
         .leptos_routes_with_context(&state, pages, context.clone(), document.clone())
         .fallback(move |request: Request| not_found(request, context, document))
+        .route("/sign-in/sso", get(sso::start).layer(Extension(provider.clone())))
+        .route("/sign-in/sso/callback", get(sso::callback).layer(Extension(provider)))
         // The browser's code, beside the pages
         .route("/i/{slug}/state", get(live::state))
         .route("/i/{slug}/live", get(live::follow))

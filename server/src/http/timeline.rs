@@ -26,6 +26,7 @@ pub async fn as_csv(
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
+        state.engine.audit_export(&session, &slug, "Timeline table").await?;
         let rows =
             entries(&incident, &names, TimelineParams::read(|name| query.get(name).cloned()));
         let header = [
@@ -88,6 +89,7 @@ pub async fn as_svg(
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
+        state.engine.audit_export(&session, &slug, "Timeline chart").await?;
         let (window, drawing) = draw_standalone(
             &incident,
             &names,

@@ -36,6 +36,9 @@ struct FileTable {
     _api: IgnoredAny,
     #[serde(default, rename = "webhook")]
     _webhook: IgnoredAny,
+    // Read by `SignInConfig`.
+    #[serde(default, rename = "sign_in")]
+    _sign_in: IgnoredAny,
 }
 
 #[derive(Default, Deserialize)]

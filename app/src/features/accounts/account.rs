@@ -1,17 +1,19 @@
-//! The signed-in user's password and personal tokens.
+//! The signed-in user's password, sign-ins and personal tokens.
 
+use super::access::access_cards;
 use super::setup::new_password_field;
-use crate::api::account::ChangePassword;
+use crate::api::account::{ChangePassword, load_account_access};
 use crate::api::people::{CreatePersonalToken, list_personal_tokens};
 use crate::features::people::secret::reveal_once;
 use crate::features::people::tokens::{limit_fields, revoke_form};
 use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::field::{CopyField, TextField};
-use crate::ui::form::CommandForm;
+use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
 use api::records::{Incidents, IssuedToken, TokenInfo};
+use api::sign_in::AccountAccess;
 use leptos::prelude::*;
 
 #[derive(Clone)]
@@ -22,25 +24,30 @@ enum TokenDialog {
 
 #[component]
 pub(crate) fn AccountPage() -> impl IntoView {
-    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_personal_tokens()));
+    let load = |()| {
+        load_site_page(async { Ok((load_account_access().await?, list_personal_tokens().await?)) })
+    };
+    let page = Resource::new_serde_wb(|| (), load);
     in_site_frame("Account", page, render)
 }
 
-fn render(site: Incidents, tokens: Vec<TokenInfo>) -> AnyView {
+fn render(site: Incidents, (access, tokens): (AccountAccess, Vec<TokenInfo>)) -> AnyView {
+    let change_password = Submission::to::<ChangePassword>();
+    let password = access.groups.is_none().then(|| password_card(change_password));
     view! {
         <div class="stack form-page">
             <header class="page-header">
                 <h1>"Account"</h1> <span class="meta">{site.me.name.name}</span>
             </header>
-            {password_card()}
+            {password}
+            {access_cards(access, count_successes(change_password))}
             {token_card(tokens)}
         </div>
     }
     .into_any()
 }
 
-fn password_card() -> AnyView {
-    let action = Submission::to::<ChangePassword>();
+fn password_card(action: Submission<()>) -> AnyView {
     view! {
         <section class="card" id="password">
             <header class="card-header"><h2>"Password"</h2></header>

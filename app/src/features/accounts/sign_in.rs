@@ -1,26 +1,38 @@
-//! Signing in with a password, or with one click in the demo.
+//! Signing in with a password, through an identity provider, or with one click in the demo.
 
-use crate::api::account::{BecomePerson, SignIn};
+use crate::api::account::{BecomePerson, SignIn, list_sign_in_methods};
 use crate::api::read;
 use crate::layout::site::PlainFrame;
 use crate::ui::error::FormError;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::form::form_error;
+use crate::ui::query_string::{find_param, with_param};
+use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use api::records::{DEMO_SLUG, DemoPerson};
+use api::sign_in::{SSO_PATH, SignInMethods, SsoFailure};
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
+use leptos_router::hooks::use_location;
 use server_fn::ServerFn;
 
 #[component]
 pub fn SignInPage() -> impl IntoView {
-    let query = use_query_map();
-    let people = Resource::new_serde_wb(|| (), |()| read::demo_people());
+    let search = use_location().search;
+    let load = |()| async {
+        (
+            read::demo_people().await.unwrap_or_default(),
+            list_sign_in_methods().await.unwrap_or_default(),
+        )
+    };
+    let choices = Resource::new_serde_wb(|| (), load);
     let content = move || {
-        let next = query.read().get("next").unwrap_or_else(|| "/".to_owned());
+        let search = search.get();
+        let next = find_param(&search, "next").unwrap_or_else(|| "/".to_owned());
+        let failure = find_param(&search, "error").and_then(|code| SsoFailure::from_code(&code));
         Suspend::new(async move {
-            let demo = demo_card(&people.await.unwrap_or_default(), &next);
-            let sign_in = sign_in_card(&next, demo.is_none());
+            let (people, methods) = choices.await;
+            let demo = demo_card(&people, &next);
+            let sign_in = sign_in_card(&next, methods, failure, demo.is_none());
             (demo, sign_in)
         })
     };
@@ -35,7 +47,33 @@ pub fn SignInPage() -> impl IntoView {
     }
 }
 
-fn sign_in_card(next: &str, is_primary: bool) -> AnyView {
+fn sign_in_card(
+    next: &str,
+    methods: SignInMethods,
+    failure: Option<SsoFailure>,
+    is_primary: bool,
+) -> AnyView {
+    // While linking an account, a plain single sign-on would create a second one.
+    let needs_password = methods.passwords && failure == Some(SsoFailure::STALE_SESSION);
+    let provider = methods.provider.filter(|_| !needs_password).map(|name| {
+        let href = format!("{SSO_PATH}{}", with_param("", "next", next));
+        let label = format!("Sign in with {name}");
+        view! { <a class="button primary" href=href rel="external">{label}</a> }
+    });
+    let form = methods.passwords.then(|| password_form(next, is_primary && provider.is_none()));
+    let failure = failure.map(|SsoFailure { reason, hint, .. }| {
+        let message = view! { <b>{reason} ". "</b> {hint} };
+        view! { <div role="alert">{notice(Tone::Danger, message)}</div> }
+    });
+    view! {
+        <section class="card card-body stack welcome">
+            <h1>"Sign in"</h1> {failure} {provider} {form}
+        </section>
+    }
+    .into_any()
+}
+
+fn password_form(next: &str, is_primary: bool) -> AnyView {
     let fields = view! {
         {hidden("next", next)}
         {name_field("Name", is_primary)}
@@ -49,11 +87,8 @@ fn sign_in_card(next: &str, is_primary: bool) -> AnyView {
         <button class="button" class:primary=is_primary>"Sign in"</button>
     };
     view! {
-        <section class="card card-body stack welcome">
-            <h1>"Sign in"</h1>
-            {session_form(Submission::to::<SignIn>(), fields.into_any())}
-            <p class="meta">"No account? Ask an administrator, or use an invite link."</p>
-        </section>
+        {session_form(Submission::to::<SignIn>(), fields.into_any())}
+        <p class="meta">"No account? Ask an administrator, or use an invite link."</p>
     }
     .into_any()
 }

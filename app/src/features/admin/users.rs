@@ -1,5 +1,6 @@
 //! The list of accounts.
 
+use crate::api::account::list_sign_in_methods;
 use crate::api::admin::{ChangeAccount, CreateAccount, ResetPassword, list_accounts};
 use crate::features::accounts::setup::new_password_field;
 use crate::format::count;
@@ -13,6 +14,7 @@ use crate::ui::status::{Tone, badge, status};
 use crate::ui::submission::Submission;
 use crate::ui::table::action_table;
 use api::records::{Account, AccountChange, Incidents};
+use api::sign_in::SignInMethods;
 use leptos::prelude::*;
 
 #[derive(Clone)]
@@ -24,11 +26,13 @@ enum UserDialog {
 
 #[component]
 pub(crate) fn UsersPage() -> impl IntoView {
-    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_accounts()));
+    let load =
+        |()| load_site_page(async { Ok((list_accounts().await?, list_sign_in_methods().await?)) });
+    let page = Resource::new_serde_wb(|| (), load);
     in_site_frame("Users", page, render)
 }
 
-fn render(site: Incidents, initial: Vec<Account>) -> AnyView {
+fn render(site: Incidents, (initial, methods): (Vec<Account>, SignInMethods)) -> AnyView {
     let dialog = RwSignal::new(None::<UserDialog>);
     let accounts = reloading(initial, move || {
         dialog.track();
@@ -48,13 +52,18 @@ fn render(site: Incidents, initial: Vec<Account>) -> AnyView {
         Some(view! { <Modal title on_close=move || dialog.set(None)>{content}</Modal> })
     };
     let create = move |_| dialog.set(Some(UserDialog::Create));
+    let add_user = methods.passwords.then(|| {
+        view! {
+            <button class="button primary push needs-script" on:click=create>
+                {icon(Icon::Plus)} "Add user"
+            </button>
+        }
+    });
     view! {
         <header class="page-header">
             <h1>"Users"</h1>
             <span class="meta">{move || count(accounts.read().len(), "account", "accounts")}</span>
-            <button class="button primary push needs-script" on:click=create>
-                {icon(Icon::Plus)} "Add user"
-            </button>
+            {add_user}
         </header>
         <section class="card">
             {action_table("Accounts", &["Name", "Type", "Status", "Created"], rows.into_any())}
@@ -76,14 +85,14 @@ fn account_row(account: &Account, is_me: bool, dialog: RwSignal<Option<UserDialo
         status(Tone::Success, Icon::Ok, "Active")
     };
     let actions = if is_me {
-        vec![MenuItem::link("Change password", "/account")]
+        vec![MenuItem::link("Account settings", "/account")]
     } else {
         list_actions(account, dialog)
     };
     view! {
         <tr>
             <td><b>{account.name.clone()} {is_me.then_some(" (you)")}</b></td>
-            <td>{kind}</td>
+            <td>{kind} " " {account.linked.then(|| badge(Tone::Neutral, Icon::Lock, "SSO"))}</td>
             <td>{state}</td>
             <td>{account.created.day()}</td>
             <td class="number">{menu(&format!("Actions for {}", account.name), actions)}</td>
@@ -98,7 +107,11 @@ fn list_actions(account: &Account, dialog: RwSignal<Option<UserDialog>>) -> Vec<
     };
     let confirm = |change| open(label(change), UserDialog::Change(account.clone(), change));
     let rights = if account.admin { AccountChange::Demote } else { AccountChange::Promote };
-    let mut items = vec![open("Reset password", UserDialog::ResetPassword(account.clone()))];
+    let mut items = vec![if account.linked {
+        confirm(AccountChange::Unlink)
+    } else {
+        open("Reset password", UserDialog::ResetPassword(account.clone()))
+    }];
     items.extend((!account.agent).then(|| confirm(rights)));
     items.push(if account.disabled {
         confirm(AccountChange::Enable)
@@ -114,6 +127,7 @@ fn label(change: AccountChange) -> &'static str {
         AccountChange::Enable => "Enable account",
         AccountChange::Promote => "Make administrator",
         AccountChange::Demote => "Remove administrator rights",
+        AccountChange::Unlink => "Unlink from single sign-on",
     }
 }
 
@@ -148,6 +162,9 @@ fn change_form(Account { id, name, .. }: Account, change: AccountChange) -> AnyV
         AccountChange::Enable => ("enable", " will be able to sign in again."),
         AccountChange::Promote => ("promote", " will be able to manage all users and incidents."),
         AccountChange::Demote => ("demote", " will become an ordinary user."),
+        AccountChange::Unlink => {
+            ("unlink", " will be signed out, lose their tokens and need a password.")
+        }
     };
     let (action, danger) = (Submission::to::<ChangeAccount>(), change == AccountChange::Disable);
     view! {

@@ -1,0 +1,172 @@
+//! The routes of single sign-on.
+//!
+//! A sign-in in progress is kept in a cookie that is named after its `state`. Only the browser that
+//! started it can finish it, on any server, and several tabs can sign in at once.
+
+use super::evidence::error_response;
+use super::guard::{SESSION_COOKIE, encode, session_token};
+use crate::oidc::{Proof, Provider};
+use api::administration::Administration;
+use api::backend::{Backend, find_cookie, find_user_agent};
+use api::error::ApiError;
+use api::sign_in::{SSO_PATH, SsoFailure, to_local_path};
+use axum::Extension;
+use axum::extract::{Query, State};
+use axum::http::{HeaderMap, HeaderName, header};
+use axum::response::{AppendHeaders, IntoResponse, Redirect, Response};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
+use engine::Engine;
+use engine::audit::Entry;
+use engine::auth::SsoRefusal;
+use ledger::id::ActorId;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+const ATTEMPT_COOKIE_PREFIX: &str = "inquest-sso-";
+const ATTEMPT_LIFETIME_SECS: u32 = 15 * 60;
+/// Keeps the response's headers within the 4 KiB that nginx accepts by default.
+const MAX_NEXT_BYTES: usize = 1500;
+
+/// `None` if single sign-on is not configured.
+pub(crate) type SharedProvider = Option<Arc<Provider>>;
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct StartParams {
+    /// The page to return to.
+    next: String,
+    /// The ID of the current session, to link its account.
+    link: Option<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct CallbackParams {
+    state: String,
+    code: Option<String>,
+    error: String,
+    error_description: String,
+}
+
+/// The cookie's content. The browser can alter it, so `params` are validated where they are used.
+#[derive(Serialize, Deserialize)]
+struct Attempt {
+    params: StartParams,
+    proof: Proof,
+}
+
+impl Attempt {
+    fn encode(&self) -> String {
+        BASE64_URL_SAFE_NO_PAD.encode(serde_json::json!(self).to_string())
+    }
+
+    fn decode(cookie: &str) -> Option<Self> {
+        serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(cookie).ok()?).ok()
+    }
+}
+
+/// Redirects to the provider.
+pub(super) async fn start(
+    State(engine): State<Engine>,
+    Extension(provider): Extension<SharedProvider>,
+    Query(params): Query<StartParams>,
+    headers: HeaderMap,
+) -> Response {
+    let Some(provider) = provider else { return error_response(&ApiError::Missing) };
+    let params = StartParams { next: shorten(&params.next).to_owned(), ..params };
+    let begun = async {
+        let link_to = find_account_to_link(&engine, &params, &headers).await?;
+        // On a shared computer, somebody else may still be signed in at the provider.
+        Ok::<_, SsoRefusal>(provider.begin(link_to.is_some()).await?)
+    };
+    let (url, state, proof) = match begun.await {
+        Ok(begun) => begun,
+        Err(refusal) => return refuse(&engine, refusal, &params.next).await,
+    };
+    let (state, value) = (state.secret(), Attempt { params, proof }.encode());
+    let cookie = format!("{ATTEMPT_COOKIE_PREFIX}{state}={value}; Max-Age={ATTEMPT_LIFETIME_SECS}");
+    (set_cookie(&engine, &cookie, SSO_PATH), Redirect::to(url.as_str())).into_response()
+}
+
+/// Receives the provider's response and opens a session.
+pub(super) async fn callback(
+    State(engine): State<Engine>,
+    Extension(provider): Extension<SharedProvider>,
+    Query(params): Query<CallbackParams>,
+    headers: HeaderMap,
+) -> Response {
+    let Some(provider) = provider else { return error_response(&ApiError::Missing) };
+    let name = format!("{ATTEMPT_COOKIE_PREFIX}{}", params.state);
+    let Some(attempt) = find_cookie(&headers, &name).and_then(Attempt::decode) else {
+        return refuse(&engine, SsoFailure::EXPIRED.into(), "/").await;
+    };
+    let next = to_local_path(&attempt.params.next).to_owned();
+    let response = match open_session(&engine, &provider, params, attempt, &headers).await {
+        Ok(token) => {
+            let cookie = set_cookie(&engine, &format!("{SESSION_COOKIE}={token}"), "/");
+            (cookie, Redirect::to(&next)).into_response()
+        }
+        Err(refusal) => refuse(&engine, refusal, &next).await,
+    };
+    (set_cookie(&engine, &format!("{name}=; Max-Age=0"), SSO_PATH), response).into_response()
+}
+
+async fn open_session(
+    engine: &Engine,
+    provider: &Provider,
+    params: CallbackParams,
+    attempt: Attempt,
+    headers: &HeaderMap,
+) -> Result<String, SsoRefusal> {
+    let code = read_code(params)?;
+    let link_to = find_account_to_link(engine, &attempt.params, headers).await?;
+    let user = provider.finish(code, attempt.proof).await?;
+    let token = engine.sign_in_with_provider(&user, link_to).await?;
+    engine.label_session(&token, find_user_agent(headers)).await;
+    Ok(token)
+}
+
+fn read_code(params: CallbackParams) -> Result<String, SsoFailure> {
+    let CallbackParams { code, error, error_description, .. } = params;
+    code.ok_or_else(|| {
+        let cause = format!("{error:.100}: {error_description:.500}");
+        tracing::warn!(?cause, "the identity provider refused a sign-in");
+        match error.as_str() {
+            "access_denied" | "consent_required" => SsoFailure::DENIED,
+            "server_error" | "temporarily_unavailable" => SsoFailure::UNAVAILABLE,
+            _ => SsoFailure::INCOMPLETE,
+        }
+    })
+}
+
+async fn find_account_to_link(
+    engine: &Engine,
+    params: &StartParams,
+    headers: &HeaderMap,
+) -> Result<Option<ActorId>, SsoRefusal> {
+    let Some(id) = &params.link else { return Ok(None) };
+    let cookie = session_token(headers).unwrap_or_default();
+    engine.auth.authorize_linking(cookie, id, engine.now()).await.map(Some)
+}
+
+/// Drops the query string of a long path, or else the whole path.
+fn shorten(next: &str) -> &str {
+    let path = next.split_once('?').map_or(next, |(path, _)| path);
+    [next, path].into_iter().find(|text| text.len() <= MAX_NEXT_BYTES).unwrap_or("/")
+}
+
+async fn refuse(engine: &Engine, refusal: SsoRefusal, next: &str) -> Response {
+    let SsoRefusal { failure, account } = refusal;
+    engine.audit(Entry::failed_sign_in(account, failure.reason)).await;
+    Redirect::to(&format!("/sign-in?error={}&next={}", failure.code, encode(next))).into_response()
+}
+
+fn set_cookie(
+    engine: &Engine,
+    cookie: &str,
+    path: &str,
+) -> AppendHeaders<[(HeaderName, String); 1]> {
+    let secure = if engine.uses_https() { "; Secure" } else { "" };
+    let value = format!("{cookie}; Path={path}; HttpOnly; SameSite=Lax{secure}");
+    AppendHeaders([(header::SET_COOKIE, value)])
+}

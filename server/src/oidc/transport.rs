@@ -1,0 +1,73 @@
+//! Sends the requests of `openidconnect` through reqwest.
+
+use futures::future::BoxFuture;
+use openidconnect::{AsyncHttpClient, HttpRequest, HttpResponse};
+use reqwest::{Certificate, Client, redirect};
+use sources::config::{ConfigError, OidcConfig};
+use std::path::Path;
+use std::time::Duration;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
+
+pub(super) struct Transport(Client);
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum TransportError {
+    #[error(transparent)]
+    Request(#[from] reqwest::Error),
+    #[error("the response is larger than {MAX_RESPONSE_BYTES} bytes")]
+    TooLarge,
+}
+
+impl Transport {
+    pub(super) fn new(config: &OidcConfig) -> Result<Self, ConfigError> {
+        // Fails only if a provider is already installed.
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let mut builder = Client::builder()
+            .user_agent(concat!("inquest/", env!("CARGO_PKG_VERSION")))
+            // A redirect could pass the client secret on to another host.
+            .redirect(redirect::Policy::none())
+            // Sign-ins are too rare to be worth the risk of a stale connection.
+            .pool_max_idle_per_host(0)
+            .timeout(TIMEOUT);
+        if let Some(path) = &config.ca_file {
+            builder = builder.tls_certs_only(read_certificates(path)?);
+        }
+        let name = config.issuer.clone();
+        builder.build().map(Self).map_err(|source| ConfigError::Client { name, source })
+    }
+
+    async fn send(&self, request: HttpRequest) -> Result<HttpResponse, TransportError> {
+        let mut incoming = self.0.execute(request.try_into()?).await?;
+        let mut response = HttpResponse::default();
+        *response.status_mut() = incoming.status();
+        response.headers_mut().clone_from(incoming.headers());
+        while let Some(chunk) = incoming.chunk().await? {
+            if response.body().len() + chunk.len() > MAX_RESPONSE_BYTES {
+                return Err(TransportError::TooLarge);
+            }
+            response.body_mut().extend_from_slice(&chunk);
+        }
+        Ok(response)
+    }
+}
+
+impl<'c> AsyncHttpClient<'c> for Transport {
+    type Error = TransportError;
+    type Future = BoxFuture<'c, Result<HttpResponse, TransportError>>;
+
+    fn call(&'c self, request: HttpRequest) -> Self::Future {
+        Box::pin(self.send(request))
+    }
+}
+
+fn read_certificates(path: &Path) -> Result<Vec<Certificate>, ConfigError> {
+    let pem = std::fs::read(path)
+        .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
+    let certificates = Certificate::from_pem_bundle(&pem).ok().filter(|found| !found.is_empty());
+    certificates.ok_or_else(|| ConfigError::Syntax {
+        file: path.display().to_string(),
+        message: "[sign_in.oidc] ca_file contains no valid PEM certificate".to_owned(),
+    })
+}
