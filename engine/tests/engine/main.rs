@@ -15,6 +15,7 @@ mod feeds;
 #[path = "../../../sources/tests/sources/fixture.rs"]
 mod fixture;
 mod request_path;
+mod sso;
 #[expect(dead_code, reason = "shared with the tests of `sources`")]
 #[path = "../../../sources/tests/sources/stub.rs"]
 mod stub;

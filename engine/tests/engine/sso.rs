@@ -1,0 +1,167 @@
+//! The time limits of single sign-on, and the size and paging of the audit log.
+
+use crate::support::START;
+use api::administration::Administration;
+use api::audit::{AuditFilter, AuditPage};
+use api::backend::{Backend, Session};
+use api::records::{NewToken, TokenScope};
+use api::sign_in::SsoFailure;
+use engine::audit::{AuditAction, Entry};
+use engine::auth::{Auth, NewPerson, ProviderUser};
+use engine::{Engine, Parts, command_line_session};
+use futures::future::join_all;
+use ledger::id::ActorId;
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::SignInConfig;
+use std::sync::Arc;
+use store::blobs::FileBlobStore;
+use store::{DataFolder, SqliteStore};
+use tempfile::{TempDir, tempdir};
+
+const ISSUER: &str = "https://id.example";
+const HOUR: i64 = 3600;
+const DAY: i64 = 24 * HOUR;
+
+async fn start_engine(folder: &TempDir, passwords: bool) -> Engine {
+    let config = format!(
+        "[sign_in]\npasswords = {passwords}\n[sign_in.oidc]\nissuer = '{ISSUER}'\n\
+         client_id = 'inquest'\nadmin_groups = ['admins']\nsession_hours = 2\ntoken_days = 3"
+    );
+    let config = SignInConfig::parse(&config, "inquest.toml".as_ref()).unwrap();
+    let data = DataFolder::create(folder.path()).unwrap();
+    let store = SqliteStore::open(&data).await.unwrap();
+    let clock = Clock::fixed(START);
+    Engine::new(Parts {
+        auth: Auth::new(store.people()).with_config(config),
+        store: Arc::new(store),
+        bodies: Arc::new(FileBlobStore::new(data.bodies())),
+        sources: Sources::new(&[], clock.clone()).unwrap(),
+        clock,
+        build: String::new(),
+        public_url: String::new(),
+        demo: false,
+    })
+}
+
+fn user(subject: &str, group: &str) -> ProviderUser {
+    let (names, groups) = (vec!["Ada".into()], vec![group.into()]);
+    ProviderUser { issuer: ISSUER.into(), subject: subject.into(), names, groups }
+}
+
+async fn sign_in(engine: &Engine, subject: &str, group: &str) -> (String, Session) {
+    let cookie = engine.sign_in_with_provider(&user(subject, group), None).await.unwrap();
+    let session = engine.authenticate(Some(&cookie)).await.unwrap();
+    (cookie, session)
+}
+
+async fn add_local_account(engine: &Engine) -> (ActorId, String) {
+    let (actor, new) =
+        (ActorId::from("pat"), NewPerson { name: "Pat", admin: false, agent: false });
+    engine.auth.add_without_password(&actor, new, START).await.unwrap();
+    let cookie = engine.auth.session_for(&actor, START).await.unwrap();
+    (actor, cookie)
+}
+
+async fn read_log(engine: &Engine, before: String) -> AuditPage {
+    let filter = AuditFilter { before, ..AuditFilter::default() };
+    engine.load_audit_log(&command_line_session(), &filter).await.unwrap()
+}
+
+#[tokio::test]
+async fn sessions_and_tokens_outlive_the_last_sign_in_by_a_limited_time() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, true).await;
+    let (cookie, session) = sign_in(&engine, "1", "staff").await;
+    let new = NewToken::new("Script", TokenScope::Personal);
+    let token = engine.create_token(&session, new).await.unwrap().secret;
+    for (secs, expected) in [
+        (2 * HOUR - 1, (true, true)),
+        (2 * HOUR, (false, true)),
+        (3 * DAY - 1, (false, true)),
+        (3 * DAY, (false, false)),
+    ] {
+        engine.clock.set(START.plus_secs(secs));
+        let has_session = engine.authenticate(Some(&cookie)).await.unwrap().me.is_some();
+        let has_token = engine.authenticate_token(&token).await.is_ok();
+        assert_eq!((has_session, has_token), expected, "after {secs} s");
+    }
+    sign_in(&engine, "1", "staff").await;
+    assert!(engine.authenticate_token(&token).await.is_ok());
+}
+
+#[tokio::test]
+async fn concurrent_sign_ins_create_one_account_per_subject() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, true).await;
+    join_all(["1", "1", "2", "1"].map(|subject| sign_in(&engine, subject, "staff"))).await;
+    let accounts = engine.list_accounts(&command_line_session()).await.unwrap();
+    let names: Vec<String> = accounts.into_iter().map(|account| account.name).collect();
+    assert_eq!(names, ["Ada", "Ada (2)"]);
+}
+
+#[tokio::test]
+async fn leaving_the_admin_group_demotes_earlier_sessions_too() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, true).await;
+    let (cookie, session) = sign_in(&engine, "1", "admins").await;
+    assert!(engine.list_accounts(&session).await.is_ok());
+    sign_in(&engine, "1", "staff").await;
+    let session = engine.authenticate(Some(&cookie)).await.unwrap();
+    assert!(engine.list_accounts(&session).await.is_err());
+}
+
+#[tokio::test]
+async fn linking_needs_a_recent_session_and_an_unused_identity() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, true).await;
+    let (pat, cookie) = add_local_account(&engine).await;
+    let session = engine.authenticate(Some(&cookie)).await.unwrap();
+    let id = engine.load_account_access(&session, &cookie).await.unwrap().sessions.remove(0).id;
+    assert_eq!(engine.auth.authorize_linking(&cookie, &id, START).await, Ok(pat.clone()));
+    let late = engine.auth.authorize_linking(&cookie, &id, START.plus_secs(15 * 60)).await;
+    assert_eq!(late.unwrap_err().failure, SsoFailure::STALE_SESSION);
+    sign_in(&engine, "1", "staff").await;
+    let taken = engine.sign_in_with_provider(&user("1", "staff"), Some(pat)).await;
+    assert_eq!(taken.unwrap_err().failure, SsoFailure::ALREADY_LINKED);
+}
+
+#[tokio::test]
+async fn turning_passwords_off_ends_their_sessions_and_the_setup_link() {
+    let folder = tempdir().unwrap();
+    let strict = start_engine(&folder, false).await;
+    assert_eq!(strict.create_setup_link().await.unwrap(), None);
+    let (_, cookie) = add_local_account(&start_engine(&folder, true).await).await;
+    assert!(strict.authenticate(Some(&cookie)).await.unwrap().me.is_none());
+}
+
+#[tokio::test]
+async fn failed_sign_ins_are_merged_and_expire() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, true).await;
+    for (day, attempts) in [(0, 3), (91, 1)] {
+        engine.clock.set(START.plus_secs(day * DAY));
+        for number in 0..attempts {
+            Backend::sign_in(&engine, &format!("guess-{day}-{number}"), "wrong").await.unwrap_err();
+        }
+        let entries = read_log(&engine, String::new()).await.entries;
+        assert_eq!(entries.iter().map(|entry| entry.occurrences).collect::<Vec<_>>(), [attempts]);
+        assert!(!format!("{entries:?}").contains("guess"));
+    }
+}
+
+#[tokio::test]
+async fn pages_stay_full_and_ordered_between_hidden_entries() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, true).await;
+    for number in 0..300 {
+        let entry = Entry::from_command_line(AuditAction::TokenCreated).detail(number.to_string());
+        engine.audit(if number % 5 == 0 { entry } else { entry.incident(&"hidden".into()) }).await;
+    }
+    let first = read_log(&engine, String::new()).await;
+    let second = read_log(&engine, first.older.unwrap()).await;
+    assert_eq!((first.entries.len(), second.older), (50, None));
+    let listed = first.entries.into_iter().chain(second.entries).map(|entry| entry.detail);
+    let expected = (0..60).rev().map(|number| (number * 5).to_string());
+    assert_eq!(listed.collect::<Vec<_>>(), expected.collect::<Vec<_>>());
+}

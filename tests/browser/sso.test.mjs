@@ -1,0 +1,311 @@
+// Single sign-on against a real OpenID provider, with group mapping, own sign-ins and the audit log.
+
+import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { restClient } from "./agents.mjs";
+import { hydrated } from "./demo.mjs";
+import { desk, post, signIn } from "./desk.mjs";
+import { clientSecret, startIdentityProvider } from "./identity-provider.mjs";
+import { inquest, openIncident } from "./operator.mjs";
+import { sample, startSource } from "./stub.mjs";
+import { findBarriers, launchBrowser, openPage, startServer } from "./support.mjs";
+
+const password = "a password for tests";
+const user = (name, ...groups) => ({ name, email: `${name.toLowerCase()}@example.test`, realm: { groups } });
+const users = {
+  ada: user("Ada", "admins"),
+  sam: user("Sam", "staff", "sre"),
+  dan: user("Dan", "staff"),
+  pat: user("Patricia", "staff"),
+  namesake: user("Pat", "staff"),
+  visitor: user("Visitor", "sales"),
+};
+const query = { stream: "metrics", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" };
+const newToken = { name: "Robot", hours: "1", query_budget: "10" };
+const sourceRequests = [];
+let folder, provider, source, server, browser, page, complaints, scripted;
+
+async function serve(settings = "") {
+  const config = join(folder, "inquest.toml");
+  await writeFile(config, `${settings}
+    [sign_in.oidc]
+    name = "Acme"
+    issuer = "${provider.issuer}"
+    client_id = "inquest"
+    client_secret_env = "SECRET"
+    ca_file = "ca.pem"
+    groups_claim = "realm.groups"
+    allowed_groups = ["staff"]
+    admin_groups = ["admins"]
+    source_groups.metrics = ["sre"]
+    [[source]]
+    name = "metrics"
+    kind = "prometheus"
+    url = "${source.address}"`);
+  return startServer(["serve", "--config", config], { env: { SECRET: clientSecret } });
+}
+
+function runCommand(...args) {
+  const { status, stderr } = inquest([...args, "--data", server.data], password);
+  assert.equal(status, 0, stderr);
+}
+
+before(async () => {
+  folder = await mkdtemp(join(tmpdir(), "inquest-sso-"));
+  provider = await startIdentityProvider(folder, users);
+  source = await startSource(async (request, response) => {
+    const name = request.url.includes("buildinfo") ? "buildinfo" : "range";
+    if (/query_range|label|series/.test(request.url)) sourceRequests.push(request.url);
+    response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${name}.json`));
+  });
+  browser = await launchBrowser();
+  server = await serve();
+  ({ page, complaints } = await openPage(browser, { ignoreHTTPSErrors: true, baseURL: server.address }));
+  scripted = await browser.newContext({ ignoreHTTPSErrors: true, baseURL: server.address });
+});
+after(async () => {
+  await Promise.all([browser?.close(), server?.stop()]);
+  provider?.close();
+  source?.close();
+  await rm(folder, { recursive: true, force: true });
+});
+
+/** Returns the target of a redirect. */
+const follow = async (url) => (await scripted.request.get(url, { maxRedirects: 0 })).headers().location;
+
+/** Signs in at the provider over HTTP, and returns the callback URL without opening it. */
+async function authorize(subject, { next = "/", overrides = {} } = {}) {
+  await scripted.clearCookies();
+  const request = new URL(await follow(`/sign-in/sso?${new URLSearchParams({ next })}`));
+  for (const [name, value] of Object.entries(overrides)) request.searchParams.set(name, value);
+  return follow(await follow(`${provider.issuer}${await follow(request.href)}?user=${subject}`));
+}
+
+async function clientOf(context, address = server.address) {
+  return desk(address, `inquest=${(await context.cookies()).find(({ name }) => name === "inquest").value}`);
+}
+
+async function signInAs(subject, address = server.address) {
+  assert.equal(await follow((await authorize(subject)).replace(server.address, address)), "/");
+  return clientOf(scripted, address);
+}
+
+async function continueAtProvider(link, subject) {
+  await page.getByRole("link", { name: link }).click();
+  await page.getByLabel("User").fill(subject);
+  await page.getByRole("button", { name: "Continue" }).click();
+  await page.waitForURL(`${server.address}/**`);
+}
+
+async function signInWithBrowser(subject, path = "/") {
+  await page.context().clearCookies();
+  await page.goto(path);
+  await continueAtProvider("Sign in with Acme", subject);
+}
+
+async function assertAccessible() {
+  await hydrated(page);
+  await page.setViewportSize({ width: 390, height: 800 });
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+  await page.setViewportSize({ width: 1280, height: 800 });
+  assert.deepEqual(await findBarriers(page), []);
+  assert.deepEqual(complaints.filter((complaint) => !/request to localhost|abort|Failed to fetch/i.test(complaint)), []);
+}
+
+const read = async (client, endpoint) => (await client.get(`/rpc/${endpoint}`)).json();
+const readAlert = () => page.getByRole("alert").textContent();
+const openSolo = (client, title) => openIncident(client, title, { "sources[0]": "metrics", solo: "on" });
+
+async function readAuditLog(client, filter) {
+  const params = new URLSearchParams(Object.entries(filter).map(([name, value]) => [`filter[${name}]`, value]));
+  const { entries } = await read(client, `audit-log?${params}`);
+  return entries.reverse().map(({ actor, token, action, target, detail }) => [actor, token && "token", action, target, detail].filter(Boolean).join(" | "));
+}
+
+test("the server starts without its provider, and signs in once that is back", async () => {
+  await page.goto("/search?q=100%25+%26+more");
+  await page.getByRole("link", { name: "Sign in with Acme" }).click();
+  assert.match(await readAlert(), /provider is unavailable/);
+  await assertAccessible();
+  provider.configure(server.address);
+  await continueAtProvider("Sign in with Acme", "ada");
+  assert.equal(page.url(), `${server.address}/search?q=100%25+%26+more`);
+  await page.getByRole("link", { name: "Audit log" }).click();
+  await page.getByRole("row", { name: /Ada Administrator added/ }).waitFor();
+  await assertAccessible();
+  await page.getByLabel("Event").selectOption("Sign-in failed");
+  await page.getByRole("button", { name: "Filter" }).click();
+  await page.waitForURL(/action=/);
+  assert.match(await page.locator("tbody tr").textContent(), /Anonymous.*provider is unavailable/);
+});
+
+test("a refused user sees the reason and gets no session", async () => {
+  const dan = await signInAs("dan");
+  runCommand("user", "disable", "Dan");
+  await assert.rejects(read(dan, "incidents"), /401/);
+  for (const [subject, reason] of [["dan", /disabled in Inquest/], ["visitor", /not in a group/], ["removed", /provider refused/]]) {
+    await signInWithBrowser(subject);
+    assert.match(await readAlert(), reason);
+    assert.deepEqual(await page.context().cookies(`${server.address}/sign-in/sso`), []);
+  }
+  runCommand("user", "enable", "Dan");
+  const log = await readAuditLog(await signInAs("ada"), {});
+  assert.deepEqual(log.filter((line) => line.includes("Dan")), [
+    "Dan | Account created | Single sign-on",
+    "Dan | Signed in | Single sign-on",
+    "Command line | Account disabled | Dan",
+    "Anonymous | Sign-in failed | Dan | The account is disabled in Inquest",
+    "Command line | Account enabled | Dan",
+  ]);
+});
+
+test("a callback needs its browser, nonce and PKCE verifier, works once, and returns to this server", async () => {
+  const callback = await authorize("dan");
+  assert.match((await fetch(callback, { redirect: "manual" })).headers.get("location"), /error=expired/);
+  assert.match(await follow(callback.replace("state=", "state=x")), /error=expired/);
+  assert.equal(await follow(callback), "/");
+  assert.match(await follow(callback), /error=expired/);
+  for (const overrides of [{ nonce: "another" }, { code_challenge: "a".repeat(43) }]) {
+    assert.match(await follow(await authorize("dan", { overrides })), /error=incomplete/);
+  }
+  const { host } = new URL(source.address);
+  for (const next of [source.address, `//${host}`, `/\\${host}`, `/\t/${host}`]) {
+    assert.equal(await follow(await authorize("dan", { next })), "/");
+  }
+});
+
+test("a wrong signature is refused; a rotated key and groups in the ID token work", async () => {
+  provider.configure(server.address, { publishWrongKey: true });
+  assert.match(await follow(await authorize("sam")), /error=incomplete/);
+  provider.configure(server.address, { userinfo: false });
+  assert.deepEqual((await read(await signInAs("sam"), "account-access")).groups, ["staff", "sre"]);
+});
+
+test("leaving a group ends source access for the user and their tokens, agents and guests", async () => {
+  const sam = await signInAs("sam");
+  const [slug, shared] = [await openSolo(sam, "Restricted"), await openIncident(sam, "Shared", { "sources[0]": "metrics" })];
+  const { id } = await sam.run(slug, query);
+  const personal = restClient(server.address, (await sam.send("create-personal-token", newToken)).secret, `/incidents/${slug}`);
+  const agent = restClient(server.address, (await sam.send("connect-agent", { slug: shared, ...newToken, role: "stream:metrics" })).secret, `/incidents/${shared}`);
+  const { address } = await sam.send("join-link", { slug: shared, role: "investigator", hours: "1" });
+  const joined = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: "Gus" });
+  const guest = desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]);
+  await sam.send("open-stream", { slug: shared, name: "second", source: "metrics" });
+  await sam.send("own-stream", { slug: shared, stream: "second", owner: (await read(guest, "incidents")).me.actor.id });
+  const body = { stream: "metrics", query: "up", from: query.from, to: query.to };
+  const delegated = [() => personal.call("/queries", body), () => agent.call("/queries", body), () => guest.run(shared, { ...query, stream: "second" })];
+  for (const request of delegated) await request();
+
+  users.sam = user("Sam", "staff");
+  await signInAs("sam");
+  sourceRequests.length = 0;
+  const forms = Object.entries({
+    "run-query": { ...query, rerun_of: id },
+    "pin-watch": { evidence: id, every_secs: "60" },
+    "run-checks": { playbook: "lock-convoy" },
+    FORMS
+  }).map(([endpoint, fields]) => () => sam.send(endpoint, { slug, stream: "metrics", ...fields }));
+  for (const request of [...delegated, ...forms, () => sam.get(`/i/${slug}/s/metrics/help/metric-names`)]) {
+    await assert.rejects(request, /restricted to these groups: sre/);
+  }
+  assert.equal(await read(sam, `kafka-stream?slug=${slug}`), null);
+  assert.deepEqual(sourceRequests, []);
+
+  users.sam = user("Sam");
+  assert.match(await follow(await authorize("sam")), /error=not-allowed/);
+  for (const client of [sam, guest]) await assert.rejects(read(client, "incidents"), /401/);
+  for (const client of [personal, agent]) assert.equal((await client.send("")).status, 401);
+});
+
+test("a password account is linked by its owner, never by its name, and can end its other sign-ins", async () => {
+  runCommand("user", "add", "Pat");
+  assert.equal(await read(await signInAs("namesake"), "account-name"), "pat@example.test");
+  const withPassword = await signIn(server.address, "Pat", password);
+  assert.match((await withPassword.get("/sign-in/sso?link=guessed")).url, /error=stale-session/);
+  await page.context().clearCookies();
+  await page.context().addCookies([{ name: "inquest", value: withPassword.cookie.split("=")[1], url: server.address }]);
+  await page.goto("/account");
+  await continueAtProvider("Link to Acme", "pat");
+  await page.getByText("Linked to Acme").waitFor();
+  await assert.rejects(signIn(server.address, "Pat", password), /only single sign-on/);
+
+  const [other, dan] = [await signInAs("pat"), await signInAs("dan")];
+  const { id } = (await read(other, "account-access")).sessions.find((session) => session.is_current);
+  await dan.send("end-sessions", { id });
+  assert.equal(await read(other, "account-name"), "Pat");
+  const live = await other.get(`/i/${await openIncident(other, "Live")}/live`);
+  const third = await signInAs("pat");
+  await page.reload();
+  await assertAccessible();
+  await page.getByRole("button", { name: /Sign out Chrome on/ }).last().click();
+  await live.text();
+  await assert.rejects(read(other, "incidents"), /401/);
+  assert.equal(await read(third, "account-name"), "Pat");
+  const endAll = page.getByRole("button", { name: "Sign out all others" });
+  await endAll.click();
+  await endAll.waitFor({ state: "detached" });
+  await assert.rejects(read(third, "incidents"), /401/);
+  assert.equal(await read(await clientOf(page.context()), "account-name"), "Pat");
+});
+
+test("an operator can move an identity to an existing account", async () => {
+  const duplicate = await signInAs("namesake");
+  runCommand("user", "add", "Patrick");
+  runCommand("user", "unlink", "pat@example.test");
+  runCommand("user", "link", "Patrick", "--issuer", provider.issuer, "--subject", "namesake");
+  await assert.rejects(read(duplicate, "incidents"), /401/);
+  assert.equal(await read(await signInAs("namesake"), "account-name"), "Patrick");
+});
+
+test("the audit log covers the browser, REST and the command line, without redacted or private data", async () => {
+  const [ada, dan] = [await signInAs("ada"), await signInAs("dan")];
+  const slug = await openIncident(dan, "Leak of swordfish");
+  const { secret, info } = await dan.send("connect-agent", { slug, ...newToken, role: "reader" });
+  for (const file of ["post-mortem.md?profile=customer", "post-mortem.json", "timeline.csv", "s/files/findings.md"]) {
+    await (await dan.get(`/i/${slug}/${file}`)).text();
+  }
+  await restClient(server.address, secret).call(`/incidents/${slug}/exports/note`);
+  runCommand("export", slug, "--format", "json");
+  runCommand("token", "revoke", info.id);
+  await dan.send("redact", { slug, text: "swordfish", why: "A password." });
+  const everything = await read(ada, "audit-log");
+  assert.doesNotMatch(JSON.stringify(everything), /swordfish/);
+  const { incident } = everything.entries[0];
+  assert.deepEqual(await readAuditLog(ada, { incident }), [
+    "Dan | Incident role changed | Dan | Coordinator",
+    "Robot (agent) | token | Incident role changed | Robot (agent) | Reader",
+    `Dan | Token created | Robot (agent) | ${info.id}`,
+    "Dan | Exported | Post-mortem (Customer)",
+    "Dan | Exported | Bundle",
+    "Dan | Exported | Timeline table",
+    "Dan | Exported | Findings",
+    "Robot (agent) | token | Exported | Running note",
+    "Command line | Exported | Bundle",
+    `Command line | Token revoked | Robot (agent) | ${info.id}`,
+    "Dan | Redacted | Events: 1, files: 0",
+  ]);
+  await dan.send("set-visibility", { slug: incident, private: "true" });
+  assert.deepEqual(await readAuditLog(ada, { incident }), []);
+  assert.equal((await readAuditLog(ada, {})).at(-1), "Dan | Signed in | Single sign-on");
+});
+
+test("a second server finishes the sign-in, and with passwords off offers no other way in", async (t) => {
+  const settings = `[server]\npublic_url = "${server.address}"\n[sign_in]\npasswords = false`;
+  const strict = await serve(settings);
+  t.after(() => strict.stop());
+  inquest(["user", "add", "Pat", "--data", strict.data], password);
+  const ada = await signInAs("ada", strict.address);
+  const account = (await read(ada, "accounts")).find(({ name }) => name === "Pat").id;
+  const link = await ada.send("join-link", { slug: await openIncident(ada, "Strict"), role: "reader", hours: "1" });
+  const secret = link.address.split("/").pop();
+  const nobody = desk(strict.address, "");
+  const fields = { name: "Pat", password, current: password, confirmation: password, account, secret };
+  for (const endpoint of ["sign-in", "create-admin", "join"]) await assert.rejects(nobody.send(endpoint, fields), /403.*only single sign-on/);
+  for (const endpoint of ["create-account", "reset-password", "change-password"]) await assert.rejects(ada.send(endpoint, fields), /403.*only single sign-on/);
+  const invitation = await (await nobody.get(`/join/${secret}`)).text();
+  assert.match(invitation, /Sign in with Acme/);
+  assert.doesNotMatch(invitation, /type="password"/);
+});
