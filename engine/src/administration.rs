@@ -185,14 +185,23 @@ impl Administration for Engine {
         change: AccountChange,
     ) -> Result<(), ApiError> {
         self.authorize_account_change(session, account).await?;
+        if matches!(change, AccountChange::Promote | AccountChange::Demote) {
+            self.require_local_rights(account).await?;
+        }
         let people = &self.auth.people;
-        let changed = match change {
-            AccountChange::Disable => people.disable(account).await,
-            AccountChange::Enable => people.enable(account).await,
-            AccountChange::Promote => people.set_admin(account, true).await,
-            AccountChange::Demote => people.set_admin(account, false).await,
+        let allowed = match change {
+            AccountChange::Disable => people.try_disable(account).await,
+            AccountChange::Enable => people.enable(account).await.map(|()| true),
+            AccountChange::Promote => people.try_set_admin(account, true).await,
+            AccountChange::Demote => people.try_set_admin(account, false).await,
+            AccountChange::Unlink => people.unlink_identity(account).await.map(|_| true),
         };
-        changed.map_err(failed)
+        if !allowed.map_err(failed)? {
+            let hint = "Make somebody else an administrator first.";
+            return Err(refuse("change the account", "it is the last administrator", hint));
+        }
+        self.audit(Entry::new(change.into(), &signed_in(session)?.actor.id).target(account)).await;
+        Ok(())
     }
 
     async fn reset_password(

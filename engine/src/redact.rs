@@ -155,6 +155,7 @@ impl Engine {
         self.0.summaries.invalidate(ledger);
         let caught_up = self.catch_up(&incident, &mut folded).await;
         drop(folded);
+        self.audit_events(&actor.id, ledger, &[event]).await;
         self.confirm_purged().await.and(caught_up)?;
         Ok(summarize(&plan))
     }

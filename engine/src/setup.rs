@@ -1,5 +1,6 @@
 //! Creates the first administrator through a one-time link.
 
+use crate::audit::Entry;
 use crate::auth::{AuthError, NewPerson};
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
@@ -14,9 +15,10 @@ const ACTION: &str = "create the administrator";
 pub(crate) struct SetupLink(Mutex<Option<[u8; 32]>>);
 
 impl Engine {
-    /// Returns the URL that creates the first administrator, or `None` if an account exists.
+    /// Returns the URL that creates the first administrator, or `None` if an account exists or
+    /// passwords are off.
     pub async fn create_setup_link(&self) -> Result<Option<String>, AuthError> {
-        if self.auth.has_accounts().await? {
+        if !self.auth.allows_passwords() || self.auth.has_accounts().await? {
             return Ok(None);
         }
         let secret = hex::encode(ids::nonce()?);
@@ -31,6 +33,7 @@ impl Engine {
         name: &str,
         password: &str,
     ) -> Result<String, ApiError> {
+        self.require_passwords(ACTION)?;
         // Held until the account exists, so that concurrent requests cannot both succeed.
         let expected = self.0.setup_link.0.lock().await;
         if *expected != Some(Sha256::digest(secret).into())
@@ -44,6 +47,7 @@ impl Engine {
         }
         let new = NewPerson { name, admin: true, agent: false };
         let actor = self.add_account(new, password, ACTION).await?;
+        self.audit(Entry::account_created(&actor, &actor, true)).await;
         self.auth.session_for(&actor, self.clock.now()).await.map_err(failed)
     }
 }

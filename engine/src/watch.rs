@@ -132,6 +132,7 @@ impl Engine {
             && let EvidenceKind::Run(run) = &found.what
             && !self.sources.is_stressed(&run.source)
         {
+            self.authorize_source(&watch.pinned.by, &run.source).await?;
             let request = QueryRequest {
                 source: run.source.clone(),
                 query: shift_to(&run.query, self.clock.now()),

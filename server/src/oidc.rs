@@ -6,8 +6,9 @@
 mod claims;
 mod transport;
 
-use api::sign_in::SsoFailure;
+use api::sign_in::{SSO_PATH, SsoFailure};
 use claims::{Claims, CustomClaims, CustomIdToken};
+use engine::Engine;
 use engine::auth::ProviderUser;
 use openidconnect::core::{
     CoreAuthPrompt, CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreGenderClaim,
@@ -22,6 +23,7 @@ use openidconnect::{
 use serde::{Deserialize, Serialize};
 use sources::config::{ConfigError, OidcConfig};
 use std::error::Error;
+use std::sync::Arc;
 use transport::Transport;
 
 type BoxError = Box<dyn Error + Send + Sync>;
@@ -48,13 +50,14 @@ pub(crate) struct Proof {
 }
 
 impl Provider {
-    /// Does not contact the provider.
-    pub(crate) fn new(config: &OidcConfig, public_url: &str) -> Result<Self, ConfigError> {
-        Ok(Self {
+    /// `None` if single sign-on is not configured. Does not contact the provider.
+    pub(crate) fn from_engine(engine: &Engine) -> Result<Option<Arc<Self>>, ConfigError> {
+        let Some(config) = engine.auth.oidc() else { return Ok(None) };
+        Ok(Some(Arc::new(Self {
             config: config.clone(),
-            redirect_url: format!("{public_url}{}/callback", api::sign_in::SSO_PATH),
+            redirect_url: format!("{}{SSO_PATH}/callback", engine.public_url),
             transport: Transport::new(config)?,
-        })
+        })))
     }
 
     /// Returns the URL of the provider's sign-in page and the `state` parameter in it.

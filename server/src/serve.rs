@@ -1,6 +1,7 @@
 //! Server startup, background tasks and graceful shutdown.
 
 use crate::http::{build_id, build_router};
+use crate::oidc::Provider;
 use analysis::playbooks::{Playbook, load_folder};
 use automation::Notifier;
 use axum::serve::ListenerExt;
@@ -8,7 +9,7 @@ use engine::auth::Auth;
 use engine::{Engine, Parts};
 use sources::Sources;
 use sources::clock::Clock;
-use sources::config::{AutomationConfig, Config, ConfigError};
+use sources::config::{AutomationConfig, Config, ConfigError, SignInConfig};
 use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -99,6 +100,8 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
             })?
         }
     };
+    let sign_in =
+        options.config.as_deref().map(SignInConfig::load).transpose()?.unwrap_or_default();
     let automation =
         options.config.as_deref().map(AutomationConfig::load).transpose()?.unwrap_or_default();
     let folder = DataFolder::create(&options.data)?;
@@ -133,7 +136,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
         sources.extend(recorded);
     }
     let engine = Engine::new(Parts {
-        auth: Auth::new(store.people()),
+        auth: Auth::new(store.people()).with_config(sign_in),
         store: store.clone(),
         bodies,
         sources: Sources::with_options(&sources, &source_options, clock.clone())?,
@@ -145,6 +148,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
         ),
         demo: options.demo,
     });
+    let provider = Provider::from_engine(&engine)?;
     if let Some(limit) = flags.max_file_mib {
         engine.set_max_file_mib(limit);
     }
@@ -186,7 +190,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let notifier = start_notifier(&engine, &automation, stopped.clone()).await?;
-    let router = build_router(engine.clone(), &automation, stopped);
+    let router = build_router(engine.clone(), &automation, provider, stopped);
     let server = axum::serve(listener, router).with_graceful_shutdown(async move {
         wait_for_shutdown().await;
         tracing::info!("stopping: no new requests are accepted");

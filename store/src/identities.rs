@@ -1,7 +1,8 @@
 //! Links between accounts and users of an identity provider.
 
-use crate::people::{ACCOUNTS_LOCK, Person, name_key};
-use crate::sql::sql;
+use crate::people::{ACCOUNTS_LOCK, Person, insert_person};
+use crate::revocation::{END_SESSIONS, REVOKE_LINKS, REVOKE_TOKENS, REVOKE_UPLOADS};
+use crate::sql::{Statement, sql};
 use crate::{People, StoreError};
 use evidence::time::Micros;
 use ledger::id::ActorId;
@@ -21,7 +22,7 @@ pub struct Identity {
 const INSERT: &str = "insert into identities (actor_id, issuer, subject, group_names, verified_at_us) \
                       values ($1, $2, $3, $4, $5) on conflict do nothing";
 
-fn insert(identity: &Identity) -> crate::sql::Statement {
+fn insert(identity: &Identity) -> Statement {
     sql("link an account", INSERT)
         .bind(&identity.actor.0)
         .bind(&identity.issuer)

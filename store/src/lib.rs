@@ -4,6 +4,7 @@
 //! Each append is one durable transaction. The expected sequence number detects concurrent writes,
 //! and the command ID makes retries idempotent. All SQL lives in this crate.
 
+pub mod audit;
 pub mod blobs;
 pub mod bundle;
 pub mod chunks;
@@ -11,6 +12,7 @@ mod compat;
 mod error;
 mod events;
 mod folder;
+pub mod identities;
 pub mod links;
 mod migrations;
 pub mod people;
@@ -18,6 +20,7 @@ mod postgres;
 mod revocation;
 mod rows;
 mod search;
+pub mod sessions;
 mod sql;
 mod sqlite;
 mod storage;

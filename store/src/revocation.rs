@@ -7,9 +7,10 @@ use crate::sql::{Statement, sql};
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId};
 
-const END_SESSIONS: &str = "delete from sessions where actor_id = $1";
-const REVOKE_LINKS: &str = "update links set expires_at_us = 0 where made_by = $1";
-const REVOKE_UPLOADS: &str = "delete from uploads where made_by = $1";
+pub(crate) const END_SESSIONS: &str = "delete from sessions where actor_id = $1";
+pub(crate) const REVOKE_LINKS: &str = "update links set expires_at_us = 0 where made_by = $1";
+pub(crate) const REVOKE_TOKENS: &str = "update tokens set expires_at_us = 0 where created_by = $1";
+pub(crate) const REVOKE_UPLOADS: &str = "delete from uploads where made_by = $1";
 
 impl People {
     /// Replaces an account's password hash and ends its sessions.
@@ -136,7 +137,7 @@ fn build_disabling(actor: &ActorId) -> Vec<Statement> {
         END_SESSIONS,
         REVOKE_UPLOADS,
         REVOKE_LINKS,
-        "update tokens set expires_at_us = 0 where created_by = $1",
+        REVOKE_TOKENS,
     ];
     statements.map(|text| sql("disable an account", text).bind(&actor.0)).into()
 }

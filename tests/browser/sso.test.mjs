@@ -206,7 +206,9 @@ test("leaving a group ends source access for the user and their tokens, agents a
     "run-query": { ...query, rerun_of: id },
     "pin-watch": { evidence: id, every_secs: "60" },
     "run-checks": { playbook: "lock-convoy" },
-    FORMS
+    "query-consumer-groups": {},
+    "take-leadership": { what: "leaders" },
+    "take-queue-map": { from: query.from, to: query.to },
   }).map(([endpoint, fields]) => () => sam.send(endpoint, { slug, stream: "metrics", ...fields }));
   for (const request of [...delegated, ...forms, () => sam.get(`/i/${slug}/s/metrics/help/metric-names`)]) {
     await assert.rejects(request, /restricted to these groups: sre/);
