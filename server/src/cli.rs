@@ -17,10 +17,12 @@ mod read;
 mod reindex;
 mod serve;
 mod source;
+mod storage;
 mod token;
 mod user;
 mod verify;
 
+use clap::error::{ContextKind, ContextValue};
 use clap::{Parser, Subcommand};
 use error::CliError;
 use std::process::ExitCode;
@@ -75,8 +77,9 @@ enum Command {
 pub fn run() -> ExitCode {
     let inquest = match Inquest::try_parse() {
         Ok(inquest) => inquest,
-        Err(error) => {
+        Err(mut error) => {
             // Clap also reports help and version as errors. A failure to print cannot be reported.
+            hide_urls(&mut error);
             let _ = error.print();
             return ExitCode::from(if error.use_stderr() { EXIT_USAGE } else { EXIT_SUCCESS });
         }
@@ -91,6 +94,17 @@ pub fn run() -> ExitCode {
             &error,
             "Check this process's limits on threads and open files.",
         )),
+    }
+}
+
+/// Clap quotes a misplaced argument, and a URL can contain a password.
+fn hide_urls(error: &mut clap::Error) {
+    for kind in [ContextKind::InvalidArg, ContextKind::InvalidValue, ContextKind::InvalidSubcommand]
+    {
+        let quoted = error.get(kind).map(ToString::to_string).unwrap_or_default();
+        if let Some((scheme, _)) = quoted.split_once("://") {
+            error.insert(kind, ContextValue::String(format!("{scheme}://…")));
+        }
     }
 }
 

@@ -13,6 +13,7 @@ mod error;
 mod events;
 mod folder;
 pub mod identities;
+pub mod integrity;
 pub mod links;
 mod migrations;
 pub mod people;

@@ -3,6 +3,7 @@
 use super::error::CliError;
 use super::logs::LogOptions;
 use super::serve::serve;
+use super::storage::{StorageOptions, make_optional};
 use crate::serve::{Flags, Options};
 use clap::Args;
 use std::net::SocketAddr;
@@ -12,8 +13,14 @@ use std::path::PathBuf;
 ///
 /// Visitors choose a demo user. Query results come from a recording and are labelled as such.
 /// The clock continues from the end of the story, unless --config adds real sources.
-/// Without --data, changes go to a temporary folder that is deleted on exit.
+/// Without --data or --database, changes go to a temporary folder that is deleted on exit.
 #[derive(Args)]
+#[command(mut_arg("data", make_optional))]
+// The demo has no sign-in, so it must not pick up a real database from the environment.
+#[command(mut_args(|flag| match flag.get_id().as_str() {
+    "database" | "evidence_store" => flag.env(None),
+    _ => flag,
+}))]
 #[command(after_help = "\
 Example:
   inquest demo --listen 127.0.0.1:3000
@@ -23,9 +30,8 @@ pub(super) struct Arguments {
     /// Loopback address and port to listen on; port 0 selects a free port
     #[arg(long, default_value = "127.0.0.1:3000", value_name = "ADDR")]
     listen: SocketAddr,
-    /// Data folder, to keep changes between runs
-    #[arg(long, value_name = "DIR")]
-    data: Option<PathBuf>,
+    #[command(flatten)]
+    storage: StorageOptions,
     /// Configuration file with additional sources for your own incidents
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
@@ -35,23 +41,16 @@ pub(super) struct Arguments {
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
-    let Arguments { listen, data, config, .. } = arguments;
-    match data {
-        Some(data) => serve(Options { listen, data, config, demo: true }, Flags::default()).await,
-        None => {
-            let folder =
-                tempfile::Builder::new().prefix("inquest-demo-").tempdir().map_err(|error| {
-                    CliError::new(
-                        "could not create a temporary folder for the demo",
-                        &error,
-                        "Name a folder with --data.",
-                    )
-                })?;
-            serve(
-                Options { listen, data: folder.path().to_owned(), config, demo: true },
-                Flags::default(),
-            )
-            .await
-        }
+    let Arguments { listen, mut storage, config, .. } = arguments;
+    let temporary;
+    if storage.data.is_none() {
+        temporary =
+            tempfile::Builder::new().prefix("inquest-demo-").tempdir().map_err(|error| {
+                let context = "could not create a temporary folder for the demo";
+                CliError::new(context, &error, "Name a folder with --data.")
+            })?;
+        storage.data = Some(temporary.path().to_owned());
     }
+    let options = Options { listen, data: storage.folder().to_owned(), config, demo: true };
+    serve(&storage, options, Flags::default()).await
 }

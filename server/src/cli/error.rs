@@ -57,14 +57,14 @@ impl CliError {
     /// Chooses the hint that fits the store error.
     pub(super) fn from_store(context: impl Into<String>, error: &StoreError) -> Self {
         let hint = match error {
-            StoreError::NoData { .. } => "Check the folder given with --data.",
+            StoreError::NoData { .. } => "Check --data or --database.",
             StoreError::InUse { .. } => {
                 "Stop the other server, or give another folder with --data."
             }
-            StoreError::Damaged { .. } => "Restore the data folder from a backup.",
+            StoreError::Damaged { .. } => "Restore a backup with `inquest restore`.",
             _ if is_disk_full(error) => "The disk is full. Free some space and try again.",
             _ => {
-                "Check the folder given with --data, its permissions and the space left on its disk."
+                "Check the data folder or database, its permissions and the space left on its disk."
             }
         };
         Self::new(context, error, hint)

@@ -2,6 +2,7 @@
 
 use super::EXIT_SUCCESS;
 use super::error::CliError;
+use super::storage::StorageOptions;
 use crate::http::export::Format;
 use clap::Args;
 use engine::drawing::ChartRenderer;
@@ -15,10 +16,7 @@ use ledger::record::decode;
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
-use std::sync::Arc;
-use store::blobs::{BlobStore, FileBlobStore};
 use store::bundle::{load_outline, read_all, stream_bundle};
-use store::{DataFolder, Ledgers, SqliteStore};
 
 const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 
@@ -38,9 +36,8 @@ Exit codes: 0 exported, 1 not exported; the reason is on standard error.")]
 pub(super) struct Arguments {
     /// Incident slug, as in its URL
     slug: String,
-    /// Data folder
-    #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
     /// Output format
     #[arg(long, value_enum, default_value = "md")]
     format: Format,
@@ -80,14 +77,12 @@ impl From<Audience> for Profile {
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let slug = Slug(arguments.slug);
     let context = format!("could not export {slug}");
-    let folder = DataFolder::existing(&arguments.data)
-        .map_err(|error| CliError::from_store(&context, &error))?;
-    let store =
-        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let storage = arguments.storage.open(&context).await?;
+    let (store, bodies) = (storage.ledgers(), storage.blobs());
     let Some(ledger) =
         store.find_ledger(&slug).await.map_err(|error| CliError::from_store(&context, &error))?
     else {
-        let cause = format!("{} contains no such incident", arguments.data.display());
+        let cause = format!("{} contains no such incident", arguments.storage.locate_quietly()?);
         return Err(CliError::with_cause(
             context,
             cause,
@@ -96,14 +91,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     };
     let mut chunks = match arguments.format.for_document() {
         None => {
-            let bodies = Arc::new(FileBlobStore::new(folder.bodies()));
-            let records = read_all(&store, &ledger)
+            let records = read_all(&*store, &ledger)
                 .await
                 .map_err(|error| CliError::from_store(&context, &error))?;
             let open = fold(records.iter().map(decode))
                 .incident
                 .is_none_or(|incident| incident.closed.is_none());
-            let outline = load_outline(&store, bodies.as_ref(), &ledger, &slug, open).await;
+            let outline = load_outline(&*store, bodies.as_ref(), &ledger, &slug, open).await;
             let outline = outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             // Find a damaged body before an earlier export is overwritten.
             for body in &outline.bodies {
@@ -115,7 +109,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             stream_bundle(outline, bodies).map_ok(String::into_bytes).boxed()
         }
         Some(format) => {
-            let records = read_all(&store, &ledger)
+            let records = read_all(&*store, &ledger)
                 .await
                 .map_err(|error| CliError::from_store(&context, &error))?;
             let profile = Profile::from(arguments.profile);
@@ -131,14 +125,12 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             };
             let appendices = arguments.appendices.unwrap_or_else(Appendix::defaults);
             let document = build(&state, profile, &appendices).ok_or_else(unreadable)?;
-            let (renderer, bodies) =
-                (ChartRenderer::default(), FileBlobStore::new(folder.bodies()));
+            let renderer = ChartRenderer::default();
             let content =
-                ExportContent::load(&renderer, &bodies, &ledger, &state, document, format).await;
+                ExportContent::load(&renderer, &*bodies, &ledger, &state, document, format).await;
             stream::iter([content.render(&arguments.by, &head)]).boxed()
         }
     };
-    store.close().await;
     let unwritable = |error: std::io::Error| {
         CliError::new(
             &context,
@@ -156,5 +148,6 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         out.write_all(&chunk).map_err(unwritable)?;
     }
     out.flush().map_err(unwritable)?;
+    storage.close().await;
     Ok(EXIT_SUCCESS)
 }

@@ -2,14 +2,13 @@
 
 use super::EXIT_SUCCESS;
 use super::error::CliError;
+use super::storage::StorageOptions;
 use super::verify::read_bundle;
 use clap::Args;
 use ledger::id::Slug;
 use sources::clock::Clock;
 use std::path::PathBuf;
-use store::blobs::FileBlobStore;
 use store::bundle::{self, BundleError};
-use store::{DataFolder, Ledgers, SqliteStore};
 
 const MAX_SLUG_LENGTH: usize = 200;
 
@@ -27,9 +26,8 @@ Exit codes: 0 imported or already up to date; 1 not imported, the reason is on s
 pub(super) struct Arguments {
     /// Bundle to read
     bundle: PathBuf,
-    /// Data folder; created if missing
-    #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
     /// Slug of the imported incident [default: the slug in the bundle]
     #[arg(long = "as", value_name = "SLUG")]
     slug: Option<String>,
@@ -49,12 +47,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             hint,
         ));
     }
-    let folder = DataFolder::create(&arguments.data)
-        .map_err(|error| CliError::from_store(&context, &error))?;
-    let store =
-        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
-    let bodies = FileBlobStore::new(folder.bodies());
-    let imported = bundle::import(&store, &bodies, &bundle, &slug, Clock::system().now()).await;
+    let storage = arguments.storage.open_or_create(&context).await?;
+    let (store, bodies) = (storage.ledgers(), storage.blobs());
+    let imported = bundle::import(&*store, &*bodies, &bundle, &slug, Clock::system().now()).await;
     store.close().await;
     let events = imported.map_err(|error| {
         let hint = match &error {
@@ -63,10 +58,10 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             }
             BundleError::SlugTaken(_) => "Choose another slug with --as.",
             BundleError::AlreadyHere(_) => {
-                "Keep the existing incident, or import into another data folder."
+                "Keep the existing incident, or import into another installation."
             }
             BundleError::Store(_) | BundleError::Body(_) => {
-                "Check the folder given with --data and the space left on its disk."
+                "Check the data folder or database and the space left on its disk."
             }
         };
         CliError::new(&context, &error, hint)

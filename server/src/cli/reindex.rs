@@ -2,9 +2,8 @@
 
 use super::EXIT_SUCCESS;
 use super::error::CliError;
+use super::storage::StorageOptions;
 use clap::Args;
-use std::path::PathBuf;
-use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 
 /// Rebuild the search index.
 ///
@@ -17,16 +16,14 @@ Examples:
 
 Exit codes: 0 done, 1 not done; the reason is on standard error.")]
 pub(super) struct Arguments {
-    /// Data folder
-    #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
 }
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
-    let context = format!("could not index {}", arguments.data.display());
-    let failed = |error: StoreError| CliError::from_store(&context, &error);
-    let folder = DataFolder::existing(&arguments.data).map_err(failed)?;
-    let store = SqliteStore::open(&folder).await.map_err(failed)?;
+    let context = "could not rebuild the search index";
+    let failed = |error| arguments.storage.explain(context, &error);
+    let store = arguments.storage.open(context).await?.ledgers();
     for row in store.list_ledgers().await.map_err(failed)? {
         let repaired = store.reindex(&row.ledger).await.map_err(failed)?;
         println!("{}: {repaired} index entries repaired", row.slug);

@@ -3,6 +3,7 @@
 use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::logs::LogOptions;
+use super::storage::{DEFAULT_FOLDER, StorageOptions, make_optional};
 use crate::serve::{Flags, Options, ServeError};
 use clap::Args;
 use std::net::SocketAddr;
@@ -10,22 +11,24 @@ use std::path::PathBuf;
 
 /// Run the web server.
 ///
-/// All data is stored in one folder, which only one server can use at a time. On Ctrl-C or SIGTERM
-/// the server stops accepting requests, waits for running queries and exits.
+/// Data is stored in a folder, which is created if missing and serves one server at a time, or in a
+/// PostgreSQL database, which several servers can share. On Ctrl-C or SIGTERM the server stops
+/// accepting requests, waits for running queries and exits.
 #[derive(Args)]
+#[command(mut_arg("data", |data| make_optional(data).default_value(DEFAULT_FOLDER)))]
 #[command(after_help = "\
 Examples:
   inquest serve --prometheus http://127.0.0.1:9090
   inquest serve --listen 127.0.0.1:3000 --data ./inquest-data --config inquest.toml
+  inquest serve --database postgres://inquest@db.example/inquest --config inquest.toml
 
 Exit codes: 0 clean shutdown, 1 failed.")]
 pub(super) struct Arguments {
     /// Address and port to listen on; port 0 selects a free port
     #[arg(long, default_value = "127.0.0.1:3000", value_name = "ADDR")]
     listen: SocketAddr,
-    /// Data folder; created if missing
-    #[arg(long, default_value = "inquest-data", value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
     /// Configuration file with the sources
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
@@ -45,7 +48,7 @@ pub(super) struct Arguments {
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
-    let Arguments { listen, data, config, prometheus, elasticsearch, .. } = arguments;
+    let Arguments { listen, storage, config, prometheus, elasticsearch, .. } = arguments;
     let prometheus =
         prometheus.map(|url| toml::toml! { name = "prometheus" kind = "prometheus" url = url });
     let elasticsearch = elasticsearch
@@ -55,19 +58,23 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         .chain(&elasticsearch)
         .map(|table| format!("[[source]]\n{table}"))
         .collect();
-    serve(
-        Options { listen, data, config, demo: false },
-        Flags { default_config: sources, max_file_mib: Some(arguments.max_file_mib) },
-    )
-    .await
+    let max_file_mib = Some(arguments.max_file_mib);
+    let options = Options { listen, data: storage.folder().to_owned(), config, demo: false };
+    serve(&storage, options, Flags { default_config: sources, max_file_mib, location: None }).await
 }
 
 /// Serves until a shutdown signal arrives.
-pub(super) async fn serve(options: Options, flags: Flags) -> Result<u8, CliError> {
-    let context = format!("could not serve {} on {}", options.data.display(), options.listen);
+pub(super) async fn serve(
+    storage: &StorageOptions,
+    options: Options,
+    flags: Flags,
+) -> Result<u8, CliError> {
+    let location = storage.locate()?;
+    let context = format!("could not serve {location} on {}", options.listen);
+    let flags = Flags { location: Some(location), ..flags };
     crate::serve::run_with_flags(options, flags).await.map(|()| EXIT_SUCCESS).map_err(|error| {
         match &error {
-            ServeError::Store(store) => CliError::from_store(context, store),
+            ServeError::Store(store) => storage.explain(&context, store),
             _ => CliError::new(context, &error, "Correct the problem and start again."),
         }
     })

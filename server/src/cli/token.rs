@@ -2,6 +2,7 @@
 
 use super::EXIT_SUCCESS;
 use super::error::CliError;
+use super::storage::StorageOptions;
 use crate::demo::{self, DemoError};
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, TokenInfo, TokenScope};
@@ -13,10 +14,7 @@ use ledger::id::{Slug, StreamKey};
 use sources::Sources;
 use sources::clock::Clock;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use store::blobs::FileBlobStore;
-use store::{DataFolder, SqliteStore};
+use store::Storage;
 
 /// Manage API tokens for agents and scripts. Changes apply at once, also while a server is running.
 #[derive(Args)]
@@ -35,9 +33,8 @@ Example:
 
 Exit codes: 0 listed, 1 failed.")]
     List {
-        /// Data folder
-        #[arg(long, value_name = "DIR")]
-        data: PathBuf,
+        #[command(flatten)]
+        storage: StorageOptions,
         /// List only this incident's agents
         #[arg(long, value_name = "SLUG")]
         incident: Option<String>,
@@ -51,9 +48,8 @@ Exit codes: 0 revoked, 1 failed.")]
     Revoke {
         /// The token's ID, or its name if that is unique
         token: String,
-        /// Data folder
-        #[arg(long, value_name = "DIR")]
-        data: PathBuf,
+        #[command(flatten)]
+        storage: StorageOptions,
     },
 }
 
@@ -68,9 +64,8 @@ Examples:
 
 Exit codes: 0 created, 1 failed.")]
 struct Create {
-    /// Data folder
-    #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
     /// The agent's name, shown on everything it writes, or a label for a personal token
     #[arg(long)]
     name: String,
@@ -101,10 +96,10 @@ enum RoleArgument {
 }
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
-    let (Command::Create(Create { data, .. })
-    | Command::List { data, .. }
-    | Command::Revoke { data, .. }) = &arguments.command;
-    let engine = open_engine(data).await?;
+    let (Command::Create(Create { storage, .. })
+    | Command::List { storage, .. }
+    | Command::Revoke { storage, .. }) = &arguments.command;
+    let engine = open_engine(storage).await?;
     let output = match arguments.command {
         Command::Create(arguments) => create(&engine, arguments).await,
         Command::List { incident, .. } => list(&engine, incident.map(Slug)).await,
@@ -117,20 +112,18 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     Ok(EXIT_SUCCESS)
 }
 
-async fn open_engine(data: &Path) -> Result<Engine, CliError> {
-    let context = "could not open the data folder";
-    let explain = |error| CliError::from_store(context, &error);
-    let folder = DataFolder::existing(data).map_err(explain)?;
-    let store = SqliteStore::open(&folder).await.map_err(explain)?;
-    let clock = choose_clock(&store)
+async fn open_engine(options: &StorageOptions) -> Result<Engine, CliError> {
+    let context = "could not open the data";
+    let storage = options.open(context).await?;
+    let clock = choose_clock(&storage)
         .await
-        .map_err(|error| CliError::new(context, &error, "Check the folder given with --data."))?;
+        .map_err(|error| CliError::new(context, &error, "Check --data or --database."))?;
     let sources = Sources::new(&[], clock.clone())
         .map_err(|error| CliError::new(context, &error, "Try again."))?;
     Ok(Engine::for_command_line(Parts {
-        auth: Auth::new(store.people()),
-        store: Arc::new(store),
-        bodies: Arc::new(FileBlobStore::new(folder.bodies())),
+        auth: Auth::new(storage.people()),
+        store: storage.ledgers(),
+        bodies: storage.blobs(),
         sources,
         clock,
         build: String::new(),
@@ -141,10 +134,10 @@ async fn open_engine(data: &Path) -> Result<Engine, CliError> {
 
 /// The demo runs at the time of its story. One event at the real time would end that, because
 /// event times never decrease.
-async fn choose_clock(store: &SqliteStore) -> Result<Clock, DemoError> {
-    let names = store.people().list_names().await?;
+async fn choose_clock(storage: &Storage) -> Result<Clock, DemoError> {
+    let names = storage.people().list_names().await?;
     if demo::people().iter().any(|person| names.0.contains_key(&person.actor)) {
-        demo::clock(store).await
+        demo::clock(&*storage.ledgers()).await
     } else {
         Ok(Clock::system())
     }
@@ -236,9 +229,9 @@ fn explain(context: &str, error: ApiError) -> CliError {
         ApiError::Refused { refusal } => CliError::with_cause(context, refusal.why, refusal.todo),
         ApiError::Missing => CliError::with_cause(
             context,
-            "the data folder contains no such incident",
+            "there is no such incident",
             "Check the slug: it follows /i/ in the incident's URL.",
         ),
-        _ => CliError::new(context, &error, "Check the data folder with `inquest verify`."),
+        _ => CliError::new(context, &error, "Check the incident with `inquest verify`."),
     }
 }

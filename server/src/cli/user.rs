@@ -3,6 +3,7 @@
 use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::read::read_input;
+use super::storage::StorageOptions;
 use clap::{Args, Subcommand};
 use engine::auth::{Auth, AuthError, NewPerson};
 use engine::system_ledger::append;
@@ -11,7 +12,7 @@ use ledger::system::SystemEvent;
 use sources::clock::Clock;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use store::{DataFolder, Ledgers, People, SqliteStore};
+use store::People;
 
 /// Manage accounts. Changes apply at once, also while a server is running.
 #[derive(Args)]
@@ -28,9 +29,8 @@ enum Command {
         after_help = "Example:\n  inquest user list --data ./inquest-data\n\nExit codes: 0 listed, 1 failed."
     )]
     List {
-        /// Data folder
-        #[arg(long, value_name = "DIR")]
-        data: PathBuf,
+        #[command(flatten)]
+        storage: StorageOptions,
     },
     /// Change an account's password and sign it out everywhere.
     #[command(
@@ -72,9 +72,8 @@ enum Command {
 struct Account {
     /// Account name, in any letter case
     name: String,
-    /// Data folder
-    #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
 }
 
 /// Create an account. Safe while a server is running.
@@ -98,9 +97,8 @@ struct Add {
     /// Mark the account as a program rather than a person
     #[arg(long)]
     agent: bool,
-    /// Data folder; created if missing
-    #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageOptions,
     /// File with the password; - is standard input
     #[arg(long, default_value = "-", value_name = "FILE")]
     password_file: PathBuf,
@@ -109,7 +107,7 @@ struct Add {
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     match arguments.command {
         Command::Add(add) => add_account(add).await?,
-        Command::List { data } => list_accounts(&data).await?,
+        Command::List { storage } => list_accounts(&storage).await?,
         Command::Passwd { account, password_file } => {
             let password = read_password(&password_file)?;
             account
@@ -150,13 +148,13 @@ impl Account {
         change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>,
     ) -> Result<(), CliError> {
         let context = format!("could not change the account {}", self.name);
-        let changed = with_people(&self.data, async |people| {
+        let changed = with_people(&self.storage, &context, async |people| {
             match people.find_person_by_name(self.name.trim()).await? {
                 Some(person) => change(people, person.actor).await.map(Some),
                 None => Ok(None),
             }
         });
-        let changed = changed.await.map_err(|error| CliError::from_auth(&context, &error))?;
+        let changed = changed.await?;
         changed.ok_or_else(|| {
             CliError::with_cause(
                 context,
@@ -167,11 +165,9 @@ impl Account {
     }
 }
 
-async fn list_accounts(data: &Path) -> Result<(), CliError> {
+async fn list_accounts(options: &StorageOptions) -> Result<(), CliError> {
     let context = "could not list the accounts";
-    let table = with_people(data, format_accounts)
-        .await
-        .map_err(|error| CliError::from_auth(context, &error))?;
+    let table = with_people(options, context, format_accounts).await?;
     writeln!(io::stdout(), "{table}")
         .map_err(|error| CliError::new(context, &error, "Check where standard output goes."))
 }
@@ -196,37 +192,38 @@ async fn format_accounts(people: People) -> Result<String, AuthError> {
     Ok(rows.join("\n"))
 }
 
-/// Opens an existing data folder for the duration of `work`.
+/// Opens an existing installation for the duration of `work`.
 async fn with_people<T>(
-    data: &Path,
+    options: &StorageOptions,
+    context: &str,
     work: impl AsyncFnOnce(People) -> Result<T, AuthError>,
-) -> Result<T, AuthError> {
-    let store = SqliteStore::open(&DataFolder::existing(data)?).await?;
-    let result = work(store.people()).await;
-    store.close().await;
-    result
+) -> Result<T, CliError> {
+    let storage = options.open(context).await?;
+    let result = work(storage.people()).await;
+    storage.close().await;
+    result.map_err(|error| CliError::from_auth(context, &error))
 }
 
 async fn add_account(add: Add) -> Result<(), CliError> {
     let context = format!("could not create an account for {}", add.name.trim());
     let password = read_password(&add.password_file)?;
-    let folder =
-        DataFolder::create(&add.data).map_err(|error| CliError::from_store(&context, &error))?;
-    let store =
-        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let storage = add.storage.open_or_create(&context).await?;
     let new = NewPerson { name: &add.name, admin: add.admin, agent: add.agent };
     let now = Clock::system().now();
-    let added = Auth::new(store.people()).add_person(new, &password, now).await;
+    let added = Auth::new(storage.people()).add_person(new, &password, now).await;
     let logged = match &added {
-        Ok(actor) => append(&store, now, &SystemEvent::PersonAdded { actor: actor.clone() }).await,
+        Ok(actor) => {
+            append(&*storage.ledgers(), now, &SystemEvent::PersonAdded { actor: actor.clone() })
+                .await
+        }
         Err(_) => Ok(()),
     };
-    store.close().await;
+    storage.close().await;
     logged.map_err(|error| {
         CliError::new(
             &context,
             &error,
-            "The account exists but is missing from the system ledger. Check the data folder.",
+            "The account exists but is missing from the system ledger. Check the database.",
         )
     })?;
     added.map_err(|error| CliError::from_auth(&context, &error))?;

@@ -1,0 +1,100 @@
+//! The flags that say where the data is, shared by all subcommands.
+
+use super::error::CliError;
+use clap::Args;
+use clap::builder::{PathBufValueParser, TypedValueParser};
+use std::path::{Path, PathBuf};
+use store::{DataFolder, Location, S3Config, Storage, StoreError};
+
+pub(super) const DEFAULT_FOLDER: &str = "inquest-data";
+
+#[derive(Args)]
+pub(super) struct StorageOptions {
+    /// Data folder; with --database, it holds only custom playbooks
+    #[arg(long, value_name = "DIR", value_parser = folder_parser())]
+    #[arg(required_unless_present = "database")]
+    pub data: Option<PathBuf>,
+    /// PostgreSQL database to use instead of SQLite: postgres://USER@HOST/NAME
+    #[arg(long, env = "INQUEST_DATABASE", hide_env_values = true, value_name = "URL")]
+    database: Option<String>,
+    /// Bucket for evidence, instead of PostgreSQL: s3://BUCKET/PREFIX
+    ///
+    /// Uses AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+    #[arg(long, env = "INQUEST_EVIDENCE_STORE", hide_env_values = true, value_name = "URL")]
+    #[arg(requires = "database")]
+    evidence_store: Option<String>,
+}
+
+impl StorageOptions {
+    pub fn folder(&self) -> &Path {
+        self.data.as_deref().unwrap_or(Path::new(DEFAULT_FOLDER))
+    }
+
+    pub fn uses_postgres(&self) -> bool {
+        self.database.is_some()
+    }
+
+    /// Prefers the database to the folder, and says so if the folder has data of its own.
+    pub fn locate(&self) -> Result<Location, CliError> {
+        let location = self.locate_quietly()?;
+        if self.uses_postgres()
+            && DataFolder::existing(self.folder()).is_ok()
+            && self.data.is_some()
+        {
+            eprintln!("Using {location}, not the SQLite database in {}.", self.folder().display());
+        }
+        Ok(location)
+    }
+
+    pub fn locate_quietly(&self) -> Result<Location, CliError> {
+        let Some(url) = &self.database else { return Ok(Location::folder(self.folder())) };
+        let location = Location::postgres(url).map_err(|error| {
+            let hint = "Correct --database or INQUEST_DATABASE: postgres://USER@HOST/NAME.";
+            CliError::new("could not use the database", &error, hint)
+        })?;
+        let Some(url) = &self.evidence_store else { return Ok(location) };
+        read_s3_config(url).and_then(|config| location.with_s3(config)).map_err(|error| {
+            let hint = "Correct --evidence-store, INQUEST_EVIDENCE_STORE or the AWS_ variables.";
+            CliError::new("could not use the evidence store", &error, hint)
+        })
+    }
+
+    /// Opens an existing installation. `context` names the operation in an error.
+    pub async fn open(&self, context: &str) -> Result<Storage, CliError> {
+        let opened = Storage::open_existing(&self.locate()?).await;
+        opened.map_err(|error| self.explain(context, &error))
+    }
+
+    pub async fn open_or_create(&self, context: &str) -> Result<Storage, CliError> {
+        Storage::open(&self.locate()?).await.map_err(|error| self.explain(context, &error))
+    }
+
+    /// Adds the hint that fits the kind of storage.
+    pub fn explain(&self, context: &str, error: &StoreError) -> CliError {
+        match error {
+            StoreError::Database { .. } | StoreError::Migrate { .. } if self.uses_postgres() => {
+                let hint = "Check --database, --evidence-store and that their servers are running.";
+                CliError::new(context, error, hint)
+            }
+            _ => CliError::from_store(context, error),
+        }
+    }
+}
+
+/// Makes `--data` optional, for use with `mut_arg`.
+pub(super) fn make_optional(data: clap::Arg) -> clap::Arg {
+    data.required_unless_present(clap::builder::Resettable::<clap::Id>::Reset)
+}
+
+/// A URL would become a folder with the password in its name.
+fn folder_parser() -> impl TypedValueParser<Value = PathBuf> {
+    PathBufValueParser::new().try_map(|path| {
+        let is_url = path.to_string_lossy().contains("://");
+        if is_url { Err("this is a URL; give it with --database") } else { Ok(path) }
+    })
+}
+
+#[expect(clippy::disallowed_methods, reason = "the command line reads its settings once")]
+fn read_s3_config(url: &str) -> Result<S3Config, StoreError> {
+    S3Config::new(url, |name| std::env::var(name).ok())
+}

@@ -1,0 +1,83 @@
+//! Verifies a stored ledger: its hash chain, and the blobs that its events refer to.
+
+use crate::blobs::{BlobError, redacted_blobs, referenced_blob};
+use crate::{Ledgers, Storage, StoreError};
+use ledger::apply::Content;
+use ledger::event::{BodyRef, Event};
+use ledger::id::{BodyId, LedgerId};
+use ledger::record::{Chain, Record, decode};
+use std::collections::BTreeSet;
+
+/// Records read per batch, to bound memory use.
+const BATCH_SIZE: u32 = 500;
+
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Report {
+    pub chain: Chain,
+    /// The number of events whose content was erased.
+    pub redacted: u64,
+    /// The number of events that are not incident events known to this version.
+    pub unreadable: u64,
+    /// Each blob, with the sequence number of the event that refers to it.
+    pub blobs: Vec<(u64, BodyRef)>,
+    pub redacted_blobs: BTreeSet<BodyId>,
+    /// Empty if the ledger is intact.
+    pub problems: Vec<String>,
+}
+
+/// Checks the hash chain up to its first break, and the blobs of those events.
+pub async fn check_ledger(storage: &Storage, ledger: &LedgerId) -> Result<Report, StoreError> {
+    let mut report = check_chain(&*storage.ledgers(), ledger).await?;
+    // A redaction beyond a break could explain a missing blob.
+    let is_broken = !report.problems.is_empty();
+    for (seq, raw) in &report.blobs {
+        match storage.blobs().check(ledger, raw).await {
+            Ok(()) => {}
+            Err(BlobError::Missing { body })
+                if is_broken || report.redacted_blobs.contains(&body) => {}
+            Err(error) => report.problems.push(format!("event {seq}: {error}")),
+        }
+    }
+    Ok(report)
+}
+
+/// Like [`check_ledger`], but only lists the blobs.
+pub(crate) async fn check_chain(
+    store: &dyn Ledgers,
+    ledger: &LedgerId,
+) -> Result<Report, StoreError> {
+    let mut report = Report::default();
+    loop {
+        let records = store.read_after(ledger, report.chain.head.seq, BATCH_SIZE).await?;
+        if records.is_empty() {
+            report.problems.extend(report.chain.finish().err().map(|broken| broken.to_string()));
+            return Ok(report);
+        }
+        for record in &records {
+            if let Err(broken) = report.chain.follow(record) {
+                report.problems.push(broken.to_string());
+                return Ok(report);
+            }
+            report.count(record);
+        }
+    }
+}
+
+impl Report {
+    /// The blobs that must exist.
+    pub(crate) fn live_blobs(&self) -> impl Iterator<Item = &BodyRef> {
+        self.blobs.iter().map(|(_, raw)| raw).filter(|raw| !self.redacted_blobs.contains(&raw.body))
+    }
+
+    fn count(&mut self, record: &Record) {
+        match decode::<Event>(record).event {
+            Content::Event(event) => {
+                self.redacted_blobs.extend(redacted_blobs(&event).iter().cloned());
+                self.blobs.extend(referenced_blob(&event).map(|raw| (record.seq, raw.clone())));
+            }
+            Content::Redacted => self.redacted += 1,
+            Content::Unreadable { .. } => self.unreadable += 1,
+        }
+    }
+}
