@@ -12,13 +12,16 @@ mod export;
 mod import;
 mod logs;
 mod mcp;
+mod migrate;
 mod playbook;
 mod read;
 mod reindex;
+mod restore;
 mod serve;
 mod source;
 mod storage;
 mod token;
+mod transfer;
 mod user;
 mod verify;
 
@@ -69,6 +72,8 @@ enum Command {
     Import(import::Arguments),
     Verify(verify::Arguments),
     Backup(backup::Arguments),
+    Restore(restore::Arguments),
+    Migrate(migrate::Arguments),
     Reindex(reindex::Arguments),
     Completions(completions::Arguments),
 }
@@ -123,6 +128,8 @@ async fn dispatch(command: Command) -> Result<u8, CliError> {
         Command::Import(arguments) => import::run(arguments).await,
         Command::Verify(arguments) => verify::run(arguments).await,
         Command::Backup(arguments) => backup::run(arguments).await,
+        Command::Restore(arguments) => restore::run(arguments).await,
+        Command::Migrate(arguments) => migrate::run(arguments).await,
         Command::Reindex(arguments) => reindex::run(arguments).await,
         Command::Completions(arguments) => completions::run(&arguments),
     }

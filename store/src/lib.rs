@@ -26,6 +26,7 @@ mod sql;
 mod sqlite;
 mod storage;
 pub mod tokens;
+pub mod transfer;
 
 pub use blobs::S3Config;
 pub use error::{StoreError, is_disk_full, is_unavailable};

@@ -67,7 +67,7 @@ mod help {
 
     #[test]
     fn every_command_has_an_example_and_its_exit_codes() {
-        let commands: [&[&str]; 10] = [
+        let commands: [&[&str]; 12] = [
             &["serve"],
             &["demo"],
             &["read"],
@@ -78,6 +78,8 @@ mod help {
             &["import"],
             &["verify"],
             &["backup"],
+            &["restore"],
+            &["migrate"],
         ];
         for command in commands {
             let result = inquest(&[command, &["--help"]].concat(), &[], b"");

@@ -1,0 +1,130 @@
+//! Copies whole installations: migration to Postgres, backup and restore.
+//!
+//! A backup is always an archive of a SQLite data folder. Backing up Postgres therefore copies it
+//! to a temporary folder first, and restoring to Postgres migrates the unpacked folder.
+
+mod archive;
+mod backup;
+mod migrate;
+mod restore;
+mod schema;
+mod tables;
+
+pub use archive::ArchiveContents;
+pub use backup::back_up;
+pub use migrate::migrate;
+pub use restore::{Restored, restore_to_folder, restore_to_postgres};
+
+use crate::blobs::{BlobError, BlobIdentity};
+use crate::integrity::{Report, check_ledger};
+use crate::{LedgerRow, Storage, StoreError};
+use futures::{StreamExt, TryStreamExt, stream};
+use ledger::event::BodyRef;
+use ledger::id::{LedgerId, Slug};
+use std::fs::Permissions;
+use std::io;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use tempfile::TempDir;
+
+/// Copying a small blob is mostly waiting for a commit or for S3.
+const CONCURRENT_BLOBS: usize = 4;
+
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum TransferError {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error(transparent)]
+    Blob(#[from] BlobError),
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    #[error("{0} already contains other data")]
+    Occupied(String),
+    #[error("the file is not a complete Inquest backup: {0}")]
+    InvalidArchive(String),
+    #[error("{slug} is damaged: {problem}")]
+    Damaged { slug: Slug, problem: String },
+    #[error("the copied rows differ from the original")]
+    Mismatch,
+    #[error("a redaction interrupted each of {0} attempts")]
+    Interrupted(usize),
+}
+
+/// Receives the name of a step, and how many of how many units are done.
+pub type Progress<'a> = &'a (dyn Fn(&str, usize, usize) + Sync);
+
+/// A ledger whose hash chain and blobs are intact.
+#[non_exhaustive]
+pub struct VerifiedLedger {
+    pub row: LedgerRow,
+    pub report: Report,
+}
+
+async fn verify_all(
+    storage: &Storage,
+    step: &str,
+    progress: Progress<'_>,
+) -> Result<Vec<VerifiedLedger>, TransferError> {
+    let rows = storage.ledgers().list_ledgers().await?;
+    let (total, mut verified) = (rows.len(), Vec::new());
+    for row in rows {
+        let report = check_ledger(storage, &row.ledger).await?;
+        if let Some(problem) = report.problems.first() {
+            return Err(TransferError::Damaged { slug: row.slug, problem: problem.clone() });
+        }
+        verified.push(VerifiedLedger { row, report });
+        progress(step, verified.len(), total);
+    }
+    Ok(verified)
+}
+
+/// Continues an interrupted copy: keeps intact blobs, and removes those redacted since.
+async fn copy_blobs(
+    source: &Storage,
+    target: &Storage,
+    ledger: &LedgerId,
+    report: &Report,
+) -> Result<(), TransferError> {
+    for body in &report.redacted_blobs {
+        target.blobs().remove(ledger, body).await?;
+    }
+    stream::iter(report.live_blobs())
+        .map(Ok)
+        .try_for_each_concurrent(CONCURRENT_BLOBS, |raw| copy_blob(source, target, ledger, raw))
+        .await
+}
+
+async fn copy_blob(
+    source: &Storage,
+    target: &Storage,
+    ledger: &LedgerId,
+    raw: &BodyRef,
+) -> Result<(), TransferError> {
+    let (source, target) = (source.blobs(), target.blobs());
+    if target.check(ledger, raw).await.is_ok() {
+        return Ok(());
+    }
+    let damaged = |what: &str| BlobError::Damaged { body: raw.body.clone(), what: what.to_owned() };
+    let metadata = source.facts(ledger, &raw.body).await?;
+    let mut salt = [0; 32];
+    hex::decode_to_slice(&metadata.salt, &mut salt).map_err(|_| damaged("its salt is invalid"))?;
+    let identity = BlobIdentity { body: raw.body.clone(), salt };
+    let mut writer = target.begin_known(ledger, identity, &metadata.media_type).await?;
+    let mut chunks = source.stream(ledger, &raw.body).await?;
+    while let Some(chunk) = chunks.try_next().await? {
+        writer.write(&chunk).await?;
+    }
+    if writer.finish(metadata.cut).await?.0.digest != raw.digest {
+        return Err(damaged("its digest does not match the ledger").into());
+    }
+    Ok(())
+}
+
+/// Creates a folder that only this user can read, and that is removed on drop.
+fn create_scratch_folder(parent: &Path) -> io::Result<TempDir> {
+    tempfile::Builder::new()
+        .prefix(".inquest-scratch-")
+        .permissions(Permissions::from_mode(0o700))
+        .tempdir_in(parent)
+}

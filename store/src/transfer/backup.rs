@@ -1,0 +1,102 @@
+//! Backs up an installation while servers keep writing to it.
+
+use super::archive::{ArchiveContents, pack};
+use super::schema::Schema;
+use super::tables::Snapshot;
+use super::{Progress, TransferError, copy_blobs, create_scratch_folder};
+use crate::integrity::check_chain;
+use crate::sql::sql;
+use crate::{DataFolder, Location, Storage, StoreError};
+use std::fs::File;
+use std::path::Path;
+use tempfile::NamedTempFile;
+
+/// A concurrent redaction restarts the backup, up to this many attempts in total.
+const ATTEMPTS: usize = 10;
+
+/// Writes a new archive, with the custom playbooks of `folder`. Only a complete archive gets the
+/// name `file`.
+pub async fn back_up(
+    storage: &Storage,
+    folder: &Path,
+    file: &Path,
+    progress: Progress<'_>,
+) -> Result<ArchiveContents, TransferError> {
+    // Temporary files go next to the final one, because a rename cannot cross file systems.
+    let parent =
+        file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    for attempt in 1..=ATTEMPTS {
+        let redactions = count_redactions(storage).await?;
+        let scratch = create_scratch_folder(parent)?;
+        let archive = NamedTempFile::new_in(&scratch)?;
+        let written =
+            write_archive(storage, folder, scratch.path(), archive.as_file(), progress).await;
+        // A snapshot from before a redaction contains the secret, and may name deleted blobs.
+        if count_redactions(storage).await? == redactions {
+            let contents = written?;
+            archive.as_file().sync_all()?;
+            archive.persist_noclobber(file).map_err(|error| error.error)?;
+            File::open(parent)?.sync_all()?;
+            return Ok(contents);
+        }
+        progress("Attempts interrupted by a redaction", attempt, ATTEMPTS);
+    }
+    Err(TransferError::Interrupted(ATTEMPTS))
+}
+
+async fn count_redactions(storage: &Storage) -> Result<(i64,), StoreError> {
+    sql("count the redactions", "select count(*) from events where kind = 'text.redacted'")
+        .fetch_one(storage.database())
+        .await
+}
+
+/// Reads the blobs after the rows: each blob was stored before the event that names it.
+async fn write_archive(
+    storage: &Storage,
+    folder: &Path,
+    scratch: &Path,
+    archive: &File,
+    progress: Progress<'_>,
+) -> Result<ArchiveContents, TransferError> {
+    let snapshot = DataFolder::create(scratch)?;
+    if let Some(sqlite) = storage.sqlite() {
+        sqlite.copy_to(&snapshot.database()).await?;
+    } else {
+        let copy = Storage::open(&Location::folder(scratch)).await?;
+        let copied = copy_from_postgres(storage, &copy, progress).await;
+        copy.close().await;
+        copied?;
+    }
+    let bodies = storage.folder().unwrap_or(&snapshot).bodies();
+    Ok(pack(archive, &snapshot.database(), &bodies, folder)?)
+}
+
+async fn copy_from_postgres(
+    source: &Storage,
+    target: &Storage,
+    progress: Progress<'_>,
+) -> Result<(), TransferError> {
+    let Schema { mut tables, search_index } = Schema::load(source).await?;
+    tables.push(search_index);
+    let mut writer = Snapshot::begin(target, &tables).await?;
+    Snapshot::begin(source, &[]).await?.copy_to(&mut writer, &tables, progress).await?;
+    writer.commit().await?;
+    // The archive takes only the main file, so the write-ahead log must be empty.
+    sql("finish the snapshot", "pragma wal_checkpoint(truncate)")
+        .execute(target.database())
+        .await?;
+
+    let rows = target.ledgers().list_ledgers().await?;
+    for (index, row) in rows.iter().enumerate() {
+        let report = check_chain(&*target.ledgers(), &row.ledger).await?;
+        if let Some(problem) = report.problems.first() {
+            return Err(TransferError::Damaged {
+                slug: row.slug.clone(),
+                problem: problem.clone(),
+            });
+        }
+        copy_blobs(source, target, &row.ledger, &report).await?;
+        progress("Copying evidence", index + 1, rows.len());
+    }
+    Ok(())
+}
