@@ -9,8 +9,8 @@ use super::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerG
 use super::error::ApiError;
 use super::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use super::records::{
-    ActiveLink, DemoPerson, EffectForm, Frame, Hits, IncidentSummary, Incidents, JoinLink,
-    LeadershipPage, LeadershipParams, LeadershipQueryForm, Me, ParsedPaste, QueueMapPage,
+    ActiveLink, DemoPerson, EffectForm, Frame, Hits, IncidentPage, IncidentSummary, Incidents,
+    JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, Me, ParsedPaste, QueueMapPage,
     QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView,
     RunForm, RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
@@ -24,6 +24,7 @@ use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug, StreamKey};
 use ledger::ratings::Ratings;
 use ledger::state::State;
+use ledger::view::paging::PageRequest;
 use std::sync::Arc;
 
 /// The caller, as authenticated by the session layer. Never trust identity claimed in a request.
@@ -89,6 +90,24 @@ pub trait Backend: Send + Sync + 'static {
                 chips: Default::default(),
             });
         Ok(summaries.collect())
+    }
+    /// Like [`incidents`](Self::incidents), without the rows.
+    async fn site_frame(&self, session: &Session) -> Result<Incidents, ApiError> {
+        Ok(Incidents { rows: Vec::new(), ..self.incidents(session).await? })
+    }
+    /// One page of the incidents visible to the caller: open ones first, then the newest.
+    async fn incident_page(
+        &self,
+        session: &Session,
+        only_open: bool,
+        page: PageRequest,
+    ) -> Result<IncidentPage, ApiError> {
+        let list = self.site_frame(session).await?;
+        let mut incidents = self.summarize_incidents(session).await?;
+        incidents.sort_by_key(|incident| incident.ended.is_some());
+        let (all, open) = (incidents.len(), incidents.partition_point(|one| one.ended.is_none()));
+        let paging = page.locate(if only_open { open } else { all });
+        Ok(IncidentPage { list, incidents: paging.select(incidents).collect(), paging, all, open })
     }
     fn files(&self) -> Result<&dyn crate::files::Files, ApiError> {
         Err(ApiError::Missing)

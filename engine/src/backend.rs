@@ -10,10 +10,10 @@ use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGro
 use api::error::ApiError;
 use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use api::records::{
-    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, IncidentSummary, Incidents,
-    JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd, Me, ParsedPaste,
-    QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery, RedactForm,
-    RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm,
+    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, IncidentPage, IncidentSummary,
+    Incidents, JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd, Me,
+    ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery,
+    RedactForm, RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm,
     TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
@@ -27,6 +27,7 @@ use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, Audience, may};
 use ledger::ratings::Ratings;
 use ledger::state::State;
+use ledger::view::paging::PageRequest;
 use sources::HealthState;
 use std::sync::Arc;
 
@@ -44,17 +45,18 @@ impl Backend for Engine {
     }
 
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError> {
+        let frame = self.site_frame(session).await?;
+        let summaries = self.list_summaries(session).await?;
+        let rows = summaries.iter().map(|summary| (summary.row.slug.clone(), summary.row.clone()));
+        Ok(Incidents { rows: rows.collect(), ..frame })
+    }
+
+    async fn site_frame(&self, session: &Session) -> Result<Incidents, ApiError> {
         let me = signed_in(session)?.clone();
-        let rows = self
-            .list_summaries(session)
-            .await?
-            .iter()
-            .map(|summary| (summary.row.slug.clone(), summary.row.clone()))
-            .collect();
         let demo = self.demo_people().await;
         Ok(Incidents {
             me,
-            rows,
+            rows: Vec::new(),
             sources: self.visible_sources(session).await?,
             command_seed: crate::ids::command().0,
             now: self.clock.now(),
@@ -70,6 +72,15 @@ impl Backend for Engine {
         let names = self.auth.names().await.map_err(failed)?;
         let summaries = self.list_summaries(session).await?;
         Ok(summaries.iter().map(|summary| summary.to_record(&names)).collect())
+    }
+
+    async fn incident_page(
+        &self,
+        session: &Session,
+        only_open: bool,
+        page: PageRequest,
+    ) -> Result<IncidentPage, ApiError> {
+        self.build_incident_page(session, only_open, page).await
     }
 
     fn files(&self) -> Result<&dyn api::files::Files, ApiError> {

@@ -118,16 +118,9 @@ impl Engine {
         let permit = may(&State::default(), actor, Act::Write(command))?;
         decide(&State::default(), &permit, command, self.clock.now())?;
         let ledger = crate::ids::ledger_of(&actor.id, command_id);
-        if let Some(row) = self
-            .store
-            .list_ledgers()
-            .await
-            .map_err(failed)?
-            .into_iter()
-            .find(|row| row.ledger == ledger)
-        {
+        if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
             self.execute(actor, &ledger, command_id, command).await?;
-            return Ok(row.slug);
+            return Ok(slug);
         }
         for number in 1..1000 {
             let slug = Slug(if number == 1 { base.clone() } else { format!("{base}-{number}") });

@@ -198,11 +198,7 @@ impl Engine {
 
     /// A ledger's current slug, which a redaction can change.
     pub(crate) async fn find_slug(&self, ledger: &LedgerId) -> Result<Slug, ApiError> {
-        let rows = self.store.list_ledgers().await.map_err(failed)?;
-        rows.into_iter()
-            .find(|row| row.ledger == *ledger)
-            .map(|row| row.slug)
-            .ok_or(ApiError::Missing)
+        self.store.find_slug(ledger).await.map_err(failed)?.ok_or(ApiError::Missing)
     }
 }
 

@@ -1,10 +1,12 @@
 //! A small summary of every incident, so that listing them does not load their states.
 
+mod stored;
+
 use super::{Engine, failed};
 use crate::roster::display_name;
-use api::backend::Session;
+use api::backend::{Backend, Session};
 use api::error::ApiError;
-use api::records::IncidentSummary;
+use api::records::{IncidentPage, IncidentSummary};
 use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::event::IncidentState;
@@ -14,14 +16,18 @@ use ledger::rules::state_since;
 use ledger::state::State;
 use ledger::text::citations;
 use ledger::view::chip::{Chips, chip};
+use ledger::view::paging::PageRequest;
 use ledger::view::row::{IncidentRow, incident_row};
+use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::mem::discriminant;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::{LedgerKind, LedgerRow};
+use tokio::sync::OnceCell;
 
 /// An incident as of one event. Any later event, including a redaction, outdates it.
+#[derive(Serialize, Deserialize)]
 pub(super) struct Summary {
     pub ledger: LedgerId,
     pub row: IncidentRow,
@@ -36,12 +42,32 @@ pub(super) struct Summary {
 }
 
 impl Summary {
+    fn new(stored: &LedgerRow, state: &State) -> Option<Self> {
+        let row = incident_row(&stored.slug, state)?;
+        let cited = row.stand.iter().flat_map(|text| citations(&text.0));
+        Some(Self {
+            ledger: stored.ledger.clone(),
+            coordinator: state.incident.as_ref().map(|incident| incident.coordinator.clone()),
+            resolved: state_since(state).filter(|_| row.state == IncidentState::Resolved),
+            chips: cited.filter_map(|(id, _)| Some((id, chip(state, id)?))).collect(),
+            row,
+            audience: Audience::of(state),
+            seq: state.seq,
+            labels: state.incident.iter().flat_map(|incident| incident.labels.clone()).collect(),
+            last_ids: find_last_ids(state),
+        })
+    }
+
+    fn ended(&self) -> Option<Micros> {
+        self.resolved.or(self.row.closed)
+    }
+
     pub fn to_record(&self, names: &Names) -> IncidentSummary {
         IncidentSummary {
             private: self.audience != Audience::Everyone,
             row: self.row.clone(),
             coordinator: self.coordinator.as_ref().map(|id| display_name(names, id)),
-            ended: self.resolved.or(self.row.closed),
+            ended: self.ended(),
             chips: self.chips.clone(),
         }
     }
@@ -53,11 +79,20 @@ impl Summary {
 }
 
 #[derive(Default)]
-pub(super) struct Summaries(Mutex<HashMap<LedgerId, Arc<Summary>>>);
+pub(super) struct Summaries {
+    cached: Mutex<HashMap<LedgerId, Arc<Summary>>>,
+    loaded: OnceCell<stored::Positions>,
+}
 
 impl Summaries {
     pub fn invalidate(&self, ledger: &LedgerId) {
         self.lock().remove(ledger);
+    }
+
+    fn insert(&self, summary: Summary) -> Arc<Summary> {
+        let summary = Arc::new(summary);
+        self.lock().insert(summary.ledger.clone(), summary.clone());
+        summary
     }
 
     fn get_current(&self, stored: &LedgerRow) -> Option<Arc<Summary>> {
@@ -68,30 +103,56 @@ impl Summaries {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Arc<Summary>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.cached.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Engine {
-    /// Lists the incidents within the session's scope, newest first.
+    /// Lists the incidents that the session may see, newest first.
     pub(super) async fn list_summaries(
         &self,
         session: &Session,
     ) -> Result<Vec<Arc<Summary>>, ApiError> {
-        let mut summaries = Vec::new();
+        Ok(self.partition_incidents(session).await?.0)
+    }
+
+    /// Like [`list_summaries`](Self::list_summaries), and also returns all other ledgers.
+    pub(super) async fn partition_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<(Vec<Arc<Summary>>, Vec<LedgerId>), ApiError> {
+        self.load_saved_summaries().await.map_err(failed)?;
+        let (mut visible, mut hidden) = (Vec::new(), Vec::new());
         for stored in self.store.list_ledgers().await.map_err(failed)? {
             if stored.kind == LedgerKind::Incident
                 && session.only.as_ref().is_none_or(|only| *only == stored.slug)
+                && let Some(summary) = self.summarize(&stored).await?
+                && self.is_visible(session, &stored.slug, &summary.audience)
             {
-                match self.0.summaries.get_current(&stored) {
-                    Some(summary) => summaries.push(summary),
-                    None => summaries.extend(self.summarize(stored).await?),
-                }
+                visible.push(summary);
+            } else {
+                hidden.push(stored.ledger);
             }
         }
-        summaries.retain(|summary| self.is_visible(session, &summary.row.slug, &summary.audience));
-        summaries.sort_by_key(|summary| Reverse(summary.row.opened));
-        Ok(summaries)
+        visible.sort_by_key(|summary| Reverse(summary.row.opened));
+        Ok((visible, hidden))
+    }
+
+    /// Lists open incidents first, then the newest.
+    pub(super) async fn build_incident_page(
+        &self,
+        session: &Session,
+        only_open: bool,
+        page: PageRequest,
+    ) -> Result<IncidentPage, ApiError> {
+        let list = self.site_frame(session).await?;
+        let names = self.auth.names().await.map_err(failed)?;
+        let mut summaries = self.list_summaries(session).await?;
+        summaries.sort_by_key(|summary| summary.ended().is_some());
+        let (all, open) = (summaries.len(), summaries.partition_point(|one| one.ended().is_none()));
+        let paging = page.locate(if only_open { open } else { all });
+        let incidents = paging.select(summaries).map(|summary| summary.to_record(&names)).collect();
+        Ok(IncidentPage { list, incidents, paging, all, open })
     }
 
     /// Finds the newest incident within the session's scope that has a label.
@@ -108,23 +169,12 @@ impl Engine {
         Ok(found.map(|summary| summary.row.clone()))
     }
 
-    async fn summarize(&self, stored: LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
+    async fn summarize(&self, stored: &LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
+        if let Some(summary) = self.0.summaries.get_current(stored) {
+            return Ok(Some(summary));
+        }
         let state = self.state(&stored.ledger).await?;
-        let Some(row) = incident_row(&stored.slug, &state) else { return Ok(None) };
-        let cited = row.stand.iter().flat_map(|text| citations(&text.0));
-        let summary = Arc::new(Summary {
-            ledger: stored.ledger.clone(),
-            coordinator: state.incident.as_ref().map(|incident| incident.coordinator.clone()),
-            resolved: state_since(&state).filter(|_| row.state == IncidentState::Resolved),
-            chips: cited.filter_map(|(id, _)| Some((id, chip(&state, id)?))).collect(),
-            row,
-            audience: Audience::of(&state),
-            seq: state.seq,
-            labels: state.incident.iter().flat_map(|incident| incident.labels.clone()).collect(),
-            last_ids: find_last_ids(&state),
-        });
-        self.0.summaries.lock().insert(stored.ledger, summary.clone());
-        Ok(Some(summary))
+        Ok(Summary::new(stored, &state).map(|summary| self.0.summaries.insert(summary)))
     }
 }
 

@@ -1,17 +1,16 @@
 //! Searches the incidents that a user may read.
 
 use super::backend::signed_in;
+use super::listing::Summary;
 use super::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Hit, Hits};
-use ledger::actor::Actor;
-use ledger::id::{AnyId, Slug};
-use ledger::may::{Act, Audience, may};
-use ledger::state::{Incident, State};
+use ledger::id::{AnyId, LedgerId};
 use ledger::text::one_line;
-use ledger::view::chip::{Chip, chip};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use store::{SearchHit, SearchScope};
 
 /// Matches read from the index. The result indicates if there are more.
 const MAX_CANDIDATES: u32 = 400;
@@ -21,122 +20,128 @@ const MAX_QUERY_CHARS: usize = 200;
 const MIN_WORD_CHARS: usize = 3;
 const EXCERPT_CHARS: usize = 200;
 
+/// A hit whose preview is not loaded yet.
+struct Match {
+    incident: Arc<Summary>,
+    item: Option<AnyId>,
+    /// `None` to show the item's own text.
+    line: Option<String>,
+}
+
+impl Match {
+    fn preview_key(&self) -> Option<(LedgerId, AnyId)> {
+        Some((self.incident.ledger.clone(), self.item?))
+    }
+}
+
 impl Engine {
-    /// Finds the items that contain every search word, best match first.
+    /// Finds the items that contain every search word.
     pub(super) async fn search_incidents(
         &self,
         session: &Session,
         text: &str,
     ) -> Result<Hits, ApiError> {
-        let actor = &signed_in(session)?.actor;
+        signed_in(session)?;
         if let Ok(id) = text.trim().to_uppercase().parse::<AnyId>() {
-            return self.find_by_id(session, actor, id).await;
+            return self.find_by_id(session, id).await;
         }
-        let words: Vec<String> = text
-            .chars()
-            .take(MAX_QUERY_CHARS)
-            // SQLite would take a NUL for the end of the query.
-            .filter(|letter| *letter != '\0')
-            .collect::<String>()
-            .split_whitespace()
-            .map(str::to_owned)
-            .collect();
+        let words = split_words(text);
         if !words.iter().any(|word| word.chars().count() >= MIN_WORD_CHARS) {
             return Ok(Hits { too_short: !words.is_empty(), ..Hits::default() });
         }
-        let found = self.store.search(&words, MAX_CANDIDATES).await.map_err(failed)?;
-        let more = found.len() >= MAX_CANDIDATES as usize;
-        let slugs: BTreeMap<_, _> = self
-            .store
-            .list_ledgers()
-            .await
-            .map_err(failed)?
-            .into_iter()
-            .map(|row| (row.ledger.clone(), row.slug))
-            .collect();
-        let mut states: BTreeMap<_, Option<std::sync::Arc<State>>> = BTreeMap::new();
-        let mut seen = BTreeSet::new();
-        let mut hits = Vec::new();
-        for candidate in found {
-            let Some(slug) = slugs.get(&candidate.ledger) else { continue };
-            if session.only.as_ref().is_some_and(|only| only != slug)
-                || !contains_all(&candidate.text, &words)
-            {
-                continue;
-            }
-            if !states.contains_key(&candidate.ledger) {
-                let state = self.state(&candidate.ledger).await?;
-                let readable = self.is_visible(session, slug, &Audience::of(&state))
-                    && may(&state, actor, Act::ReadIncident).is_ok();
-                states.insert(candidate.ledger.clone(), readable.then_some(state));
-            }
-            let Some(Some(state)) = states.get(&candidate.ledger) else { continue };
-            let Some(incident) = &state.incident else { continue };
-            // Report each item once, even if several of its texts match.
-            if !seen.insert((
-                candidate.ledger.clone(),
-                candidate.thing.map_or_else(|| candidate.seq.to_string(), |id| id.to_string()),
-            )) {
-                continue;
-            }
-            let line = candidate
-                .text
-                .lines()
-                .find(|line| contains_all(line, &words))
-                .unwrap_or(&candidate.text);
-            let chip = candidate.thing.and_then(|id| chip(state, id));
-            hits.push(build_hit(slug, incident, candidate.thing, chip, line));
-            if hits.len() == MAX_HITS {
-                return Ok(Hits { hits, more: true, too_short: false });
-            }
-        }
-        Ok(Hits { hits, more, too_short: false })
+        let (incidents, scope) = self.list_searchable(session).await?;
+        let found = self.store.search_in(&words, &scope, MAX_CANDIDATES).await.map_err(failed)?;
+        let matches = select_matches(&found, &incidents, &words);
+        let hits = self.build_hits(&matches).await?;
+        Ok(limit_hits(hits, found.len() >= MAX_CANDIDATES as usize))
     }
 
     /// IDs are unique only within an incident, so this returns one hit per incident, newest first.
-    async fn find_by_id(
-        &self,
-        session: &Session,
-        actor: &Actor,
-        id: AnyId,
-    ) -> Result<Hits, ApiError> {
+    async fn find_by_id(&self, session: &Session, id: AnyId) -> Result<Hits, ApiError> {
+        let (incidents, _) = self.list_searchable(session).await?;
+        let matches: Vec<Match> = incidents
+            .into_iter()
+            .filter(|incident| incident.may_contain(id))
+            .map(|incident| Match { incident, item: Some(id), line: None })
+            .collect();
         let mut hits = Vec::new();
-        let mut candidates = self.list_summaries(session).await?;
-        candidates.retain(|summary| summary.may_contain(id));
-        for summary in candidates {
+        for batch in matches.chunks(MAX_HITS + 1) {
+            hits.extend(self.build_hits(batch).await?);
             if hits.len() > MAX_HITS {
                 break;
             }
-            let state = self.state(&summary.ledger).await?;
-            if may(&state, actor, Act::ReadIncident).is_ok()
-                && let (Some(incident), Some(chip)) = (&state.incident, chip(&state, id))
-            {
-                let text = chip.text.clone();
-                hits.push(build_hit(&summary.row.slug, incident, Some(id), Some(chip), &text));
-            }
         }
-        let more = hits.len() > MAX_HITS;
-        hits.truncate(MAX_HITS);
-        Ok(Hits { hits, more, too_short: false })
+        Ok(limit_hits(hits, false))
+    }
+
+    /// The index applies the scope before its limit, so hidden matches cannot displace others.
+    async fn list_searchable(
+        &self,
+        session: &Session,
+    ) -> Result<(Vec<Arc<Summary>>, SearchScope), ApiError> {
+        let (mut visible, hidden) = self.partition_incidents(session).await?;
+        if session.only.is_none() {
+            return Ok((visible, SearchScope::Except(hidden)));
+        }
+        // A guest or agent may have been removed from their incident.
+        if let Some(own) = visible.first()
+            && !self.can_read(session, &own.ledger).await?
+        {
+            visible.clear();
+        }
+        let ledgers = visible.iter().map(|incident| incident.ledger.clone()).collect();
+        Ok((visible, SearchScope::Only(ledgers)))
+    }
+
+    async fn build_hits(&self, matches: &[Match]) -> Result<Vec<Hit>, ApiError> {
+        let keys = matches.iter().filter_map(Match::preview_key).collect();
+        let mut previews = self.find_previews(keys).await?;
+        let hits = matches.iter().filter_map(|found| {
+            let chip = found.preview_key().and_then(|key| previews.remove(&key));
+            let text = found.line.as_ref().or(chip.as_ref().map(|chip| &chip.text))?;
+            let row = &found.incident.row;
+            Some(Hit {
+                slug: row.slug.clone(),
+                title: row.title.clone(),
+                closed: row.closed.is_some(),
+                opened: row.opened,
+                thing: found.item,
+                excerpt: one_line(text, EXCERPT_CHARS),
+                chip,
+            })
+        });
+        Ok(hits.collect())
     }
 }
 
-fn build_hit(
-    slug: &Slug,
-    incident: &Incident,
-    thing: Option<AnyId>,
-    chip: Option<Chip>,
-    text: &str,
-) -> Hit {
-    Hit {
-        slug: slug.clone(),
-        title: incident.title.clone(),
-        closed: incident.closed.is_some(),
-        opened: incident.opened.at,
-        thing,
-        chip,
-        excerpt: one_line(text, EXCERPT_CHARS),
-    }
+fn split_words(text: &str) -> Vec<String> {
+    // SQLite would take a NUL for the end of the query.
+    let text: String =
+        text.chars().take(MAX_QUERY_CHARS).filter(|letter| *letter != '\0').collect();
+    text.split_whitespace().map(str::to_owned).collect()
+}
+
+/// Keeps one match per item, even if several of its texts match.
+fn select_matches(found: &[SearchHit], incidents: &[Arc<Summary>], words: &[String]) -> Vec<Match> {
+    let incidents: HashMap<_, _> = incidents.iter().map(|one| (&one.ledger, one)).collect();
+    let mut seen = HashSet::new();
+    found
+        .iter()
+        .filter(|hit| contains_all(&hit.text, words))
+        .filter(|&hit| seen.insert((&hit.ledger, hit.thing.ok_or(hit.seq))))
+        .filter_map(|hit| {
+            let line = hit.text.lines().find(|line| contains_all(line, words)).unwrap_or(&hit.text);
+            let incident = Arc::clone(*incidents.get(&hit.ledger)?);
+            Some(Match { incident, item: hit.thing, line: Some(line.to_owned()) })
+        })
+        .take(MAX_HITS + 1)
+        .collect()
+}
+
+fn limit_hits(mut hits: Vec<Hit>, has_more_candidates: bool) -> Hits {
+    let more = has_more_candidates || hits.len() > MAX_HITS;
+    hits.truncate(MAX_HITS);
+    Hits { hits, more, too_short: false }
 }
 
 /// Also checks the words that are too short for the index.

@@ -37,16 +37,17 @@ pub async fn incident_page(
 ) -> Result<IncidentPage, ApiError> {
     const PAGE_SIZE: usize = 20;
     let (backend, session) = super::request::request_context().await?;
-    let list = Incidents { rows: Vec::new(), ..backend.incidents(&session).await? };
-    let mut incidents = backend.summarize_incidents(&session).await?;
-    incidents.sort_by_key(|incident| incident.ended.is_some());
-    let (all, open) = (incidents.len(), incidents.partition_point(|one| one.ended.is_none()));
-    let paging = PageRequest::new(page, PAGE_SIZE).locate(if only_open { open } else { all });
-    Ok(IncidentPage { list, incidents: paging.select(incidents).collect(), paging, all, open })
+    backend.incident_page(&session, only_open, PageRequest::new(page, PAGE_SIZE)).await
 }
 
 /// Loads the user, sources and clock for pages that list no incidents.
 pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
+    #[cfg(feature = "ssr")]
+    {
+        let (backend, session) = super::request::request_context().await?;
+        backend.site_frame(&session).await
+    }
+    #[cfg(not(feature = "ssr"))]
     Ok(incident_page(true, 1).await?.list)
 }
 

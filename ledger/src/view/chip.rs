@@ -60,6 +60,12 @@ pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
     chip_of(state, &RetractionImpact::of(state), id)
 }
 
+/// Previews every item of an incident.
+pub fn list_chips(state: &State) -> Vec<Chip> {
+    let impact = RetractionImpact::of(state);
+    list_ids(state).into_iter().filter_map(|id| chip_of(state, &impact, id)).collect()
+}
+
 /// Finds the items whose ID or text contains every word of `query`: an exact ID first, then the
 /// newest. `kinds` lists the ID letters to include, or is empty for all.
 pub fn find_items(state: &State, kinds: &str, query: &str, limit: usize) -> Vec<Chip> {
