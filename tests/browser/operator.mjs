@@ -10,10 +10,11 @@ import { findProgram, psql } from "./postgres.mjs";
 /** Runs the command line and returns its `status`, `stdout` and `stderr`. */
 export const inquest = (args, input) => spawnSync(process.env.INQUEST_BIN, args, { input, encoding: "utf8" });
 
-/** Runs SQL on a data folder's database from another process. */
+/** Runs one SQL statement on a data folder's database from another process. Returns the rows as `psql` does. */
 export function runSql(data, sql) {
-  if (onPostgres) psql(databaseUrl(data), sql);
-  else execFileSync("python3", ["-c", "import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])", join(data, "inquest.db"), sql]);
+  if (onPostgres) return psql(databaseUrl(data), sql);
+  const script = "import sqlite3, sys\nfor row in sqlite3.connect(sys.argv[1], isolation_level=None).execute(sys.argv[2]): print(*row, sep='|')";
+  return execFileSync("python3", ["-c", script, join(data, "inquest.db"), sql], { encoding: "utf8" }).trim();
 }
 
 /** Whether the database or its write-ahead log contains a text. On PostgreSQL, whether any row does. */

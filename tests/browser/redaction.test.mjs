@@ -6,6 +6,7 @@ import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
+import { databaseContains } from "./operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog } from "./ui.mjs";
@@ -61,6 +62,7 @@ test("a secret is looked for, taken out with a reason, and gone from files, page
   assert.ok(!(await other.page.content()).includes(secret), "another browser shows it no more");
   await page.getByText("The password is [redacted]").first().waitFor();
   assert.deepEqual(await holding(room.data, secret), []);
+  assert.equal(await databaseContains(room.data, secret), false);
   const verified = spawnSync(process.env.INQUEST_BIN, ["verify", room.slug, "--data", room.data]);
   assert.equal(verified.status, 0, String(verified.stdout));
   assert.match(String(verified.stdout), /2 in parts, 1 bodies, 1 of them taken out|[23] in parts/);

@@ -13,6 +13,19 @@ use crate::wasm;
 use crate::web::{self, Profile};
 use crate::workspace::Workspace;
 
+/// The files in `tests/browser` that also run on PostgreSQL.
+const POSTGRES_SUITES: &[&str] = &[
+    "access",
+    "api",
+    "api-roles",
+    "doors",
+    "export-import",
+    "mcp",
+    "redaction",
+    "search",
+    "summaries",
+];
+
 /// One group of checks, which can be run alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Group {
@@ -35,13 +48,15 @@ pub enum Group {
     Integration,
     /// The real server in a real browser.
     Browser,
+    /// The API suites again, on PostgreSQL.
+    Postgres,
     /// The real server against real sources.
     Lab,
 }
 
 impl Group {
     /// All groups in running order.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Fmt,
         Self::Js,
         Self::Clippy,
@@ -51,6 +66,7 @@ impl Group {
         Self::Unit,
         Self::Integration,
         Self::Browser,
+        Self::Postgres,
         Self::Lab,
     ];
 
@@ -66,6 +82,7 @@ impl Group {
             Self::Site => "site",
             Self::Integration => "integration",
             Self::Browser => "browser",
+            Self::Postgres => "postgres",
             Self::Lab => "lab",
         }
     }
@@ -83,7 +100,7 @@ impl Group {
 
     /// Whether the group starts programs that are not part of a Rust and Node installation.
     fn needs_programs(self) -> bool {
-        matches!(self, Self::Unit | Self::Integration | Self::Browser | Self::Lab)
+        matches!(self, Self::Unit | Self::Integration | Self::Browser | Self::Postgres | Self::Lab)
     }
 
     fn check(self, workspace: &Workspace) -> Result<(), Failure> {
@@ -156,19 +173,12 @@ impl Group {
                     "restore compatibility with the released version; never regenerate the fixtures",
                 )
             }
-            Self::Browser => {
-                let mut node = with_server(workspace, Command::new("node"))?;
-                // Tests spend half their time waiting, so use every CPU instead of Node's default
-                // of one fewer.
-                let files = thread::available_parallelism().map_or(1, std::num::NonZero::get);
-                node.arg("--test")
-                    .arg(format!("--test-concurrency={files}"))
-                    .args(browser_tests(workspace)?)
-                    .current_dir(&workspace.root);
-                step::run(
-                    &mut node,
-                    "fix the tests named above; they need what `cargo xtask test site` builds",
-                )
+            Self::Browser => run_node_tests(workspace, "sqlite", &browser_tests(workspace)?),
+            Self::Postgres => {
+                let files = POSTGRES_SUITES
+                    .iter()
+                    .map(|name| PathBuf::from(format!("tests/browser/{name}.test.mjs")));
+                run_node_tests(workspace, "postgres", &files.collect::<Vec<_>>())
             }
             Self::Lab => {
                 let mut tests = with_server(workspace, workspace.cargo())?;
@@ -239,6 +249,18 @@ pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
         Workspace::find()?.cargo().args(["test", "--tests"]).args(arguments),
         "fix the tests named above",
     )
+}
+
+fn run_node_tests(workspace: &Workspace, database: &str, files: &[PathBuf]) -> Result<(), Failure> {
+    let mut node = with_server(workspace, Command::new("node"))?;
+    // Tests spend half their time waiting, so use every CPU instead of Node's default of one fewer.
+    let concurrency = thread::available_parallelism().map_or(1, std::num::NonZero::get);
+    node.arg("--test")
+        .arg(format!("--test-concurrency={concurrency}"))
+        .args(files)
+        .env("INQUEST_TEST_DATABASE", database)
+        .current_dir(&workspace.root);
+    step::run(&mut node, "fix the tests named above; they need what `cargo xtask test site` builds")
 }
 
 /// Builds the server and tells `command` where it is.

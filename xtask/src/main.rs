@@ -30,7 +30,7 @@ usage: cargo xtask COMMAND
   build                 set up and build one self-contained release binary
   test [GROUP ...]      set up the tests and run every group, or only those named
        [--keep-going]   continue after a group fails
-                        groups: fmt js clippy doc pure site unit integration browser lab
+                        groups: fmt js clippy doc pure site unit integration browser postgres lab
   unit [NAME]           run the Rust tests whose name contains NAME
   site [--release]      rebuild only the web assets
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
