@@ -86,6 +86,7 @@ pub(crate) struct Flags {
     /// The TOML text to use when the options name no configuration file.
     pub default_config: String,
     pub max_file_mib: Option<u32>,
+    pub location: Option<store::Location>,
 }
 
 pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(), ServeError> {

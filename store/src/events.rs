@@ -3,6 +3,7 @@
 use crate::rows;
 use crate::search::{self, Document, SearchScope};
 use crate::sql::{Database, Statement, Target, sql};
+use crate::summaries::SummaryStore;
 use crate::{
     Appended, Created, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError, WriterLock,
 };
@@ -107,12 +108,23 @@ impl<T: Dialect> Ledgers for T {
         Ok(found.map(|(id,)| LedgerId(id)))
     }
 
+    async fn find_slug(&self, ledger: &LedgerId) -> Result<Option<Slug>, StoreError> {
+        let found = sql("look up a ledger", "select slug from ledgers where ledger_id = $1")
+            .bind(&ledger.0)
+            .fetch_optional(self.database())
+            .await?;
+        Ok(found.map(|(slug,)| Slug(slug)))
+    }
+
+    fn summaries(&self, build: &str) -> Option<SummaryStore> {
+        Some(SummaryStore::new(self.database().clone(), build))
+    }
+
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
         let select = sql(
             "list the ledgers",
-            "select l.ledger_id, l.kind, l.slug, l.created_at_us, \
-                 coalesce((select max(e.seq) from events e where e.ledger_id = l.ledger_id), 0) \
-             from ledgers l order by l.created_at_us, l.ledger_id",
+            "select ledger_id, kind, slug, created_at_us, last_seq from ledgers \
+             order by created_at_us, ledger_id",
         );
         select.fetch_all(self.database()).await?.into_iter().map(rows::to_ledger_row).collect()
     }

@@ -25,6 +25,7 @@ pub mod sessions;
 mod sql;
 mod sqlite;
 mod storage;
+pub mod summaries;
 pub mod tokens;
 pub mod transfer;
 
@@ -57,6 +58,17 @@ pub trait Ledgers: Send + Sync {
     ) -> Result<Created, StoreError>;
 
     async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError>;
+
+    /// A ledger's current slug, which a redaction can change.
+    async fn find_slug(&self, ledger: &LedgerId) -> Result<Option<Slug>, StoreError> {
+        let mut rows = self.list_ledgers().await?.into_iter();
+        Ok(rows.find(|row| row.ledger == *ledger).map(|row| row.slug))
+    }
+
+    /// The summaries of one build of the program, if this store keeps any.
+    fn summaries(&self, _build: &str) -> Option<summaries::SummaryStore> {
+        None
+    }
 
     /// Oldest first.
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError>;

@@ -35,6 +35,7 @@ const SCRIPTS: &[Script] = &[
     script!(5, "0005", "api_tokens"),
     script!(6, "0006", "shared_storage"),
     script!(8, "0008", "access"),
+    script!(9, "0009", "summaries"),
 ];
 
 pub(super) fn sqlite() -> Migrator {

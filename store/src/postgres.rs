@@ -130,8 +130,7 @@ impl Dialect for PostgresStore {
         // Events and ledgers are append-only, so their count works as a version.
         let select = sql(
             "read the data version",
-            "select count(*) + coalesce(sum(last_seq), 0)::bigint from ledgers l, \
-             lateral (select max(seq) as last_seq from events where ledger_id = l.ledger_id) head",
+            "select count(*) + coalesce(sum(last_seq), 0)::bigint from ledgers",
         );
         select.fetch_one(&self.database).await.map(|(version,)| version)
     }

@@ -30,9 +30,7 @@ macro_rules! with_array {
     };
 }
 
-/// Locks the ledger's row, which orders this transaction and that of a redaction.
-const LOCK_IF_CURRENT: &str =
-    "update ledgers set last_seq = last_seq where ledger_id = $1 and last_seq = $2";
+const SELECT_HEAD: &str = "select last_seq from ledgers where ledger_id = $1";
 
 const UPSERT_SUMMARY: &str = "insert into summaries (ledger_id, seq, build, summary, blobs) \
      values ($1, $2, $3, $4, $5) on conflict (ledger_id) do update \
@@ -76,8 +74,10 @@ impl SummaryStore {
             ")"
         );
 
+        // Appends and redactions take the same lock.
         let mut transaction = self.database.begin(&ledger.0).await?;
-        if query(LOCK_IF_CURRENT).bind(seq).execute(&mut transaction).await? == 1 {
+        let (head,): (i64,) = query(SELECT_HEAD).fetch_one(&mut transaction).await?;
+        if head == seq {
             query(delete_other_previews).bind(&previews).execute(&mut transaction).await?;
             query(upsert_previews).bind(&previews).execute(&mut transaction).await?;
             query(UPSERT_SUMMARY)
@@ -93,16 +93,21 @@ impl SummaryStore {
 
     /// Returns the current summaries.
     pub async fn load<T: DeserializeOwned>(&self) -> Result<HashMap<LedgerId, T>, StoreError> {
-        self.load_column(concat!("select s.ledger_id, s.summary from summaries s", only_current!())).await
+        self.load_column(concat!("select s.ledger_id, s.summary from summaries s", only_current!()))
+            .await
     }
 
     /// Returns the blobs of each ledger that has a current summary.
     pub async fn load_blobs(&self) -> Result<HashMap<LedgerId, BTreeSet<BodyId>>, StoreError> {
-        self.load_column(concat!("select s.ledger_id, s.blobs from summaries s", only_current!())).await
+        self.load_column(concat!("select s.ledger_id, s.blobs from summaries s", only_current!()))
+            .await
     }
 
     /// Omits the items of ledgers without a current summary.
-    pub async fn find_previews(&self, items: &[(LedgerId, AnyId)]) -> Result<HashMap<(LedgerId, AnyId), Chip>, StoreError> {
+    pub async fn find_previews(
+        &self,
+        items: &[(LedgerId, AnyId)],
+    ) -> Result<HashMap<(LedgerId, AnyId), Chip>, StoreError> {
         // A subquery per item, because neither planner knows that the array is short.
         let text = with_array!(
             self.database,
@@ -119,13 +124,19 @@ impl SummaryStore {
         Ok(chips.map(|(ledger, chip)| ((ledger, chip.id), chip)).collect())
     }
 
-    async fn load_column<T: DeserializeOwned>(&self, text: &'static str) -> Result<HashMap<LedgerId, T>, StoreError> {
+    async fn load_column<T: DeserializeOwned>(
+        &self,
+        text: &'static str,
+    ) -> Result<HashMap<LedgerId, T>, StoreError> {
         let rows = sql("read summaries", text).bind(&self.build).fetch_all(&self.database).await?;
         Ok(decode_rows(rows).collect())
     }
 }
 
 /// Skips unreadable values, which the caller then computes from the events.
-fn decode_rows<T: DeserializeOwned>(rows: Vec<(String, String)>) -> impl Iterator<Item = (LedgerId, T)> {
-    rows.into_iter().filter_map(|(id, json)| Some((LedgerId(id), serde_json::from_str(&json).ok()?)))
+fn decode_rows<T: DeserializeOwned>(
+    rows: Vec<(String, String)>,
+) -> impl Iterator<Item = (LedgerId, T)> {
+    rows.into_iter()
+        .filter_map(|(id, json)| Some((LedgerId(id), serde_json::from_str(&json).ok()?)))
 }

@@ -20,7 +20,7 @@ import { startServer } from "./support.mjs";
 const NOT_COPIED = {
   "rebuilt from events": ["docs", "summaries", "previews"],
   "copied as evidence": ["blobs", "blob_chunks"],
-  "specific to one database": ["_sqlx_migrations", "settings", "servers", "shared_values"],
+  "specific to one database": ["_sqlx_migrations", "settings", "pending_purges", "servers", "shared_values"],
 };
 const PLAYBOOK = new URL("../../analysis/playbooks/bad-deploy.toml", import.meta.url);
 

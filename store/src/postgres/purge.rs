@@ -11,7 +11,8 @@ const READER_WAIT: Duration = Duration::from_millis(250);
 const VACUUM_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Truncation would block writers.
-const VACUUM: &str = "vacuum (index_cleanup true, truncate false) events, docs, blobs, blob_chunks";
+const VACUUM: &str = "vacuum (index_cleanup true, truncate false) \
+    events, docs, blobs, blob_chunks, summaries, previews";
 
 /// Must not commit before the deletion that it refers to.
 pub(crate) fn schedule() -> Statement {

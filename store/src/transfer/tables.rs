@@ -2,7 +2,7 @@
 
 use super::schema::{ColumnType, Table};
 use super::{Progress, TransferError};
-use crate::sql::Database;
+use crate::sql::{Database, replace_nul};
 use crate::{Storage, StoreError};
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
@@ -165,5 +165,5 @@ impl Snapshot {
 
 /// Postgres cannot store NUL in text. Event bodies are bytes, so they stay exact.
 fn to_text_cell(text: Option<String>) -> Cell {
-    Cell::Text(text.map(|text| text.replace('\0', "\u{fffd}")))
+    Cell::Text(text.as_deref().map(replace_nul))
 }
