@@ -1,0 +1,3 @@
+-- A SQLite database has one server, which keeps this state in memory.
+
+select 1;
