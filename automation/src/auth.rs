@@ -1,6 +1,7 @@
 //! Bearer authentication and rate limits. Cookies are ignored, which rules out CSRF.
 
 use crate::problem::{Problem, ProblemCode};
+use crate::rate_limit::count_request;
 use api::error::ApiError;
 use api::records::{AgentRole, TokenScope};
 use axum::extract::{Request, State};
@@ -8,17 +9,15 @@ use axum::http::{HeaderMap, HeaderValue, header};
 use axum::middleware::Next;
 use axum::response::Response;
 use engine::{Caller, Engine};
-use governor::clock::Clock;
-use governor::{DefaultKeyedRateLimiter, Quota, RateLimiter};
 use sources::config::AutomationConfig;
+use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 
 pub(crate) struct Authenticator {
     engine: Engine,
-    /// Keyed by token ID.
-    limiter: DefaultKeyedRateLimiter<String>,
+    requests_per_minute: NonZeroU32,
     stopped: watch::Receiver<bool>,
 }
 
@@ -36,13 +35,13 @@ impl Authenticator {
         config: &AutomationConfig,
         stopped: watch::Receiver<bool>,
     ) -> Arc<Self> {
-        let limiter = RateLimiter::keyed(Quota::per_minute(config.requests_per_minute));
-        Arc::new(Self { engine, limiter, stopped })
+        Arc::new(Self { engine, requests_per_minute: config.requests_per_minute, stopped })
     }
 
-    fn check_rate(&self, caller: &Caller) -> Result<(), Problem> {
-        self.limiter.check_key(&caller.token.id).map_err(|denial| {
-            let secs = denial.wait_time_from(self.limiter.clock().now()).as_secs() + 1;
+    async fn check_rate(&self, caller: &Caller) -> Result<(), Problem> {
+        let counted = count_request(&self.engine, &caller.token.id, self.requests_per_minute).await;
+        counted.map_err(|wait| {
+            let secs = wait.as_secs() + 1;
             let hint = format!("Retry in {secs} s.");
             Problem::new(ProblemCode::RateLimited, "this token sent too many requests", hint)
                 .retry_after(secs)
@@ -79,7 +78,7 @@ pub(crate) async fn authenticate(
 ) -> Result<Response, Problem> {
     let secret = find_bearer_token(request.headers()).ok_or(ApiError::SignIn)?.to_owned();
     let caller = authenticator.engine.authenticate_token(&secret).await?;
-    authenticator.check_rate(&caller)?;
+    authenticator.check_rate(&caller).await?;
     request.extensions_mut().insert(Client {
         caller,
         secret,

@@ -12,6 +12,7 @@ mod operation;
 mod operations;
 mod paging;
 mod problem;
+mod rate_limit;
 mod rest;
 mod schema;
 mod shorten;

@@ -16,6 +16,8 @@ use tokio::sync::watch;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const TIMEOUT: Duration = Duration::from_secs(10);
 const RETRY_DELAYS_SECS: [u64; 3] = [1, 5, 30];
+/// Outlasts a database failover, but not a damaged incident.
+const STORE_ATTEMPTS: u32 = 300;
 const MAX_REASON_CHARS: usize = 500;
 
 /// Follows the ledgers in the background, so a slow receiver never delays a write.
@@ -27,7 +29,7 @@ pub struct Notifier {
 }
 
 impl Notifier {
-    /// Only changes made after this call are posted.
+    /// Of several servers, one posts at a time.
     pub async fn new(engine: Engine, url: Secret) -> Result<Self, ApiError> {
         let client = Client::builder().no_proxy().redirect(Policy::none()).timeout(TIMEOUT);
         let client = client.build().map_err(engine::failed)?;
@@ -41,18 +43,28 @@ impl Notifier {
             is_running = tokio::time::timeout(POLL_INTERVAL, stopped.changed()).await.is_err();
             // The engine logs a failure, and the next poll reads the same events.
             for change in self.feed.poll().await.unwrap_or_default() {
-                if let Err(error) = self.post(&change).await {
-                    tracing::warn!(error = %error.without_url(), "could not post to the webhook");
+                if describe(&change.event).is_some() {
+                    self.deliver(&change).await;
                 }
             }
         }
     }
 
+    /// A crash between the two steps makes another server post the change again.
+    async fn deliver(&self, change: &Change) {
+        if let Err(error) = self.post(change).await {
+            tracing::warn!(error = %error.without_url(), "could not post to the webhook");
+        }
+        wait_for_store(|| self.feed.acknowledge(change)).await;
+    }
+
     async fn format_message(&self, change: &Change) -> Option<String> {
         let (mut news, reason) = describe(&change.event)?;
-        let slug = self.feed.find_slug(&change.ledger).await.ok()?;
-        let state =
-            self.engine.state(&change.ledger).await.ok().filter(|state| !state.is_private())?;
+        let slug = wait_for_store(|| self.feed.find_slug(&change.ledger)).await?;
+        let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
+        if state.is_private() {
+            return None;
+        }
         if let Event::ClaimRetracted { claim, .. } = &change.event
             && let Some(preview) = chip(&state, *claim)
         {
@@ -82,6 +94,19 @@ impl Notifier {
             }
         }
     }
+}
+
+async fn wait_for_store<T, F>(attempt: impl Fn() -> F) -> Option<T>
+where
+    F: Future<Output = Result<T, ApiError>>,
+{
+    for _ in 0..STORE_ATTEMPTS {
+        if let Ok(value) = attempt().await {
+            return Some(value);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    None
 }
 
 /// Returns the news and the reason given for it, if the event is worth a notification.

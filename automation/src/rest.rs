@@ -31,10 +31,7 @@ pub(crate) fn routes() -> Router {
         .route("/api/v1/webhooks/alertmanager", post(alertmanager::receive_alerts))
         .nest(INCIDENT_PATH, files::routes())
         .method_not_allowed_fallback(refuse_method)
-        .route_layer(middleware::from_fn_with_state(
-            idempotency::RecentKeys::new(),
-            idempotency::assign_command_id,
-        ))
+        .route_layer(middleware::from_fn(idempotency::assign_command_id))
         .route_layer(DefaultBodyLimit::max(crate::MAX_REQUEST_BYTES))
 }
 

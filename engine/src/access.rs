@@ -149,7 +149,7 @@ impl Engine {
 }
 
 /// The members, plus those who appear in the incident without having joined it.
-fn participants(state: &State) -> BTreeSet<&ActorId> {
+pub(super) fn participants(state: &State) -> BTreeSet<&ActorId> {
     let coordinator = state.incident.iter().map(|incident| &incident.coordinator);
     let owners = state.streams.iter().filter_map(|stream| stream.owner.as_ref());
     let uploaders = state.evidence.values().map(|evidence| &evidence.recorded.by);

@@ -18,6 +18,7 @@ mod token;
 pub use error::AuthError;
 pub(crate) use policy::shares_group;
 pub use sso::{ProviderUser, SsoRefusal};
+pub(crate) use token::sha256_of;
 
 use backoff::Backoff;
 use evidence::time::Micros;
@@ -47,7 +48,7 @@ pub struct Auth {
     pub(crate) people: People,
     passwords: Passwords,
     config: Arc<SignInConfig>,
-    backoff: Arc<Backoff>,
+    backoff: Backoff,
 }
 
 /// An account to create.
@@ -116,7 +117,7 @@ impl Auth {
             people,
             passwords: Passwords::default(),
             config: Arc::default(),
-            backoff: Arc::default(),
+            backoff: Backoff::default(),
         }
     }
 
@@ -168,7 +169,7 @@ impl Auth {
         now: Micros,
     ) -> Result<SignIn, AuthError> {
         let name = name.trim();
-        tokio::time::sleep(self.backoff.attempt(name, now)).await;
+        tokio::time::sleep(self.backoff.attempt(name, now).await?).await;
         let person = self.people.find_person_by_name(name).await?;
         // An unknown name takes as long as a wrong password, so timing does not reveal which names
         // exist.
@@ -188,7 +189,7 @@ impl Auth {
             self.end_session(&cookie).await?;
             return Ok(SignIn::No);
         }
-        self.backoff.reset(name);
+        self.backoff.reset(name).await?;
         Ok(SignIn::Yes { cookie })
     }
 

@@ -7,20 +7,34 @@ use ledger::apply::Content;
 use ledger::event::Event;
 use ledger::id::{LedgerId, Slug};
 use ledger::state::State;
-use std::collections::HashMap;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
-use store::LedgerKind;
+use store::coordination::{Lease, Retention, ServerId};
+use store::{LedgerKind, LedgerRow};
 
 /// Events per incident and poll.
 const BATCH_SIZE: u32 = 2_000;
+/// Older changes are skipped at startup, in case nobody followed the feed for a while.
+const MAX_BACKLOG_SECS: i64 = 3_600;
+const FEED: &str = "changes";
 
-/// The events that all incidents record from now on. For the server's own use: it checks no access.
+/// The events that all incidents record. One server at a time receives them, and its successor
+/// continues after the last acknowledged one. For the server's own use: it checks no access.
 pub struct ChangeFeed {
     engine: Engine,
     started: Micros,
+    lease: Option<Lease>,
     /// The last sequence number read from each ledger.
-    positions: HashMap<LedgerId, u64>,
+    positions: BTreeMap<LedgerId, u64>,
+}
+
+/// Where the first server began to follow the feed.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+struct Origin {
+    started: Micros,
+    positions: BTreeMap<LedgerId, u64>,
 }
 
 pub struct Change {
@@ -50,10 +64,17 @@ impl Engine {
     }
 
     pub async fn follow_changes(&self) -> Result<ChangeFeed, ApiError> {
-        let started = self.clock.now();
+        let now = self.clock.now();
         let ledgers = self.store.list_ledgers().await.map_err(failed)?;
         let positions = ledgers.into_iter().map(|row| (row.ledger, row.last_seq)).collect();
-        Ok(ChangeFeed { engine: self.clone(), started, positions })
+        let own = Origin { started: now, positions };
+        let agree = |origin: &mut Option<Origin>, _: &[ServerId]| {
+            origin.get_or_insert_with(|| own.clone()).clone()
+        };
+        let Origin { started, positions } =
+            self.coordination().update(FEED, Retention::Durable, agree).await.map_err(failed)?;
+        let started = started.max(now.plus_secs(-MAX_BACKLOG_SECS));
+        Ok(ChangeFeed { engine: self.clone(), started, lease: None, positions })
     }
 }
 
@@ -67,25 +88,66 @@ impl ChangeFeed {
             .ok_or(ApiError::Missing)
     }
 
-    /// Reads the events since the last successful poll, except the history of imported incidents.
+    /// Reads the events since the last poll, except the history of imported incidents. Empty while
+    /// another server receives them.
     pub async fn poll(&mut self) -> Result<Vec<Change>, ApiError> {
         let mut changes = Vec::new();
-        let mut reached = HashMap::new();
+        if !self.take_lease().await? {
+            return Ok(changes);
+        }
+        let mut reached = Vec::new();
         for row in self.engine.store.list_ledgers().await.map_err(failed)? {
             let after = self.positions.get(&row.ledger).copied().unwrap_or(0);
-            if row.kind != LedgerKind::Incident || row.last_seq <= after {
-                continue;
-            }
-            for entry in self.engine.read_without_ratings(&row.ledger, after, BATCH_SIZE).await? {
-                reached.insert(row.ledger.clone(), entry.seq);
-                if let Content::Event(event) = entry.event
-                    && entry.wall >= self.started
-                {
-                    changes.push(Change { ledger: row.ledger.clone(), seq: entry.seq, event });
-                }
+            if row.kind == LedgerKind::Incident && row.last_seq > after {
+                let seq = self.read_changes(&row, after, &mut changes).await?;
+                reached.push((row.ledger, seq));
             }
         }
         self.positions.extend(reached);
         Ok(changes)
     }
+
+    /// Keeps other servers from receiving this change and the incident's earlier ones.
+    pub async fn acknowledge(&self, change: &Change) -> Result<(), ApiError> {
+        let advance = |seq: &mut u64, _: &[ServerId]| *seq = change.seq.max(*seq);
+        let key = to_key(&change.ledger);
+        self.engine.coordination().update(&key, Retention::Durable, advance).await.map_err(failed)
+    }
+
+    async fn take_lease(&mut self) -> Result<bool, ApiError> {
+        if let Some(lease) = &self.lease {
+            return lease.renew().await.map_err(failed);
+        }
+        self.lease = self.engine.coordination().try_lock(FEED).await.map_err(failed)?;
+        Ok(self.lease.is_some())
+    }
+
+    /// Returns the sequence number that it reached.
+    async fn read_changes(
+        &self,
+        row: &LedgerRow,
+        after: u64,
+        changes: &mut Vec<Change>,
+    ) -> Result<u64, ApiError> {
+        let Self { engine, started, .. } = self;
+        let ledger = &row.ledger;
+        if engine.store.head(ledger).await.map_err(failed)?.at < *started {
+            return Ok(row.last_seq);
+        }
+        let acknowledged: u64 = engine.coordination().get(&to_key(ledger)).await.map_err(failed)?;
+        let mut seq = after.max(acknowledged);
+        for entry in engine.read_without_ratings(ledger, seq, BATCH_SIZE).await? {
+            seq = entry.seq;
+            if let Content::Event(event) = entry.event
+                && entry.wall >= *started
+            {
+                changes.push(Change { ledger: ledger.clone(), seq, event });
+            }
+        }
+        Ok(seq)
+    }
+}
+
+fn to_key(ledger: &LedgerId) -> String {
+    format!("{FEED}/{ledger}")
 }

@@ -104,8 +104,7 @@ impl Engine {
         command_id: &CommandId,
         form: &TimelineImportForm,
     ) -> Result<CommandResult, ApiError> {
-        let incident = self.load_incident(ledger).await?;
-        let state = incident.lock().await.state.clone();
+        let state = self.state(ledger).await?;
         // Authorize first, because errors below reveal the evidence's content.
         may(&state, actor, Act::Write(&Command::AddMoments { moments: Vec::new() }))?;
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
@@ -159,7 +158,8 @@ impl Engine {
             return Err(invalid("no entries are selected", "Select the entries to import."));
         }
         // Serialize imports and reload the state, to see entries that others just added.
-        let _import_guard = incident.import_lock.lock().await;
+        let _lock =
+            self.coordination().lock(&format!("import/{ledger}")).await.map_err(crate::failed)?;
         let state = self.state(ledger).await?;
         let is_wanted = |entry: &&Entry| form.all || chosen.contains(&entry.index);
         let (existing, messages) =

@@ -17,8 +17,9 @@ use ledger::state::State;
 use store::{Appended, LedgerKind};
 use uuid::Uuid;
 
-/// Limit on attempts when a concurrent writer causes a conflict.
-const MAX_ATTEMPTS: u32 = 5;
+/// Limit on attempts when a concurrent writer causes a conflict. Busy servers take turns by
+/// chance, so one can lose many times in a row.
+pub(super) const MAX_ATTEMPTS: u32 = 200;
 
 /// The result of an accepted command.
 #[derive(Clone, Debug)]
@@ -210,7 +211,7 @@ impl Engine {
                 if events.iter().any(|event| matches!(event, Event::SourceModeSet { .. })) {
                     self.sources.refresh_modes().await;
                 }
-                self.0.watches.sync(&incident.ledger, &folded.state);
+                self.update_background_work(&incident.ledger, folded);
                 self.audit_events(actor, &incident.ledger, events).await;
                 Ok(true)
             }

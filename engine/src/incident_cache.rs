@@ -4,15 +4,18 @@
 //! other processes are seen.
 
 use super::{Engine, failed};
+use crate::runs::PendingRuns;
+use crate::subscription::SharedReads;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::apply::{Entry, apply};
+use ledger::apply::{Content, Entry, apply};
+use ledger::event::Event;
 use ledger::id::{ActorId, LedgerId};
 use ledger::ratings::{Ratings, without_rating};
 use ledger::record::{Record, decode};
-use ledger::state::State;
+use ledger::state::{EvidenceKind, Progress, State};
 use std::collections::{HashMap, VecDeque};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Mutex as AsyncMutex, watch};
 
 /// Limit on the total event size of cached incidents. The least recently used are evicted first.
@@ -28,6 +31,22 @@ pub(super) struct IncidentCache {
     incidents: Mutex<HashMap<LedgerId, CacheEntry>>,
 }
 
+impl IncidentCache {
+    pub fn find(&self, ledger: &LedgerId) -> Option<Arc<CachedIncident>> {
+        self.lock().get(ledger).map(|entry| entry.incident.clone())
+    }
+
+    pub fn list_active(&self) -> Vec<LedgerId> {
+        let incidents = self.lock();
+        let active = incidents.iter().filter(|(_, entry)| entry.incident.is_active());
+        active.map(|(ledger, _)| ledger.clone()).collect()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, CacheEntry>> {
+        self.incidents.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
 struct CacheEntry {
     incident: Arc<CachedIncident>,
     last_used: u64,
@@ -38,8 +57,7 @@ pub struct CachedIncident {
     pub ledger: LedgerId,
     /// Held while a command is decided and appended, so this process has one writer per incident.
     folded: AsyncMutex<FoldedState>,
-    /// Held during a timeline import, so that concurrent imports create no duplicates.
-    pub(super) import_lock: AsyncMutex<()>,
+    pub(super) shared_reads: SharedReads,
     tail: Tail,
     /// The total size of the applied events, used as the cache weight.
     bytes: std::sync::atomic::AtomicUsize,
@@ -53,6 +71,7 @@ pub(super) struct FoldedState {
     pub ratings: Arc<Ratings>,
     /// The time of each author's last event.
     pub last_writes: HashMap<ActorId, Micros>,
+    pub pending_runs: PendingRuns,
     /// The hash of the last record.
     pub hash: [u8; 32],
 }
@@ -71,6 +90,10 @@ impl Tail {
     /// Subscribes to the latest sequence number.
     pub fn watch(&self) -> watch::Receiver<u64> {
         self.last.subscribe()
+    }
+
+    pub(super) fn last_seq(&self) -> u64 {
+        *self.last.borrow()
     }
 
     /// The number of live subscribers.
@@ -106,11 +129,18 @@ impl CachedIncident {
         &self.tail
     }
 
-    /// Clears the cached state and buffered events after a redaction.
-    pub(super) fn invalidate(&self, folded: &mut FoldedState) {
+    /// Whether it has subscribers or pending queries, or is being updated.
+    fn is_active(&self) -> bool {
+        self.tail.readers() > 0
+            || !self.folded.try_lock().is_ok_and(|folded| folded.pending_runs.is_empty())
+    }
+
+    /// Replaces the cached state and buffered events after a redaction.
+    pub(super) fn rebuild(&self, folded: &mut FoldedState, records: &[Record]) {
         *folded = FoldedState::default();
         self.tail.lines.lock().unwrap_or_else(PoisonError::into_inner).clear();
         self.bytes.store(0, std::sync::atomic::Ordering::Relaxed);
+        self.advance(folded, records);
     }
 
     pub(super) async fn lock(&self) -> tokio::sync::MutexGuard<'_, FoldedState> {
@@ -129,8 +159,15 @@ impl CachedIncident {
             apply(state, &entry);
             ratings.add(&entry);
             folded.last_writes.insert(record.actor.clone(), record.at);
+            if let Content::Event(Event::QueryAsked { evidence, .. }) = &entry.event {
+                folded.pending_runs.insert(*evidence, record.command.clone());
+            }
             self.tail.push(entry);
         }
+        folded.pending_runs.retain(|evidence, _| {
+            let kind = state.evidence.get(evidence).map(|found| &found.what);
+            matches!(kind, Some(EvidenceKind::Run(run)) if run.progress == Progress::Pending)
+        });
         folded.hash = last.hash;
         self.bytes.fetch_add(bytes, std::sync::atomic::Ordering::Relaxed);
         self.tail.last.send_replace(last.seq);
@@ -143,12 +180,10 @@ impl Engine {
         let (incident, fresh) = self.get_or_insert_incident(ledger);
         let mut folded = incident.lock().await;
         self.catch_up(&incident, &mut folded).await?;
-        let state = folded.state.clone();
-        drop(folded);
-        self.0.watches.sync(ledger, &state);
-        if fresh && self.0.is_server {
-            self.end_orphans(ledger, &state);
+        if fresh {
+            self.end_orphans(ledger, &folded.pending_runs);
         }
+        drop(folded);
         self.evict_idle_incidents(ledger);
         Ok(incident)
     }
@@ -215,15 +250,25 @@ impl Engine {
                 .read_after(&incident.ledger, folded.state.seq, PAGE_SIZE)
                 .await
                 .map_err(failed)?;
+            if self.apply_redactions(incident, folded, &records).await? {
+                continue;
+            }
             incident.advance(folded, &records);
             if records.len() < PAGE_SIZE as usize {
+                self.update_background_work(&incident.ledger, folded);
                 return Ok(());
             }
         }
     }
 
+    /// Schedules the incident's watch, and aborts the queries that any server has cancelled.
+    pub(super) fn update_background_work(&self, ledger: &LedgerId, folded: &FoldedState) {
+        self.0.watches.sync(ledger, &folded.state);
+        self.0.runs.abort_ended(ledger, &folded.pending_runs);
+    }
+
     fn get_or_insert_incident(&self, ledger: &LedgerId) -> (Arc<CachedIncident>, bool) {
-        let mut incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut incidents = self.0.cache.lock();
         let last_used = incidents.values().map(|entry| entry.last_used).max().unwrap_or(0) + 1;
         if let Some(entry) = incidents.get_mut(ledger) {
             entry.last_used = last_used;
@@ -232,7 +277,7 @@ impl Engine {
         let incident = Arc::new(CachedIncident {
             ledger: ledger.clone(),
             folded: AsyncMutex::default(),
-            import_lock: AsyncMutex::default(),
+            shared_reads: SharedReads::default(),
             tail: Tail::new(),
             bytes: 0.into(),
         });
@@ -240,16 +285,15 @@ impl Engine {
         (incident, true)
     }
 
-    /// Evicts the least recently used incidents above the limit, except those in use or with
-    /// subscribers.
+    /// Evicts the least recently used incidents above the limit, except those in use.
     fn evict_idle_incidents(&self, just_used: &LedgerId) {
-        let mut incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut incidents = self.0.cache.lock();
         let size =
             |entry: &CacheEntry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed);
         while incidents.values().map(size).sum::<usize>() > CACHE_BYTES {
             let idle = incidents.iter().filter(|(id, entry)| {
                 *id != just_used
-                    && entry.incident.tail.readers() == 0
+                    && !entry.incident.is_active()
                     && Arc::strong_count(&entry.incident) == 1
             });
             let Some(oldest) =
@@ -263,7 +307,7 @@ impl Engine {
 
     /// Returns the number of live subscribers and the cache size in bytes.
     pub fn cache_metrics(&self) -> (usize, usize) {
-        let incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+        let incidents = self.0.cache.lock();
         let readers = incidents.values().map(|entry| entry.incident.tail.readers()).sum();
         (
             readers,
@@ -272,22 +316,5 @@ impl Engine {
                 .map(|entry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed))
                 .sum(),
         )
-    }
-
-    /// Picks up other processes' writes to incidents that have subscribers.
-    pub async fn refresh_live_incidents(&self) {
-        let live: Vec<LedgerId> = {
-            let incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
-            incidents
-                .iter()
-                .filter(|(_, entry)| entry.incident.tail.readers() > 0)
-                .map(|(id, _)| id.clone())
-                .collect()
-        };
-        for ledger in live {
-            if let Err(error) = self.load_incident(&ledger).await {
-                tracing::warn!(%ledger, %error, "could not look for new events");
-            }
-        }
     }
 }

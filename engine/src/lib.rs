@@ -19,6 +19,7 @@ mod clusters;
 mod compat;
 mod completion;
 mod consumer_groups;
+mod coordination;
 pub mod csv;
 mod downloads;
 pub mod drawing;
@@ -86,6 +87,7 @@ use sources::clock::Clock;
 use std::sync::{Arc, OnceLock};
 use store::Ledgers;
 use store::blobs::BlobStore;
+use store::coordination::{Coordination, Lease};
 
 #[doc(hidden)]
 pub use crate::compat::root::*;
@@ -113,13 +115,16 @@ pub struct Parts {
 
 struct Inner {
     parts: Parts,
-    /// Whether no other process runs queries on this data folder.
+    coordination: Coordination,
+    /// The command line cannot tell whether a server is running a pending query.
     is_server: bool,
     cache: incident_cache::IncidentCache,
     purge: redact::PurgeStatus,
+    redactions: redact::AppliedRedactions,
     runs: runs::Runs,
     watches: watch::Watches,
-    setup_link: setup::SetupLink,
+    /// Keeps this server's setup link valid.
+    setup_link: tokio::sync::Mutex<Option<Lease>>,
     renderer: ChartRenderer,
     demo_users: OnceLock<Vec<DemoPerson>>,
     max_file_mib: OnceLock<u32>,
@@ -144,24 +149,26 @@ impl std::ops::Deref for Engine {
 impl Engine {
     /// Performs no I/O: incidents are loaded on first use.
     pub fn new(parts: Parts) -> Self {
-        Self::from_parts(parts, true)
+        Self::from_parts(parts, Coordination::local(), true)
     }
 
     /// Creates an engine that can work beside a running server: it leaves pending queries alone.
     pub fn for_command_line(parts: Parts) -> Self {
-        Self::from_parts(parts, false)
+        Self::from_parts(parts, Coordination::local(), false)
     }
 
-    fn from_parts(parts: Parts, is_server: bool) -> Self {
+    fn from_parts(parts: Parts, coordination: Coordination, is_server: bool) -> Self {
         parts.sources.follow_restrictions(&parts.store);
         let inner = Arc::new(Inner {
             parts,
+            coordination,
             is_server,
             cache: incident_cache::IncidentCache::default(),
             purge: redact::PurgeStatus::default(),
+            redactions: redact::AppliedRedactions::default(),
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
-            setup_link: setup::SetupLink::default(),
+            setup_link: Default::default(),
             renderer: ChartRenderer::default(),
             demo_users: OnceLock::new(),
             max_file_mib: OnceLock::new(),

@@ -15,6 +15,7 @@ use serde::Serialize;
 use std::hash::Hash;
 use std::io::{self, Cursor, Read, Write};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use store::blobs::BlobStore;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio_util::io::{StreamReader, SyncIoBridge};
@@ -116,23 +117,28 @@ struct Key<P> {
     /// Only a redaction changes answered evidence. Counting them also retires a value whose parse
     /// overlapped with one.
     redactions: usize,
+    /// Does the same for past states, whose count of redactions never changes.
+    generation: u64,
     parameters: P,
 }
 
 /// Values of type `V` derived from the body of a piece of evidence and from parameters `P`.
-pub(super) struct ParseCache<P, V>(Cache<Key<P>, V>);
+pub(super) struct ParseCache<P, V> {
+    values: Cache<Key<P>, V>,
+    /// How often the cache has been cleared.
+    generation: AtomicU64,
+}
 
 impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Serialize + Send + Sync + 'static>
     ParseCache<P, V>
 {
     pub fn new() -> Self {
-        Self(
-            Cache::builder()
-                .max_capacity(CACHE_BYTES)
-                .eviction_policy(EvictionPolicy::lru())
-                .weigher(|_: &Key<P>, value: &V| weigh(value))
-                .build(),
-        )
+        let values = Cache::builder()
+            .max_capacity(CACHE_BYTES)
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(|_: &Key<P>, value: &V| weigh(value))
+            .build();
+        Self { values, generation: AtomicU64::new(0) }
     }
 
     /// Concurrent callers share one run of `parse`. Errors are not cached.
@@ -148,12 +154,14 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Serialize + Send + Sync + 
             ledger: ledger.clone(),
             evidence,
             redactions: state.redactions.len(),
+            generation: self.generation.load(Ordering::SeqCst),
             parameters,
         };
-        self.0.try_get_with(key, Box::pin(parse)).await.map_err(Arc::unwrap_or_clone)
+        self.values.try_get_with(key, Box::pin(parse)).await.map_err(Arc::unwrap_or_clone)
     }
 
     pub fn clear(&self) {
-        self.0.invalidate_all();
+        self.generation.fetch_add(1, Ordering::SeqCst);
+        self.values.invalidate_all();
     }
 }

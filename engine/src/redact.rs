@@ -4,14 +4,17 @@
 //! the actor and reason are recorded. A body that could not be deleted is removed by the next
 //! sweep.
 
+mod caches;
 mod purge;
 mod slug;
 
+pub(super) use caches::AppliedRedactions;
 pub(super) use purge::PurgeStatus;
 
-use super::execute::{check_command_id, too_large, write_conflict};
+use super::execute::{MAX_ATTEMPTS, check_command_id, too_large, write_conflict};
 use super::refusal::refuse;
 use super::{Engine, failed, raw_of};
+use crate::incident_cache::FoldedState;
 use crate::parsing::scan_body;
 use analysis::input::Decoder;
 use api::error::ApiError;
@@ -29,7 +32,6 @@ use std::collections::HashSet;
 use std::io::{self, Read};
 use std::sync::LazyLock;
 use store::Appended;
-use store::bundle::read_all;
 use store::chunks::read_chunk;
 
 const REDACTION_FAILED: &str = "could not redact";
@@ -39,12 +41,18 @@ const MAX_TEXT_CHARS: usize = 4_000;
 const MAX_REASON_CHARS: usize = 2_000;
 /// A JSON response can contain a JSON message, which can contain JSON again.
 const MAX_ESCAPE_DEPTH: usize = 3;
+const PAGE_SIZE: u32 = 1_000;
 
+#[derive(Default)]
 struct RedactionPlan {
     /// The rewritten events.
     records: Vec<Record>,
     /// Evidence whose entire body is deleted.
     evidence: Vec<(EvidenceId, BodyId)>,
+    scanned_bodies: HashSet<BodyId>,
+    scanned_seq: u64,
+    /// The number of earlier redactions that `records` reflects.
+    redactions: usize,
 }
 
 impl Engine {
@@ -58,9 +66,10 @@ impl Engine {
         let state = self.state(ledger).await?;
         may(&state, actor, Act::Redact)?;
         check_form(form)?;
-        let evidence =
-            self.find_affected_evidence(ledger, &state, form, &mut HashSet::new()).await?;
-        Ok(summarize(&self.plan_redaction(ledger, evidence, form).await?))
+        let mut plan = RedactionPlan::default();
+        self.extend_plan(&mut plan, ledger, &state, form).await?;
+        check_not_empty(&plan)?;
+        Ok(summarize(&plan))
     }
 
     /// Redacts text from all events, and deletes the bodies that contain it or that the form names.
@@ -72,120 +81,91 @@ impl Engine {
         form: &RedactForm,
     ) -> Result<RedactionScope, ApiError> {
         check_command_id(command_id)?;
-        let why = form.why.trim();
-        if why.is_empty() || why.chars().count() > MAX_REASON_CHARS {
-            return Err(refuse(
-                REDACTION_FAILED,
-                "the reason is empty or too long",
-                "Give the reason in one sentence; it stays on record.",
-            ));
-        }
-        if !form.text.is_empty() && why.contains(&form.text) {
-            return Err(refuse(
-                REDACTION_FAILED,
-                "the reason repeats the text to redact",
-                "Describe the kind of content without quoting it.",
-            ));
-        }
+        check_reason(form)?;
         check_form(form)?;
         let state = self.state(ledger).await?;
         may(&state, actor, Act::Redact)?;
-        // Scanning is slow and the lock blocks writers, so scan first and check only new bodies
+        // Scanning is slow and the lock blocks writers, so scan first and check only what is new
         // under the lock.
-        let mut scanned = HashSet::new();
-        let mut evidence = self.find_affected_evidence(ledger, &state, form, &mut scanned).await?;
+        let mut plan = RedactionPlan::default();
+        self.extend_plan(&mut plan, ledger, &state, form).await?;
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
-        may(&folded.state, actor, Act::Redact)?;
-        if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
-            drop(folded);
-            return self.confirm_purged().await.map(|()| RedactionScope::default());
+        for _ in 0..MAX_ATTEMPTS {
+            may(&folded.state, actor, Act::Redact)?;
+            if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
+                drop(folded);
+                return self.confirm_purged().await.map(|()| RedactionScope::default());
+            }
+            self.extend_plan(&mut plan, ledger, &folded.state, form).await?;
+            check_not_empty(&plan)?;
+            let event = to_event(&plan, form);
+            let record = self.seal_redaction(actor, ledger, command_id, &folded, &event)?;
+            // First, so that a redaction interrupted between the two steps can be repeated.
+            self.redact_slug(ledger, &form.text).await?;
+            let (expected, records) = (folded.state.seq, std::slice::from_ref(&record));
+            let appended = self.store.redact(ledger, expected, command_id, records, &plan.records);
+            if appended.await.map_err(failed)? == Appended::Written {
+                // Catching up does this too, but only if the store can still be read.
+                self.erase_copies(&record).await;
+                let caught_up = self.catch_up(&incident, &mut folded).await;
+                drop(folded);
+                self.audit_events(&actor.id, ledger, &[event]).await;
+                self.confirm_purged().await.and(caught_up)?;
+                return Ok(summarize(&plan));
+            }
+            self.catch_up(&incident, &mut folded).await?;
         }
-        evidence.retain(|(_, body)| !is_redacted(&folded.state, body));
-        evidence
-            .extend(self.find_affected_evidence(ledger, &folded.state, form, &mut scanned).await?);
-        let plan = self.plan_redaction(ledger, evidence, form).await?;
-        let event = Event::TextRedacted {
-            rewritten: plan
-                .records
-                .iter()
-                .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
-                .collect(),
-            bodies: plan.evidence.iter().map(|(_, body)| body.clone()).collect(),
-            why: why.to_owned(),
-        };
-        let expected = folded.state.seq;
+        Err(write_conflict().into())
+    }
+
+    fn seal_redaction(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        folded: &FoldedState,
+        event: &Event,
+    ) -> Result<Record, ApiError> {
         let envelope = Envelope {
             prev_hash: folded.hash,
             ledger: ledger.clone(),
-            seq: expected + 1,
+            seq: folded.state.seq + 1,
             at: folded.state.at.max(self.clock.now()),
             wall: self.clock.now(),
             actor: actor.id.clone(),
             command: command_id.clone(),
         };
-        let record = seal(envelope, &event, crate::ids::nonce().map_err(failed)?)
-            .map_err(|error| too_large(&error))?;
-        // First, so that a redaction interrupted between the two steps can be repeated.
-        self.redact_slug(ledger, &form.text).await?;
-        if self
-            .store
-            .redact(ledger, expected, command_id, &[record], &plan.records)
-            .await
-            .map_err(failed)?
-            != Appended::Written
-        {
-            return Err(write_conflict().into());
-        }
-        // The cached state, buffered events and charts still contain the text.
-        incident.invalidate(&mut folded);
-        self.0.renderer.clear_cache();
-        for (evidence, body) in &plan.evidence {
-            if let Err(error) = self.bodies.remove(ledger, body).await {
-                tracing::error!(%ledger, %evidence, %error, "a body could not be removed; the next start tries again");
-            }
-        }
-        // Clear these after deleting the bodies, or a concurrent request could refill them.
-        self.0.leadership.clear();
-        self.0.analyses.clear();
-        self.0.results.clear();
-        self.0.checks.clear();
-        self.0.charts.clear();
-        self.0.cards.clear();
-        self.0.summaries.invalidate(ledger);
-        let caught_up = self.catch_up(&incident, &mut folded).await;
-        drop(folded);
-        self.audit_events(&actor.id, ledger, &[event]).await;
-        self.confirm_purged().await.and(caught_up)?;
-        Ok(summarize(&plan))
+        let nonce = crate::ids::nonce().map_err(failed)?;
+        seal(envelope, event, nonce).map_err(|error| too_large(&error))
     }
 
-    async fn plan_redaction(
+    /// Scans the bodies and events of `state` that the plan does not cover yet.
+    async fn extend_plan(
         &self,
+        plan: &mut RedactionPlan,
         ledger: &LedgerId,
-        evidence: Vec<(EvidenceId, BodyId)>,
+        state: &State,
         form: &RedactForm,
-    ) -> Result<RedactionPlan, ApiError> {
-        let mut records = Vec::new();
-        for record in read_all(self.store.as_ref(), ledger).await.map_err(failed)? {
-            let rewritten = redact(&record, &form.text).map_err(|error| {
-                refuse(
-                    REDACTION_FAILED,
-                    error.to_string(),
-                    "Enter a longer text that is not an id or the name of a stream or source.",
-                )
-            })?;
-            records.extend(rewritten);
+    ) -> Result<(), ApiError> {
+        if plan.redactions != state.redactions.len() {
+            // Writing the earlier copies would restore the text of another redaction.
+            plan.records.clear();
+            plan.evidence.retain(|(_, body)| !is_redacted(state, body));
+            (plan.scanned_seq, plan.redactions) = (0, state.redactions.len());
         }
-        if records.is_empty() && evidence.is_empty() {
-            let why = "no event, query result or file of this incident contains it";
-            return Err(refuse(
-                REDACTION_FAILED,
-                why,
-                "Check the spelling: the search is exact, upper and lower case included.",
-            ));
+        let scanned = &mut plan.scanned_bodies;
+        let affected = self.find_affected_evidence(ledger, state, form, scanned).await?;
+        plan.evidence.extend(affected);
+        while plan.scanned_seq < state.seq {
+            let page = self.store.read_after(ledger, plan.scanned_seq, PAGE_SIZE);
+            let records = page.await.map_err(failed)?;
+            plan.scanned_seq = records.last().map_or(state.seq, |last| last.seq);
+            for record in &records {
+                plan.records.extend(rewrite(record, &form.text)?);
+            }
         }
-        Ok(RedactionPlan { records, evidence })
+        Ok(())
     }
 
     /// Finds the named evidence and all whose body contains the text. Skips bodies in `scanned`,
@@ -279,6 +259,51 @@ fn contains_unescaped(body: &str, text: &str) -> bool {
         body = Cow::Owned(plain);
     }
     body.contains(text)
+}
+
+fn rewrite(record: &Record, text: &str) -> Result<Option<Record>, ApiError> {
+    let hint = "Enter a longer text that is not an id or the name of a stream or source.";
+    redact(record, text).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
+}
+
+fn to_event(plan: &RedactionPlan, form: &RedactForm) -> Event {
+    Event::TextRedacted {
+        rewritten: (plan.records.iter())
+            .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
+            .collect(),
+        bodies: plan.evidence.iter().map(|(_, body)| body.clone()).collect(),
+        why: form.why.trim().to_owned(),
+    }
+}
+
+fn check_not_empty(plan: &RedactionPlan) -> Result<(), ApiError> {
+    if plan.records.is_empty() && plan.evidence.is_empty() {
+        return Err(refuse(
+            REDACTION_FAILED,
+            "no event, query result or file of this incident contains it",
+            "Check the spelling: the search is exact, upper and lower case included.",
+        ));
+    }
+    Ok(())
+}
+
+fn check_reason(form: &RedactForm) -> Result<(), ApiError> {
+    let why = form.why.trim();
+    if why.is_empty() || why.chars().count() > MAX_REASON_CHARS {
+        return Err(refuse(
+            REDACTION_FAILED,
+            "the reason is empty or too long",
+            "Give the reason in one sentence; it stays on record.",
+        ));
+    }
+    if !form.text.is_empty() && why.contains(&form.text) {
+        return Err(refuse(
+            REDACTION_FAILED,
+            "the reason repeats the text to redact",
+            "Describe the kind of content without quoting it.",
+        ));
+    }
+    Ok(())
 }
 
 fn check_form(form: &RedactForm) -> Result<(), ApiError> {

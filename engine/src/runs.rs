@@ -1,6 +1,10 @@
 //! Runs queries: resolves the form, records the query, queues it at its source and records the
 //! result.
 
+mod orphans;
+
+pub(super) use orphans::PendingRuns;
+
 use super::execute::Executed;
 use super::feeds::PendingImport;
 use super::refusal::refuse;
@@ -16,11 +20,12 @@ use ledger::event::QueryEnd;
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::state::State;
 use sources::{Admission, QueryOutcome, QueryRejection, QueryRequest, SourceCard};
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use store::coordination::Lease;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -51,6 +56,15 @@ struct OpenRun {
 impl Runs {
     fn open(&self) -> MutexGuard<'_, HashMap<(LedgerId, EvidenceId), OpenRun>> {
         self.open.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Aborts a ledger's runs that are no longer pending.
+    pub fn abort_ended(&self, ledger: &LedgerId, pending: &PendingRuns) {
+        for ((run_ledger, evidence), run) in self.open().iter() {
+            if run_ledger == ledger && !pending.contains_key(evidence) {
+                run.cancel.cancel();
+            }
+        }
     }
 
     /// Lists a source's finished but unsaved runs as queue entries.
@@ -158,6 +172,7 @@ impl Engine {
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let admission = self.admit_query(actor, &source)?;
+        let claim = self.claim_run(ledger, command_id).await?;
         let Executed { made, repeated } = self.execute(actor, ledger, command_id, &ask).await?;
         let created = made.ids.iter().find_map(|id| {
             if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None }
@@ -174,7 +189,7 @@ impl Engine {
                 stream,
                 who: actor.id.clone(),
             };
-            self.start(evidence, request, admission, then);
+            self.start(evidence, request, admission, claim, then);
         }
         Ok(RunStarted::InLine { evidence, query })
     }
@@ -196,7 +211,7 @@ impl Engine {
         .map_err(failed)
     }
 
-    /// Records a cancellation, and aborts the run if it belongs to this process.
+    /// Records a cancellation. The server that runs the query aborts it on seeing the event.
     pub async fn cancel(
         &self,
         actor: &Actor,
@@ -204,12 +219,7 @@ impl Engine {
         command_id: &CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
-        // Record first, so that a response that still arrives is marked as late.
-        self.execute(actor, ledger, command_id, &Command::CancelQuery { evidence }).await?;
-        if let Some(run) = self.0.runs.open().get(&(ledger.clone(), evidence)) {
-            run.cancel.cancel();
-        }
-        Ok(())
+        self.execute(actor, ledger, command_id, &Command::CancelQuery { evidence }).await.map(drop)
     }
 
     fn start(
@@ -217,6 +227,7 @@ impl Engine {
         evidence: EvidenceId,
         request: QueryRequest,
         admission: Admission,
+        claim: Lease,
         then: Option<PendingImport>,
     ) {
         let key = (request.ledger.clone(), evidence);
@@ -258,6 +269,7 @@ impl Engine {
             };
             drop(admission);
             engine.record_end(&key, &command).await;
+            drop(claim);
             engine.0.runs.open().remove(&key);
             if let Some(then) = then {
                 then.run(&engine, &key.0, evidence).await;
@@ -280,21 +292,6 @@ impl Engine {
         }
     }
 
-    /// Ends the runs that a previous process left pending.
-    pub(super) fn end_orphans(&self, ledger: &LedgerId, state: &State) {
-        let open = self.0.runs.open();
-        let pending = |evidence: &&Arc<Evidence>| matches!(&evidence.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
-        let keys =
-            state.evidence.values().filter(pending).map(|evidence| (ledger.clone(), evidence.id));
-        for key in keys.filter(|key| !open.contains_key(key)) {
-            let why = "the server stopped while it waited or ran; run it again".to_owned();
-            let command =
-                SystemCommand::EndQuery { evidence: key.1, how: QueryEnd::ServerStopped, why };
-            let engine = self.clone();
-            self.0.runs.tasks.spawn(async move { engine.record_end(&key, &command).await });
-        }
-    }
-
     /// The number of queued and running queries in this process.
     pub fn open_runs(&self) -> usize {
         self.0.runs.open().len()
@@ -306,7 +303,7 @@ impl Engine {
         if tokio::time::timeout(limit, self.0.runs.tasks.wait()).await.is_err() {
             tracing::warn!(
                 open = self.open_runs(),
-                "runs were left open; the next start ends them"
+                "runs were left open; another server or the next start ends them"
             );
         }
     }

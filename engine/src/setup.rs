@@ -6,23 +6,19 @@ use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
 use api::error::ApiError;
 use sha2::{Digest, Sha256};
-use tokio::sync::Mutex;
 
 const ACTION: &str = "create the administrator";
 
-/// The hash of the setup link's secret. It is kept in memory only, so a restart invalidates the link.
-#[derive(Default)]
-pub(crate) struct SetupLink(Mutex<Option<[u8; 32]>>);
-
 impl Engine {
     /// Returns the URL that creates the first administrator, or `None` if an account exists or
-    /// passwords are off.
+    /// passwords are off. It works on every server for as long as this one runs.
     pub async fn create_setup_link(&self) -> Result<Option<String>, AuthError> {
         if !self.auth.allows_passwords() || self.auth.has_accounts().await? {
             return Ok(None);
         }
         let secret = hex::encode(ids::nonce()?);
-        *self.0.setup_link.0.lock().await = Some(Sha256::digest(&secret).into());
+        let lease = self.coordination().hold(&name_lease(&secret)).await?;
+        *self.0.setup_link.lock().await = Some(lease);
         Ok(Some(format!("{}/setup/{secret}", self.public_url)))
     }
 
@@ -35,8 +31,8 @@ impl Engine {
     ) -> Result<String, ApiError> {
         self.require_passwords(ACTION)?;
         // Held until the account exists, so that concurrent requests cannot both succeed.
-        let expected = self.0.setup_link.0.lock().await;
-        if *expected != Some(Sha256::digest(secret).into())
+        let _lock = self.coordination().lock("setup").await.map_err(failed)?;
+        if !self.coordination().is_held(&name_lease(secret)).await.map_err(failed)?
             || self.auth.has_accounts().await.map_err(failed)?
         {
             return Err(refuse(
@@ -50,4 +46,8 @@ impl Engine {
         self.audit(Entry::account_created(&actor, &actor, true)).await;
         self.auth.session_for(&actor, self.clock.now()).await.map_err(failed)
     }
+}
+
+fn name_lease(secret: &str) -> String {
+    format!("setup/{}", hex::encode(Sha256::digest(secret)))
 }

@@ -1,16 +1,27 @@
 //! Live access to an incident. The session is verified again before every delivery.
 
+mod recent;
+
+use crate::access::participants;
+use crate::auth::sha256_of;
+use crate::backend::signed_in;
 use crate::{CachedIncident, Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::SourceCard;
 use ledger::actor::Names;
-use ledger::id::Slug;
+use ledger::id::{ActorId, Slug};
+use ledger::may::{Act, Audience, may};
+use recent::Recent;
+use std::collections::HashSet;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
 /// Events per read for a subscriber that is behind the in-memory buffer.
 const CATCH_UP_EVENTS: u32 = 500;
+/// How often the session is loaded again, which keeps it from expiring while a page is open.
+const SESSION_REFRESH: Duration = Duration::from_secs(60);
 
 /// Events as JSON, each with its sequence number.
 type EventBatch = Vec<(u64, Arc<str>)>;
@@ -18,13 +29,29 @@ type EventBatch = Vec<(u64, Arc<str>)>;
 pub struct Subscription {
     engine: Engine,
     session_token: Option<String>,
+    session: Session,
+    session_loaded: Instant,
     slug: Slug,
     incident: Arc<CachedIncident>,
 }
 
+/// Keeps the number of database queries independent of the number of subscribers.
+#[derive(Default)]
+pub(crate) struct SharedReads {
+    access: Recent<Access>,
+    names: Recent<Names>,
+}
+
+#[derive(PartialEq)]
+struct Access {
+    session_hashes: HashSet<Vec<u8>>,
+    slug: Slug,
+    audience: Audience,
+}
+
 /// Live information that is not part of the ledger.
 pub struct LiveStatus {
-    pub names: Names,
+    pub names: Arc<Names>,
     pub sources: Vec<SourceCard>,
     /// Set while redacted text may remain on disk.
     pub warning: Option<String>,
@@ -47,11 +74,13 @@ impl Engine {
         slug: &Slug,
     ) -> Result<Subscription, ApiError> {
         let session = self.authenticate(session_token).await?;
-        let (ledger, ..) = self.authorize_read(&session, slug).await?;
+        let (ledger, _) = self.authorize_incident(&session, slug).await?;
         let incident = self.load_incident(&ledger).await?;
         Ok(Subscription {
             engine: self.clone(),
             session_token: session_token.map(str::to_owned),
+            session,
+            session_loaded: Instant::now(),
             slug: slug.clone(),
             incident,
         })
@@ -72,17 +101,32 @@ impl Subscription {
             None => self.read_from_store(seq).await?,
         };
         // Checked after reading, so that nothing written after a revocation is delivered.
-        if !events.is_empty() {
-            self.check_access().await?;
+        if let Some((last, _)) = events.last() {
+            self.check_access(*last).await?;
         }
         Ok(events)
     }
 
-    pub async fn load_status(&self) -> Result<LiveStatus, SubscriptionEnd> {
-        let session = self.check_access().await?;
-        let (_, state, names) = self.engine.authorize_read(&session, &self.slug).await?;
-        let sources = self.engine.list_incident_sources(&self.incident.ledger, &self.slug, &state);
-        Ok(LiveStatus { names, sources, warning: self.engine.purge_warning(&session, &state) })
+    pub async fn load_status(&mut self) -> Result<LiveStatus, SubscriptionEnd> {
+        if self.session_loaded.elapsed() >= SESSION_REFRESH {
+            self.session = self.engine.reauthenticate(self.session_token.as_deref()).await?;
+            self.session_loaded = Instant::now();
+        }
+        let Self { engine, incident, session, slug, .. } = &*self;
+        let seq = incident.tail().last_seq();
+        self.check_access(seq).await?;
+        let read_names = async { engine.auth.names().await.map_err(failed) };
+        let mut names = incident.shared_reads.names.get(incident.tail(), seq, read_names).await?;
+        let state = incident.lock().await.state.clone();
+        may(&state, &signed_in(session)?.actor, Act::ReadIncident)
+            .map_err(|_| ApiError::Missing)?;
+        if session.only.is_some() {
+            let find_name = |actor: &ActorId| Some((actor.clone(), names.0.get(actor)?.clone()));
+            let visible = participants(&state).into_iter().filter_map(find_name).collect();
+            names = Arc::new(Names(visible));
+        }
+        let sources = engine.list_incident_sources(&incident.ledger, slug, &state);
+        Ok(LiveStatus { names, sources, warning: engine.purge_warning(session, &state) })
     }
 
     async fn read_from_store(&self, seq: u64) -> Result<EventBatch, ApiError> {
@@ -95,13 +139,33 @@ impl Subscription {
         Ok(events)
     }
 
-    async fn check_access(&self) -> Result<Session, SubscriptionEnd> {
-        let session = self.engine.reauthenticate(self.session_token.as_deref()).await?;
-        if self.engine.ledger_at(&self.slug).await == Err(ApiError::Missing) {
-            return Err(SubscriptionEnd::Moved(
-                self.engine.find_slug(&self.incident.ledger).await?,
-            ));
+    /// Fails if access ended before event `seq` was written.
+    async fn check_access(&self, seq: u64) -> Result<(), SubscriptionEnd> {
+        let Self { engine, incident, session, slug, .. } = self;
+        let shared = incident.shared_reads.access.get(incident.tail(), seq, self.load_access());
+        let access = shared.await?;
+        // The shared read may predate this subscription, so a mismatch is confirmed first.
+        let token = self.session_token.as_deref();
+        let hash = token.and_then(sha256_of).ok_or(ApiError::SignIn)?;
+        if !access.session_hashes.contains(hash.as_slice()) {
+            engine.reauthenticate(token).await?;
         }
-        Ok(session)
+        if access.slug == *slug && engine.is_visible(session, slug, &access.audience) {
+            return Ok(());
+        }
+        let current = self.load_access().await?;
+        if !engine.is_in_audience(&signed_in(session)?.actor, &current.audience) {
+            return Err(ApiError::Missing.into());
+        }
+        if current.slug == *slug { Ok(()) } else { Err(SubscriptionEnd::Moved(current.slug)) }
+    }
+
+    async fn load_access(&self) -> Result<Access, ApiError> {
+        let (engine, ledger) = (&self.engine, &self.incident.ledger);
+        let sessions = engine.auth.people.list_active_session_hashes(engine.clock.now());
+        let (sessions, slug, state) =
+            tokio::join!(sessions, engine.find_slug(ledger), engine.state(ledger));
+        let audience = Audience::of(state?.as_ref());
+        Ok(Access { session_hashes: sessions.map_err(failed)?, slug: slug?, audience })
     }
 }

@@ -1,7 +1,8 @@
 //! Periodically reruns an incident's watched query.
 //!
 //! Watches obey the source's policy and queue, and skip stressed sources. Only the summary is
-//! stored; citing a value requires a regular run.
+//! stored; citing a value requires a regular run. Every server schedules every watch, and the first
+//! to take its lease runs it.
 
 use super::{Engine, failed};
 use api::error::ApiError;
@@ -12,12 +13,14 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{EvidenceKind, State};
 use sources::{QueryOutcome, QueryRequest};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often to look for watches that were started through another server.
+const DISCOVERY_INTERVAL: Duration = Duration::from_secs(5);
 /// Delay before retrying a watch whose result could not be recorded.
 const RETRY_DELAY_SECS: i64 = 60;
 
@@ -32,23 +35,12 @@ impl Watches {
     /// Updates the schedule to match a ledger's state.
     pub(super) fn sync(&self, ledger: &LedgerId, state: &State) {
         let mut due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
-        match state.watch.as_ref().filter(|_| open) {
-            None => drop(due.remove(ledger)),
-            Some(watch) => {
-                let last =
-                    watch.readings.last().map_or(watch.pinned.at, |reading| reading.executed_at);
-                let next = last.plus_secs(i64::from(watch.every_secs));
-                let first = watch.readings.is_empty();
-                let entry = due
-                    .entry(ledger.clone())
-                    .or_insert((watch.evidence, if first { watch.pinned.at } else { next }));
-                if entry.0 != watch.evidence {
-                    *entry = (watch.evidence, watch.pinned.at);
-                } else if entry.1 != RUNNING {
-                    entry.1 = if first { watch.pinned.at } else { next };
-                }
-            }
+        let Some((evidence, at)) = find_next_reading(state) else {
+            due.remove(ledger);
+            return;
+        };
+        if due.get(ledger) != Some(&(evidence, RUNNING)) {
+            due.insert(ledger.clone(), (evidence, at));
         }
     }
 
@@ -92,17 +84,30 @@ impl Engine {
 
     /// Runs due watches forever. Spawn it once.
     pub async fn keep_watching(self) {
-        match self.store.list_ledgers().await {
-            // Loading an incident schedules its watch.
-            Ok(rows) => {
-                for row in rows.into_iter().filter(|row| row.kind == store::LedgerKind::Incident) {
-                    if let Err(error) = self.state(&row.ledger).await {
-                        tracing::warn!(ledger = %row.ledger, %error, "could not load an incident's watch");
-                    }
+        let discover = async {
+            let mut seen = HashSet::new();
+            loop {
+                // A failure is logged, and the next round tries again.
+                let _ = self.discover_watches(&mut seen).await;
+                tokio::time::sleep(DISCOVERY_INTERVAL).await;
+            }
+        };
+        tokio::join!(discover, self.keep_running_due_watches());
+    }
+
+    async fn discover_watches(&self, seen: &mut HashSet<[u8; 32]>) -> Result<(), ApiError> {
+        for kind in ["watch.pinned", "incident.reopened"] {
+            for record in self.store.read_kind(kind).await.map_err(failed)? {
+                // Loading an incident schedules its watch.
+                if !seen.contains(&record.hash) && self.state(&record.ledger).await.is_ok() {
+                    seen.insert(record.hash);
                 }
             }
-            Err(error) => tracing::warn!(%error, "could not list incidents for their watches"),
         }
+        Ok(())
+    }
+
+    async fn keep_running_due_watches(&self) {
         let mut ticker = tokio::time::interval(POLL_INTERVAL);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
@@ -110,7 +115,7 @@ impl Engine {
             for (ledger, evidence) in self.0.watches.take_due(self.clock.now()) {
                 let engine = self.clone();
                 tokio::spawn(async move {
-                    if let Err(error) = engine.read_watch(&ledger, evidence).await {
+                    if let Err(error) = engine.read_watch_if_due(&ledger, evidence).await {
                         tracing::warn!(%ledger, %evidence, %error, "the watch could not be read");
                         // Otherwise the watch would stop without anyone noticing.
                         engine.0.watches.reschedule(
@@ -124,8 +129,24 @@ impl Engine {
         }
     }
 
+    async fn read_watch_if_due(
+        &self,
+        ledger: &LedgerId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError> {
+        let _lock = self.coordination().lock(&format!("watch/{ledger}")).await.map_err(failed)?;
+        let state = self.state(ledger).await?;
+        match find_next_reading(&state).filter(|(watched, _)| *watched == evidence) {
+            Some((_, at)) if at <= self.clock.now() => self.read_watch(ledger, evidence).await?,
+            Some((_, at)) => self.0.watches.reschedule(ledger, evidence, at),
+            None => {}
+        }
+        Ok(())
+    }
+
     async fn read_watch(&self, ledger: &LedgerId, evidence: EvidenceId) -> Result<(), ApiError> {
         let state = self.state(ledger).await?;
+        self.sources.refresh_modes().await;
         let every = state.watch.as_ref().map_or(60, |watch| watch.every_secs);
         let next = self.clock.now().plus_secs(i64::from(every));
         if let (Some(found), Some(watch)) = (state.evidence.get(&evidence), &state.watch)
@@ -155,6 +176,15 @@ impl Engine {
         self.0.watches.reschedule(ledger, evidence, next);
         Ok(())
     }
+}
+
+/// The watched evidence of an open incident, and when it is due.
+fn find_next_reading(state: &State) -> Option<(EvidenceId, Micros)> {
+    let is_open = state.incident.as_ref()?.closed.is_none();
+    let watch = state.watch.as_ref().filter(|_| is_open)?;
+    let next =
+        watch.readings.last().map(|last| last.executed_at.plus_secs(watch.every_secs.into()));
+    Some((watch.evidence, next.unwrap_or(watch.pinned.at)))
 }
 
 /// The same query over a window of the same length that ends now.

@@ -78,7 +78,7 @@ pub(super) async fn complete(
             "Write the query by hand.",
         ));
     };
-    let Some(_ticket) = target.queue.try_enter() else {
+    let Some(_ticket) = target.queue.try_enter().await else {
         // Serve stale names while queries use all permits.
         let busy = || {
             reason(

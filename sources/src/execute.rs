@@ -312,7 +312,7 @@ pub(super) async fn fetch_for_recording(
         None => health::probe(target, &inner.clock).await.build,
     };
     // Recording is sequential, so it needs a permit but no queue position.
-    let Some(_ticket) = target.queue.try_enter() else {
+    let Some(_ticket) = target.queue.try_enter().await else {
         let what = format!("{} is busy with other queries", target.config.name);
         return Err(QueryRejection::new("busy", what, "", "Try again when the source is idle."));
     };

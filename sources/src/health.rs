@@ -58,7 +58,7 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| is_allowed) else {
         return target.health();
     };
-    let Some(_ticket) = target.queue.try_enter() else { return target.health() };
+    let Some(_ticket) = target.queue.try_enter().await else { return target.health() };
     let driver = target.driver();
     let started = Instant::now();
     let fetched = fetcher.fetch(&driver.build_probe(&target.config)).await;

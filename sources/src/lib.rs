@@ -60,6 +60,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use store::blobs::BlobStore;
+use store::coordination::Coordination;
 use tokio_util::sync::CancellationToken;
 
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
@@ -183,7 +184,7 @@ impl Sources {
                 Connection::Live(live) => Some(Fetcher::new(config, live, &options, &clock)?),
                 Connection::Recorded(_) => None,
             };
-            let queue = QueryQueue::new(config.policy.permits);
+            let queue = QueryQueue::new(&config.name, config.policy.permits);
             Ok(Target {
                 config: config.clone(),
                 options,
@@ -198,6 +199,13 @@ impl Sources {
         };
         let targets = config.iter().map(target).collect::<Result<_, ConfigError>>()?;
         Ok(Self(Arc::new(Inner { targets, clock, stopping: CancellationToken::new() })))
+    }
+
+    /// Applies each source's limits to all servers together. Call it before the first request.
+    pub fn share_limits(&self, coordination: &Coordination) {
+        for target in &self.0.targets {
+            target.queue.start(|| coordination.clone());
+        }
     }
 
     /// Describes all sources, in configuration order.
@@ -247,7 +255,8 @@ impl Sources {
     /// Accepts a query that is about to be queued. Returns `None` for an unknown source, and for an
     /// agent while the queue is nearly full.
     pub fn admit(&self, source: &str, actor: ActorKind) -> Option<Admission> {
-        self.target(source).ok()?.admission.admit(actor)
+        let target = self.target(source).ok()?;
+        target.admission.admit(actor, target.queue.count_elsewhere())
     }
 
     /// Queues and runs a query, storing the response in `bodies`. Dropping the future frees its

@@ -1,24 +1,28 @@
-//! A fair queue that limits the concurrent queries of one source.
+//! A fair queue that limits the concurrent queries of one source, across all servers.
 //!
-//! It is FIFO within a stream and round-robin across streams. Dropping a [`Ticket`] releases its
-//! slot, so panics and cancellation cannot leak permits.
+//! Each server keeps its own tickets, and a background task merges them into the shared
+//! [`Schedule`]. Merging is idempotent, so it is simply repeated after a database failure, during
+//! which no request starts. Dropping a [`Ticket`] releases its slot, so panics and cancellation
+//! cannot leak permits.
+
+mod schedule;
 
 use super::QueuedQuery;
 use evidence::time::Micros;
 use ledger::id::{LedgerId, StreamKey};
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use tokio::sync::{oneshot, watch};
+use schedule::{Schedule, ServerTickets};
+use serde::{Deserialize, Serialize};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
+use std::time::Duration;
+use store::coordination::{Coordination, Retention, ServerId};
+use tokio::sync::Notify;
 
 pub(super) const MAX_WAITING: usize = 64;
 
-/// The number of streams whose last turn is tracked.
-const MAX_TURNS: usize = 256;
+/// Covers lost signals and failed merges.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Stream keys are unique only within an incident.
-type StreamId = (LedgerId, StreamKey);
-
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Entry {
     pub ledger: LedgerId,
     pub evidence: String,
@@ -34,124 +38,96 @@ pub(super) enum EnqueueError {
 }
 
 pub(super) struct QueryQueue {
+    key: String,
+    coordination: OnceLock<Coordination>,
     /// Never held across an await.
     state: Mutex<State>,
-    /// The number of queued and running requests.
-    taken: watch::Sender<usize>,
+    /// Keeps an older schedule from replacing a newer one.
+    merging: tokio::sync::Mutex<()>,
+    merge_requested: Notify,
+    /// Wakes those who wait for a change of `state`.
+    changed: Notify,
 }
 
-#[derive(Default)]
 struct State {
-    permits: usize,
     closed: bool,
-    next_id: u64,
-    running: Vec<(u64, Option<Entry>)>,
-    /// In order of arrival.
-    waiting: Vec<Waiter>,
-    turns: Turns,
+    next_number: u64,
+    own: ServerTickets,
+    /// As of the last merge.
+    schedule: Schedule,
 }
 
-struct Waiter {
-    id: u64,
-    entry: Entry,
-    start: oneshot::Sender<()>,
-}
-
-/// The turn number at which each stream was last served.
-#[derive(Clone, Default)]
-struct Turns {
-    count: u64,
-    last: HashMap<StreamId, u64>,
-}
-
-impl Turns {
-    /// Returns the index of the entry whose stream was served least recently.
-    fn next<'a>(&self, waiting: impl Iterator<Item = &'a Entry>) -> Option<usize> {
-        // On a tie, `min_by_key` returns the earliest arrival.
-        let turn = |entry: &Entry| {
-            self.last.get(&(entry.ledger.clone(), entry.stream.clone())).copied().unwrap_or(0)
-        };
-        waiting.enumerate().min_by_key(|(_, entry)| turn(entry)).map(|(index, _)| index)
+impl State {
+    fn may_run(&self, ticket: u64) -> bool {
+        self.schedule.may_run(&self.own, ticket)
     }
 
-    fn serve(&mut self, entry: &Entry) {
-        self.count += 1;
-        self.last.insert((entry.ledger.clone(), entry.stream.clone()), self.count);
-        if self.last.len() > MAX_TURNS {
-            let oldest_kept = self.count.saturating_sub(MAX_TURNS as u64 / 2);
-            self.last.retain(|_, turn| *turn > oldest_kept);
-        }
+    /// What the next merge will produce, unless another server writes first.
+    fn predict(&self) -> Schedule {
+        let mut schedule = self.schedule.clone();
+        schedule.merge(&self.own, &self.schedule);
+        schedule
     }
 }
 
 impl QueryQueue {
-    pub fn new(permits: usize) -> Arc<Self> {
+    pub fn new(source: &str, permits: usize) -> Arc<Self> {
+        let own = ServerTickets { server: ServerId(0), permits, tickets: Default::default() };
+        let state = State { closed: false, next_number: 0, own, schedule: Schedule::default() };
         Arc::new(Self {
-            state: Mutex::new(State { permits, ..State::default() }),
-            taken: watch::Sender::new(0),
+            key: format!("queue/{source}"),
+            coordination: OnceLock::new(),
+            state: Mutex::new(state),
+            merging: Default::default(),
+            merge_requested: Notify::new(),
+            changed: Notify::new(),
         })
     }
 
+    /// Starts the background task. Only the first call has an effect.
+    pub fn start(self: &Arc<Self>, connect: impl FnOnce() -> Coordination) {
+        self.coordination.get_or_init(|| {
+            let coordination = connect();
+            self.lock().own.server = coordination.server();
+            tokio::spawn(keep_merging(Arc::downgrade(self), coordination.clone()));
+            coordination
+        });
+    }
+
+    /// Changes the concurrency limit. Requests that were already sent finish.
     pub fn set_permits(&self, permits: usize) {
-        let mut state = self.lock();
-        state.permits = permits;
-        self.dispatch(&mut state);
+        if std::mem::replace(&mut self.lock().own.permits, permits) != permits {
+            self.merge_requested.notify_one();
+        }
     }
 
     pub fn enter(self: &Arc<Self>, entry: Entry) -> Result<Ticket, EnqueueError> {
-        let mut state = self.lock();
-        if state.closed {
-            return Err(EnqueueError::Closed);
-        }
-        // The limit applies only to requests that would have to wait.
-        if state.running.len() >= state.permits && state.waiting.len() >= MAX_WAITING {
-            return Err(EnqueueError::Full);
-        }
-        let id = state.take_id();
-        let (start, started) = oneshot::channel();
-        state.waiting.push(Waiter { id, entry, start });
-        self.dispatch(&mut state);
-        Ok(Ticket { queue: self.clone(), id, started })
+        let ticket = self.issue_ticket(Some(entry))?;
+        self.merge_requested.notify_one();
+        Ok(ticket)
     }
 
     /// Takes a permit only if one is free and no query is waiting.
-    pub fn try_enter(self: &Arc<Self>) -> Option<Ticket> {
-        let mut state = self.lock();
-        if state.closed || state.running.len() >= state.permits || !state.waiting.is_empty() {
-            return None;
-        }
-        let id = state.take_id();
-        state.running.push((id, None));
-        self.dispatch(&mut state);
-        let (_, started) = oneshot::channel();
-        Some(Ticket { queue: self.clone(), id, started })
+    pub async fn try_enter(self: &Arc<Self>) -> Option<Ticket> {
+        let ticket = self.issue_ticket(None).ok()?;
+        self.merge(self.coordination.get()?).await;
+        let may_run = self.lock().may_run(ticket.number);
+        may_run.then_some(ticket)
     }
 
     /// Lists running queries, then queued ones in their expected starting order.
     pub fn list_queue(&self) -> Vec<QueuedQuery> {
-        let state = self.lock();
-        let to_queued = |entry: &Entry, place: u32| QueuedQuery {
-            ledger: entry.ledger.clone(),
-            evidence: entry.evidence.clone(),
-            stream: entry.stream.clone(),
-            since: entry.since,
-            running: place == 0,
-            place,
+        let schedule = self.lock().predict();
+        let to_queued = |(Entry { ledger, evidence, stream, since }, place): (Entry, u32)| {
+            QueuedQuery { ledger, evidence, stream, since, running: place == 0, place }
         };
-        let mut queries: Vec<QueuedQuery> = state
-            .running
-            .iter()
-            .filter_map(|(_, entry)| Some(to_queued(entry.as_ref()?, 0)))
-            .collect();
-        let mut turns = state.turns.clone();
-        let mut waiting: Vec<&Entry> = state.waiting.iter().map(|waiter| &waiter.entry).collect();
-        for place in 1.. {
-            let Some(next) = turns.next(waiting.iter().copied()) else { break };
-            let entry = waiting.remove(next);
-            turns.serve(entry);
-            queries.push(to_queued(entry, place));
-        }
-        queries
+        schedule.into_places().into_iter().map(to_queued).collect()
+    }
+
+    /// The number of queued and running requests of other servers.
+    pub fn count_elsewhere(&self) -> usize {
+        let state = self.lock();
+        state.schedule.count_except(state.own.server)
     }
 
     /// Rejects new requests. Existing ones continue.
@@ -159,26 +135,49 @@ impl QueryQueue {
         self.lock().closed = true;
     }
 
-    /// Waits until no request is queued or running.
+    /// Waits until this server has no queued or running request.
     pub async fn empty(&self) {
-        // Cannot fail, because `self` owns the sender.
-        let _ = self.taken.subscribe().wait_for(|taken| *taken == 0).await;
+        self.wait_until(|state| state.own.tickets.is_empty()).await;
     }
 
-    /// Starts queued requests while permits are free, and publishes the new count.
-    fn dispatch(&self, state: &mut State) {
-        while state.running.len() < state.permits {
-            let Some(next) = state.turns.next(state.waiting.iter().map(|waiter| &waiter.entry))
-            else {
-                break;
-            };
-            let waiter = state.waiting.remove(next);
-            state.turns.serve(&waiter.entry);
-            state.running.push((waiter.id, Some(waiter.entry)));
-            // A dropped ticket releases its own slot.
-            let _ = waiter.start.send(());
+    fn issue_ticket(self: &Arc<Self>, entry: Option<Entry>) -> Result<Ticket, EnqueueError> {
+        self.start(Coordination::local);
+        let mut state = self.lock();
+        if state.closed {
+            return Err(EnqueueError::Closed);
         }
-        self.taken.send_replace(state.running.len() + state.waiting.len());
+        if state.predict().count_waiting() >= MAX_WAITING {
+            return Err(EnqueueError::Full);
+        }
+        state.next_number += 1;
+        let number = state.next_number;
+        state.own.tickets.insert(number, entry);
+        Ok(Ticket { queue: self.clone(), number })
+    }
+
+    async fn merge(&self, coordination: &Coordination) {
+        let _merging = self.merging.lock().await;
+        let merge = |schedule: &mut Schedule, servers: &[ServerId]| {
+            let state = self.lock();
+            schedule.retain_servers(servers);
+            schedule.merge(&state.own, &state.schedule);
+            schedule.clone()
+        };
+        match coordination.update(&self.key, Retention::Durable, merge).await {
+            Ok(schedule) => self.lock().schedule = schedule,
+            Err(error) => tracing::debug!(key = self.key, %error, "could not update a queue"),
+        }
+        self.changed.notify_waiters();
+    }
+
+    async fn wait_until(&self, is_done: impl Fn(&State) -> bool) {
+        loop {
+            let changed = self.changed.notified();
+            if is_done(&self.lock()) {
+                return;
+            }
+            changed.await;
+        }
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
@@ -187,33 +186,35 @@ impl QueryQueue {
     }
 }
 
-impl State {
-    fn take_id(&mut self) -> u64 {
-        self.next_id += 1;
-        self.next_id
+/// Runs until the queue is dropped.
+async fn keep_merging(queue: Weak<QueryQueue>, coordination: Coordination) {
+    let mut signals = coordination.subscribe();
+    while let Some(queue) = queue.upgrade() {
+        queue.merge(&coordination).await;
+        tokio::select! {
+            () = queue.merge_requested.notified() => {}
+            () = signals.wait_for_change(&queue.key, POLL_INTERVAL) => {}
+        }
     }
 }
 
 /// Holds a queue position or a permit until dropped.
 pub(super) struct Ticket {
     queue: Arc<QueryQueue>,
-    id: u64,
-    started: oneshot::Receiver<()>,
+    number: u64,
 }
 
 impl Ticket {
-    /// Waits for a permit.
-    pub async fn turn(&mut self) {
-        // The ticket keeps the queue alive, so the sender is dropped only after sending.
-        let _ = (&mut self.started).await;
+    /// Waits for a permit. Call it again if the limit may have been lowered since.
+    pub async fn turn(&self) {
+        self.queue.wait_until(|state| state.may_run(self.number)).await;
     }
 }
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        let mut state = self.queue.lock();
-        state.waiting.retain(|waiter| waiter.id != self.id);
-        state.running.retain(|(id, _)| *id != self.id);
-        self.queue.dispatch(&mut state);
+        self.queue.lock().own.tickets.remove(&self.number);
+        self.queue.merge_requested.notify_one();
+        self.queue.changed.notify_waiters();
     }
 }

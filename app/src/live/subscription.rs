@@ -158,6 +158,9 @@ impl Subscription {
                 return; // The user has left the incident.
             }
             match response {
+                Ok(StateResponse { state, .. }) if has_missed_redaction(live, &state) => {
+                    self.reload_after_redaction()
+                }
                 Ok(StateResponse { state, names }) => {
                     let changes = vec![(self.next_change(), Touched::ALL)];
                     live.room.set(Some(Arc::new(RoomState { slug, state, names, changes })));
@@ -316,9 +319,7 @@ impl Subscription {
             return;
         }
         if matches!(entry.event, Content::Event(Event::TextRedacted { .. })) {
-            // Only a reload removes the redacted text from the page and its memory.
-            self.close();
-            let _ = window().location().reload();
+            self.reload_after_redaction();
             return;
         }
         if entry.seq != current + 1 {
@@ -340,6 +341,12 @@ impl Subscription {
                 room.changes.push((self.next_change(), touched));
             }
         });
+    }
+
+    /// Only a reload removes the redacted text from the page and its memory.
+    fn reload_after_redaction(self) {
+        self.close();
+        let _ = window().location().reload();
     }
 
     pub(super) fn reload(self, live: Live, why: &str) {
@@ -384,6 +391,12 @@ impl Subscription {
             self.reconnect(live, &slug);
         }
     }
+}
+
+fn has_missed_redaction(live: Live, latest: &State) -> bool {
+    live.room.with_untracked(|room| {
+        room.as_ref().is_some_and(|room| room.state.redactions.len() < latest.redactions.len())
+    })
 }
 
 fn is_hidden() -> bool {

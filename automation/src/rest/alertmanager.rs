@@ -21,7 +21,6 @@ use ledger::view::row::IncidentRow;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
-use tokio::sync::Mutex;
 use utoipa::ToSchema;
 
 /// The incident label that holds a digest of the group key.
@@ -31,9 +30,6 @@ const STREAM_NAME: &str = "Alertmanager alerts";
 const MAX_LABELS: usize = 32;
 const MAX_TITLE_CHARS: usize = 200;
 const MAX_DESCRIPTION_CHARS: usize = 2_000;
-
-/// The members of an Alertmanager cluster may send the same notification at once.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 /// Alertmanager's webhook payload, version 4.
 #[derive(Deserialize, ToSchema)]
@@ -91,7 +87,9 @@ pub(super) async fn receive_alerts(
         return Err(Problem::invalid("`alerts` is empty"));
     }
     let payload = Value::Object(body).to_string();
-    let _guard = ONE_AT_A_TIME.lock().await;
+    // The members of an Alertmanager cluster may send the same notification at once.
+    let lock_name = format!("alerts/{}", group.id());
+    let _lock = caller.engine.coordination().lock(&lock_name).await.map_err(engine::failed)?;
     let latest = find_latest_incident(caller, &group.id()).await?;
     let opened = group.needs_new_incident(latest.as_ref());
     let slug = match latest {

@@ -6,29 +6,20 @@ use crate::auth::Client;
 use crate::problem::{Problem, ProblemCode};
 use axum::Extension;
 use axum::body::{Body, Bytes};
-use axum::extract::{FromRequest, Request, State};
+use axum::extract::{FromRequest, Request};
 use axum::http::Method;
 use axum::middleware::Next;
 use axum::response::Response;
 use ledger::id::CommandId;
-use moka::future::Cache;
 use sha2::{Digest, Sha256};
+use std::time::Duration;
+use store::coordination::{Retention, ServerId};
 
 pub(super) const HEADER: &str = "Idempotency-Key";
-const MAX_RECENT_KEYS: u64 = 10_000;
-
-/// The command that each recent key stands for, to detect a key reused for a different request.
-#[derive(Clone)]
-pub(super) struct RecentKeys(Cache<String, CommandId>);
-
-impl RecentKeys {
-    pub fn new() -> Self {
-        Self(Cache::new(MAX_RECENT_KEYS))
-    }
-}
+/// How long a key's command is remembered, to detect a key reused for a different request.
+const RETENTION: Retention = Retention::Expiring(Duration::from_secs(3_600));
 
 pub(super) async fn assign_command_id(
-    State(recent): State<RecentKeys>,
     Extension(client): Extension<Client>,
     mut request: Request,
     next: Next,
@@ -45,14 +36,20 @@ pub(super) async fn assign_command_id(
     let (mut request, body) = copy_body(request).await?;
     let command_id =
         CommandId(digest(&[key.as_bytes(), request.uri().to_string().as_bytes(), &body]));
-    if recent.0.get(&key).await.is_some_and(|first| first != command_id) {
+    let (shared, key) = (client.caller.engine.coordination(), format!("idempotency/{key}"));
+    let first: Option<CommandId> = shared.get(&key).await.map_err(engine::failed)?;
+    if first.is_some_and(|first| first != command_id) {
         let detail = "this idempotency key was used for a different request";
         return Err(Problem::new(ProblemCode::InvalidInput, detail, "Use a new key."));
     }
     request.extensions_mut().insert(command_id.clone());
     let response = next.run(request).await;
     if response.status().is_success() {
-        recent.0.insert(key, command_id).await;
+        let remember =
+            |first: &mut Option<CommandId>, _: &[ServerId]| *first = Some(command_id.clone());
+        if let Err(error) = shared.update(&key, RETENTION, remember).await {
+            tracing::warn!(%error, "could not remember an idempotency key");
+        }
     }
     Ok(response)
 }

@@ -13,7 +13,7 @@ pub(super) fn random() -> Result<(String, [u8; 32]), getrandom::Error> {
 }
 
 /// Returns `None` if the secret is malformed.
-pub(super) fn sha256_of(secret: &str) -> Option<[u8; 32]> {
+pub(crate) fn sha256_of(secret: &str) -> Option<[u8; 32]> {
     let mut bytes = [0; 32];
     hex::decode_to_slice(secret, &mut bytes).ok()?;
     Some(Sha256::digest(bytes).into())

@@ -16,6 +16,7 @@ use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 
@@ -80,8 +81,14 @@ pub async fn follow(
     let stopped = state.stopped.clone();
     let build = state.engine.build.clone();
     tokio::spawn(async move {
-        let mut connection =
-            Connection { subscription, after, sender, stopped, last_sent: HashMap::new() };
+        let mut connection = Connection {
+            subscription,
+            after,
+            sender,
+            stopped,
+            names: None,
+            last_sent: HashMap::new(),
+        };
         // An error only means that the connection has ended.
         let _ = connection.follow(&build).await;
     });
@@ -111,6 +118,8 @@ struct Connection {
     after: u64,
     sender: mpsc::Sender<Event>,
     stopped: watch::Receiver<bool>,
+    /// The names last sent, which are too many to serialize for each comparison.
+    names: Option<Arc<Names>>,
     /// The latest data of each kind of status event.
     last_sent: HashMap<&'static str, String>,
 }
@@ -161,7 +170,11 @@ impl Connection {
 
     async fn send_status(&mut self) -> Result<(), Disconnected> {
         let status = self.subscription.load_status().await.map_err(|end| self.end_after(end))?;
-        self.send_if_changed("names", status.names).await?;
+        if self.names.as_ref() != Some(&status.names) {
+            let data = serde_json::to_string(&status.names).map_err(|_| Disconnected)?;
+            self.send(Event::default().event("names").data(data)).await?;
+        }
+        self.names = Some(status.names);
         self.send_if_changed("sources", status.sources).await?;
         self.send_if_changed("warning", status.warning).await
     }

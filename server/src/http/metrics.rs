@@ -79,9 +79,9 @@ pub async fn healthy() -> &'static str {
     "alive\n"
 }
 
-/// The store is reachable and has space for a write.
+/// The readiness probe, which fails while the store cannot be written.
 pub async fn ready(State(state): State<AppState>) -> Response {
-    match state.engine.store.check_ready().await.map_err(engine::failed) {
+    match state.engine.check_ready().await {
         Ok(()) => "ready\n".into_response(),
         Err(error) => {
             (StatusCode::SERVICE_UNAVAILABLE, format!("not ready: {error}\n")).into_response()

@@ -1,0 +1,75 @@
+//! Keeps this server in step with the others and with the command line.
+
+use crate::{Engine, Parts, failed};
+use api::error::ApiError;
+use futures::{StreamExt, stream};
+use ledger::id::LedgerId;
+use std::time::Duration;
+use store::coordination::{Coordination, Retention, ServerId, Signal};
+
+/// Covers lost signals, and writers that send none.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const CONCURRENT_REFRESHES: usize = 8;
+
+impl Engine {
+    /// Creates the engine of a server that shares its store with others.
+    pub fn with_coordination(mut parts: Parts, coordination: Coordination) -> Self {
+        parts.sources.share_limits(&coordination);
+        parts.auth.share_backoff(&coordination);
+        Self::from_parts(parts, coordination, true)
+    }
+
+    pub fn coordination(&self) -> &Coordination {
+        &self.0.coordination
+    }
+
+    /// Fails unless this server can write to the store and the others consider it alive.
+    pub async fn check_ready(&self) -> Result<(), ApiError> {
+        self.store.check_ready().await.map_err(failed)?;
+        let count = |probes: &mut u64, _: &[ServerId]| *probes += 1;
+        let retention = Retention::Expiring(POLL_INTERVAL);
+        self.coordination().update("readiness", retention, count).await.map_err(failed)
+    }
+
+    /// Applies other processes' writes to the incidents in use, forever. Spawn it once.
+    pub async fn keep_following_store(self) {
+        let signals = stream::unfold(self.coordination().subscribe(), |mut signals| async move {
+            Some((signals.receive().await, signals))
+        });
+        let notified =
+            signals.for_each_concurrent(CONCURRENT_REFRESHES, |signal| self.handle_signal(signal));
+        let polled = async {
+            loop {
+                tokio::time::sleep(POLL_INTERVAL).await;
+                self.refresh_live_incidents().await;
+            }
+        };
+        tokio::join!(notified, polled);
+    }
+
+    /// Updates the incidents that have subscribers or pending queries.
+    pub async fn refresh_live_incidents(&self) {
+        for ledger in self.0.cache.list_active() {
+            // The failure is logged, and the next poll tries again.
+            if let Ok(incident) = self.load_incident(&ledger).await {
+                self.end_orphans(&ledger, &incident.lock().await.pending_runs);
+            }
+        }
+    }
+
+    async fn handle_signal(&self, signal: Signal) {
+        match signal {
+            Signal::Appended(ledger, seq) => self.refresh_if_behind(&ledger, seq).await,
+            Signal::Missed => self.refresh_live_incidents().await,
+            Signal::Changed(_) => {}
+        }
+    }
+
+    async fn refresh_if_behind(&self, ledger: &LedgerId, seq: u64) {
+        let Some(incident) = self.0.cache.find(ledger) else { return };
+        let mut folded = incident.lock().await;
+        if folded.state.seq < seq {
+            let _ = self.catch_up(&incident, &mut folded).await;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! Lets all subscribers of an incident share one read of the store.
+
+use crate::Tail;
+use api::error::ApiError;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::Mutex;
+
+const MAX_AGE: Duration = Duration::from_millis(500);
+
+pub(super) struct Recent<T>(Mutex<Option<Reading<T>>>);
+
+struct Reading<T> {
+    /// A failure is shared too, or each subscriber would wait for its own timeout in turn.
+    result: Result<Arc<T>, ApiError>,
+    /// The incident's latest event when the read began.
+    seq: u64,
+    finished: Instant,
+}
+
+impl<T> Default for Recent<T> {
+    fn default() -> Self {
+        Self(Mutex::new(None))
+    }
+}
+
+impl<T: PartialEq> Recent<T> {
+    /// Returns a value that was read recently, and after event `needed` was written. An unchanged
+    /// value keeps its allocation, which makes comparing it cheap.
+    pub async fn get(
+        &self,
+        tail: &Tail,
+        needed: u64,
+        read: impl Future<Output = Result<T, ApiError>>,
+    ) -> Result<Arc<T>, ApiError> {
+        let requested = Instant::now();
+        let mut slot = self.0.lock().await;
+        if let Some(reading) = slot.as_ref()
+            && reading.seq >= needed
+            && reading.finished + MAX_AGE > requested
+        {
+            return reading.result.clone();
+        }
+        let seq = tail.last_seq().max(needed);
+        let old = slot.take().and_then(|reading| reading.result.ok());
+        let result =
+            read.await.map(|new| old.filter(|old| **old == new).unwrap_or_else(|| Arc::new(new)));
+        *slot = Some(Reading { result: result.clone(), seq, finished: Instant::now() });
+        result
+    }
+}
