@@ -13,6 +13,7 @@ import { fileURLToPath } from "node:url";
 import { signIn } from "../tests/browser/desk.mjs";
 import { hydrated } from "../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../tests/browser/support.mjs";
+import { measureCluster } from "./cluster.mjs";
 import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
 import { measureParsing } from "./parsing.mjs";
@@ -356,6 +357,7 @@ note(`a query through Inquest adds, p50 (direct ${quantile(direct, 0.5).toFixed(
 await server.stop();
 await prometheus.stop();
 
+await measureCluster(note);
 await measureMcp(note);
 await measureScale(note);
 await measureReaders(note);

@@ -104,7 +104,7 @@ function chooseOwner() {
   return { uid, gid };
 }
 
-async function findFreePort() {
+export async function findFreePort() {
   const listener = createServer().listen(0, "127.0.0.1");
   await once(listener, "listening");
   const { port } = listener.address();
