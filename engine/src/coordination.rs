@@ -10,6 +10,8 @@ use store::coordination::{Coordination, Retention, ServerId, Signal};
 /// Covers lost signals, and writers that send none.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const CONCURRENT_REFRESHES: usize = 8;
+const SWEEP_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
+const SWEEP_CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 
 impl Engine {
     /// Creates the engine of a server that shares its store with others.
@@ -26,9 +28,7 @@ impl Engine {
     /// Fails unless this server can write to the store and the others consider it alive.
     pub async fn check_ready(&self) -> Result<(), ApiError> {
         self.store.check_ready().await.map_err(failed)?;
-        let count = |probes: &mut u64, _: &[ServerId]| *probes += 1;
-        let retention = Retention::Expiring(POLL_INTERVAL);
-        self.coordination().update("readiness", retention, count).await.map_err(failed)
+        self.coordination().check_membership().await.map_err(failed)
     }
 
     /// Applies other processes' writes to the incidents in use, forever. Spawn it once.
@@ -45,6 +45,23 @@ impl Engine {
             }
         };
         tokio::join!(notified, polled);
+    }
+
+    /// Removes the blobs left by a crash before their event was recorded, forever. One server does
+    /// so each day.
+    pub async fn keep_sweeping(self) {
+        let claim = |is_done: &mut bool, _: &[ServerId]| !std::mem::replace(is_done, true);
+        let retention = Retention::Expiring(SWEEP_INTERVAL);
+        loop {
+            if self.coordination().update("sweep", retention, claim).await.unwrap_or(false) {
+                match self.sweep_bodies().await {
+                    Ok(0) => {}
+                    Ok(count) => tracing::info!(count, "removed orphaned blobs"),
+                    Err(error) => tracing::warn!(%error, "could not remove orphaned blobs"),
+                }
+            }
+            tokio::time::sleep(SWEEP_CHECK_INTERVAL).await;
+        }
     }
 
     /// Updates the incidents that have subscribers or pending queries.

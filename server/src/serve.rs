@@ -1,31 +1,23 @@
-//! Server startup, background tasks and graceful shutdown.
+//! Runs the server from startup to graceful shutdown.
 
-use crate::http::{build_id, build_router};
+mod startup;
+mod tasks;
+
+use crate::http::build_router;
 use crate::oidc::Provider;
-use analysis::playbooks::{Playbook, load_folder};
-use automation::Notifier;
 use axum::serve::ListenerExt;
-use engine::auth::Auth;
-use engine::{Engine, Parts};
-use sources::Sources;
-use sources::clock::Clock;
-use sources::config::{AutomationConfig, Config, ConfigError, SignInConfig};
-use std::io::{self, Write};
+use sources::config::ConfigError;
+use startup::{Settings, announce};
+use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
-use store::blobs::{BlobStore, FileBlobStore};
-use store::{DataFolder, Ledgers, SqliteStore, StoreError};
+use store::{Ledgers, Location, Storage, StoreError};
+use tasks::Tasks;
 use tokio::net::TcpListener;
-use tokio::task::JoinHandle;
 
-/// How long running queries may continue after SIGTERM.
-const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long pending webhook notifications may delay shutdown.
-const NOTIFY_TIMEOUT: Duration = Duration::from_secs(3);
-/// How often to check the store for writes by other processes.
-const STORE_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How long an unreachable database may delay the exit.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -72,158 +64,46 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
     run_with_flags(options, Flags::default()).await
 }
 
-fn load_playbooks(path: PathBuf) -> Result<Vec<Playbook>, StoreError> {
-    load_folder(&path).map_err(|error| StoreError::Folder {
-        attempted: "load the playbooks in",
-        path,
-        source: io::Error::other(error),
-    })
-}
-
 /// Settings that only the command line provides.
 #[derive(Default)]
 pub(crate) struct Flags {
     /// The TOML text to use when the options name no configuration file.
     pub default_config: String,
     pub max_file_mib: Option<u32>,
-    pub location: Option<store::Location>,
+    /// Replaces the data folder.
+    pub location: Option<Location>,
 }
 
 pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(), ServeError> {
-    if options.demo && !options.listen.ip().is_loopback() {
-        return Err(ServeError::DemoInPublic(options.listen));
-    }
-    let (config, source_options) = match &options.config {
-        Some(file) => Config::load_with_options(file)?,
-        None => {
-            Config::parse_with_options(&flags.default_config, "the command line".as_ref(), &|_| {
-                None
-            })?
-        }
+    let settings = Settings::load(&options, flags)?;
+    let storage = Storage::open(&settings.location).await?;
+    // Held until shutdown, because servers cannot coordinate through SQLite.
+    let _lock = match storage.sqlite() {
+        Some(store) => Some(store.lock_writer().await?),
+        None => None,
     };
-    let sign_in =
-        options.config.as_deref().map(SignInConfig::load).transpose()?.unwrap_or_default();
-    let automation =
-        options.config.as_deref().map(AutomationConfig::load).transpose()?.unwrap_or_default();
-    let folder = DataFolder::create(&options.data)?;
-    let store = Arc::new(SqliteStore::open(&folder).await?);
-    // Held until shutdown: two servers on one folder would each trust their own cached state.
-    let _lock = store.lock_writer().await?;
-    let listener = TcpListener::bind(options.listen)
-        .await
-        .map_err(|source| ServeError::Listen { address: options.listen, source })?;
-    let address = listener
-        .local_addr()
-        .map_err(|source| ServeError::Listen { address: options.listen, source })?;
-
-    // Real sources need the real time.
-    let clock = if options.demo && config.sources.is_empty() {
-        crate::demo::clock(store.as_ref())
-            .await
-            .map_err(|error| ServeError::Demo(error.to_string()))?
-    } else {
-        Clock::system()
-    };
-    let bodies: Arc<dyn BlobStore> = Arc::new(FileBlobStore::new(folder.bodies()));
-    let mut sources = config.sources.clone();
-    if options.demo {
-        let recorded = crate::demo::sources();
-        // With a shared name, the demo's queries would be sent to a real source.
-        if let Some(duplicate) =
-            sources.iter().find(|own| recorded.iter().any(|other| other.name == own.name))
-        {
-            return Err(ServeError::NameOfDemo(duplicate.name.clone()));
-        }
-        sources.extend(recorded);
-    }
-    let engine = Engine::new(Parts {
-        auth: Auth::new(store.people()).with_config(sign_in),
-        store: store.clone(),
-        bodies,
-        sources: Sources::with_options(&sources, &source_options, clock.clone())?,
-        clock,
-        build: build_id(),
-        public_url: config.public_url.as_ref().map_or_else(
-            || format!("http://{address}"),
-            |url| url.as_str().trim_end_matches('/').to_owned(),
-        ),
-        demo: options.demo,
-    });
+    let unusable = |source| ServeError::Listen { address: options.listen, source };
+    let listener = TcpListener::bind(options.listen).await.map_err(unusable)?;
+    let address = listener.local_addr().map_err(unusable)?;
+    let engine = settings.start_engine(&storage, address).await?;
     let provider = Provider::from_engine(&engine)?;
-    if let Some(limit) = flags.max_file_mib {
-        engine.set_max_file_mib(limit);
-    }
-    engine.set_playbooks(load_playbooks(options.data.join("playbooks"))?);
-    engine.record_start(&config.digest).await.map_err(|error| StoreError::Folder {
-        attempted: "record the server start in",
-        path: options.data.clone(),
-        source: io::Error::other(error),
-    })?;
-    if options.demo {
-        crate::demo::prepare(&engine).await.map_err(ServeError::Demo)?;
-    }
-    // Scripts parse this line to find the port.
-    println!("listening on http://{address}, data in {}", options.data.display());
-    match engine.create_setup_link().await {
-        // A script may close the pipe after the first line, which would make `println!` panic.
-        Ok(Some(link)) => drop(writeln!(
-            io::stdout(),
-            "Create the administrator account (the link works once): {link}"
-        )),
-        Ok(None) => {}
-        Err(error) => {
-            tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`")
-        }
-    }
-    if assets::chart_script().is_none() {
-        tracing::warn!(
-            "this build has no web assets, so pages have no styles or charts; run `cargo xtask site`"
-        );
-    }
-    tracing::info!(%address, data = %options.data.display(), "listening");
+    let (stop, stopped) = tokio::sync::watch::channel(false);
+    let tasks = Tasks::start(&engine, &settings.automation, stopped.clone()).await?;
+    announce(&engine, address, &settings.location).await;
 
-    let prober = tokio::spawn(engine.sources.clone().keep_probing());
-    let store_poller = tokio::spawn(watch_store(engine.clone()));
-    let watch_runner = tokio::spawn(engine.clone().keep_watching());
-    let purger = tokio::spawn(engine.clone().keep_purging());
-    let sweeper = tokio::spawn(remove_orphaned_blobs(engine.clone()));
+    let router = build_router(engine, &settings.automation, provider, stopped);
     // Live events are small writes, which Nagle's algorithm would hold back.
     let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
-    let (stop, stopped) = tokio::sync::watch::channel(false);
-    let notifier = start_notifier(&engine, &automation, stopped.clone()).await?;
-    let router = build_router(engine.clone(), &automation, provider, stopped);
     let server = axum::serve(listener, router).with_graceful_shutdown(async move {
         wait_for_shutdown().await;
         tracing::info!("stopping: no new requests are accepted");
         stop.send_replace(true);
     });
     let result = server.await;
-    engine.sources.drain(DRAIN_TIMEOUT).await;
-    engine.wait_for_runs(DRAIN_TIMEOUT).await;
-    if let Some(notifier) = notifier
-        && tokio::time::timeout(NOTIFY_TIMEOUT, notifier).await.is_err()
-    {
-        tracing::warn!("some webhook notifications were not delivered");
-    }
-    watch_runner.abort();
-    prober.abort();
-    store_poller.abort();
-    purger.abort();
-    sweeper.abort();
-    store.close().await;
+    tasks.stop().await;
+    let _ = tokio::time::timeout(CLOSE_TIMEOUT, storage.close()).await;
     tracing::info!("stopped");
     result.map_err(ServeError::Ended)
-}
-
-async fn start_notifier(
-    engine: &Engine,
-    config: &AutomationConfig,
-    stopped: tokio::sync::watch::Receiver<bool>,
-) -> Result<Option<JoinHandle<()>>, ServeError> {
-    let Some(url) = config.webhook_url.clone() else { return Ok(None) };
-    let notifier = Notifier::new(engine.clone(), url).await;
-    let notifier = notifier.map_err(|error| ServeError::Ended(io::Error::other(error)))?;
-    Ok(Some(tokio::spawn(notifier.run(stopped))))
 }
 
 /// Resolves on Ctrl-C or SIGTERM.
@@ -239,31 +119,5 @@ async fn wait_for_shutdown() {
             tracing::warn!(%error, "could not install the SIGTERM handler");
             let _ = interrupted.await;
         }
-    }
-}
-
-/// Pushes writes by other processes, such as the CLI, to connected browsers.
-async fn watch_store(engine: Engine) {
-    let mut seen = None;
-    let mut interval = tokio::time::interval(STORE_POLL_INTERVAL);
-    loop {
-        interval.tick().await;
-        match engine.store.data_version().await {
-            Ok(version) if seen == Some(version) => {}
-            Ok(version) => {
-                seen = Some(version);
-                engine.refresh_live_incidents().await;
-            }
-            Err(error) => tracing::warn!(%error, "could not poll the store"),
-        }
-    }
-}
-
-/// Removes blobs left by a crash between storing a blob and recording its event.
-async fn remove_orphaned_blobs(engine: Engine) {
-    match engine.sweep_bodies().await {
-        Ok(0) => {}
-        Ok(count) => tracing::info!(count, "removed orphaned blobs"),
-        Err(error) => tracing::warn!(%error, "could not remove orphaned blobs"),
     }
 }

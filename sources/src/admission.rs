@@ -30,13 +30,16 @@ impl AdmissionControl {
         Arc::new(Self { permits, load: Mutex::default() })
     }
 
-    pub fn admit(self: &Arc<Self>, actor: ActorKind) -> Option<Admission> {
+    /// `elsewhere` is the number of other servers' queries.
+    pub fn admit(self: &Arc<Self>, actor: ActorKind, elsewhere: usize) -> Option<Admission> {
         let mut load = self.lock();
+        let total = load.queries + elsewhere;
+        load.is_congested |= total >= self.permits + HIGH_WATER;
+        load.is_congested &= total > self.permits + LOW_WATER;
         if load.is_congested && actor == ActorKind::Agent {
             return None;
         }
         load.queries += 1;
-        load.is_congested |= load.queries >= self.permits + HIGH_WATER;
         Some(Admission(self.clone()))
     }
 
@@ -47,9 +50,7 @@ impl AdmissionControl {
 
 impl Drop for Admission {
     fn drop(&mut self) {
-        let mut load = self.0.lock();
-        load.queries -= 1;
-        load.is_congested &= load.queries > self.0.permits + LOW_WATER;
+        self.0.lock().queries -= 1;
     }
 }
 
@@ -61,13 +62,14 @@ mod tests {
     fn agents_are_refused_from_80_percent_until_20_percent() {
         let control = AdmissionControl::new(4);
         let mut admitted: Vec<_> =
-            (0..100).filter_map(|_| control.admit(ActorKind::Agent)).collect();
+            (0..100).filter_map(|_| control.admit(ActorKind::Agent, 0)).collect();
         // Of 64 places, 80% is 51.2 and 20% is 12.8.
         assert_eq!(admitted.len(), 4 + 52);
-        assert!(control.admit(ActorKind::Person).is_some());
+        assert!(control.admit(ActorKind::Person, 0).is_some());
         admitted.truncate(4 + 13);
-        assert!(control.admit(ActorKind::Agent).is_none());
+        assert!(control.admit(ActorKind::Agent, 0).is_none());
         admitted.truncate(4 + 12);
-        assert!(control.admit(ActorKind::Agent).is_some());
+        assert!(control.admit(ActorKind::Agent, 0).is_some());
+        assert!(control.admit(ActorKind::Agent, 40).is_none());
     }
 }

@@ -205,7 +205,7 @@ pub(super) struct Ticket {
 }
 
 impl Ticket {
-    /// Waits for a permit. Call it again if the limit may have been lowered since.
+    /// Waits for a permit.
     pub async fn turn(&self) {
         self.queue.wait_until(|state| state.may_run(self.number)).await;
     }

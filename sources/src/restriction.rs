@@ -134,7 +134,7 @@ impl Target {
     pub(crate) async fn wait_for_turn(&self, entry: Entry) -> Result<Ticket, EnqueueError> {
         loop {
             let permits = self.permits_in(self.mode());
-            let mut ticket = self.queue.enter(entry.clone())?;
+            let ticket = self.queue.enter(entry.clone())?;
             ticket.turn().await;
             // Otherwise the permit may have been granted before this server knew the lower limit.
             if self.permits_in(self.refresh_mode().await) >= permits {

@@ -126,6 +126,11 @@ impl Coordination {
         limit_time(self.0.backend.leave()).await
     }
 
+    /// Fails while the other servers consider this one dead.
+    pub async fn check_membership(&self) -> Result<(), StoreError> {
+        limit_time(self.read_as_member("")).await.map(drop)
+    }
+
     pub fn server(&self) -> ServerId {
         self.0.server
     }
@@ -149,11 +154,7 @@ impl Coordination {
         limit_time(async move {
             let _turn = self.wait_for_turn(key).await;
             loop {
-                let Snapshot { value: old, servers } = self.0.backend.read(key).await?;
-                if !servers.contains(&self.0.server) {
-                    // The others would discard whatever this server claims.
-                    return Err(unavailable("coordinate before this server has rejoined"));
-                }
+                let Snapshot { value: old, servers } = self.read_as_member(key).await?;
                 let mut value: T = decode(key, old.as_deref())?;
                 let result = change(&mut value, &servers);
                 let new = encode(key, &value)?;
@@ -165,6 +166,15 @@ impl Coordination {
             }
         })
         .await
+    }
+
+    /// The others would discard whatever a server claims while they consider it dead.
+    async fn read_as_member(&self, key: &str) -> Result<Snapshot, StoreError> {
+        let snapshot = self.0.backend.read(key).await?;
+        if !snapshot.servers.contains(&self.0.server) {
+            return Err(unavailable("coordinate before this server has rejoined"));
+        }
+        Ok(snapshot)
     }
 
     async fn wait_for_turn(&self, key: &str) -> Option<MutexGuard<'_, ()>> {

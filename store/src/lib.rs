@@ -4,11 +4,13 @@
 //! Each append is one durable transaction. The expected sequence number detects concurrent writes,
 //! and the command ID makes retries idempotent. All SQL lives in this crate.
 
+mod active_sessions;
 pub mod audit;
 pub mod blobs;
 pub mod bundle;
 pub mod chunks;
 mod compat;
+pub mod coordination;
 mod error;
 mod events;
 mod folder;

@@ -34,6 +34,7 @@ const SCRIPTS: &[Script] = &[
     script!(4, "0004", "disabled_accounts"),
     script!(5, "0005", "api_tokens"),
     script!(6, "0006", "shared_storage"),
+    script!(7, "0007", "coordination"),
     script!(8, "0008", "access"),
     script!(9, "0009", "summaries"),
 ];

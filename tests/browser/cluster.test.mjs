@@ -170,7 +170,7 @@ test("a source that is marked as stressed sees one query at a time from 20 users
     const [agent] = index < 10 ? createAgent(`Agent ${index}`, slug).slice(index % 2) : [];
     clients.push(async () => {
       if (agent) return (await agent.call("/queries", { query: "sum(up)" })).outcome;
-      const completion = cluster.ada.get(`/i/${slug}/s/metrics/help/metrics`).catch(() => {});
+      const completion = cluster.ada.get(`/i/${slug}/s/metrics/help/metric-names`).catch(() => {});
       const [evidence] = await Promise.all([startQuery(cluster, slug, "sum(up)", "metrics"), completion, cluster.ada.send("check-sources")]);
       return waitForOutcome(cluster, slug, evidence);
     });
@@ -193,7 +193,7 @@ test("a source that is marked as stressed sees one query at a time from 20 users
 });
 
 test("an agent waits for the other server's query, and has one budget", async () => {
-  const [first, second] = createAgent("Frugal", await openSoloIncident(a.ada, "Budget", "metrics"), "--query-budget", "1");
+  const [first, second] = createAgent("Frugal", await openSoloIncident(a.ada, "Budget", "metrics"), "--budget", "1");
   const { id } = await first.call("/queries", { query: "sum(held_agent)", wait_secs: 0 });
   const waiting = second.call(`/evidence/${id}`);
   assert.match((await second.send("/queries", { query: "sum(up)" })).body.detail, /budget is used up/);

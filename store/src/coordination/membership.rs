@@ -94,7 +94,8 @@ impl Membership {
         listener.listen(VALUES_CHANNEL).await?;
         // Shared, because the database may not have noticed the end of the previous connection.
         let lock = "select pg_advisory_lock_shared($1), \
-                    set_config('synchronous_commit', 'off', false)";
+                    set_config('synchronous_commit', 'off', false), \
+                    set_config('default_transaction_isolation', 'read committed', false)";
         query(lock).bind(self.server.0).execute(&mut listener).await?;
         query(HEARTBEAT).bind(self.server.0).execute(&mut listener).await?;
         Ok(listener)

@@ -1,0 +1,148 @@
+//! Reads the configuration and builds the engine.
+
+use super::{Flags, Options, ServeError};
+use crate::http::build_id;
+use analysis::playbooks::{Playbook, load_folder};
+use engine::auth::Auth;
+use engine::{Engine, Parts};
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::{AutomationConfig, Config, SignInConfig, SourceConfig, SourceOptionsMap};
+use std::io::{self, Write};
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use store::coordination::Coordination;
+use store::{Location, Storage, StoreError};
+
+/// Everything that is validated before the store is opened.
+pub(super) struct Settings {
+    pub location: Location,
+    pub automation: AutomationConfig,
+    config: Config,
+    source_options: SourceOptionsMap,
+    sign_in: SignInConfig,
+    playbook_folder: PathBuf,
+    max_file_mib: Option<u32>,
+    demo: bool,
+}
+
+impl Settings {
+    pub fn load(options: &Options, flags: Flags) -> Result<Self, ServeError> {
+        if options.demo && !options.listen.ip().is_loopback() {
+            return Err(ServeError::DemoInPublic(options.listen));
+        }
+        let file = options.config.as_deref();
+        let (config, source_options) = match file {
+            Some(file) => Config::load_with_options(file)?,
+            None => {
+                let origin = "the command line".as_ref();
+                Config::parse_with_options(&flags.default_config, origin, &|_| None)?
+            }
+        };
+        Ok(Self {
+            location: flags.location.unwrap_or_else(|| Location::folder(&options.data)),
+            automation: file.map(AutomationConfig::load).transpose()?.unwrap_or_default(),
+            config,
+            source_options,
+            sign_in: file.map(SignInConfig::load).transpose()?.unwrap_or_default(),
+            playbook_folder: options.data.join("playbooks"),
+            max_file_mib: flags.max_file_mib,
+            demo: options.demo,
+        })
+    }
+
+    pub async fn start_engine(
+        &self,
+        storage: &Storage,
+        address: SocketAddr,
+    ) -> Result<Engine, ServeError> {
+        let (parts, playbooks) =
+            (self.build_parts(storage, address).await?, self.load_playbooks()?);
+        let engine = Engine::with_coordination(parts, Coordination::join(storage).await?);
+        engine.set_playbooks(playbooks);
+        if let Some(limit) = self.max_file_mib {
+            engine.set_max_file_mib(limit);
+        }
+        engine.record_start(&self.config.digest).await.map_err(|error| StoreError::Folder {
+            attempted: "record the server start in",
+            path: self.location.to_string().into(),
+            source: io::Error::other(error),
+        })?;
+        if self.demo {
+            crate::demo::prepare(&engine).await.map_err(ServeError::Demo)?;
+        }
+        Ok(engine)
+    }
+
+    async fn build_parts(
+        &self,
+        storage: &Storage,
+        address: SocketAddr,
+    ) -> Result<Parts, ServeError> {
+        let store = storage.ledgers();
+        // Real sources need the real time.
+        let clock = if self.demo && self.config.sources.is_empty() {
+            let clock = crate::demo::clock(store.as_ref()).await;
+            clock.map_err(|error| ServeError::Demo(error.to_string()))?
+        } else {
+            Clock::system()
+        };
+        let sources = self.list_sources()?;
+        Ok(Parts {
+            auth: Auth::new(storage.people()).with_config(self.sign_in.clone()),
+            store,
+            bodies: storage.blobs(),
+            sources: Sources::with_options(&sources, &self.source_options, clock.clone())?,
+            clock,
+            build: build_id(),
+            public_url: self.config.public_url.as_ref().map_or_else(
+                || format!("http://{address}"),
+                |url| url.as_str().trim_end_matches('/').to_owned(),
+            ),
+            demo: self.demo,
+        })
+    }
+
+    fn list_sources(&self) -> Result<Vec<SourceConfig>, ServeError> {
+        let mut sources = self.config.sources.clone();
+        let recorded = if self.demo { crate::demo::sources() } else { Vec::new() };
+        for source in recorded {
+            // With a shared name, the demo's queries would be sent to a real source.
+            if sources.iter().any(|other| other.name == source.name) {
+                return Err(ServeError::NameOfDemo(source.name));
+            }
+            sources.push(source);
+        }
+        Ok(sources)
+    }
+
+    fn load_playbooks(&self) -> Result<Vec<Playbook>, StoreError> {
+        load_folder(&self.playbook_folder).map_err(|error| StoreError::Folder {
+            attempted: "load the playbooks in",
+            path: self.playbook_folder.clone(),
+            source: io::Error::other(error),
+        })
+    }
+}
+
+pub(super) async fn announce(engine: &Engine, address: SocketAddr, location: &Location) {
+    // Scripts parse this line to find the port.
+    println!("listening on http://{address}, data in {location}");
+    match engine.create_setup_link().await {
+        // A script may close the pipe after the first line, which would make `println!` panic.
+        Ok(Some(link)) => drop(writeln!(
+            io::stdout(),
+            "Create the administrator account (the link works once): {link}"
+        )),
+        Ok(None) => {}
+        Err(error) => {
+            tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`")
+        }
+    }
+    if assets::chart_script().is_none() {
+        tracing::warn!(
+            "this build has no web assets, so pages have no styles or charts; run `cargo xtask site`"
+        );
+    }
+    tracing::info!(%address, data = %location, "listening");
+}
