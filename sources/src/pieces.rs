@@ -6,7 +6,6 @@ use super::execute::{
     summarize_in_background,
 };
 use super::fetch::FetchResult;
-use evidence::query::Query;
 use evidence::reading::{Outcome, Remark, Summary};
 use evidence::transport::{self, Failure};
 use std::time::Instant;

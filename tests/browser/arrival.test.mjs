@@ -11,7 +11,7 @@ let room;
 before(async () => {
   browser = await launchBrowser();
   room = await startPrometheusRoom(async (request, response) => {
-    response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/buildinfo.json"));
+    response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${request.url.includes("buildinfo") ? "buildinfo" : "ratio"}.json`));
   });
 });
 after(async () => {

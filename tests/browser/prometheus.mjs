@@ -20,19 +20,19 @@ export function serveRecording() {
 }
 
 /** Serves samples given as OpenMetrics text with timestamps. Returns `{ url, stop }`. */
-export function serveSamples(openMetrics) {
+export function serveSamples(openMetrics, program) {
   return serve(async (folder) => {
     await writeFile(join(folder, "samples.om"), openMetrics);
     await run("promtool", ["tsdb", "create-blocks-from", "--max-block-duration=486h", "openmetrics", "--quiet", "samples.om", "tsdb"], { cwd: folder });
-  });
+  }, program);
 }
 
-async function serve(createDatabase) {
+async function serve(createDatabase, program = "prometheus") {
   const folder = await mkdtemp(join(tmpdir(), "inquest-prometheus-"));
   await createDatabase(folder);
   await writeFile(join(folder, "empty.yml"), "{}");
   const flags = ["--config.file=empty.yml", "--storage.tsdb.path=tsdb", "--storage.tsdb.retention.time=100y", "--web.listen-address=127.0.0.1:0"];
-  const server = spawn("prometheus", flags, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
+  const server = spawn(program, flags, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(server, "exit");
   const url = await new Promise((resolve, reject) => {
     let log = "";

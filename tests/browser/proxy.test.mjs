@@ -1,14 +1,12 @@
 // Inquest behind a real nginx, configured with the server block from the operations guide.
 
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
-import { signIn, until } from "./desk.mjs";
+import { signIn } from "./desk.mjs";
+import { createCertificate, findFreePort, startNginx } from "./nginx.mjs";
 import { inquest, openIncident, scratchFolder } from "./operator.mjs";
 import { launchBrowser, openPage, startServer } from "./support.mjs";
 
@@ -24,26 +22,6 @@ before(async () => {
 });
 after(() => browser?.close());
 
-async function findFreePort() {
-  const listener = createServer().listen(0, "127.0.0.1");
-  await once(listener, "listening");
-  const { port } = listener.address();
-  await once(listener.close(), "close");
-  return port;
-}
-
-async function startNginx(t, folder, serverBlock) {
-  const certificate = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=inquest -keyout inquest.key -out inquest.crt";
-  execFileSync("openssl", certificate.split(" "), { cwd: folder, stdio: "pipe" });
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`).join(" ");
-  await writeFile(join(folder, "nginx.conf"), `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${paths} ${serverBlock} }`);
-  const options = { env: { PATH: `${process.env.PATH}:/usr/sbin` }, stdio: ["ignore", "ignore", "inherit"] };
-  const nginx = spawn("nginx", ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], options);
-  t.after(() => nginx.kill("SIGKILL"));
-  // The file is written once the port is open.
-  await until("nginx listens", () => readFile(join(folder, "nginx.pid")).catch(() => null));
-}
-
 /** Starts Inquest behind nginx. `page` is signed in through the proxy; `ada` talks to Inquest directly. */
 async function start(t, serverBlock) {
   const folder = await scratchFolder(t);
@@ -54,6 +32,7 @@ async function start(t, serverBlock) {
   await writeFile(join(folder, "inquest.toml"), `[server]\npublic_url = "${origin}"\n`);
   const server = await startServer(["serve", "--config", join(folder, "inquest.toml")]);
   const local = serverBlock.replace("listen 443", `listen ${host}`).replace("http://127.0.0.1:3000", server.address).replaceAll("/etc/ssl", folder);
+  createCertificate(folder, "inquest");
   await startNginx(t, folder, local).finally(() => t.after(() => server.stop()));
   inquest(["user", "add", form.name, "--data", server.data], form.password);
   const ada = await signIn(server.address, form.name, form.password);

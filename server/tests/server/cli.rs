@@ -715,9 +715,12 @@ mod source {
 
     #[tokio::test]
     async fn a_reachable_source_prints_its_version() {
+        let one = r#"{"status":"success","data":{"resultType":"scalar","result":[0,"1"]}}"#;
         let build = r#"{"status":"success","data":{"version":"2.53.4","revision":"","branch":"","buildUser":"","buildDate":"","goVersion":""}}"#;
         let address = serve(
-            Router::new().route("/api/v1/status/buildinfo", get(move || async move { build })),
+            Router::new()
+                .route("/api/v1/status/buildinfo", get(move || async move { build }))
+                .fallback(move || async move { one }),
         )
         .await;
         let result = check(prometheus_at(address)).await;

@@ -5,7 +5,7 @@ use evidence::time::{Micros, Window};
 use ledger::event::BodyRef;
 use ledger::id::LedgerId;
 use sources::clock::Clock;
-use sources::config::Config;
+use sources::config::{Config, ConfigError};
 use sources::{Answer, QueryOutcome, QueryRequest, Sources};
 use std::path::Path;
 use std::sync::Arc;
@@ -42,6 +42,18 @@ impl Fixture {
             clock,
             _folder: folder,
         }
+    }
+
+    /// One source with source options. It is named after its kind.
+    pub fn with_options(kind: &str, url: &str, keys: &str) -> Result<Self, ConfigError> {
+        let text = format!("[[source]]\nname = '{kind}'\nkind = '{kind}'\nurl = '{url}'\n{keys}");
+        let (config, options) =
+            Config::parse_with_options(&text, Path::new("inquest.toml"), &read_variable)?;
+        let empty = Self::new("");
+        Ok(Self {
+            sources: Sources::with_options(&config.sources, &options, empty.clock.clone())?,
+            ..empty
+        })
     }
 
     /// One Prometheus named `metrics`. `policy` is the content of its inline table.
@@ -82,10 +94,12 @@ impl Fixture {
     }
 }
 
-pub fn parse(config: &str) -> Result<Config, sources::config::ConfigError> {
-    Config::parse(config, Path::new("inquest.toml"), &|name| {
-        (name == "TOKEN").then(|| "s3cret".to_owned())
-    })
+pub fn parse(config: &str) -> Result<Config, ConfigError> {
+    Config::parse(config, Path::new("inquest.toml"), &read_variable)
+}
+
+fn read_variable(name: &str) -> Option<String> {
+    (name == "TOKEN").then(|| "s3cret".to_owned())
 }
 
 /// A three-hour range query with a 60 s step.

@@ -7,10 +7,12 @@
     reason = "test helpers fail by panicking"
 )]
 
+mod allow_list;
 mod completion;
 mod config;
 mod failures;
 mod fixture;
+mod options;
 mod pieces;
 mod policy;
 mod queue;

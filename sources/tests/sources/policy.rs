@@ -242,3 +242,27 @@ async fn an_invalid_query_is_not_sent() {
     assert!(matches!(asked, QueryOutcome::Refused(reason) if reason.code == "syntax"));
     assert_eq!(stub.arrived().len(), 0);
 }
+
+#[test]
+fn limits_apply_to_queries_that_do_not_parse() {
+    let fixture = Fixture::prometheus(UNUSED_URL, "");
+    for text in ["x default 0", "rate(x[5m*2])", r#"x{a=~"\d("}"#, r"a\(b"] {
+        assert_eq!(fixture.sources.check("metrics", &range(text)), Ok(()), "{text}");
+        for (excess, limit) in
+            [(" + x".repeat(501), "500 operators"), (r#" or x{a=~"("}"#.repeat(257), "256 regular")]
+        {
+            let what = refused(&fixture, "metrics", &range(&format!("{text}{excess}"))).reason.what;
+            assert!(what.contains(limit), "{what}");
+        }
+        for (policy, code) in
+            [("max_window_hours = 1", "window_too_long"), ("max_points = 10", "too_many_points")]
+        {
+            assert_eq!(
+                refused(&Fixture::prometheus(UNUSED_URL, policy), "metrics", &range(text))
+                    .reason
+                    .code,
+                code
+            );
+        }
+    }
+}
