@@ -18,6 +18,18 @@ public final class BundledPlugins extends PluginsService {
     public BundledPlugins(Environment environment, List<Class<? extends Plugin>> classes) {
         super(environment.settings(), environment.configDir(), PluginsLoader.createPluginsLoader(Set.of(), Set.of(), Map.of(), false));
         bundled = classes.stream().map(plugin -> load(environment, plugin)).toList();
+        for (LoadedPlugin plugin : bundled) {
+            if (plugin.instance() instanceof ExtensiblePlugin extensible) {
+                extensible.loadExtensions(new NoExtensions());
+            }
+        }
+    }
+
+    private static final class NoExtensions implements ExtensiblePlugin.ExtensionLoader {
+        @Override
+        public <T> List<T> loadExtensions(Class<T> point) {
+            return List.of();
+        }
     }
 
     private LoadedPlugin load(Environment environment, Class<? extends Plugin> plugin) {

@@ -1,5 +1,6 @@
 package org.elasticsearch.node;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.elasticsearch.common.logging.LogConfigurator;
@@ -7,12 +8,13 @@ import org.elasticsearch.common.settings.Settings;
 import org.elasticsearch.env.Environment;
 import org.elasticsearch.plugins.BundledPlugins;
 import org.elasticsearch.plugins.GreetingPlugin;
+import org.elasticsearch.plugins.Plugin;
 import org.elasticsearch.plugins.PluginsLoader;
 import org.elasticsearch.plugins.PluginsService;
 import org.elasticsearch.transport.netty4.Netty4Plugin;
 
 /**
- * One node of Elasticsearch in this process: {@code LabNode PORT FOLDER}. Loopback only, without security.
+ * One node of Elasticsearch in this process: {@code LabNode PORT FOLDER [PLUGIN_CLASS ...]}. Loopback only, without security.
  *
  * It lies in the product's package because the node's construction is package-private.
  */
@@ -23,10 +25,14 @@ public final class LabNode {
             // The loading of plugins logs, and needs a logger factory by then.
             LogConfigurator.configureESLogging();
             Environment environment = InternalSettingsPreparer.prepareEnvironment(settings(args[0], args[1]), Map.of(), null, () -> "lab");
+            List<Class<? extends Plugin>> plugins = new ArrayList<>(List.of(Netty4Plugin.class, GreetingPlugin.class));
+            for (String name : List.of(args).subList(2, args.length)) {
+                plugins.add(Class.forName(name).asSubclass(Plugin.class));
+            }
             NodeServiceProvider services = new NodeServiceProvider() {
                 @Override
                 PluginsService newPluginService(Environment environment, PluginsLoader unused) {
-                    return new BundledPlugins(environment, List.of(Netty4Plugin.class, GreetingPlugin.class));
+                    return new BundledPlugins(environment, plugins);
                 }
             };
             new Node(NodeConstruction.prepareConstruction(environment, null, services, true)).start();

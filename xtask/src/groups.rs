@@ -264,7 +264,7 @@ fn run_node_tests(workspace: &Workspace, database: &str, files: &[PathBuf]) -> R
 }
 
 /// Builds the server and tells `command` where it is.
-fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, Failure> {
+pub fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, Failure> {
     step::run(workspace.cargo().arg("build"), step::FIX_BUILD)?;
     command.env("INQUEST_BIN", workspace.target.join("debug").join("inquest"));
     Ok(command)

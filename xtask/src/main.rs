@@ -7,6 +7,7 @@ mod bench;
 mod dist;
 mod groups;
 mod lab;
+mod matrix;
 mod programs;
 mod setup;
 mod step;
@@ -36,6 +37,7 @@ usage: cargo xtask COMMAND
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab record            run the demo's queries against the lab and save the responses in demo/recording
+  matrix [SERVER ...]   test against each supported version of each source, or only those named
   bench                 build the release binary and benchmark it against the goals
   check                 the quick groups only: fmt js clippy doc
 ";
@@ -60,6 +62,7 @@ fn main() -> ExitCode {
         ("dist", [binary]) => dist::run(&mut steps, Some(binary.as_ref())),
         ("unit", arguments) => groups::run_filtered(arguments),
         ("lab", []) => lab::run(&mut steps),
+        ("matrix", servers) => matrix::run(&mut steps, servers),
         ("bench", []) => bench::run(&mut steps),
         ("lab", [what]) if what == "record" => lab::record(&mut steps),
         ("check", []) => {

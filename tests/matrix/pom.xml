@@ -1,0 +1,62 @@
+<!-- One profile per engine; only used to resolve jars: search-engines.mjs compiles with javac. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>lab</groupId>
+  <artifactId>search</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <profile>
+      <id>elasticsearch7</id>
+      <dependencies>
+        <dependency><groupId>org.elasticsearch</groupId><artifactId>elasticsearch</artifactId><version>7.17.29</version></dependency>
+        <dependency><groupId>org.elasticsearch.plugin</groupId><artifactId>transport-netty4-client</artifactId><version>7.17.29</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Elasticsearch 8 with ES|QL; the excluded modules are not on Maven Central. -->
+      <id>elasticsearch8</id>
+      <dependencies>
+        <dependency><groupId>org.elasticsearch</groupId><artifactId>elasticsearch</artifactId><version>8.19.0</version></dependency>
+        <dependency><groupId>org.elasticsearch.plugin</groupId><artifactId>transport-netty4</artifactId><version>8.19.0</version></dependency>
+        <dependency><groupId>org.elasticsearch.plugin</groupId><artifactId>x-pack-core</artifactId><version>8.19.0</version></dependency>
+        <dependency><groupId>org.elasticsearch.plugin</groupId><artifactId>x-pack-esql-core</artifactId><version>8.19.0</version><exclusions>
+          <exclusion><groupId>org.elasticsearch.plugin</groupId><artifactId>mapper-version</artifactId></exclusion>
+        </exclusions></dependency>
+        <dependency><groupId>org.elasticsearch.plugin</groupId><artifactId>x-pack-esql</artifactId><version>8.19.0</version><exclusions>
+          <exclusion><groupId>org.elasticsearch.plugin</groupId><artifactId>kql</artifactId></exclusion>
+          <exclusion><groupId>org.elasticsearch.plugin</groupId><artifactId>arrow</artifactId></exclusion>
+          <exclusion><groupId>org.elasticsearch.plugin</groupId><artifactId>x-pack-esql-compute-ann</artifactId></exclusion>
+          <exclusion><groupId>org.elasticsearch</groupId><artifactId>dissect</artifactId></exclusion>
+          <exclusion><groupId>org.elasticsearch</groupId><artifactId>elasticsearch-h3</artifactId></exclusion>
+        </exclusions></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Class files for Java 21: needs a newer JDK than the others. -->
+      <id>elasticsearch9</id>
+      <dependencies>
+        <dependency><groupId>org.elasticsearch</groupId><artifactId>elasticsearch</artifactId><version>9.2.0</version></dependency>
+        <dependency><groupId>org.elasticsearch.plugin</groupId><artifactId>transport-netty4</artifactId><version>9.2.0</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>opensearch</id>
+      <dependencies>
+        <dependency><groupId>org.opensearch</groupId><artifactId>opensearch</artifactId><version>2.19.6</version></dependency>
+        <dependency><groupId>org.opensearch.plugin</groupId><artifactId>transport-netty4-client</artifactId><version>2.19.6</version></dependency>
+        <!-- Optional in OpenSearch's pom, yet the node does not start without it. -->
+        <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.4</version></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,35 @@
+// Runs the suite against each server named on the command line, or all of them, and prints the table of docs/sources.md.
+
+import { test } from "node:test";
+import { metricStores } from "./metric-stores.mjs";
+import { prepareMetricChecks } from "./metrics.mjs";
+import { searchEngines } from "./search-engines.mjs";
+import { prepareSearchChecks } from "./searches.mjs";
+
+const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis"];
+const servers = { ...metricStores, ...searchEngines };
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
+const unknown = names.find((name) => !Object.hasOwn(servers, name));
+if (unknown) {
+  console.error(`There is no server "${unknown}". Choose from: ${Object.keys(servers).join(", ")}`);
+  process.exit(2);
+}
+
+/** Runs each check as a subtest and returns the table cell. */
+async function runChecks(t, checks) {
+  const applicable = Object.entries(checks);
+  let passed = 0;
+  for (const [name, check] of applicable) await t.test(name, () => check().then(() => passed++));
+  return `${passed}/${applicable.length}`;
+}
+
+const rows = [["Server", ...COLUMNS], Array(COLUMNS.length + 1).fill("---")];
+for (const name of names) {
+  const cells = {};
+  await test(servers[name].title, async (t) => {
+    const checks = await (name in metricStores ? prepareMetricChecks : prepareSearchChecks)(t, servers[name]);
+    for (const column of COLUMNS) cells[column] = await runChecks(t, checks[column]);
+  });
+  rows.push([servers[name].title, ...COLUMNS.map((column) => cells[column] ?? "not run")]);
+}
+process.on("exit", () => console.log(`\n${rows.map((row) => `| ${row.join(" | ")} |`).join("\n")}`));
