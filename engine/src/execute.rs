@@ -88,7 +88,7 @@ impl Engine {
         }
     }
 
-    async fn check_can_coordinate(&self, actor: &ActorId) -> Result<(), ApiError> {
+    pub(crate) async fn check_can_coordinate(&self, actor: &ActorId) -> Result<(), ApiError> {
         let names = self.auth.names().await.map_err(failed)?;
         if names.0.get(actor).is_some_and(|name| name.agent) {
             return Err(refuse(

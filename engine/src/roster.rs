@@ -2,7 +2,7 @@
 
 use crate::backend::signed_in;
 use crate::refusal::refuse;
-use crate::{Engine, failed};
+use crate::{Engine, failed, ids};
 use api::administration::Administration;
 use api::backend::Session;
 use api::error::ApiError;
@@ -10,9 +10,10 @@ use api::records::{MemberKind, Roster, RosterMember, TokenInfo};
 use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::command::{Command, CommandResult};
-use ledger::event::Role;
+use ledger::event::{Event, Role};
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
 use ledger::may::{Act, may};
+use ledger::rules::streams_to_release;
 use ledger::state::{Member, State};
 use std::sync::Arc;
 
@@ -79,6 +80,26 @@ impl Engine {
             people.revoke_visitor(&member).await.map_err(failed)?;
         }
         Ok(result)
+    }
+
+    /// Makes an account the coordinator, even if it is not a member. Only for the command line.
+    pub async fn recover_incident(&self, slug: &Slug, account: &str) -> Result<(), ApiError> {
+        let session = self.impersonate(account).await?;
+        let to = &signed_in(&session)?.actor.id;
+        self.check_can_coordinate(to).await?;
+        let hand_over = |state: &State| {
+            let Some(incident) = state.incident.as_ref().filter(|one| one.coordinator != *to)
+            else {
+                return Vec::new();
+            };
+            let from = incident.coordinator.clone();
+            let mut events = vec![Event::CommandHandedOver { from, to: to.clone() }];
+            for stream in streams_to_release(state, to) {
+                events.push(Event::StreamOwned { stream: stream.key.clone(), owner: None });
+            }
+            events
+        };
+        self.record_events(&self.ledger_at(slug).await?, &ids::SYSTEM.into(), hand_over).await
     }
 
     /// Revokes the agent tokens and invite links that a member created, whose secrets they know.

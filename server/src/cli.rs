@@ -10,6 +10,7 @@ mod demo;
 mod error;
 mod export;
 mod import;
+mod incident;
 mod logs;
 mod mcp;
 mod migrate;
@@ -66,6 +67,7 @@ enum Command {
     Mcp(mcp::Arguments),
     User(user::Arguments),
     Token(token::Arguments),
+    Incident(incident::Arguments),
     Source(source::Arguments),
     Playbook(playbook::Arguments),
     Export(export::Arguments),
@@ -122,6 +124,7 @@ async fn dispatch(command: Command) -> Result<u8, CliError> {
         Command::Mcp(arguments) => mcp::run(arguments).await,
         Command::User(arguments) => user::run(arguments).await,
         Command::Token(arguments) => token::run(arguments).await,
+        Command::Incident(arguments) => incident::run(arguments).await,
         Command::Source(arguments) => source::run(arguments).await,
         Command::Playbook(arguments) => playbook::run(&arguments),
         Command::Export(arguments) => export::run(arguments).await,

@@ -106,13 +106,17 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         Command::Revoke { token, .. } => revoke(&engine, &token).await,
     };
     engine.store.close().await;
-    writeln!(io::stdout(), "{}", output?).map_err(|error| {
+    print_result(&output?)
+}
+
+pub(super) fn print_result(output: &str) -> Result<u8, CliError> {
+    writeln!(io::stdout(), "{output}").map_err(|error| {
         CliError::new("could not print the result", &error, "Check where standard output goes.")
     })?;
     Ok(EXIT_SUCCESS)
 }
 
-async fn open_engine(options: &StorageOptions) -> Result<Engine, CliError> {
+pub(super) async fn open_engine(options: &StorageOptions) -> Result<Engine, CliError> {
     let context = "could not open the data";
     let storage = options.open(context).await?;
     let clock = choose_clock(&storage)
@@ -224,7 +228,7 @@ fn format_scope(token: &TokenInfo, names: &Names) -> String {
     }
 }
 
-fn explain(context: &str, error: ApiError) -> CliError {
+pub(super) fn explain(context: &str, error: ApiError) -> CliError {
     match error {
         ApiError::Refused { refusal } => CliError::with_cause(context, refusal.why, refusal.todo),
         ApiError::Missing => CliError::with_cause(
