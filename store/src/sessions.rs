@@ -1,5 +1,6 @@
 //! An account's sessions, as shown to its owner.
 
+use crate::revocation::END_SESSIONS;
 use crate::sql::sql;
 use crate::{People, StoreError};
 use evidence::time::Micros;
@@ -39,6 +40,11 @@ impl People {
             })
         });
         Ok(sessions.collect())
+    }
+
+    pub async fn remove_sessions(&self, actor: &ActorId) -> Result<(), StoreError> {
+        let statement = sql("end an account's sessions", END_SESSIONS).bind(&actor.0);
+        statement.execute(&self.database).await.map(drop)
     }
 
     pub async fn set_session_client(

@@ -47,7 +47,7 @@ impl Auth {
         Ok(valid.map(|identity| identity.groups).unwrap_or_default())
     }
 
-    /// When a session ends even if it is in use. It is not stored, so that a stricter
+    /// When a session ends even if it is in use. Computed on each use, so that a stricter
     /// configuration applies to existing sessions.
     pub(super) async fn find_session_deadline(
         &self,

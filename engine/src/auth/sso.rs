@@ -109,11 +109,14 @@ impl Engine {
         let (people, now) = (&self.auth.people, self.clock.now());
         let known = people.find_linked_account(&user.issuer, &user.subject).await?;
         if let Some(account) = &known {
-            // Also before a refusal, which thereby suspends the user's sessions and tokens.
+            // Also before a refusal, which thereby suspends the user's tokens and links.
             people.update_identity(account, &user.groups, now).await?;
         }
         if !admits(oidc, &user.groups) {
             tracing::info!(subject = ?user.subject, groups = ?user.groups, "not in an allowed group");
+            if let Some(account) = &known {
+                people.remove_sessions(account).await?;
+            }
             return Err(SsoRefusal { failure: SsoFailure::NOT_ALLOWED, account: known });
         }
         let account = match (link_to, known) {

@@ -5,6 +5,8 @@ use super::error::CliError;
 use super::storage::StorageOptions;
 use super::transfer::{create_progress_printer, explain};
 use clap::Args;
+use engine::audit::{AuditAction, Entry, record};
+use sources::clock::Clock;
 use std::path::PathBuf;
 use store::transfer::back_up;
 
@@ -35,6 +37,10 @@ pub(super) async fn run(Arguments { file, storage: options }: Arguments) -> Resu
     }
     let storage = options.open(&context).await?;
     let written = back_up(&storage, options.folder(), &file, &create_progress_printer()).await;
+    if written.is_ok() {
+        let entry = Entry::from_command_line(AuditAction::Exported).detail("Backup");
+        record(&storage.people(), Clock::system().now(), entry).await;
+    }
     storage.close().await;
     let contents = written.map_err(|error| explain(&options, &context, &error))?;
     println!("{}: the database and {} bodies", file.display(), contents.bodies);

@@ -5,6 +5,7 @@ use super::error::CliError;
 use super::storage::StorageOptions;
 use crate::http::export::Format;
 use clap::Args;
+use engine::audit::{AuditAction, Entry, record};
 use engine::drawing::ChartRenderer;
 use engine::exports::ExportContent;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -13,6 +14,7 @@ use ledger::event::Profile;
 use ledger::id::Slug;
 use ledger::post_mortem::{Appendix, build};
 use ledger::record::decode;
+use sources::clock::Clock;
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
@@ -142,6 +144,12 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         Some(file) => Box::new(File::create(file).map_err(unwritable)?),
         None => Box::new(std::io::stdout()),
     };
+    let detail = match arguments.format.for_document() {
+        Some(_) => format!("Post-mortem ({:?})", Profile::from(arguments.profile)),
+        None => "Bundle".to_owned(),
+    };
+    let entry = Entry::from_command_line(AuditAction::Exported).incident(&ledger).detail(detail);
+    record(&storage.people(), Clock::system().now(), entry).await;
     while let Some(chunk) =
         chunks.try_next().await.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?
     {

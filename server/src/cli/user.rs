@@ -5,14 +5,17 @@ use super::error::CliError;
 use super::read::read_input;
 use super::storage::StorageOptions;
 use clap::{Args, Subcommand};
+use engine::audit::{AuditAction, Entry, record};
 use engine::auth::{Auth, AuthError, NewPerson};
 use engine::system_ledger::append;
+use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::system::SystemEvent;
 use sources::clock::Clock;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use store::People;
+use store::identities::Identity;
 
 /// Manage accounts. Changes apply at once, also while a server is running.
 #[derive(Args)]
@@ -66,6 +69,25 @@ enum Command {
         after_help = "Example:\n  inquest user demote Ada --data ./inquest-data\n\nExit codes: 0 changed, 1 failed."
     )]
     Demote(Account),
+    /// Let a user of the identity provider sign in to an existing account.
+    #[command(
+        after_help = "Example:\n  inquest user link Ada --issuer https://id.example --subject 00u1a2b3 --data ./inquest-data\n\nExit codes: 0 linked, 1 failed."
+    )]
+    Link {
+        #[command(flatten)]
+        account: Account,
+        /// The provider's issuer, exactly as in the configuration
+        #[arg(long, value_name = "URL")]
+        issuer: String,
+        /// The user's `sub` claim
+        #[arg(long, value_name = "SUB")]
+        subject: String,
+    },
+    /// Detach an account from the identity provider, and revoke its sessions, tokens and links.
+    #[command(
+        after_help = "Example:\n  inquest user unlink Ada --data ./inquest-data\n\nExit codes: 0 unlinked, 1 failed."
+    )]
+    Unlink(Account),
 }
 
 #[derive(Args)]
@@ -111,48 +133,106 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         Command::Passwd { account, password_file } => {
             let password = read_password(&password_file)?;
             account
-                .update(async |people, actor| {
+                .update(AuditAction::PasswordChanged, async |people, actor| {
                     Auth::new(people).set_password(&actor, &password).await
                 })
                 .await?;
             println!("{} has a new password and is signed out everywhere", account.name);
         }
         Command::Disable(account) => {
-            account.update(async |people, actor| Ok(people.disable(&actor).await?)).await?;
+            account
+                .update(AuditAction::AccountDisabled, async |people, actor| {
+                    Ok(people.disable(&actor).await?)
+                })
+                .await?;
             println!(
                 "{} is disabled; their sessions, tokens and join links are revoked",
                 account.name
             );
         }
         Command::Enable(account) => {
-            account.update(async |people, actor| Ok(people.enable(&actor).await?)).await?;
+            account
+                .update(AuditAction::AccountEnabled, async |people, actor| {
+                    Ok(people.enable(&actor).await?)
+                })
+                .await?;
             println!("{} can sign in now", account.name);
         }
         Command::Promote(account) => {
-            account.update(async |people, actor| Ok(people.set_admin(&actor, true).await?)).await?;
+            account
+                .update(AuditAction::AdminGranted, async |people, actor| {
+                    Ok(people.set_admin(&actor, true).await?)
+                })
+                .await?;
             println!("{} is an administrator", account.name);
         }
         Command::Demote(account) => {
             account
-                .update(async |people, actor| Ok(people.set_admin(&actor, false).await?))
+                .update(AuditAction::AdminRevoked, async |people, actor| {
+                    Ok(people.set_admin(&actor, false).await?)
+                })
                 .await?;
             println!("{} is not an administrator", account.name);
         }
+        Command::Link { account, issuer, subject } => link(&account, issuer, subject).await?,
+        Command::Unlink(account) => unlink(&account).await?,
     }
     Ok(EXIT_SUCCESS)
+}
+
+async fn link(account: &Account, issuer: String, subject: String) -> Result<(), CliError> {
+    let linked = account.try_update(AuditAction::AccountLinked, async |people, actor| {
+        let identity =
+            Identity { actor, issuer, subject, groups: Vec::new(), verified_at: Micros(0) };
+        Ok(people.link_identity(&identity).await?)
+    });
+    if !linked.await? {
+        return Err(CliError::with_cause(
+            format!("could not link {}", account.name),
+            "the account or the subject is already linked",
+            "Run `inquest user unlink` first.",
+        ));
+    }
+    println!("{} is linked; their tokens resume after their next sign-in", account.name);
+    Ok(())
+}
+
+async fn unlink(account: &Account) -> Result<(), CliError> {
+    let unlinked = account.try_update(AuditAction::AccountUnlinked, async |people, actor| {
+        Ok(people.unlink_identity(&actor).await?)
+    });
+    let state = if unlinked.await? { "is unlinked" } else { "was not linked" };
+    println!("{} {state}", account.name);
+    Ok(())
 }
 
 impl Account {
     async fn update(
         &self,
+        action: AuditAction,
         change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>,
     ) -> Result<(), CliError> {
+        let change = async |people, actor| change(people, actor).await.map(|()| true);
+        self.try_update(action, change).await.map(drop)
+    }
+
+    /// `change` returns whether it had an effect. If so, `action` goes into the audit log.
+    async fn try_update(
+        &self,
+        action: AuditAction,
+        change: impl AsyncFnOnce(People, ActorId) -> Result<bool, AuthError>,
+    ) -> Result<bool, CliError> {
         let context = format!("could not change the account {}", self.name);
         let changed = with_people(&self.storage, &context, async |people| {
-            match people.find_person_by_name(self.name.trim()).await? {
-                Some(person) => change(people, person.actor).await.map(Some),
-                None => Ok(None),
+            let Some(person) = people.find_person_by_name(self.name.trim()).await? else {
+                return Ok(None);
+            };
+            let entry = Entry::from_command_line(action).target(&person.actor);
+            let changed = change(people.clone(), person.actor).await?;
+            if changed {
+                record(&people, Clock::system().now(), entry).await;
             }
+            Ok(Some(changed))
         });
         let changed = changed.await?;
         changed.ok_or_else(|| {
@@ -213,6 +293,8 @@ async fn add_account(add: Add) -> Result<(), CliError> {
     let added = Auth::new(storage.people()).add_person(new, &password, now).await;
     let logged = match &added {
         Ok(actor) => {
+            let entry = Entry::account_created(&engine::ids::SYSTEM.into(), actor, add.admin);
+            record(&storage.people(), now, entry).await;
             append(&*storage.ledgers(), now, &SystemEvent::PersonAdded { actor: actor.clone() })
                 .await
         }
