@@ -12,7 +12,6 @@ create table identities (
 -- The browser and operating system, such as "Firefox on Linux".
 alter table sessions add column client text;
 
-create index sessions_by_actor on sessions (actor_id);
 
 -- Holds IDs and fixed phrases only, so a redaction has nothing to remove here.
 create table audit_log (
