@@ -63,21 +63,25 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the product crates that it may depend on.
-const LAYERS: [(&str, &[&str]); 11] = [
+const LAYERS: [(&str, &[&str]); 12] = [
     ("assets", &[]),
     ("evidence", &[]),
     ("analysis", &["evidence"]),
+    ("traps", &["evidence"]),
     ("ledger", &["evidence"]),
     ("api", &["evidence", "ledger"]),
     ("charts", &["evidence", "ledger"]),
     ("store", &["evidence", "ledger"]),
     ("sources", &["evidence", "ledger", "store"]),
-    ("engine", &["analysis", "api", "assets", "charts", "evidence", "ledger", "sources", "store"]),
+    (
+        "engine",
+        &["analysis", "api", "assets", "charts", "evidence", "ledger", "sources", "store", "traps"],
+    ),
     (
         "automation",
         &[
             "analysis", "api", "assets", "charts", "engine", "evidence", "ledger", "sources",
-            "store",
+            "store", "traps",
         ],
     ),
     ("app", &["api", "charts", "evidence", "ledger"]),

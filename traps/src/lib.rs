@@ -1,0 +1,18 @@
+//! Recognizes traps: queries that succeed but do not mean what they appear to.
+//!
+//! Every query language is parsed into the same kind of [`Tree`], whose nodes carry text
+//! attributes. A [`Trap`] matches nodes, optionally tests the result, and rewrites what it matched.
+
+mod catalog;
+mod condition;
+mod pattern;
+mod result;
+mod syntax;
+mod trap;
+mod tree;
+
+pub use catalog::{built_in, load_file, load_folder, parse_catalog};
+pub use pattern::suggest_pattern;
+pub use result::QueryResult;
+pub use trap::{InvalidTrap, Trap};
+pub use tree::{Language, Tree};
