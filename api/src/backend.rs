@@ -14,6 +14,7 @@ use super::records::{
     QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView,
     RunForm, RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
+use crate::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::time::{Micros, Window, Zone};
@@ -21,7 +22,7 @@ use http::{HeaderMap, header};
 use ledger::actor::{AuthMethod, Names};
 use ledger::command::{Command, CommandResult};
 use ledger::event::{Effect, Role};
-use ledger::id::{ActionId, CommandId, EvidenceId, Slug, StreamKey};
+use ledger::id::{ActionId, CommandId, EvidenceId, RetractionId, Slug, StreamKey};
 use ledger::ratings::Ratings;
 use ledger::state::State;
 use ledger::view::paging::PageRequest;
@@ -395,6 +396,42 @@ pub trait Backend: Send + Sync + 'static {
         _state: &State,
         _selection: RunSelection,
     ) -> Result<PlaybookReport, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Lists the traps that apply to the incident in `state`.
+    async fn list_traps(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+    ) -> Result<TrapList, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Finds the traps in a query without running it.
+    async fn check_draft(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _draft: DraftQuery,
+    ) -> Result<Vec<TrapWarning>, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Returns the warnings that are stored with a query result.
+    async fn read_trap_warnings(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _evidence: EvidenceId,
+    ) -> Result<Vec<TrapWarning>, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Returns the initial values for saving a retraction's trap.
+    async fn suggest_trap(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _retraction: RetractionId,
+    ) -> Result<TrapSuggestion, ApiError> {
         Err(ApiError::Missing)
     }
     /// Queues the queries of playbook checks.

@@ -17,3 +17,4 @@ pub mod records;
 pub mod restrictions;
 pub mod sign_in;
 pub mod thread_dumps;
+pub mod traps;

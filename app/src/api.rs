@@ -31,6 +31,7 @@ mod request;
 pub mod restrictions;
 pub(crate) mod streams;
 pub mod timeline;
+pub mod traps;
 pub mod upload;
 pub mod write;
 

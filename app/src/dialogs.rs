@@ -22,6 +22,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         // One per feature.
         crate::features::evidence::dialogs::build,
         crate::features::findings::dialogs::build,
+        crate::features::traps::dialogs::build,
         crate::features::streams::dialogs::build,
         crate::features::charts::dialogs::build,
         crate::features::kafka::dialogs::build,

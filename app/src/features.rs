@@ -21,3 +21,4 @@ pub(crate) mod questions;
 pub(crate) mod streams;
 pub(crate) mod thread_dumps;
 pub(crate) mod timeline;
+pub(crate) mod traps;

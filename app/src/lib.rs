@@ -72,6 +72,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/i/:slug/queue-map") view={Lazy::<routes::QueueMap>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/thread-dumps") view={Lazy::<routes::ThreadDumps>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/brief") view={Lazy::<routes::Brief>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/traps") view={Lazy::<routes::Traps>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/playbooks") view={Lazy::<routes::Playbooks>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/:id") view={Lazy::<routes::Item>::new()} ssr=SsrMode::Async/>
             </Routes>

@@ -24,6 +24,7 @@ use crate::features::post_mortem::page::PostMortemPageView;
 use crate::features::streams::page::StreamPageView;
 use crate::features::thread_dumps::page::ThreadDumpsPage;
 use crate::features::timeline::page::TimelinePageView;
+use crate::features::traps::page::TrapsPage;
 use crate::layout::site::PlainFrame;
 use crate::ui::dom::listen;
 use crate::ui::page::use_url;
@@ -77,6 +78,7 @@ lazy_routes! {
     PostMortem: PostMortemPageView in reports, post_mortem_page, fetch_post_mortem;
     Brief: BriefPageView in reports, brief_page, fetch_brief;
     Playbooks: PlaybooksPage in reports, playbooks_page, fetch_playbooks;
+    Traps: TrapsPage in reports, traps_page, fetch_traps;
     Incidents: IncidentsPage in site, incidents_page, fetch_incidents;
     NewIncident: NewIncidentPage in site, new_incident_page, fetch_new_incident;
     Search: SearchPage in site, search_page, fetch_search;
@@ -120,7 +122,7 @@ impl Parts {
             | ["join" | "setup" | "admin", _]
             | ["i", _, "people"] => "site",
             ["i", _, "timeline" | "leadership" | "queue-map" | "consumer-groups"] => "analyses",
-            ["i", _, "post-mortem" | "brief" | "playbooks"] => "reports",
+            ["i", _, "post-mortem" | "brief" | "playbooks" | "traps"] => "reports",
             ["i", _, _] | ["i", _, "s", _] => "investigation",
             _ => return &[],
         };

@@ -16,6 +16,7 @@ mod questions;
 mod results;
 mod source;
 mod source_mode;
+mod traps;
 
 use crate::operation::Operation;
 use serde::Deserialize;
@@ -35,6 +36,7 @@ pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(
         ("Evidence", attachments::operations()),
         ("Analyses", analyses::operations()),
         ("Findings", findings::operations()),
+        ("Traps", traps::operations()),
         ("Hypotheses", hypotheses::operations()),
         ("Actions and timeline", actions::operations()),
         ("Note", note::operations()),

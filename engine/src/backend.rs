@@ -16,6 +16,7 @@ use api::records::{
     RedactForm, RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm,
     TimestampedEntries, UploadToken,
 };
+use api::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use evidence::paste::Pasted;
 use evidence::query::Query;
@@ -23,7 +24,7 @@ use evidence::time::{Micros, Window, Zone};
 use ledger::actor::Names;
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::{Effect, Role};
-use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
+use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, RetractionId, Slug, StreamKey};
 use ledger::may::{Act, Audience, may};
 use ledger::ratings::Ratings;
 use ledger::state::State;
@@ -157,6 +158,43 @@ impl Backend for Engine {
         selection: RunSelection,
     ) -> Result<PlaybookReport, ApiError> {
         self.evaluate_playbooks(session, slug, Some(state), selection).await
+    }
+
+    async fn list_traps(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<TrapList, ApiError> {
+        Engine::list_traps(self, session, slug, state).await
+    }
+
+    async fn check_draft(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        draft: DraftQuery,
+    ) -> Result<Vec<TrapWarning>, ApiError> {
+        Engine::check_draft(self, session, slug, draft).await
+    }
+
+    async fn read_trap_warnings(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<Vec<TrapWarning>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        self.list_trap_warnings(&ledger, &state, evidence).await
+    }
+
+    async fn suggest_trap(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        retraction: RetractionId,
+    ) -> Result<TrapSuggestion, ApiError> {
+        Engine::suggest_trap(self, session, slug, retraction).await
     }
 
     async fn run_checks(

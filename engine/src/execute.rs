@@ -14,6 +14,7 @@ use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
+use ledger::trap::TrapCommand;
 use store::{Appended, LedgerKind};
 use uuid::Uuid;
 
@@ -81,6 +82,7 @@ impl Engine {
             Command::HandOver { to } | Command::TransferCommand { to, .. } => {
                 self.check_can_coordinate(to).await
             }
+            Command::Trap(TrapCommand::Save(trap)) => crate::traps::check_trap(state, trap),
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
             }
@@ -146,7 +148,15 @@ impl Engine {
     /// Executes a server-issued command, such as recording a query result. It needs no
     /// authorization.
     pub async fn record(&self, ledger: &LedgerId, command: &SystemCommand) -> Result<(), ApiError> {
-        self.record_events(ledger, &system_actor().id, |state| decide_system(state, command)).await
+        let warnings = self.raise_traps(ledger, command).await?;
+        let derive = |state: &State| {
+            let mut events = decide_system(state, command);
+            if !events.is_empty() {
+                events.extend_from_slice(&warnings);
+            }
+            events
+        };
+        self.record_events(ledger, &system_actor().id, derive).await
     }
 
     /// Appends the events that `derive` returns for the current state. The caller authorizes them.

@@ -56,6 +56,7 @@ mod startup;
 mod subscription;
 pub mod system_ledger;
 mod tokens;
+mod traps;
 mod upload;
 mod visibility;
 mod watch;
@@ -133,6 +134,7 @@ struct Inner {
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
     cards: charts::CardCache,
     playbooks: OnceLock<Vec<analysis::playbooks::Playbook>>,
+    traps: traps::Library,
     checks: parsing::ParseCache<(), analysis::playbooks::Evaluation>,
     summaries: listing::Summaries,
     leadership: leadership::Views,
@@ -177,6 +179,7 @@ impl Engine {
             charts: parsing::ParseCache::new(),
             cards: charts::CardCache::new(),
             playbooks: OnceLock::new(),
+            traps: traps::Library::default(),
             checks: parsing::ParseCache::new(),
             summaries: listing::Summaries::default(),
             leadership: leadership::Views::default(),

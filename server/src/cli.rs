@@ -23,6 +23,7 @@ mod source;
 mod storage;
 mod token;
 mod transfer;
+mod trap;
 mod user;
 mod verify;
 
@@ -70,6 +71,7 @@ enum Command {
     Incident(incident::Arguments),
     Source(source::Arguments),
     Playbook(playbook::Arguments),
+    Trap(trap::Arguments),
     Export(export::Arguments),
     Import(import::Arguments),
     Verify(verify::Arguments),
@@ -127,6 +129,7 @@ async fn dispatch(command: Command) -> Result<u8, CliError> {
         Command::Incident(arguments) => incident::run(arguments).await,
         Command::Source(arguments) => source::run(arguments).await,
         Command::Playbook(arguments) => playbook::run(&arguments),
+        Command::Trap(arguments) => trap::run(&arguments),
         Command::Export(arguments) => export::run(arguments).await,
         Command::Import(arguments) => import::run(arguments).await,
         Command::Verify(arguments) => verify::run(arguments).await,

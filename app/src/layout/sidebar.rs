@@ -25,6 +25,7 @@ pub(super) const KAFKA_PAGES: &[Entry] = &[
 pub(super) const TOOL_PAGES: &[Entry] = &[
     (Icon::Threads, "Thread dumps", "thread-dumps"),
     (Icon::Checks, "Playbook checks", "playbooks"),
+    (Icon::Warn, "Traps", "traps"),
 ];
 pub(super) const FOOTER_PAGES: &[Entry] = &[(Icon::People, "People", "people")];
 

@@ -9,6 +9,7 @@ pub(super) use data::{Table, format_table};
 pub(super) use query::{Outcome, QuerySpec, TimeRange};
 
 use super::queries::{find_run, is_pending};
+use super::traps::{TrapWarning, list_warnings};
 use crate::context::{Context, MAX_WAIT_SECS, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
@@ -68,6 +69,8 @@ pub(super) struct Evidence {
     error: Option<QueryError>,
     /// Caveats from the source and the parser.
     warnings: Vec<String>,
+    /// Known ways in which this query misleads. Only on the first page.
+    traps: Option<Vec<TrapWarning>>,
     attachment: Option<Attachment>,
     /// Content from the source or file.
     data: Option<DataPage>,
@@ -113,6 +116,9 @@ pub(super) async fn describe_run(
     let is_first_page = series.is_none() && context.pager.cursor.is_none();
     result.request.take_if(|_| !is_first_page);
     result.abbreviate_query();
+    if is_first_page {
+        result.traps = list_warnings(context, id).await?;
+    }
     let limit = context.pager.limit.or(is_first_page.then_some(TOP_ROWS));
     let (pager, query) = (Pager { limit, ..context.pager }.reserve(&result), run.query.clone());
     // Whether the warning applies is known only after paging.

@@ -16,6 +16,8 @@ pub(super) fn apply(state: &mut State, event: &Event) -> Result<Touched, String>
             state.retractions.get(&trap.retraction).ok_or_else(|| not_found(&trap.retraction))?;
             traps.saved.retain(|other| other.retraction != trap.retraction);
             traps.saved.push(trap.clone());
+            // A confirmation covers only the text that was confirmed.
+            traps.shared.retain(|other| *other != trap.retraction);
         }
         Event::TrapShared { retraction, shared } => {
             traps.find_saved(*retraction).ok_or_else(|| not_found(retraction))?;

@@ -36,8 +36,8 @@ fn save(context: &Context<'_>, trap: &SavedTrap) -> Result<Option<Event>, Refusa
     if traps.find_saved(retraction) == Some(&trap) {
         return Ok(None);
     }
-    // Other incidents see only what a person confirmed.
-    if traps.shared.contains(&retraction) {
+    // Saving withdraws the confirmation, which agents and guests may not do.
+    if traps.shared.contains(&retraction) && !context.state.is_private() {
         return Err(context.refuse(
             RefusalKind::Conflict,
             format!("the trap of {retraction} is confirmed for every incident"),
@@ -56,6 +56,14 @@ fn share(
     if traps.find_saved(retraction).is_none() {
         let why = format!("{retraction} has no trap");
         return Err(context.refuse(RefusalKind::Missing, why, "Save one first."));
+    }
+    if shared && context.state.is_private() {
+        let why = "the traps of a private incident apply only within it";
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            why,
+            "Open the incident to everyone first.",
+        ));
     }
     let changes = traps.shared.contains(&retraction) != shared;
     Ok(changes.then_some(Event::TrapShared { retraction, shared }))

@@ -8,7 +8,7 @@
 use super::story::{Entry, Place};
 use engine::{compare_windows, series_of};
 use evidence::query::Query;
-use evidence::reading::Series;
+use evidence::reading::{Reading, Series};
 use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::apply;
@@ -20,10 +20,12 @@ use ledger::may::{Act, may};
 use ledger::record::{Envelope, GENESIS, Record, TooLarge, decode, seal};
 use ledger::refusal::Refusal;
 use ledger::state::{EvidenceKind, State};
+use ledger::trap::RaisedTrap;
 use sha2::{Digest, Sha256};
 use sources::Sources;
 use sources::parse_response;
 use sources::recording::Recording;
+use traps::{QueryResult, Tree};
 
 /// The incident produced by a replay.
 #[derive(Debug)]
@@ -233,7 +235,8 @@ impl Replayer<'_> {
             source_build: Some(source_build.clone()).filter(|build| !build.is_empty()),
             replayed: Some(Replayed { recorded_at: recorded.recorded_at, source_build }),
         };
-        let events = decide_system(&self.incident.state, &answer);
+        let mut events = decide_system(&self.incident.state, &answer);
+        events.extend(raise_traps(evidence, query, &reading));
         self.write(
             place,
             &ActorId("inquest".to_owned()),
@@ -287,6 +290,16 @@ impl Replayer<'_> {
         }
         Ok(())
     }
+}
+
+fn raise_traps(evidence: EvidenceId, query: &Query, reading: &Reading) -> Vec<Event> {
+    let Some(tree) = Tree::from_query(&query.ask) else { return Vec::new() };
+    let result = QueryResult::Known(reading.outcome, &reading.data);
+    let raised = traps::built_in().iter().filter(|trap| trap.is_raised(&tree, result));
+    raised
+        .map(|trap| RaisedTrap { evidence, trap: trap.id.clone(), warning: trap.warning.clone() })
+        .map(Event::TrapRaised)
+        .collect()
 }
 
 /// All demo events share this command ID, so they are written atomically.

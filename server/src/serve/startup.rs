@@ -58,8 +58,10 @@ impl Settings {
     ) -> Result<Engine, ServeError> {
         let (parts, playbooks) =
             (self.build_parts(storage, address).await?, self.load_playbooks()?);
+        let traps = self.load_traps()?;
         let engine = Engine::with_coordination(parts, Coordination::join(storage).await?);
         engine.set_playbooks(playbooks);
+        engine.add_traps(traps);
         if let Some(limit) = self.max_file_mib {
             engine.set_max_file_mib(limit);
         }
@@ -114,6 +116,15 @@ impl Settings {
             sources.push(source);
         }
         Ok(sources)
+    }
+
+    fn load_traps(&self) -> Result<Vec<traps::Trap>, StoreError> {
+        let path = self.playbook_folder.with_file_name("traps");
+        traps::load_folder(&path).map_err(|error| StoreError::Folder {
+            attempted: "load the traps in",
+            path,
+            source: io::Error::other(error),
+        })
     }
 
     fn load_playbooks(&self) -> Result<Vec<Playbook>, StoreError> {

@@ -11,6 +11,7 @@ use crate::features::items::context::{can_write, is_in_drawer};
 use crate::features::items::details::Properties;
 use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
+use crate::features::traps::warnings::EvidenceWarnings;
 use crate::ui::chip::id_chip;
 use crate::ui::menu::menu;
 use crate::ui::outcome::OutcomeBadge;
@@ -68,6 +69,7 @@ pub(crate) fn ResultCard(
             </header>
             <div class="card-body stack">
                 {move || render_pending(&record.read(), context)}
+                <EvidenceWarnings record/>
                 {move || render_notices(&record.read(), context, chips)}
                 <Expected prediction evidence=id may_score=can_record/>
                 <Show when=move || can_record.get()>

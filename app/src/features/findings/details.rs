@@ -2,6 +2,7 @@
 
 use super::list::list_actions;
 use super::retract::{render_retraction, render_retraction_warning};
+use super::retractions::render_save_trap;
 use crate::features::evidence::absence::explain_absence;
 use crate::features::items::annotations::render_corroboration;
 use crate::features::items::context::can_write;
@@ -33,6 +34,7 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     let is_retracted = finding.fallen.is_some();
     let unverified = finding.absence.filter(|absence| !matches!(absence, Absence::Proven { .. }));
     let text = finding.text;
+    let retraction = finding.fallen.as_ref().map(|summary| summary.retraction);
     let sections = [
         ("Reasoning", finding.reasoning),
         ("Ruled out", finding.ruled_out),
@@ -43,6 +45,7 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
         <div class="stack">
             <div class="claim" class:is-retracted=is_retracted><Prose text chips/></div>
             {finding.fallen.map(|retraction| render_retraction(retraction, chips))}
+            {retraction.and_then(render_save_trap)}
             {finding.marked.map(|warning| render_retraction_warning(id, warning, chips))}
             {unverified.map(|absence| explain_absence(absence, chips))}
             {properties}

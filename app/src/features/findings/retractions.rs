@@ -7,10 +7,12 @@ use crate::features::items::details::{
 };
 use crate::format::span;
 use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
+use ledger::id::RetractionId;
 use ledger::view::chip::Chips;
 use ledger::view::finding::{Dependent, RetractionPage};
 use ledger::view::hypothesis::HypothesesPage;
@@ -77,11 +79,18 @@ pub fn render_retraction_page(page: RetractionPage, context: StreamContext) -> A
             <Chip id=row.fallen chips/> " " <s><InlineProse text=row.claim chips/></s>
         </p>
         {list.render()}
+        {render_save_trap(row.id)}
         {render_section("Refuted by", render_evidence_list(row.id, page.killed_by, chips))}
         {render_dependents("Left without support", &page.rests, chips)}
         {render_dependents("Still has other support", &page.leans, chips)}
     }
     .into_any()
+}
+
+pub(super) fn render_save_trap(id: RetractionId) -> Option<AnyView> {
+    let button =
+        dialog_button("Save as trap…", "button", "save-trap", &[("item", &id.to_string())]);
+    can_write().then(|| view! { <div>{button}</div> }.into_any())
 }
 
 fn render_dependents(

@@ -4,6 +4,7 @@ use super::body::{ItemBody, name_item};
 use super::context::item_url;
 use crate::api::streams::{ItemData, read_item};
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
+use crate::features::traps::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
@@ -32,15 +33,20 @@ async fn load(
     slug: Slug,
     id: String,
     at: Option<Micros>,
-) -> Result<Page<(ItemData, ResultMap)>, ApiError> {
+) -> Result<Page<(ItemData, ResultMap, PreloadedWarnings)>, ApiError> {
     let id = id.parse().map_err(|_| ApiError::Missing)?;
     let Page { frame, view: item } = read_item(slug.clone(), id, at).await?;
     let evidence = if let ItemPage::Evidence(record) = &item.page { Some(&**record) } else { None };
+    let warnings = PreloadedWarnings::load(&slug, evidence).await;
     let results = preload_result(&slug, evidence).await;
-    Ok(Page { frame, view: (item, results) })
+    Ok(Page { frame, view: (item, results, warnings) })
 }
 
-fn render(page: PageContext, (initial, results): (ItemData, ResultMap)) -> AnyView {
+fn render(
+    page: PageContext,
+    (initial, results, warnings): (ItemData, ResultMap, PreloadedWarnings),
+) -> AnyView {
+    provide_context(warnings);
     provide_context(PreloadedResults(StoredValue::new(results)));
     let (id, recorded) = (initial.id, recorded_at(&initial.page));
     let past = use_context::<Live>().unwrap_or_default().past;

@@ -6,6 +6,7 @@ use super::paste::QueryImport;
 use super::refusal::NotSent;
 use crate::api::write::RunQuery;
 use crate::features::charts::time_range::TimeRangePicker;
+use crate::features::traps::warnings::EditorWarnings;
 use crate::glue;
 use crate::live::Live;
 use crate::ui::chip::id_chip;
@@ -122,6 +123,7 @@ pub fn QueryEditor(
                         <kbd class="wide-only" aria-hidden="true">"Ctrl Enter"</kbd>
                     </button>
                 </div>
+                <EditorWarnings source draft/>
                 <FormError error=form_error(run)/>
             </div>
         </form>

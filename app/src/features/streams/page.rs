@@ -15,6 +15,7 @@ use crate::features::query::examples::Examples;
 use crate::features::query::fields::{Draft, Fields};
 use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
+use crate::features::traps::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
@@ -58,6 +59,7 @@ struct Loaded {
     examples: Vec<Query>,
     paste: Option<ParsedPaste>,
     results: ResultMap,
+    warnings: PreloadedWarnings,
     restriction: SourceRestriction,
 }
 
@@ -75,9 +77,11 @@ async fn load(
         Some(text) => read_paste(Some(slug.clone()), text).await.ok(),
         None => None,
     };
-    let results = preload_result(&slug, data.expanded.as_ref().map(|(record, _)| record)).await;
+    let expanded = data.expanded.as_ref().map(|(record, _)| record);
+    let results = preload_result(&slug, expanded).await;
+    let warnings = PreloadedWarnings::load(&slug, expanded).await;
     let restriction = read_restriction(slug, data.workspace.card.key.clone()).await?;
-    Ok(Page { frame, view: Loaded { data, examples, paste, results, restriction } })
+    Ok(Page { frame, view: Loaded { data, examples, paste, results, warnings, restriction } })
 }
 
 fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
@@ -87,7 +91,7 @@ fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { data, examples, paste, results, restriction } = loaded;
+    let Loaded { data, examples, paste, results, warnings, restriction } = loaded;
     let initial = data.workspace.card.clone();
     let (data, selected) = follow_stream(page, data);
     let workspace = Memo::new(move |_| data.read().workspace.clone());
@@ -98,6 +102,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let question = Memo::new(move |_| find_current_question(&workspace.read(), &query.read()));
     provide_context(context);
     provide_context(Pasted(paste));
+    provide_context(warnings);
     provide_context(PreloadedResults(StoredValue::new(results)));
     provide_context(CurrentQuestion(Memo::new(move |_| Some(question.read().as_ref()?.id))));
 

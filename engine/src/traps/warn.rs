@@ -1,0 +1,172 @@
+//! Finds the warnings for a query that is being edited, has just been answered, or is stored.
+
+use super::known::KnownTrap;
+use crate::parsing::parse_body;
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::error::ApiError;
+use api::traps::{DraftQuery, TrapOrigin, TrapWarning};
+use evidence::query::Query;
+use evidence::reading::Data;
+use ledger::command::SystemCommand;
+use ledger::event::Event;
+use ledger::id::{EvidenceId, LedgerId, Slug};
+use ledger::state::{EvidenceKind, Run, State};
+use ledger::trap::RaisedTrap;
+use tokio::task::spawn_blocking;
+use traps::{QueryResult, Trap, Tree};
+
+const WITHDRAWN: &str = "This raised a trap of another incident, which is no longer shared.";
+
+/// The traps that a query raises if its result confirms them.
+struct Candidates {
+    evidence: EvidenceId,
+    tree: Tree,
+    traps: Vec<KnownTrap>,
+}
+
+impl Candidates {
+    fn find(evidence: EvidenceId, query: &Query, mut traps: Vec<KnownTrap>) -> Option<Self> {
+        let tree = Tree::from_query(&query.ask)?;
+        traps.retain(|known| known.trap.is_raised(&tree, QueryResult::Assumed));
+        Some(Self { evidence, tree, traps })
+    }
+
+    fn needs_data(&self) -> bool {
+        self.traps.iter().any(|known| known.trap.needs_data(&self.tree))
+    }
+
+    fn confirm(&self, result: QueryResult<'_>) -> Vec<Event> {
+        let raised = self.traps.iter().filter(|known| known.trap.is_raised(&self.tree, result));
+        let to_event = |KnownTrap { trap, origin }: &KnownTrap| {
+            let is_foreign = matches!(origin, TrapOrigin::OtherIncident { .. });
+            let warning = if is_foreign { String::new() } else { trap.warning.clone() };
+            Event::TrapRaised(RaisedTrap {
+                evidence: self.evidence,
+                trap: trap.id.clone(),
+                warning,
+            })
+        };
+        raised.map(to_event).collect()
+    }
+}
+
+impl Engine {
+    /// Contacts no source. A query that does not parse has no warnings.
+    pub async fn check_draft(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        draft: DraftQuery,
+    ) -> Result<Vec<TrapWarning>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let traps = self.load_active_traps(&ledger, &state).await?;
+        let check = move || {
+            let tree = Tree::parse(draft.language.parse().ok()?, &draft.text, draft.step_secs)?;
+            let raised =
+                traps.iter().filter(|known| known.trap.is_raised(&tree, QueryResult::Unknown));
+            Some(raised.map(|known| describe(&known.trap, Some(&tree))).collect::<Vec<_>>())
+        };
+        Ok(spawn_blocking(check).await.map_err(failed)?.unwrap_or_default())
+    }
+
+    /// Returns the stored warnings. Corrections are derived from the query, so that a redaction
+    /// leaves no rewritten copy of it.
+    pub async fn list_trap_warnings(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<Vec<TrapWarning>, ApiError> {
+        let raised: Vec<RaisedTrap> = state.traps.raised_by(evidence).cloned().collect();
+        let Some(run) = find_run(state, evidence).filter(|_| !raised.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        let (query, traps) = (run.query.ask.clone(), self.load_traps(ledger, state).await?);
+        let explain_all = move || {
+            let tree = Tree::from_query(&query);
+            raised.into_iter().map(|raised| explain(raised, &traps, tree.as_ref())).collect()
+        };
+        spawn_blocking(explain_all).await.map_err(failed)
+    }
+
+    /// Returns the events to append together with a query's result.
+    pub(crate) async fn raise_traps(
+        &self,
+        ledger: &LedgerId,
+        command: &SystemCommand,
+    ) -> Result<Vec<Event>, ApiError> {
+        let SystemCommand::RecordAnswer { evidence, summary, raw, status, .. } = command else {
+            return Ok(Vec::new());
+        };
+        let Some((query, candidates)) = self.find_trap_candidates(ledger, *evidence).await? else {
+            return Ok(Vec::new());
+        };
+        let (outcome, status) = (summary.outcome, status.unwrap_or(200));
+        let by_outcome = candidates.confirm(QueryResult::Known(outcome, &Data::Nothing));
+        let Some(raw) = raw.as_ref().filter(|_| candidates.needs_data()) else {
+            return Ok(by_outcome);
+        };
+        let media_type = raw.media_type.clone();
+        let by_data = parse_body(self.bodies.as_ref(), ledger, raw, move |bytes| {
+            let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
+            candidates.confirm(QueryResult::Known(outcome, &reading.data))
+        });
+        // An unreadable body is logged, and must not keep the result from being recorded.
+        Ok(by_data.await.unwrap_or(by_outcome))
+    }
+
+    async fn find_trap_candidates(
+        &self,
+        ledger: &LedgerId,
+        evidence: EvidenceId,
+    ) -> Result<Option<(Query, Candidates)>, ApiError> {
+        let state = self.state(ledger).await?;
+        let Some(run) = find_run(&state, evidence).filter(|_| !state.is_probe(evidence)) else {
+            return Ok(None);
+        };
+        let (query, traps) = (run.query.clone(), self.load_active_traps(ledger, &state).await?);
+        let find = move || Candidates::find(evidence, &query, traps).map(|found| (query, found));
+        // Retrying would not help if the parser panicked.
+        Ok(spawn_blocking(find).await.map_err(failed).unwrap_or_default())
+    }
+
+    async fn load_active_traps(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Vec<KnownTrap>, ApiError> {
+        let mut traps = self.load_traps(ledger, state).await?;
+        traps.retain(|known| !state.traps.muted.contains(&known.trap.id));
+        Ok(traps)
+    }
+}
+
+pub(super) fn find_run(state: &State, id: EvidenceId) -> Option<&Run> {
+    match &state.evidence.get(&id)?.what {
+        EvidenceKind::Run(run) => Some(run),
+        EvidenceKind::Material { .. } => None,
+    }
+}
+
+fn describe(trap: &Trap, tree: Option<&Tree>) -> TrapWarning {
+    TrapWarning {
+        trap: trap.id.clone(),
+        warning: trap.warning.clone(),
+        explanation: trap.explanation.clone(),
+        corrected: tree.and_then(|tree| trap.correct(tree)),
+    }
+}
+
+/// Keeps the recorded wording, even if the trap has changed since.
+fn explain(raised: RaisedTrap, traps: &[KnownTrap], tree: Option<&Tree>) -> TrapWarning {
+    let current = match traps.iter().find(|known| known.trap.id == raised.trap) {
+        Some(known) => describe(&known.trap, tree),
+        None => TrapWarning { trap: raised.trap, warning: WITHDRAWN.into(), ..Default::default() },
+    };
+    if raised.warning.is_empty() {
+        current
+    } else {
+        TrapWarning { warning: raised.warning, ..current }
+    }
+}
