@@ -30,6 +30,19 @@ impl ApiError {
             .into()
     }
 
+    /// The error for an outage of the database or the evidence store. A write may have been saved,
+    /// and is safe to repeat with the same command ID.
+    pub fn unavailable() -> Self {
+        let why = "the server cannot use its database or evidence store";
+        Refusal::new(
+            RefusalKind::ReadOnly,
+            "temporarily unavailable",
+            why,
+            "Try again in a moment.",
+        )
+        .into()
+    }
+
     /// A suggested next step for the user.
     pub fn hint(&self) -> String {
         match self {

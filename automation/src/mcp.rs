@@ -72,7 +72,9 @@ impl From<Problem> for ErrorData {
     fn from(problem: Problem) -> Self {
         let data = Some(json!(problem));
         match problem.code {
-            ProblemCode::Internal => Self::internal_error(problem.detail, data),
+            ProblemCode::Internal | ProblemCode::Unavailable => {
+                Self::internal_error(problem.detail, data)
+            }
             _ => Self::invalid_params(problem.detail, data),
         }
     }

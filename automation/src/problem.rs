@@ -13,6 +13,7 @@ use utoipa::ToSchema;
 
 pub(crate) const MEDIA_TYPE: &str = "application/problem+json";
 const QUEUE_RETRY_SECS: u64 = 5;
+const OUTAGE_RETRY_SECS: u64 = 2;
 
 /// An error (RFC 9457).
 #[derive(Debug, Serialize, ToSchema)]
@@ -58,6 +59,7 @@ pub(crate) enum ProblemCode {
     RateLimited,
     SourceBusy,
     Internal,
+    Unavailable,
 }
 
 impl ProblemCode {
@@ -73,6 +75,7 @@ impl ProblemCode {
             Self::InvalidInput | Self::QueryRejected => StatusCode::UNPROCESSABLE_ENTITY,
             Self::RateLimited | Self::SourceBusy => StatusCode::TOO_MANY_REQUESTS,
             Self::Internal => StatusCode::INTERNAL_SERVER_ERROR,
+            Self::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
         }
     }
 }
@@ -129,6 +132,9 @@ impl From<ApiError> for Problem {
                 "it does not exist, or this token has no access to it",
                 "Check the incident and the ID.",
             ),
+            _ if error == ApiError::unavailable() => {
+                with_code(ProblemCode::Unavailable).retry_after(OUTAGE_RETRY_SECS)
+            }
             _ if engine::is_budget_exhausted(&error) => with_code(ProblemCode::BudgetExhausted),
             _ if engine::is_queue_busy(&error) => {
                 with_code(ProblemCode::SourceBusy).retry_after(QUEUE_RETRY_SECS)

@@ -114,6 +114,7 @@ impl Engine {
             .parse_entries(ledger, &state, form.evidence, &operation, collect_entries)
             .await
         {
+            Err(error) if error == ApiError::unavailable() => return Err(error),
             // An empty result is normal when a feed is refreshed.
             Err(ApiError::Refused { .. }) if form.all && is_complete_result(record) => {
                 return Ok(CommandResult {

@@ -223,5 +223,11 @@ pub fn failed(error: impl std::error::Error) -> ApiError {
         source = cause.source();
     }
     tracing::error!(reference, causes, "request failed");
-    if store::is_disk_full(&error) { ApiError::disk_full() } else { ApiError::Failed { reference } }
+    if store::is_disk_full(&error) {
+        ApiError::disk_full()
+    } else if store::is_unavailable(&error) {
+        ApiError::unavailable()
+    } else {
+        ApiError::Failed { reference }
+    }
 }

@@ -28,8 +28,26 @@ alter table docs alter folded set not null;
 create function doc_segment(id bigint) returns bigint
 language sql immutable parallel safe as 'select id / 8192';
 
--- Replaced at startup if pg_trgm is available.
-create index docs_by_segment on docs using gin ((array[doc_segment(id)])) with (fastupdate = off);
+-- One key for each three consecutive bytes. The high cost keeps the planner from evaluating this
+-- for every row.
+create function search_keys(segment bigint, words text) returns bigint[]
+language plpgsql immutable cost 10000 as $$
+declare
+    bytes bytea := convert_to(words, 'UTF8');
+begin
+    return array(
+        select (segment << 24)
+            | (get_byte(bytes, n) << 16) | (get_byte(bytes, n + 1) << 8) | get_byte(bytes, n + 2)
+        from (select generate_series(0, length(bytes) - 3)) positions (n)
+    );
+end;
+$$;
+
+-- A search reads the pending list once per segment, so it is kept short.
+create index docs_by_trigram on docs using gin (search_keys(doc_segment(id), folded))
+with (gin_pending_list_limit = 64);
+
+alter index docs_by_trigram alter 1 set statistics 0;
 
 -- No reference to `ledgers`, because an import writes its blobs first.
 create table blobs (

@@ -69,6 +69,11 @@ pub trait BlobStore: Send + Sync {
     /// Deletes a blob and its salt. Succeeds if it does not exist.
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError>;
 
+    /// Deletes the content that interrupted removals and redactions have left behind.
+    async fn finish_removals(&self) -> Result<(), BlobError> {
+        Ok(())
+    }
+
     /// Deletes unreferenced and unfinished blobs, and returns the number of files or uploads deleted.
     ///
     /// Recent blobs are spared, since their events may still follow. For files, these are the ones

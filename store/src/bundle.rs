@@ -265,7 +265,7 @@ fn parse_salt(text: &str) -> Option<[u8; 32]> {
     hex::decode(text).ok()?.try_into().ok()
 }
 
-fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BodyId> {
+pub(crate) fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BodyId> {
     let events = records.iter().filter_map(|record| match decode::<Event>(record).event {
         Content::Event(event) => Some(event),
         Content::Redacted | Content::Unreadable { .. } => None,

@@ -14,6 +14,17 @@ use ledger::record::Record;
 
 const SLUGS_LOCK: &str = "slugs";
 
+/// Selects the columns of [`rows::EventRow`].
+macro_rules! select_events {
+    ($rest:literal) => {
+        concat!(
+            "select ledger_id, seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, ",
+            "body, prev_hash, hash, command_id from events ",
+            $rest
+        )
+    };
+}
+
 /// The records of one command.
 #[derive(Clone, Copy)]
 pub(crate) struct Batch<'a> {
@@ -45,8 +56,9 @@ pub(crate) trait Dialect: Send + Sync {
         None
     }
 
-    fn schedule_purge(&self) -> Option<Statement> {
-        None
+    /// Records what remains to be erased, so that a crash cannot prevent it.
+    fn schedule_purge(&self, _redaction: Batch<'_>) -> Vec<Statement> {
+        Vec::new()
     }
 
     async fn purge(&self) -> Result<bool, StoreError>;
@@ -156,7 +168,9 @@ impl<T: Dialect> Ledgers for T {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         let batch = Batch { ledger, expected_seq, command, records };
-        let appended = write(self, batch, rewrite(self, ledger, rewritten)?).await?;
+        let mut statements = rewrite(self, ledger, rewritten)?;
+        statements.extend(self.schedule_purge(batch));
+        let appended = write(self, batch, statements).await?;
         // The redaction is committed, so a failure from here on is not a failed write.
         if let Err(error) = self.purge().await {
             tracing::warn!(%error, "redacted content remains in the database files");
@@ -215,6 +229,12 @@ impl<T: Dialect> Ledgers for T {
         limit: u32,
     ) -> Result<Vec<Record>, StoreError> {
         read_records(self.database().into(), ledger, after_seq, limit).await
+    }
+
+    async fn read_kind(&self, kind: &str) -> Result<Vec<Record>, StoreError> {
+        let text = select_events!("where kind = $1 order by ledger_id, seq");
+        let found = sql("read events", text).bind(kind).fetch_all(self.database()).await?;
+        found.into_iter().map(rows::to_record).collect()
     }
 
     async fn find_command(
@@ -285,7 +305,6 @@ fn rewrite(
         statements.extend([update.bind(&record.body), delete]);
     }
     statements.extend(store.insert_documents(ledger, &search::extract_documents(rewritten)?));
-    statements.extend(store.schedule_purge());
     Ok(statements)
 }
 
@@ -319,14 +338,12 @@ async fn read_records(
 ) -> Result<Vec<Record>, StoreError> {
     let found = sql(
         "read events",
-        "select seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, \
-             prev_hash, hash, command_id \
-         from events where ledger_id = $1 and seq > $2 order by seq limit $3",
+        select_events!("where ledger_id = $1 and seq > $2 order by seq limit $3"),
     )
     .bind(&ledger.0)
     .bind(rows::to_column(after_seq)?)
     .bind(limit)
     .fetch_all(target)
     .await?;
-    found.into_iter().map(|row| rows::to_record(ledger, row)).collect()
+    found.into_iter().map(rows::to_record).collect()
 }

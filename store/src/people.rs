@@ -65,19 +65,6 @@ impl People {
         Ok(inserted == 1)
     }
 
-    /// Returns `false` if any account exists.
-    pub async fn add_first_person(&self, person: &Person) -> Result<bool, StoreError> {
-        let mut transaction = self.database.begin(ACCOUNTS_LOCK).await?;
-        let (is_first,): (bool,) =
-            sql("look for an account", "select not exists (select 1 from people)")
-                .fetch_one(&mut transaction)
-                .await?;
-        if is_first {
-            transaction.commit_with(vec![insert_person(person)]).await?;
-        }
-        Ok(is_first)
-    }
-
     /// Ignores case.
     pub async fn find_person_by_name(&self, name: &str) -> Result<Option<Person>, StoreError> {
         let found: Option<PersonRow> = sql(

@@ -5,6 +5,7 @@ pub(crate) mod connection;
 pub(crate) mod purge;
 mod search;
 
+use crate::bundle::collect_redacted_blobs;
 use crate::events::{Batch, Dialect};
 use crate::search::{Document, SearchScope};
 use crate::sql::{Database, Statement, sql, within};
@@ -58,7 +59,6 @@ impl PostgresStore {
         // `run` would make this future `!Send`.
         let migrated = migrations::postgres().run_direct(None, &mut connection, false).await;
         migrated.map_err(|source| StoreError::Migrate { database: describe(&options), source })?;
-        search::create_index(&mut connection).await?;
         connection.close().await.map_err(StoreError::database(attempted))?;
         let pool = create_pool(options);
         Ok(Self { database: Database::Postgres(pool.clone()), pool })
@@ -111,8 +111,10 @@ impl Dialect for PostgresStore {
         Some(notify.bind(EVENTS_CHANNEL).bind(format!("{ledger} 0")))
     }
 
-    fn schedule_purge(&self) -> Option<Statement> {
-        Some(purge::schedule())
+    fn schedule_purge(&self, redaction: Batch<'_>) -> Vec<Statement> {
+        let blobs = collect_redacted_blobs(redaction.records);
+        let hidden = blobs.iter().map(|body| purge::hide_blob(redaction.ledger, body));
+        hidden.chain([purge::schedule()]).collect()
     }
 
     async fn purge(&self) -> Result<bool, StoreError> {

@@ -19,6 +19,7 @@ pub(super) fn to_search_hit(
 }
 
 pub(super) type EventRow = (
+    String,
     i64,
     i64,
     i64,
@@ -33,8 +34,9 @@ pub(super) type EventRow = (
     String,
 );
 
-pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, StoreError> {
+pub(super) fn to_record(row: EventRow) -> Result<Record, StoreError> {
     let (
+        ledger,
         seq,
         at_us,
         wall_us,
@@ -50,7 +52,7 @@ pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, Stor
     ) = row;
     let what = || format!("event {seq} of ledger {ledger}");
     Ok(Record {
-        ledger: ledger.clone(),
+        ledger: LedgerId(ledger.clone()),
         seq: from_column(seq, what)?,
         at: Micros(at_us),
         wall: Micros(wall_us),

@@ -94,6 +94,9 @@ fn set_response_status(error: &ApiError) {
                 .map_or_else(|| "/".to_owned(), |parts| parts.uri.path().to_owned());
             leptos_axum::redirect(&format!("/sign-in?next={path}"));
         }
+        _ if *error == ApiError::unavailable() => {
+            response.set_status(StatusCode::SERVICE_UNAVAILABLE)
+        }
         ApiError::Missing => response.set_status(StatusCode::NOT_FOUND),
         ApiError::Refused { .. } => response.set_status(StatusCode::FORBIDDEN),
         ApiError::Failed { .. } | ApiError::Unreached { .. } => {

@@ -15,7 +15,8 @@ use tokio::sync::Mutex;
 const ATTEMPTS: u32 = 6;
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
-const CAUSE: &str = "another program is reading the database, or the disk is full";
+const CAUSE: &str =
+    "another program is reading the database, or the storage is full or unreachable";
 const REMEDY: &str = "Inquest keeps retrying and erases the text as soon as it can.";
 
 #[derive(Default)]
@@ -69,6 +70,11 @@ impl Engine {
     async fn purge(&self, attempts: u32) -> bool {
         let status = &self.0.purge;
         let _running = status.running.lock().await;
+        if let Err(error) = self.bodies.finish_removals().await {
+            tracing::warn!(%error, "redacted evidence could not be deleted");
+            status.pending.store(true, Ordering::Relaxed);
+            return false;
+        }
         for _ in 0..attempts {
             match self.store.purge_redacted().await {
                 Ok(true) => {

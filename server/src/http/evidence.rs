@@ -182,6 +182,7 @@ pub fn status_of(error: &ApiError) -> StatusCode {
     match error {
         // Webhook senders retry only after a 5xx.
         _ if *error == ApiError::disk_full() => StatusCode::INSUFFICIENT_STORAGE,
+        _ if *error == ApiError::unavailable() => StatusCode::SERVICE_UNAVAILABLE,
         ApiError::SignIn => StatusCode::UNAUTHORIZED,
         ApiError::Missing => StatusCode::NOT_FOUND,
         ApiError::Refused { refusal } => match refusal.kind {

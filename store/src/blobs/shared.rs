@@ -17,7 +17,7 @@ use super::digests;
 use super::{BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, check_id};
 use crate::StoreError;
 use crate::postgres::purge;
-use crate::sql::{Database, sql};
+use crate::sql::{Database, Statement, sql};
 use async_trait::async_trait;
 use download::Download;
 use futures::stream::BoxStream;
@@ -70,22 +70,21 @@ impl SharedBlobStore {
         Ok((upload, BlobMetadata::from_json(body, metadata.as_bytes())?))
     }
 
-    /// Deletes the row last, so that a sweep can finish the job after a failure.
-    async fn delete_upload(&self, upload: &str) -> Result<u64, BlobError> {
+    /// Deletes the row last, so that the job can be finished after a failure.
+    async fn delete_upload(&self, upload: &str) -> Result<(), BlobError> {
         self.chunks.delete_all(upload).await?;
         let delete = sql("delete a body", "delete from blobs where upload_id = $1").bind(upload);
-        delete.execute(&self.database).await.map_err(database_error)
+        let transaction = self.database.begin(upload).await.map_err(database_error)?;
+        transaction.commit_with(vec![delete, purge::schedule()]).await.map_err(database_error)
     }
 
-    async fn erase(&self, uploads: Vec<String>) -> Result<u64, BlobError> {
-        let mut deleted = 0;
-        for upload in uploads {
-            deleted += self.delete_upload(&upload).await?;
+    async fn delete_selected(&self, select: Statement) -> Result<(), BlobError> {
+        let uploads: Vec<(String,)> =
+            select.fetch_all(&self.database).await.map_err(database_error)?;
+        for (upload,) in uploads {
+            self.delete_upload(&upload).await?;
         }
-        if deleted > 0 {
-            purge::schedule().execute(&self.database).await.map_err(database_error)?;
-        }
-        Ok(deleted)
+        Ok(())
     }
 }
 
@@ -128,18 +127,12 @@ impl BlobStore for SharedBlobStore {
     }
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
-        // Hides the blob and ends its grace period, in case the bucket cannot be reached now.
-        let uploads: Vec<(String,)> = sql(
-            "remove a body",
-            "update blobs set metadata = null, started_at = '-infinity' \
-             where ledger_id = $1 and body_id = $2 returning upload_id",
-        )
-        .bind(check_id(&ledger.0)?)
-        .bind(check_id(&body.0)?)
-        .fetch_all(&self.database)
-        .await
-        .map_err(database_error)?;
-        self.erase(uploads.into_iter().map(|(upload,)| upload).collect()).await.map(drop)
+        self.delete_selected(purge::hide_blob(ledger, body)).await
+    }
+
+    async fn finish_removals(&self) -> Result<(), BlobError> {
+        let hidden = "select upload_id from blobs where started_at = '-infinity'";
+        self.delete_selected(sql("list the removed bodies", hidden)).await
     }
 
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
@@ -153,15 +146,16 @@ impl BlobStore for SharedBlobStore {
         .await
         .map_err(database_error)?;
         let mut kept = HashSet::new();
-        let mut unused = Vec::new();
+        let mut deleted = 0;
         for (upload, ledger, body, is_finished) in old {
             let referenced = known.get(&(LedgerId(ledger), BodyId(body)));
             let is_current = is_finished && referenced.is_some_and(|blob| kept.insert(blob));
             if !is_current {
-                unused.push(upload);
+                self.delete_upload(&upload).await?;
+                deleted += 1;
             }
         }
-        self.erase(unused).await
+        Ok(deleted)
     }
 }
 

@@ -3,6 +3,7 @@
 use super::{PostgresStore, connection};
 use crate::StoreError;
 use crate::sql::{Database, Statement, sql, within};
+use ledger::id::{BodyId, LedgerId};
 use sqlx::{Connection, Executor};
 use std::time::Duration;
 
@@ -17,6 +18,17 @@ const VACUUM: &str = "vacuum (index_cleanup true, truncate false) \
 /// Must not commit before the deletion that it refers to.
 pub(crate) fn schedule() -> Statement {
     sql("schedule a purge", "insert into pending_purges default values")
+}
+
+/// Erases a blob's metadata and marks its uploads for deletion. Returns their IDs.
+pub(crate) fn hide_blob(ledger: &LedgerId, body: &BodyId) -> Statement {
+    sql(
+        "remove a body",
+        "update blobs set metadata = null, started_at = '-infinity' \
+         where ledger_id = $1 and body_id = $2 returning upload_id",
+    )
+    .bind(&ledger.0)
+    .bind(&body.0)
 }
 
 /// Returns `false` while a transaction can still see the old rows.

@@ -1,24 +1,34 @@
 //! Search with a trigram index, most recently indexed first.
 //!
-//! A GIN index returns all matches unordered, which is slow for a common word. The index therefore
-//! also holds each document's segment, a run of consecutive IDs. A search visits the segments
-//! newest first and stops at its limit.
+//! A GIN index returns all matches unordered, which is slow for a common word. Each key therefore
+//! combines a trigram with the document's segment, a run of consecutive IDs. A search visits the
+//! segments newest first and stops at its limit.
+//!
+//! `pg_trgm` cannot do that. It also ignores punctuation, and in some locales all non-ASCII text.
 
 use super::column;
-use crate::StoreError;
 use crate::search::{Document, SearchScope, fold_case};
 use crate::sql::{Statement, sql};
 use ledger::id::LedgerId;
-use sqlx::{AssertSqlSafe, Executor, PgConnection};
 
 /// Up to this many ledgers, reading all their documents beats skipping the matches of all others.
 const FEW_LEDGERS: usize = 50;
 
-/// Runs at every start, so that it notices an extension that was installed later.
-pub(super) async fn create_index(connection: &mut PgConnection) -> Result<(), StoreError> {
-    let created = connection.execute(include_str!("search_index.sql")).await;
-    created.map(drop).map_err(StoreError::database("create the search index"))
-}
+const SCAN_LEDGERS: &str = "\
+    select ledger_id, seq, thing, text from docs \
+    where ledger_id = any($1) and folded like all($3) order by id desc limit $5";
+
+const SCAN_SEGMENTS: &str = "\
+    select hit.* \
+    from generate_series((select doc_segment(last_value) from docs_id_seq), 0, -1) segment, \
+    lateral ( \
+        select ledger_id, seq, thing, text from docs \
+        where search_keys(doc_segment(id), folded) \
+                @> array(select unnest(search_keys(segment, word)) from unnest($4) word) \
+            and folded like all($3) \
+            and (ledger_id in (select unnest($1))) is not distinct from $2 \
+        order by id desc limit $5 \
+    ) hit limit $5";
 
 pub(super) fn insert(ledger: &LedgerId, documents: &[Document]) -> Statement {
     let insert = sql(
@@ -40,30 +50,12 @@ pub(super) fn bind_documents(statement: Statement, documents: &[Document]) -> St
 
 pub(super) fn select(words: &[String], scope: &SearchScope, limit: u32) -> Statement {
     let text = match scope {
-        SearchScope::Only(ledgers) if ledgers.len() <= FEW_LEDGERS => SCAN_LEDGERS.to_owned(),
-        _ => scan_segments(words.len()),
+        SearchScope::Only(ledgers) if ledgers.len() <= FEW_LEDGERS => SCAN_LEDGERS,
+        _ => SCAN_SEGMENTS,
     };
-    let patterns = column(words, |word| to_pattern(word));
-    scope.bind_to(sql("search", AssertSqlSafe(text))).bind(patterns).bind(limit)
-}
-
-const SCAN_LEDGERS: &str = "select ledger_id, seq, thing, text from docs \
-    where ledger_id = any($1) and folded like all($3) order by id desc limit $4";
-
-fn scan_segments(word_count: usize) -> String {
-    // The index does not support `like all`.
-    let matches: Vec<_> = (1..=word_count).map(|word| format!("folded like $3[{word}]")).collect();
-    format!(
-        "select hit.* \
-         from generate_series((select doc_segment(last_value) from docs_id_seq), 0, -1) segment, \
-         lateral ( \
-             select ledger_id, seq, thing, text from docs \
-             where array[doc_segment(id)] @> array[segment] and {} \
-                 and (ledger_id in (select unnest($1))) is not distinct from $2 \
-             order by id desc limit $4 \
-         ) hit limit $4",
-        matches.join(" and ")
-    )
+    let folded = column(words, |word| fold(word));
+    let patterns = column(&folded, |word| to_pattern(word));
+    scope.bind_to(sql("search", text)).bind(patterns).bind(folded).bind(limit)
 }
 
 /// Used instead of `ilike`, whose result depends on the database's locale.
@@ -72,5 +64,5 @@ fn fold(text: &str) -> String {
 }
 
 fn to_pattern(word: &str) -> String {
-    format!("%{}%", fold(word).replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"))
+    format!("%{}%", word.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"))
 }
