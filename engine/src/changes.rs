@@ -81,11 +81,7 @@ impl Engine {
 impl ChangeFeed {
     /// The incident's current slug, which a redaction can change.
     pub async fn find_slug(&self, ledger: &LedgerId) -> Result<Slug, ApiError> {
-        let rows = self.engine.store.list_ledgers().await.map_err(failed)?;
-        rows.into_iter()
-            .find(|row| row.ledger == *ledger)
-            .map(|row| row.slug)
-            .ok_or(ApiError::Missing)
+        self.engine.find_slug(ledger).await
     }
 
     /// Reads the events since the last poll, except the history of imported incidents. Empty while

@@ -2,14 +2,12 @@
 
 use crate::{Engine, Parts, failed};
 use api::error::ApiError;
-use futures::{StreamExt, stream};
 use ledger::id::LedgerId;
 use std::time::Duration;
 use store::coordination::{Coordination, Retention, ServerId, Signal};
 
 /// Covers lost signals, and writers that send none.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-const CONCURRENT_REFRESHES: usize = 8;
 const SWEEP_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
 const SWEEP_CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 
@@ -33,11 +31,16 @@ impl Engine {
 
     /// Applies other processes' writes to the incidents in use, forever. Spawn it once.
     pub async fn keep_following_store(self) {
-        let signals = stream::unfold(self.coordination().subscribe(), |mut signals| async move {
-            Some((signals.receive().await, signals))
-        });
-        let notified =
-            signals.for_each_concurrent(CONCURRENT_REFRESHES, |signal| self.handle_signal(signal));
+        let mut signals = self.coordination().subscribe();
+        let notified = async {
+            loop {
+                match signals.receive().await {
+                    Signal::Appended(ledger, seq) => self.refresh_if_behind(&ledger, seq),
+                    Signal::Missed => self.refresh_live_incidents().await,
+                    Signal::Changed(_) => {}
+                }
+            }
+        };
         let polled = async {
             loop {
                 tokio::time::sleep(POLL_INTERVAL).await;
@@ -74,19 +77,15 @@ impl Engine {
         }
     }
 
-    async fn handle_signal(&self, signal: Signal) {
-        match signal {
-            Signal::Appended(ledger, seq) => self.refresh_if_behind(&ledger, seq).await,
-            Signal::Missed => self.refresh_live_incidents().await,
-            Signal::Changed(_) => {}
-        }
-    }
-
-    async fn refresh_if_behind(&self, ledger: &LedgerId, seq: u64) {
+    /// Works in the background, so that a busy incident does not delay the others.
+    fn refresh_if_behind(&self, ledger: &LedgerId, seq: u64) {
         let Some(incident) = self.0.cache.find(ledger) else { return };
-        let mut folded = incident.lock().await;
-        if folded.state.seq < seq {
-            let _ = self.catch_up(&incident, &mut folded).await;
-        }
+        let engine = self.clone();
+        tokio::spawn(async move {
+            let mut folded = incident.lock().await;
+            if folded.state.seq < seq {
+                let _ = engine.catch_up(&incident, &mut folded).await;
+            }
+        });
     }
 }

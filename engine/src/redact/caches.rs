@@ -65,6 +65,7 @@ impl Engine {
             }
         }
         self.clear_derived_caches(ledger);
+        self.0.purge.request();
     }
 
     fn clear_derived_caches(&self, ledger: &LedgerId) {

@@ -22,8 +22,16 @@ const REMEDY: &str = "Inquest keeps retrying and erases the text as soon as it c
 #[derive(Default)]
 pub(crate) struct PurgeStatus {
     pending: AtomicBool,
+    /// Set on seeing a redaction, whose server may die before it has purged.
+    requested: AtomicBool,
     /// Held during a purge, so that an earlier success cannot overwrite a later failure.
     running: Mutex<()>,
+}
+
+impl PurgeStatus {
+    pub(super) fn request(&self) {
+        self.requested.store(true, Ordering::Relaxed);
+    }
 }
 
 impl Engine {
@@ -32,7 +40,9 @@ impl Engine {
         self.purge(ATTEMPTS).await;
         loop {
             tokio::time::sleep(RETRY_INTERVAL).await;
-            if self.is_purge_pending() && self.purge(1).await {
+            if self.0.purge.requested.load(Ordering::Relaxed) {
+                self.purge(ATTEMPTS).await;
+            } else if self.is_purge_pending() && self.purge(1).await {
                 tracing::info!("redacted content has been erased from the database files");
             }
         }
@@ -70,6 +80,7 @@ impl Engine {
     async fn purge(&self, attempts: u32) -> bool {
         let status = &self.0.purge;
         let _running = status.running.lock().await;
+        status.requested.store(false, Ordering::Relaxed);
         if let Err(error) = self.bodies.finish_removals().await {
             tracing::warn!(%error, "redacted evidence could not be deleted");
             status.pending.store(true, Ordering::Relaxed);

@@ -33,6 +33,7 @@ impl Tasks {
         loops.spawn(engine.clone().keep_watching());
         loops.spawn(engine.clone().keep_purging());
         loops.spawn(engine.clone().keep_sweeping());
+        loops.spawn(engine.clone().keep_summarizing());
         Ok(Self { engine: engine.clone(), loops, notifier })
     }
 
