@@ -1,8 +1,11 @@
-//! Decodes and analyzes thread dumps, logs and command output.
+//! Decodes and analyzes thread dumps, logs and command output, and diagnoses and compares query
+//! results.
 //!
 //! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
 //! lines decide its [`FileKind`], and that kind's reader builds a [`Report`].
 
+pub mod comparison;
+pub mod diagnosis;
 pub mod election;
 pub mod entries;
 pub mod gc_log;

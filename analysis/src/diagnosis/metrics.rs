@@ -1,0 +1,96 @@
+//! Diagnoses PromQL: first its selectors, then the operators above them.
+
+mod checks;
+mod history;
+mod operators;
+mod selector;
+mod tree;
+
+use super::prober::{Prober, give_up};
+use super::{Planned, Verdict};
+use checks::{Checks, Counts};
+use evidence::query::{Ask, Query};
+use evidence::time::Window;
+use promql_parser::parser::Expr;
+use std::collections::BTreeSet;
+use tree::Node;
+
+struct Metrics<'a> {
+    prober: Prober<'a>,
+    root: &'a Expr,
+}
+
+pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
+    let root = evidence::promql::parse(prober.case.query.ask.text())
+        .map_err(|_| give_up("Only standard PromQL can be diagnosed."))?;
+    let metrics = Metrics { prober, root: &root };
+    let nodes = tree::list_required(&root, metrics.window());
+    let (selectors, operators): (Vec<_>, Vec<_>) =
+        nodes.iter().partition(|node| node.selector().is_some());
+    if let Some(node) = metrics.find_first_empty(&selectors)?
+        && let Some(selector) = node.selector()
+    {
+        return selector::explain(&metrics, node, selector);
+    }
+    match metrics.find_first_empty(&operators)? {
+        Some(node) => operators::explain(&metrics, node),
+        None => Ok(Verdict::no_longer_empty(prober.case.query)),
+    }
+}
+
+impl Metrics<'_> {
+    /// The first and last time at which the query is evaluated.
+    fn window(&self) -> Window {
+        let Query { ask, window } = self.prober.case.query;
+        match ask {
+            Ask::PromqlRange { .. } => *window,
+            _ => Window { start: window.end, end: window.end },
+        }
+    }
+
+    /// Another expression at the same evaluation times.
+    fn with_text(&self, text: String) -> Query {
+        let ask = match self.prober.case.query.ask {
+            Ask::PromqlRange { step_secs, .. } => {
+                Ask::PromqlRange { text, step_secs, piece_secs: None }
+            }
+            _ => Ask::PromqlInstant { text },
+        };
+        Query { ask, window: self.window() }
+    }
+
+    /// The query with `edit` applied to each of its expressions.
+    fn rewrite(&self, edit: impl Fn(&mut Expr)) -> Query {
+        self.with_text(tree::rewrite(self.root, edit).to_string())
+    }
+
+    fn replace(&self, old: &Expr, new: &Expr) -> Query {
+        self.rewrite(|expr| {
+            if expr == old {
+                expr.clone_from(new);
+            }
+        })
+    }
+
+    fn evaluate(&self, checks: &Checks) -> Planned<Counts<'_>> {
+        self.prober.run(self.with_text(checks.to_promql())).map(Counts::of)
+    }
+
+    fn find_first_empty<'n>(&self, nodes: &[&'n Node<'n>]) -> Planned<Option<&'n Node<'n>>> {
+        if nodes.is_empty() {
+            return Ok(None);
+        }
+        let list_parts =
+            |node: &Node<'_>| [vec![node.in_context(node.expr)], node.unions.clone()].concat();
+        let parts: BTreeSet<String> = nodes.iter().flat_map(|node| list_parts(node)).collect();
+        let named = || (1..).map(|number| format!("part {number}")).zip(&parts);
+        let mut checks = Checks::default();
+        for (name, part) in named() {
+            checks.count(&name, part);
+        }
+        let counts = self.evaluate(&checks)?;
+        let is_empty =
+            |wanted: &String| named().any(|(name, part)| part == wanted && !counts.has(&name));
+        Ok(nodes.iter().copied().find(|node| list_parts(node).iter().all(is_empty)))
+    }
+}

@@ -1,0 +1,207 @@
+//! Looks for an empty selector's samples at other times.
+//!
+//! The adjacent days come first. A longer period is searched only if they hold no earlier samples,
+//! when it is likely to be empty and therefore cheap.
+
+use super::checks::{Checks, Counts};
+use super::selector::{
+    EmptySelector, METRIC, METRIC_NOW, SELECTOR, SIMILAR_NAMES, Survey, TARGETS,
+};
+use crate::diagnosis::similar::find_similar;
+use crate::diagnosis::{Cause, Planned, Verdict};
+use evidence::query::{Ask, Query};
+use evidence::time::{Window, default_step};
+
+const NEAR_MARGINS_SECS: [i64; 3] = [86_400, 21_600, 3_600];
+const FAR_MARGIN_SECS: i64 = 30 * 86_400;
+const MAX_POINTS: u32 = 700;
+const MIN_STEP_SECS: u32 = 300;
+const ANY_SERIES: &str = "any series";
+
+struct History<'a> {
+    counts: Counts<'a>,
+    window: Window,
+    step_secs: i64,
+}
+
+impl History<'_> {
+    /// The periods in which a check found samples.
+    fn list_periods(&self, check: &str) -> impl Iterator<Item = Window> {
+        let step = self.step_secs;
+        (self.counts.points(check))
+            .map(move |point| Window { start: point.at.plus_secs(-step), end: point.at })
+    }
+
+    fn find_nearest(&self, check: &str, span: Window) -> Option<Window> {
+        let overhang =
+            |period: &Window| (span.start.0 - period.start.0).max(period.end.0 - span.end.0).max(0);
+        self.list_periods(check).min_by_key(overhang)
+    }
+
+    fn has_metric_until(&self, span: Window) -> bool {
+        self.list_periods(METRIC).any(|period| period.start.secs() < span.end.secs())
+    }
+}
+
+pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned<Verdict> {
+    if let Some(verdict) = empty.blame_matcher(survey) {
+        let near = search_near(empty, false)?;
+        let period = near.and_then(|near| near.find_nearest(SELECTOR, empty.span));
+        return Ok(period.map_or(verdict, |period| explain_gap(empty, &empty.selector(), period)));
+    }
+    let near = search_near(empty, true)?;
+    let far = match &near {
+        Some(near) if !near.has_metric_until(empty.span) => search_far(empty, survey, near)?,
+        _ => None,
+    };
+    let find = |check| near.iter().chain(&far).find_map(|one| one.find_nearest(check, empty.span));
+    let now = empty.metrics.prober.case.now;
+    let current = Window { start: now.plus_secs(-empty.span.secs()), end: now };
+    let current = survey.counts.has(METRIC_NOW).then_some(current);
+    let verdict = match (find(SELECTOR), find(METRIC).or(current)) {
+        (Some(period), _) => explain_gap(empty, &empty.selector(), period),
+        (None, Some(period)) if contains(empty.span, period) => {
+            let verdict = empty.blame_matcher(&empty.survey(period)?);
+            return Ok(verdict.unwrap_or_else(|| explain_missing(empty, survey, None)));
+        }
+        (None, Some(period)) => explain_gap(empty, &empty.metric(), period),
+        (None, None) => return Ok(explain_missing(empty, survey, far.map(|far| far.window))),
+    };
+    let precedes_all_data = !shows_other_data(survey)
+        && far.is_some_and(|far| !far.counts.has(ANY_SERIES) && !far.has_metric_until(empty.span));
+    if !precedes_all_data {
+        return Ok(verdict);
+    }
+    let note = "The source has no other series for that time either: they have expired, or were \
+        never collected.";
+    Ok(Verdict { cause: Cause::OutsideRetention, ..verdict }.with_note(note))
+}
+
+fn shows_other_data(survey: &Survey<'_>) -> bool {
+    survey.counts.has(TARGETS) || survey.counts.has(SIMILAR_NAMES)
+}
+
+fn search_near<'a>(empty: &EmptySelector<'a>, with_metric: bool) -> Planned<Option<History<'a>>> {
+    let Window { start, end } = empty.span;
+    let mut probes = NEAR_MARGINS_SECS.into_iter().map(|margin| {
+        let window = Window { start: start.plus_secs(-margin), end: end.plus_secs(margin) };
+        build_probe(empty, window, with_metric, Checks::default())
+    });
+    let permitted = probes.find(|(query, _)| empty.metrics.prober.permits(query));
+    permitted.map_or(Ok(None), |probe| run(empty, probe))
+}
+
+fn search_far<'a>(
+    empty: &EmptySelector<'a>,
+    survey: &Survey<'_>,
+    near: &History<'_>,
+) -> Planned<Option<History<'a>>> {
+    let (span, now) = (empty.span, empty.metrics.prober.case.now);
+    let window = if survey.counts.has(METRIC_NOW) && now < span.start {
+        return Ok(None);
+    } else if near.counts.has(METRIC) || survey.counts.has(METRIC_NOW) {
+        Window { start: span.start.plus_secs(-FAR_MARGIN_SECS), end: span.end }
+    } else {
+        Window { start: span.start.min(now).plus_secs(-FAR_MARGIN_SECS), end: span.end.max(now) }
+    };
+    let mut checks = Checks::default();
+    if !shows_other_data(survey) {
+        checks.count(ANY_SERIES, &format!(r#"{{__name__=~".+"}} @ {}"#, span.end.secs()));
+    }
+    run(empty, build_probe(empty, window, true, checks))
+}
+
+/// Covers the window without gaps, in periods of which one ends with the selector's span. Also
+/// returns their length.
+fn build_probe(
+    empty: &EmptySelector<'_>,
+    window: Window,
+    with_metric: bool,
+    mut checks: Checks,
+) -> (Query, i64) {
+    let step_secs = default_step(window, MAX_POINTS).max(MIN_STEP_SECS);
+    checks.count(SELECTOR, &format!("last_over_time({}[{step_secs}s])", empty.selector()));
+    if with_metric {
+        checks.count(METRIC, &format!("last_over_time({}[{step_secs}s])", empty.metric()));
+    }
+    let (anchor, step) = (empty.span.end, i64::from(step_secs));
+    let round_up = |secs: i64| (secs + step - 1) / step * step;
+    let window = Window {
+        start: anchor.plus_secs(-round_up(anchor.secs() - window.start.secs())),
+        end: anchor.plus_secs(round_up(window.end.secs() - anchor.secs())),
+    };
+    let ask = Ask::PromqlRange { text: checks.to_promql(), step_secs, piece_secs: None };
+    (Query { ask, window }, step)
+}
+
+fn run<'a>(
+    empty: &EmptySelector<'a>,
+    (query, step_secs): (Query, i64),
+) -> Planned<Option<History<'a>>> {
+    let window = query.window;
+    let response = empty.metrics.prober.try_run(query)?;
+    Ok(response.map(|response| History { counts: Counts::of(response), window, step_secs }))
+}
+
+fn contains(span: Window, period: Window) -> bool {
+    span.start.secs() <= period.start.secs() && period.end.secs() <= span.end.secs()
+}
+
+fn explain_gap(empty: &EmptySelector<'_>, series: &str, period: Window) -> Verdict {
+    if contains(empty.span, period) {
+        return explain_missed(empty, period);
+    }
+    let length = empty.metrics.window().secs().max(period.secs());
+    let window = if period.end <= empty.span.end {
+        Window { start: period.end.plus_secs(-length), ..period }
+    } else {
+        Window { end: period.start.plus_secs(length), ..period }
+    };
+    let text = format!("`{series}` has no samples here, but has some within {}.", period.text());
+    Verdict::new(Cause::NoSamples, text).with_correction(move_query(empty, window))
+}
+
+pub(super) fn explain_missed(empty: &EmptySelector<'_>, period: Window) -> Verdict {
+    let text = format!(
+        "`{}` has samples within {}, but none at the times that the query evaluates.",
+        empty.selector(),
+        period.text()
+    );
+    Verdict::new(Cause::NoSamples, text).with_correction(move_query(empty, period))
+}
+
+fn explain_missing(
+    empty: &EmptySelector<'_>,
+    survey: &Survey<'_>,
+    searched: Option<Window>,
+) -> Verdict {
+    let verdict = match searched {
+        Some(Window { start, end }) => {
+            let (metric, start, end) = (empty.metric(), start.day(), end.day());
+            let text = format!("`{metric}` has no series from {start} to {end}.");
+            Verdict::new(Cause::UnknownMetric, text)
+        }
+        None => {
+            Verdict::new(Cause::NoSamples, format!("`{}` has no samples here.", empty.selector()))
+                .with_note("Whether the metric exists at other times could not be checked.")
+        }
+    };
+    match empty.name.and_then(|name| find_similar(name, survey.counts.values(SIMILAR_NAMES))) {
+        Some(name) => {
+            verdict.with_note(&format!("`{name}` exists.")).with_correction(empty.rename(name))
+        }
+        None => verdict,
+    }
+}
+
+/// The query over the range in which the selector reads the samples of `window`. `None` if the
+/// `@` modifier may fix its time.
+fn move_query(empty: &EmptySelector<'_>, window: Window) -> Option<Query> {
+    let original = empty.metrics.prober.case.query;
+    let offset = original.window.end.secs() - empty.span.end.secs();
+    let window =
+        Window { start: window.start.plus_secs(offset), end: window.end.plus_secs(offset) };
+    let (text, step_secs) = (original.ask.text().to_owned(), default_step(window, MAX_POINTS));
+    let ask = Ask::PromqlRange { text, step_secs, piece_secs: None };
+    (!empty.metrics.root.to_string().contains(" @ ")).then_some(Query { ask, window })
+}

@@ -1,0 +1,144 @@
+//! Other ways to write a condition. If one matches where the original does not, that proves how the
+//! field is indexed.
+
+use super::checks::{Counts, exists, ignored, without};
+use super::condition::{Condition, Operator, escape, query_leniently};
+use super::filter::{Leaf, rename_field};
+use crate::diagnosis::Cause;
+use serde_json::{Value, json};
+
+/// The `ignore_above` of dynamically mapped fields.
+const DEFAULT_IGNORE_ABOVE: usize = 256;
+
+#[derive(Clone)]
+pub(super) struct Fault {
+    pub cause: Cause,
+    pub explanation: String,
+    pub replacement: Option<Condition>,
+}
+
+pub(super) struct Alternative {
+    pub clause: Value,
+    /// Proven if the clause matches.
+    pub fault: Fault,
+}
+
+impl Alternative {
+    fn new(replacement: Condition, cause: Cause, explanation: &str) -> Self {
+        let (clause, explanation) = (replacement.to_lenient_clause(), explanation.to_owned());
+        Self { clause, fault: Fault { cause, explanation, replacement: Some(replacement) } }
+    }
+}
+
+/// Most specific first. `counts` holds the results of the first probe.
+pub(super) fn list(leaf: &Leaf, counts: &Counts) -> Vec<Alternative> {
+    let condition = &leaf.condition;
+    let mut alternatives = Vec::from_iter(search_unindexed(condition, counts));
+    if !counts.has(&leaf.clause) {
+        alternatives.extend(treat_as_text(leaf));
+        alternatives.extend(vary_case(condition));
+        alternatives.extend(search_parent(condition));
+    }
+    alternatives
+}
+
+/// Looks for the value in the documents that are missing from a `.keyword` field.
+fn search_unindexed(condition: &Condition, counts: &Counts) -> Option<Alternative> {
+    let (field, parent) = (condition.field.as_deref()?, condition.parent_field()?);
+    let is_mapped = counts.has(&exists(field));
+    let is_long = condition.value.chars().count() > DEFAULT_IGNORE_ABOVE;
+    let (cause, reason) = if counts.has(&ignored(field)) || is_mapped && is_long {
+        (Cause::IgnoreAbove, "It omits values that are longer than its `ignore_above` setting.")
+    } else if is_mapped || is_long {
+        (Cause::NotIndexed, "They exceed `ignore_above`, or their mapping lacks the field.")
+    } else {
+        (Cause::TextVersusKeyword, "No document in this time range has that subfield.")
+    };
+    let text = format!("Documents match in `{parent}`, but are missing from `{field}`. {reason}");
+    let phrase = condition
+        .to_phrase()
+        .filter(|_| condition.operator != Operator::Pattern || cause != Cause::TextVersusKeyword);
+    let replacement =
+        phrase.or((condition.operator == Operator::Pattern).then(|| condition.clone()))?;
+    let alternative = Alternative::new(replacement.with_field(parent), cause, &text);
+    Some(Alternative { clause: without(field, &alternative.clause), ..alternative })
+}
+
+/// An unanalyzed value misses the words that an analyzer made of it.
+fn treat_as_text(leaf: &Leaf) -> Vec<Alternative> {
+    let condition = &leaf.condition;
+    if condition.operator == Operator::Range || condition.parent_field().is_some() {
+        return Vec::new();
+    }
+    let subject =
+        condition.field.as_ref().map_or("The field".to_owned(), |name| format!("`{name}`"));
+    let is_separator = |letter: char| !letter.is_alphanumeric() && !"*?_.:'".contains(letter);
+    let (cause, effect) = match condition.operator {
+        Operator::Term | Operator::Pattern if condition.value.contains(is_separator) => {
+            (Cause::SplitByAnalyzer, "is split into words, so no single term matches")
+        }
+        _ => (Cause::TextVersusKeyword, "is analyzed text, so its indexed terms differ from"),
+    };
+    let text = format!("{subject} {effect} `{}`.", condition.value);
+    let keyword = condition.field.as_ref().and_then(|field| {
+        let replacement = condition.with_field(&format!("{field}.keyword"));
+        let clause = match condition.operator {
+            Operator::Opaque => rename_field(leaf, &replacement)?,
+            _ => replacement.to_lenient_clause(),
+        };
+        Some(Alternative { clause, ..Alternative::new(replacement, cause, &text) })
+    });
+    let phrase = condition.to_phrase().filter(|phrase| phrase != condition);
+    keyword.into_iter().chain(phrase.map(|phrase| Alternative::new(phrase, cause, &text))).collect()
+}
+
+fn vary_case(condition: &Condition) -> Vec<Alternative> {
+    let value = &condition.value;
+    let Some(field) = condition.field.as_deref().filter(|_| condition.to_phrase().is_some()) else {
+        return Vec::new();
+    };
+    let text = format!("`{field}` is case-sensitive, and has `{value}` only in another case.");
+    let mut capitalized = value.to_lowercase();
+    if let Some(first) = capitalized.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    let spellings = [value.to_lowercase(), value.to_uppercase(), capitalized].into_iter();
+    let respell = |value| {
+        Alternative::new(Condition { value, ..condition.clone() }, Cause::LetterCase, &text)
+    };
+    let mut alternatives: Vec<_> = spellings.filter(|other| other != value).map(respell).collect();
+    // The option is an error on fields of numbers, dates, addresses and booleans.
+    let is_text = value.starts_with(char::is_alphabetic)
+        && !value.contains(':')
+        && !["true", "false", "now"].iter().any(|word| value.starts_with(word));
+    if is_text && !field.starts_with('_') {
+        let kind = if condition.operator == Operator::Pattern { "wildcard" } else { "term" };
+        alternatives.push(Alternative {
+            clause: json!({ kind: { field: { "value": value, "case_insensitive": true } } }),
+            fault: Fault { cause: Cause::LetterCase, explanation: text, replacement: None },
+        });
+    }
+    alternatives
+}
+
+fn search_parent(condition: &Condition) -> Option<Alternative> {
+    let parent = condition.parent_field()?;
+    let text = format!("`{parent}.keyword` matches only whole values. `{parent}` has these words.");
+    let replacement = condition.to_phrase()?.with_field(parent);
+    Some(Alternative::new(replacement, Cause::TextVersusKeyword, &text))
+}
+
+/// Looks for the value among the words of a keyword field, which scans all of that field's terms.
+pub(super) fn search_within_values(condition: &Condition) -> Option<Alternative> {
+    let is_word = matches!(condition.operator, Operator::Term | Operator::Phrase)
+        && condition.value.contains(char::is_alphabetic)
+        && condition.value.len() <= DEFAULT_IGNORE_ABOVE / 4
+        && condition.parent_field().is_none();
+    let field = condition.field.as_deref().filter(|_| is_word)?;
+    let words = escape(&condition.value, |letter| letter.is_ascii_punctuation());
+    let clause = query_leniently(Some(field), &format!("/(.* )?{words}[.,:;]?( .*)?/"));
+    let value = format!("*{}*", condition.value);
+    let pattern = Condition { operator: Operator::Pattern, value, ..condition.clone() };
+    let text = format!("`{field}` is a keyword field, so it matches only whole values.");
+    Some(Alternative { clause, ..Alternative::new(pattern, Cause::TextVersusKeyword, &text) })
+}
