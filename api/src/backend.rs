@@ -14,6 +14,7 @@ use super::records::{
     QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView,
     RunForm, RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
+use super::results::{BaselineWindow, ComparisonView, HistogramView};
 use crate::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use evidence::query::Query;
@@ -432,6 +433,46 @@ pub trait Backend: Send + Sync + 'static {
         _slug: &Slug,
         _retraction: RetractionId,
     ) -> Result<TrapSuggestion, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Runs the probes that explain an empty result, and records the diagnosis.
+    async fn diagnose_empty(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: &CommandId,
+        _evidence: EvidenceId,
+    ) -> Result<(), ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Queues the query of a result over another window.
+    async fn run_baseline(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: &CommandId,
+        _evidence: EvidenceId,
+        _window: &BaselineWindow,
+    ) -> Result<RunStarted, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Compares two stored results of one query.
+    async fn read_comparison(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _evidence: EvidenceId,
+        _baseline: EvidenceId,
+    ) -> Result<ComparisonView, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Counts a stored search's matches over time.
+    async fn read_histogram(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _evidence: EvidenceId,
+    ) -> Result<Option<HistogramView>, ApiError> {
         Err(ApiError::Missing)
     }
     /// Queues the queries of playbook checks.

@@ -15,6 +15,7 @@ pub mod plan;
 pub mod playbooks;
 pub mod records;
 pub mod restrictions;
+pub mod results;
 pub mod sign_in;
 pub mod thread_dumps;
 pub mod traps;

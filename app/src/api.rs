@@ -29,6 +29,7 @@ pub mod redaction;
 #[cfg(feature = "ssr")]
 mod request;
 pub mod restrictions;
+pub(crate) mod results;
 pub(crate) mod streams;
 pub mod timeline;
 pub mod traps;

@@ -6,6 +6,8 @@ mod actions;
 mod analyses;
 mod attachments;
 mod briefing;
+mod comparison;
+mod diagnosis;
 mod findings;
 mod hypotheses;
 pub(crate) mod incidents;
@@ -32,6 +34,8 @@ pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(
         ("Queries", source::operations()),
         ("Queries", source_mode::operations()),
         ("Queries", queries::operations()),
+        ("Queries", diagnosis::operations()),
+        ("Queries", comparison::operations()),
         ("Evidence", results::operations()),
         ("Evidence", attachments::operations()),
         ("Analyses", analyses::operations()),

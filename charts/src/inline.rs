@@ -3,12 +3,14 @@
 
 mod bars;
 mod option;
+mod over_time;
 #[cfg(test)]
 mod tests;
 mod time;
 
 pub use bars::{Bar, BarChart, Status, Tone};
 pub use option::summarize_option;
+pub use over_time::{Overlay, draw_histogram};
 
 use ledger::text::{escape_html, printable};
 

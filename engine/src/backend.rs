@@ -16,6 +16,7 @@ use api::records::{
     RedactForm, RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm,
     TimestampedEntries, UploadToken,
 };
+use api::results::{BaselineWindow, ComparisonView, HistogramView};
 use api::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use evidence::paste::Pasted;
@@ -195,6 +196,48 @@ impl Backend for Engine {
         retraction: RetractionId,
     ) -> Result<TrapSuggestion, ApiError> {
         Engine::suggest_trap(self, session, slug, retraction).await
+    }
+
+    async fn diagnose_empty(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError> {
+        self.diagnose(session, slug, command_id, evidence).await.map(drop)
+    }
+
+    async fn run_baseline(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+        window: &BaselineWindow,
+    ) -> Result<RunStarted, ApiError> {
+        self.run_comparison(session, slug, command_id, evidence, window).await
+    }
+
+    async fn read_comparison(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        baseline: EvidenceId,
+    ) -> Result<ComparisonView, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        Ok(self.compare_results(&ledger, &state, evidence, baseline).await?.to_view())
+    }
+
+    async fn read_histogram(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<Option<HistogramView>, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.load_histogram(&ledger, &state, evidence).await
     }
 
     async fn run_checks(

@@ -28,12 +28,35 @@ impl Engine {
         stream: &StreamKey,
         request: CompletionRequest,
     ) -> Result<Result<Vec<CompletionItem>, Reason>, ApiError> {
+        let source = self.authorize_lookup(session, slug, stream).await?;
+        Ok(self.sources.complete(&source, request).await)
+    }
+
+    /// Like [`list_completions`](Self::list_completions), for the fields of any index.
+    pub async fn list_fields(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        index: &str,
+    ) -> Result<Option<Vec<CompletionItem>>, ApiError> {
+        let source = self.authorize_lookup(session, slug, stream).await?;
+        Ok(self.sources.complete_fields(&source, index).await.ok())
+    }
+
+    /// Returns the name of the stream's source.
+    async fn authorize_lookup(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<String, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
         self.authorize_lookup(&state, &signed_in(session)?.actor, stream).await?;
         let source = state
             .stream(stream)
             .and_then(|stream| stream.source.clone())
             .ok_or(ApiError::Missing)?;
-        Ok(self.sources.complete(&source, request).await)
+        Ok(source)
     }
 }

@@ -87,7 +87,7 @@ impl Engine {
     async fn list_group_evidence(&self, ledger: &LedgerId, state: &State) -> Vec<Choice> {
         let mut files = self.analyze_files(ledger, state).await;
         files.retain(|(_, analysis)| matches!(analysis.report, Report::Groups(_)));
-        let records = state.evidence.values().rev().filter(|record| {
+        let records = state.primary_evidence().rev().filter(|record| {
             is_active(state, record.id)
                 && (exporter::is_snapshot(record) || files.iter().any(|(id, _)| *id == record.id))
         });
@@ -128,7 +128,7 @@ impl Engine {
 /// The newest evidence of lag over time in the selected evidence's cluster.
 fn find_history(state: &State, selected: Option<EvidenceId>) -> Option<EvidenceId> {
     let others = selected.map(|id| find_other_clusters(state, id)).unwrap_or_default();
-    let records = state.evidence.values().rev().filter(|record| exporter::is_history(record));
+    let records = state.primary_evidence().rev().filter(|record| exporter::is_history(record));
     records.map(|record| record.id).find(|id| is_active(state, *id) && !others.contains(id))
 }
 

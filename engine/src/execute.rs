@@ -10,6 +10,7 @@ use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
 use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, slug_of};
+use ledger::linked_runs::RunLink;
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::refusal::{Refusal, RefusalKind};
@@ -40,6 +41,18 @@ impl Engine {
         command_id: &CommandId,
         command: &Command,
     ) -> Result<Executed, ApiError> {
+        self.execute_linked(actor, ledger, command_id, command, None).await
+    }
+
+    /// Like [`execute`](Self::execute), and links the query that the command records.
+    pub(crate) async fn execute_linked(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        command: &Command,
+        link: Option<RunLink>,
+    ) -> Result<Executed, ApiError> {
         check_command_id(command_id)?;
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
@@ -56,7 +69,12 @@ impl Engine {
             self.check_token_scope(actor, command)?;
             self.check_source_access(&folded.state, actor, command).await?;
             self.check_external_rules(&folded.state, command).await?;
-            let decision = decide(&folded.state, &permit, command, at)?;
+            let mut decision = decide(&folded.state, &permit, command, at)?;
+            if let (Some(link), Some(&Event::QueryAsked { evidence, .. })) =
+                (link, decision.events.last())
+            {
+                decision.events.insert(0, Event::QueryLinked { evidence, link });
+            }
             self.check_new_owners(ledger, &decision.events).await?;
             if attempt == 0 {
                 self.charge_budget(command).await?;

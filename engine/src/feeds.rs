@@ -101,6 +101,7 @@ impl Engine {
             control_of: None,
             expects: None,
             then: Some(then),
+            link: None,
         };
         let evidence = match self.enqueue(actor, (ledger, state), command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,

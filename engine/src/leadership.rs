@@ -92,8 +92,7 @@ async fn page(
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     let list_choices = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
         state
-            .evidence
-            .values()
+            .primary_evidence()
             .rev()
             .filter(|one| is_active(state, one.id) && wanted(one))
             .map(choice)
@@ -208,7 +207,7 @@ pub(super) async fn stalls_in(
             .filter(|(score, _)| *score > 0)
     };
     let candidates: BTreeSet<(u64, EvidenceId)> =
-        state.evidence.values().filter_map(score).collect();
+        state.primary_evidence().filter_map(score).collect();
     let mut without_stalls = None;
     for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
         let Ok((query, series)) = parse_evidence(bodies, ledger, state, id, series_of).await else {
@@ -294,7 +293,7 @@ impl<'a> Loader<'a> {
     async fn list_readings_up_to(&self, max_file_bytes: u64) -> Vec<EvidenceId> {
         let mut found = Vec::new();
         let mut pastes = 0;
-        for record in self.state.evidence.values().rev() {
+        for record in self.state.primary_evidence().rev() {
             let has_leader_counts = match &record.what {
                 EvidenceKind::Run(run) => match query_of(record)
                     .filter(|(query, _)| origin_of(query.ask.text()).is_some())
@@ -397,7 +396,7 @@ impl<'a> Loader<'a> {
                 to(window.start).min(to(window.end))
             }
         };
-        let wanted = self.state.evidence.values().filter(|record| {
+        let wanted = self.state.primary_evidence().filter(|record| {
             is_active(self.state, record.id)
                 && !self.other_clusters.contains(&record.id)
                 && wanted(record)

@@ -93,6 +93,7 @@ impl Metric<'_> {
             control_of: None,
             expects: None,
             then: None,
+            link: None,
         };
 
         let id = match self

@@ -91,8 +91,7 @@ fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams
             .map(choice)
             .collect(),
         clients: state
-            .evidence
-            .values()
+            .primary_evidence()
             .rev()
             .filter(|record| may_be_client_latency(record))
             .take(MAX_CLIENT_CHOICES)
@@ -199,8 +198,7 @@ fn choose_manual_stream(state: &State, checks: &[Check]) -> Option<StreamKey> {
     };
     let with_file = || {
         state
-            .evidence
-            .values()
+            .primary_evidence()
             .rev()
             .filter(is_file)
             .find_map(|record| manual().find(|stream| stream.key == record.stream))

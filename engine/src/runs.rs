@@ -7,17 +7,20 @@ pub(super) use orphans::PendingRuns;
 
 use super::execute::Executed;
 use super::feeds::PendingImport;
+use super::log_search::{resolve_dsl, resolve_kql};
 use super::refusal::refuse;
 use super::{Engine, failed};
 use api::error::ApiError;
 use api::plan::{Step, plan};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted};
+use evidence::kql::Kql;
 use evidence::query::{Ask, Query, SourceKind};
 use evidence::time::Micros;
 use ledger::actor::Actor;
 use ledger::command::{Command, Expectation, SystemCommand};
 use ledger::event::QueryEnd;
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
+use ledger::linked_runs::RunLink;
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
@@ -97,6 +100,26 @@ pub(super) struct RunRequest {
     pub expects: Option<Expectation>,
     /// Runs once the outcome is recorded.
     pub then: Option<PendingImport>,
+    pub link: Option<RunLink>,
+}
+
+impl RunRequest {
+    /// A query in the stream and on the source of an earlier run.
+    pub fn beside(state: &State, earlier: EvidenceId, query: Query) -> Result<Self, ApiError> {
+        let (record, run) =
+            state.evidence.get(&earlier).zip(state.find_run(earlier)).ok_or(ApiError::Missing)?;
+        Ok(Self {
+            stream: record.stream.clone(),
+            source: run.source.clone(),
+            query,
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects: None,
+            then: None,
+            link: None,
+        })
+    }
 }
 
 impl Engine {
@@ -121,6 +144,7 @@ impl Engine {
             control_of,
             expects,
             then: None,
+            link: None,
         };
         self.enqueue(actor, (ledger, state), command_id, query_request).await
     }
@@ -133,8 +157,17 @@ impl Engine {
         command_id: &CommandId,
         query_request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
-        let RunRequest { stream, source, query, question, rerun_of, control_of, expects, then } =
-            query_request;
+        let RunRequest {
+            stream,
+            source,
+            query,
+            question,
+            rerun_of,
+            control_of,
+            expects,
+            then,
+            link,
+        } = query_request;
         self.sources.refresh_modes().await;
         let policy = self
             .find_source(&source)?
@@ -173,7 +206,8 @@ impl Engine {
         }
         let admission = self.admit_query(actor, &source)?;
         let claim = self.claim_run(ledger, command_id).await?;
-        let Executed { made, repeated } = self.execute(actor, ledger, command_id, &ask).await?;
+        let Executed { made, repeated } =
+            self.execute_linked(actor, ledger, command_id, &ask, link).await?;
         let created = made.ids.iter().find_map(|id| {
             if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None }
         });
@@ -348,8 +382,8 @@ impl Engine {
                 }
                 Step::Instant | Step::None => Ask::PromqlInstant { text },
             },
-            (SourceKind::Search, "dsl") => Ask::QueryDsl { index, text, time_field },
-            (SourceKind::Search, "lucene") => {
+            (SourceKind::Search, "dsl") => resolve_dsl(text, &index, &time_field)?,
+            (SourceKind::Search, language @ ("lucene" | "kql")) => {
                 let size = match form.size.trim() {
                     "" => 20,
                     size => size.parse().map_err(|_| {
@@ -360,7 +394,10 @@ impl Engine {
                         )
                     })?,
                 };
-                Ask::QueryString { index, text, time_field, size }
+                match language {
+                    "kql" => resolve_kql(&Kql { text, size }, &index, &time_field)?,
+                    _ => Ask::QueryString { index, text, time_field, size },
+                }
             }
             (SourceKind::Search, "esql") => Ask::Esql { text, time_field },
             (_, language) => {

@@ -2,10 +2,11 @@
 
 use super::Target;
 use crate::clock::Clock;
-use crate::config::Connection;
+use crate::config::{Connection, SourceConfig};
 use crate::drivers::HttpResponse;
+use evidence::query::{Ask, Query};
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use evidence::{promql, transport};
 use serde::{Deserialize, Serialize};
 
@@ -47,24 +48,42 @@ pub struct CompletionItem {
     pub detail: String,
 }
 
+/// A request and the index that it is for.
+pub(super) type CacheKey = (CompletionRequest, String);
+
 pub(super) struct CacheEntry {
     at: Micros,
     items: Vec<CompletionItem>,
+}
+
+pub(super) async fn complete_fields(
+    target: &Target,
+    clock: &Clock,
+    index: &str,
+) -> Result<Vec<CompletionItem>, Reason> {
+    let ask =
+        Ask::QueryDsl { index: index.to_owned(), text: "{}".to_owned(), time_field: String::new() };
+    let search = Query { ask, window: Window { start: Micros(0), end: Micros(0) } };
+    target.options.check_indices(&search).map_err(|refused| refused.reason)?;
+    complete(target, clock, CompletionRequest::Fields, index).await
 }
 
 pub(super) async fn complete(
     target: &Target,
     clock: &Clock,
     kind: CompletionRequest,
+    index: &str,
 ) -> Result<Vec<CompletionItem>, Reason> {
     let driver = target.driver();
-    let request = driver.build_completion_request(&target.config, &kind)?;
+    let config = SourceConfig { index: index.to_owned(), ..target.config.clone() };
+    let request = driver.build_completion_request(&config, &kind)?;
+    let key = (kind.clone(), config.index);
     if let Connection::Recorded(_) = &target.config.reach {
         return Ok(list_recorded_names(target, &kind));
     }
     let stressed = !target.allows_background_requests().await;
     let cached_items = target
-        .with_completions(|cache| cache.get(&kind).map(|cached| (cached.at, cached.items.clone())));
+        .with_completions(|cache| cache.get(&key).map(|cached| (cached.at, cached.items.clone())));
     if let Some((at, items)) = &cached_items
         && (stressed || clock.now() < at.plus_secs(CACHE_TTL_SECS))
     {
@@ -119,7 +138,7 @@ pub(super) async fn complete(
         if cache.len() >= MAX_CACHED {
             cache.clear();
         }
-        cache.insert(kind, CacheEntry { at: clock.now(), items: items.clone() });
+        cache.insert(key, CacheEntry { at: clock.now(), items: items.clone() });
     });
     Ok(items)
 }

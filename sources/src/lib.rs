@@ -43,7 +43,7 @@ use crate::clock::Clock;
 use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Connection, SourceConfig, SourceOptionsMap};
 use admission::AdmissionControl;
-use completion::CacheEntry;
+use completion::{CacheEntry, CacheKey};
 use drivers::{SourceDriver, driver_for};
 use evidence::paste::KnownSource;
 use evidence::query::{Query, SourceKind};
@@ -90,7 +90,7 @@ struct Target {
     admission: Arc<AdmissionControl>,
     health: Mutex<Health>,
     mode: restriction::ModeCache,
-    completions: Mutex<HashMap<CompletionRequest, CacheEntry>>,
+    completions: Mutex<HashMap<CacheKey, CacheEntry>>,
 }
 
 impl Target {
@@ -113,10 +113,7 @@ impl Target {
         health
     }
 
-    fn with_completions<T>(
-        &self,
-        work: impl FnOnce(&mut HashMap<CompletionRequest, CacheEntry>) -> T,
-    ) -> T {
+    fn with_completions<T>(&self, work: impl FnOnce(&mut HashMap<CacheKey, CacheEntry>) -> T) -> T {
         work(&mut self.completions.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
@@ -305,7 +302,17 @@ impl Sources {
         kind: CompletionRequest,
     ) -> Result<Vec<CompletionItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
-        completion::complete(target, &self.0.clock, kind).await
+        completion::complete(target, &self.0.clock, kind, &target.config.index).await
+    }
+
+    /// Like [`complete`](Self::complete), for the fields of any allowed index.
+    pub async fn complete_fields(
+        &self,
+        source: &str,
+        index: &str,
+    ) -> Result<Vec<CompletionItem>, Reason> {
+        let target = self.target(source).map_err(|refused| refused.reason)?;
+        completion::complete_fields(target, &self.0.clock, index).await
     }
 
     /// Checks a source's health. Returns the previous result if the source is busy or stressed.

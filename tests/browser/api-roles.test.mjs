@@ -41,6 +41,9 @@ const TOOLS = {
   analyze_request_path: [READERS],
   describe_source: [OWNER, { stream }],
   run_query: [OWNER, { stream, query: "up", ...window }],
+  diagnose_empty: [OWNER, { id: "E-2" }],
+  run_comparison: [OWNER, { id: "E-2", with: "previous_day" }],
+  get_comparison: [READERS, { id: "E-2", baseline: "E-2" }],
   run_control: [OWNER, { id: "E-2", from: "2026-09-09T13:00:00Z", to: "2026-09-09T13:10:00Z" }],
   // Only the owner learns that the source has no Kafka metrics.
   run_analysis_queries: [OWNER.with(4, 422), { stream, analysis: "leadership", ...window }],

@@ -169,6 +169,9 @@ async function addFeed() {
 // Endpoint, fields, and the status for each of `columns`. A function, for one field or for all, creates fresh items for each request.
 const writes = [
   ["run-query", run, OWNER],
+  ["run-baseline", { evidence: "E-2", period: "day" }, OWNER],
+  // Only the owner learns that the result is not empty.
+  ["diagnose-empty", { evidence: "E-2" }, OWNER.with(5, 422)],
   // The owner gets as far as hearing that the source has none of the names.
   ["query-consumer-groups", { stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
@@ -313,6 +316,8 @@ const queries = [
   ["item", "id=E-2", MEMBERS],
   ["workspace", "stream=people", MEMBERS],
   ["result", "evidence=E-2", MEMBERS],
+  ["histogram", "evidence=E-2", MEMBERS],
+  ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
   ["hypothesis-board", "", MEMBERS],
   ["timeline-view", "", MEMBERS],
   ["file-report", "evidence=E-1", MEMBERS],

@@ -39,6 +39,7 @@ export function completionClient(address, report) {
     labelNames: (metric) => ask("label-names", { metric }, []),
     labelValues: (label, metric) => ask("label-values", { label, metric }, []),
     metricMetadata: () => ask("metadata", {}, {}),
+    fields: (index) => ask("fields", { index }, []),
     // The two below belong to the interface of the editor's PromQL mode, whose completion does not ask them.
     series: async () => [],
     flags: async () => ({}),

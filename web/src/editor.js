@@ -21,10 +21,11 @@ import { drawSelection, EditorView, highlightSpecialChars, keymap, placeholder }
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 
 import { completionClient } from "./completion.js";
+import { completeFields } from "./fields.js";
 import { highlighting, look } from "./look.js";
 
 /**
- * Lays the editor over `textarea`, which names its language in `data-language` (promql, json, lucene, esql, text) and, for promql,
+ * Lays the editor over `textarea`, which names its language in `data-language` (promql, json, kql, lucene, esql, text) and
  * the address of the completion routes in `data-help`.
  * @param {HTMLTextAreaElement} textarea
  * @returns {{ destroy(): void }} `destroy` puts the bare textarea back, with what was typed.
@@ -132,10 +133,28 @@ function languageOf(textarea, report) {
       return { extension: promql.asExtension(), destroy: () => promql.destroy() };
     }
     case "json":
-      return { extension: [json(), linter(findJsonMistake)], destroy() {} };
+      return addFieldCompletion([json(), linter(findJsonMistake)], textarea, report);
+    case "kql":
+    case "lucene":
+    case "esql":
+      return addFieldCompletion([], textarea, report);
     default:
       return { extension: [], destroy() {} };
   }
+}
+
+/**
+ * Completes the fields of the index that the form names, or else of the source's default index.
+ * @param {import("@codemirror/state").Extension} extension
+ * @param {HTMLTextAreaElement} textarea
+ * @param {(message: string) => void} report
+ */
+function addFieldCompletion(extension, textarea, report) {
+  const { help, language } = textarea.dataset;
+  if (!help) return { extension, destroy() {} };
+  const client = completionClient(help, report);
+  const autocomplete = completeFields(() => client.fields(textarea.form?.elements.index?.value), language);
+  return { extension: [extension, EditorState.languageData.of(() => [{ autocomplete }])], destroy: client.destroy };
 }
 
 /** The first mistake in a JSON text. The browser judges; the syntax tree says where, which the browser's message often does not. */

@@ -3,6 +3,7 @@
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
+use api::results::ResultLinks;
 use evidence::display::query_title;
 use evidence::query::Query;
 use evidence::time::Micros;
@@ -41,6 +42,8 @@ pub struct StreamData {
     pub workspace: Workspace,
     /// The expanded result and its title.
     pub expanded: Option<(EvidencePage, String)>,
+    /// Those of the expanded result.
+    pub links: ResultLinks,
     pub can_start_solo: bool,
 }
 
@@ -70,7 +73,11 @@ impl StreamData {
                 let title = choose_title(state, record.id.into());
                 (record, title)
             });
-        Some(Self { workspace, expanded, can_start_solo: can_start_solo(state) })
+        let links = expanded
+            .as_ref()
+            .map(|(record, _)| ResultLinks::find(state, record.id))
+            .unwrap_or_default();
+        Some(Self { workspace, expanded, links, can_start_solo: can_start_solo(state) })
     }
 }
 
@@ -80,6 +87,7 @@ pub struct ItemData {
     pub page: ItemPage,
     /// Empty unless the item is evidence.
     pub title: String,
+    pub links: ResultLinks,
     pub discussion: Discussion,
 }
 
@@ -89,6 +97,10 @@ impl ItemData {
             id,
             page: item_page(state, names, viewer, id)?,
             title: choose_title(state, id),
+            links: match id {
+                AnyId::EvidenceId(id) => ResultLinks::find(state, id),
+                _ => ResultLinks::default(),
+            },
             discussion: build_discussion(state, names, viewer, id),
         })
     }

@@ -3,8 +3,11 @@
 pub(crate) mod absence;
 pub(crate) mod attachments;
 pub(crate) mod card;
+pub(crate) mod comparison;
 pub(crate) mod details;
+pub(crate) mod diagnosis;
 pub(crate) mod dialogs;
+pub(crate) mod figures;
 pub(crate) mod lines;
 pub(crate) mod menu;
 pub(crate) mod notices;

@@ -42,7 +42,7 @@ pub(super) fn operations() -> Vec<Operation> {
 
 #[derive(Deserialize, ToSchema)]
 struct RunQuery {
-    /// PromQL, a Lucene query string, a Query DSL body as JSON text, or ES|QL.
+    /// PromQL, KQL, a Lucene query string, a Query DSL body as JSON text, or ES|QL.
     query: String,
     /// Default: `promql` for Prometheus; otherwise `dsl` for JSON, else `lucene`.
     language: Option<Language>,
@@ -60,7 +60,7 @@ struct RunQuery {
     /// Searches only: the field that the window filters on.
     #[serde(default)]
     time_field: String,
-    /// Lucene only: how many documents to fetch, oldest first. 0 only counts. Default: 20.
+    /// Lucene and KQL: how many documents to fetch, oldest first. 0 only counts. Default: 20.
     size: Option<u32>,
     /// The question that this is for, such as Q-1.
     #[schema(value_type = Option<String>)]
@@ -81,6 +81,7 @@ pub(crate) enum Language {
     Lucene,
     Dsl,
     Esql,
+    Kql,
 }
 
 impl Language {
@@ -98,6 +99,7 @@ impl Language {
             Self::Lucene => "lucene",
             Self::Dsl => "dsl",
             Self::Esql => "esql",
+            Self::Kql => "kql",
         }
     }
 }
@@ -106,7 +108,7 @@ impl RunQuery {
     fn check_options(&self, language: Language) -> Result<(), Problem> {
         let unused = [
             ("step", self.step.is_some() && language != Language::Promql),
-            ("size", self.size.is_some() && language != Language::Lucene),
+            ("size", self.size.is_some() && !matches!(language, Language::Lucene | Language::Kql)),
             (
                 "index",
                 !self.index.is_empty() && matches!(language, Language::Promql | Language::Esql),

@@ -8,6 +8,7 @@ mod series;
 pub(super) use data::{Table, format_table};
 pub(super) use query::{Outcome, QuerySpec, TimeRange};
 
+use super::diagnosis::Diagnosis;
 use super::queries::{find_run, is_pending};
 use super::traps::{TrapWarning, list_warnings};
 use crate::context::{Context, MAX_WAIT_SECS, non_empty};
@@ -67,6 +68,8 @@ pub(super) struct Evidence {
     /// False if the response is partial or truncated.
     complete: Option<bool>,
     error: Option<QueryError>,
+    /// The latest result of diagnose_empty.
+    diagnosis: Option<Diagnosis>,
     /// Caveats from the source and the parser.
     warnings: Vec<String>,
     /// Known ways in which this query misleads. Only on the first page.
@@ -109,6 +112,7 @@ pub(super) async fn describe_run(
     let run = find_run(state, id).ok_or_else(|| Problem::missing_item(id))?;
     let mut result = Evidence::new(state, id)?;
     result.add_run(run);
+    result.diagnosis = state.find_diagnosis(id).map(Diagnosis::from);
     result.hints.extend(explain_absence(state, run.control_of.unwrap_or(id)));
     if result.error.is_some() {
         return Ok(result);
@@ -211,7 +215,7 @@ fn explain_absence(state: &State, id: EvidenceId) -> Option<String> {
         }
         Absence::NoKnownEvent => format!("A person waived the control for {id}."),
         Absence::Unproven => {
-            format!("{id} is unverified. Check the window and names, or call run_control.")
+            format!("{id} is unverified. Call run_control, or diagnose_empty if it is empty.")
         }
         Absence::Partial => format!("{id} is incomplete, so it cannot show absence."),
         Absence::ControlFailed { control } => {

@@ -179,7 +179,7 @@ fn list_candidates(state: &State) -> Vec<Pin> {
         ];
         (has_values && summary.items > 1).then_some(Reverse((rank, record.id)))
     };
-    let mut ranked: Vec<_> = state.evidence.values().filter_map(rank).collect();
+    let mut ranked: Vec<_> = state.primary_evidence().filter_map(rank).collect();
     ranked.sort_unstable();
     let records = ranked.into_iter().filter_map(|Reverse((_, id))| state.evidence.get(&id));
     records

@@ -20,7 +20,7 @@ pub(super) struct RecordedQuery<'a> {
 /// Lists the runs, newest first.
 pub(super) fn list_runs(state: &State) -> Vec<RecordedRun<'_>> {
     let mut runs: Vec<RecordedRun<'_>> = Vec::new();
-    for record in state.evidence.values().rev() {
+    for record in state.primary_evidence().rev() {
         let EvidenceKind::Run(run) = &record.what else { continue };
         let Some(query) = CheckQuery::parse(run.query.ask.text()) else { continue };
         let recorded = RecordedQuery { id: record.id, query, progress: &run.progress };

@@ -69,8 +69,7 @@ impl Loader<'_> {
     pub(super) fn list_candidates(&self) -> Vec<Candidate> {
         let active = self
             .state
-            .evidence
-            .values()
+            .primary_evidence()
             .filter(|record| !self.state.fallen.contains_key(&record.id.into()));
         let mut candidates: Vec<Candidate> =
             active.filter_map(|record| Candidate::new(record)).collect();
@@ -222,7 +221,7 @@ impl Loader<'_> {
             &self.state.evidence.get(&incident.id)?.stream,
             find_other_clusters(self.state, incident.id),
         );
-        let (id, step_secs) = self.state.evidence.values().find_map(|record| {
+        let (id, step_secs) = self.state.primary_evidence().find_map(|record| {
             let (query, _) = query_of(record)?;
             let Ask::PromqlRange { step_secs, .. } = query.ask else { return None };
             let is_related = record.id > incident.id

@@ -50,6 +50,7 @@ impl Engine {
                 control_of: None,
                 expects: None,
                 then: None,
+                link: None,
             };
             async move { self.enqueue(actor, (ledger, state), &command_id, request).await }
         };

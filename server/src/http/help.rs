@@ -17,6 +17,8 @@ pub struct CompletionParams {
     metric: String,
     #[serde(default)]
     label: String,
+    #[serde(default)]
+    index: String,
 }
 
 /// Serves completions as JSON.
@@ -37,7 +39,13 @@ pub async fn help(
         "fields" => CompletionRequest::Fields,
         _ => return error_response(&ApiError::Missing),
     };
-    match state.engine.list_completions(&session, &slug, &stream, request).await {
+    let items = match (request, params.index.trim()) {
+        (CompletionRequest::Fields, index) if !index.is_empty() => {
+            state.engine.list_fields(&session, &slug, &stream, index).await
+        }
+        (request, _) => state.engine.list_completions(&session, &slug, &stream, request).await,
+    };
+    match items {
         // The editor's PromQL mode expects a map for metadata, and otherwise a list of names.
         Ok(Some(items)) if kind == "metadata" => {
             let known = items

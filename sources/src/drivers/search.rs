@@ -37,9 +37,9 @@ impl SourceDriver for SearchDriver {
     }
 
     fn build_request(&self, query: &Query) -> Option<Request> {
-        dsl::build_search(&query.ask, query.window)
-            .ok()
-            .map(|(path, body)| Request::PostJson { path, body })
+        let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
+        search::histogram::add_to_request(&mut body, query);
+        Some(Request::PostJson { path, body })
     }
 
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {

@@ -1,8 +1,10 @@
 //! An expanded result: its outcome, the finding form and the data.
 
+use super::comparison::Comparison;
 use super::details::{find_run, list_material, render_query};
+use super::diagnosis::EmptyResult;
 use super::menu::{list_actions, render_pin};
-use super::notices::render_notices;
+use super::notices::{render_link, render_notices};
 use super::result::{LoadedResult, has_result, load_result, render_result};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{CurrentQuestion, FindingForm, suggest_question};
@@ -18,6 +20,7 @@ use crate::ui::outcome::OutcomeBadge;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use api::records::ResultContent;
+use api::results::ResultLinks;
 use ledger::event::Material;
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::{ResultDisplay, ResultKind};
@@ -27,6 +30,7 @@ use leptos::prelude::*;
 pub(crate) fn ResultCard(
     record: Memo<EvidencePage>,
     #[prop(into)] title: Signal<String>,
+    #[prop(optional)] links: Signal<ResultLinks>,
     /// Set on the evidence's own page and drawer, which list its properties separately.
     #[prop(optional)]
     is_detailed: bool,
@@ -54,6 +58,8 @@ pub(crate) fn ResultCard(
             render_content(&record.get_untracked(), result.get(), cite, is_compact)
         })
     };
+    let baseline =
+        Memo::new(move |_| links.read().baseline.filter(|_| has_result(&record.read().shown)));
     let pin = move || render_pin(result.read().as_ref()?.as_ref().ok()?);
     let actions = move || {
         let result = result.get().and_then(Result::ok);
@@ -71,11 +77,16 @@ pub(crate) fn ResultCard(
                 {move || render_pending(&record.read(), context)}
                 <EvidenceWarnings record/>
                 {move || render_notices(&record.read(), context, chips)}
+                {links.read_untracked().link.map(render_link)}
+                <EmptyResult record links/>
                 <Expected prediction evidence=id may_score=can_record/>
                 <Show when=move || can_record.get()>
                     <FindingForm evidence=id question open cited ranks/>
                 </Show>
                 <div class="result">{move || render_headline(&record.read().shown)} {content}</div>
+                <For each=move || baseline.get() key=|baseline| *baseline let:baseline>
+                    <Comparison id baseline=baseline.0 is_ready=baseline.1/>
+                </For>
                 {(!is_detailed).then(|| render_origin(&record.read_untracked()))}
             </div>
         </article>

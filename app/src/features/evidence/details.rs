@@ -24,7 +24,7 @@ pub(super) fn find_run(record: &EvidencePage) -> Option<&RunView> {
 
 /// The query text, folded if it is long.
 pub(super) fn render_query(query: &Query) -> AnyView {
-    let text = query.ask.text().to_owned();
+    let text = query.ask.entered_text().into_owned();
     let length = text.chars().count();
     if length <= MAX_UNFOLDED_CHARS && text.lines().count() <= MAX_UNFOLDED_LINES {
         return view! { <pre class="code">{text}</pre> }.into_any();

@@ -1,6 +1,6 @@
 //! Dialogs that add, verify or redact evidence.
 
-use super::{attachments, redaction};
+use super::{attachments, comparison, redaction};
 use crate::api::proofs::ExcuseAbsence;
 use crate::api::write::RunQuery;
 use crate::features::query::fields::Fields;
@@ -18,6 +18,7 @@ use leptos::prelude::*;
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
         "attach" => attachments::build_dialog(request),
+        "compare" => comparison::build_dialog(request.state, request.parse("item")?),
         "control" => run_control(request.state, request.parse("item")?),
         "waive-control" => Some(waive_control(request.parse("item")?)),
         "redact" => Some(redaction::build_dialog(request.page, request.parse("item"))),

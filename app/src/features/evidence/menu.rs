@@ -84,9 +84,10 @@ fn list_query_actions(record: &EvidencePage, query: &Query) -> Vec<MenuItem> {
     let is_finished = record.shown.sign != ResultKind::Pending;
     let mut items = vec![MenuItem::link("Edit query", format!("{url}&e={}", record.id))];
     items.extend(is_finished.then(|| build_rerun(record.id, stream, query, question)));
-    items.extend(
-        has_result(&record.shown).then(|| MenuItem::item_dialog("Watch", "watch", record.id)),
-    );
+    if has_result(&record.shown) {
+        items.push(MenuItem::item_dialog("Compare time ranges", "compare", record.id));
+        items.push(MenuItem::item_dialog("Watch", "watch", record.id));
+    }
     items
 }
 

@@ -6,11 +6,12 @@ use crate::features::findings::retract::render_retraction;
 use crate::features::items::context::can_write;
 use crate::features::query::refusal::render_reason;
 use crate::format::query_end_words;
-use crate::ui::chip::Chip;
+use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use evidence::reading::RemarkLevel;
+use ledger::linked_runs::RunLink;
 use ledger::view::chip::Chips;
 use ledger::view::evidence::{AnswerRecord, EvidencePage};
 use ledger::view::parts::{ResultDisplay, ResultKind};
@@ -44,6 +45,14 @@ pub(super) fn render_notices(
         notices.extend(run.answer.iter().flat_map(render_remarks));
     }
     notices
+}
+
+pub(super) fn render_link(link: RunLink) -> AnyView {
+    let (text, id) = match link {
+        RunLink::ProbeOf(id) => ("Part of the diagnosis of ", id),
+        RunLink::BaselineOf(id) => ("Baseline for ", id),
+    };
+    notice(Tone::Info, (text, id_chip(id)))
 }
 
 /// Failure, cancellation, missing parts and truncation.

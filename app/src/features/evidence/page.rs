@@ -5,6 +5,7 @@ use super::details::{find_run, render_provenance, render_query};
 use super::reruns::render_reruns;
 use crate::features::items::details::{render_cited_by, render_evidence_list, render_section};
 use crate::features::timeline::under_chart::WhatHappened;
+use api::results::ResultLinks;
 use evidence::query::Ask;
 use ledger::view::evidence::EvidencePage;
 use leptos::prelude::*;
@@ -13,6 +14,7 @@ use leptos::prelude::*;
 pub(crate) fn EvidenceDetails(
     record: Memo<EvidencePage>,
     #[prop(into)] title: Signal<String>,
+    #[prop(optional)] links: Signal<ResultLinks>,
     #[prop(optional)] comments: Option<AnyView>,
 ) -> impl IntoView {
     let chips = Signal::from(Memo::new(move |_| record.read().chips.clone()));
@@ -38,7 +40,7 @@ pub(crate) fn EvidenceDetails(
     });
     view! {
         <div class="with-rail evidence-details">
-            <div class="stack"><ResultCard record title is_detailed=true/> {query}</div>
+            <div class="stack"><ResultCard record title links is_detailed=true/> {query}</div>
             <div class="card">
                 <div class="card-body stack loose">
                     <div class="stack">{move || render_provenance(&record.read())}</div>

@@ -1,5 +1,6 @@
 //! Loads a stored result and shows it as a chart, a table or raw text.
 
+use super::figures::Histogram;
 use super::lines::LinesView;
 use super::tables::{render_series, render_table};
 use crate::api::read;
@@ -123,7 +124,9 @@ fn list_panels(
         }
         ResultContent::Lines { lines, total, zoned } => {
             let lines = move || {
-                view! { <LinesView evidence lines=lines.clone() total zoned cite/> }.into_any()
+                let lines = lines.clone();
+                view! { <Histogram evidence/> <LinesView evidence lines total zoned cite/> }
+                    .into_any()
             };
             panels.push(TabPanel::new("lines", "Lines", lines));
         }

@@ -126,7 +126,7 @@ pub fn prediction_page(page: PredictionPage, context: StreamContext) -> AnyView 
     let (row, chips) = (page.row.clone(), context.chips);
     let query = row.concerns.map(|predicted| {
         view! {
-            <dt>"Query"</dt> <dd><code>{predicted.query.ask.text().to_owned()}</code></dd>
+            <dt>"Query"</dt> <dd><code>{predicted.query.ask.entered_text().into_owned()}</code></dd>
             <dt>"Time range"</dt> <dd>{predicted.query.window.text()}</dd>
             <dt>"Source"</dt> <dd>{predicted.source}</dd>
         }

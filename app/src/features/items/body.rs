@@ -62,7 +62,9 @@ pub(super) fn ItemBody(page: PageContext, initial: ItemData) -> impl IntoView {
             _ => (*first).clone(),
         });
         let title = Memo::new(move |_| item.read().title.clone());
-        return view! { <EvidenceDetails record title comments=comments.into_any()/> }.into_any();
+        let (links, comments) =
+            (Signal::derive(move || item.read().links.clone()), comments.into_any());
+        return view! { <EvidenceDetails record title links comments/> }.into_any();
     }
     let body = move || match content.get() {
         ItemPage::Evidence(_) => ().into_any(),

@@ -209,6 +209,7 @@ fn QueryText(draft: Draft, help_url: String) -> impl IntoView {
     let placeholder = move || match syntax.get().as_str() {
         "promql" => "e.g. sum by (code) (rate(http_requests_total[5m]))",
         "json" => r#"e.g. {"query": {"match": {"message": "timeout"}}}"#,
+        "kql" => r#"e.g. level: ERROR and message: "timed out""#,
         "esql" => "e.g. FROM logs-* | STATS COUNT(*) BY level",
         _ => "e.g. level:ERROR AND timeout",
     };

@@ -10,7 +10,7 @@ use leptos_router::location::Url;
 /// The unparsed fields of the query form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields {
-    /// `promql`, `dsl`, `lucene` or `esql`.
+    /// `promql`, `kql`, `dsl`, `lucene` or `esql`.
     pub language: String,
     pub text: String,
     /// Absolute UTC or relative.
@@ -30,9 +30,11 @@ pub struct Fields {
 impl Fields {
     /// The fields that repeat `query` exactly.
     pub fn of(query: &Query) -> Self {
-        let fields = Self { text: query.ask.text().to_owned(), ..Self::of_window(query.window) };
+        let fields =
+            Self { text: query.ask.entered_text().into_owned(), ..Self::of_window(query.window) };
         let explicit =
             |field: &str| if field.is_empty() { "-".to_owned() } else { field.to_owned() };
+        let kql = query.ask.kql();
         match &query.ask {
             Ask::PromqlRange { step_secs, piece_secs, .. } => {
                 let pieces =
@@ -43,7 +45,8 @@ impl Fields {
                 Self { language: "promql".into(), step: INSTANT.into(), ..fields }
             }
             Ask::QueryDsl { index, time_field, .. } => Self {
-                language: "dsl".into(),
+                language: if kql.is_some() { "kql" } else { "dsl" }.into(),
+                size: kql.map(|kql| kql.size.to_string()).unwrap_or_default(),
                 index: index.clone(),
                 time_field: explicit(time_field),
                 ..fields
@@ -124,7 +127,7 @@ pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
     match kind {
         SourceKind::Prometheus => &[("promql", "PromQL")],
         SourceKind::Search => {
-            &[("dsl", "Query DSL"), ("lucene", "Query string"), ("esql", "ES|QL")]
+            &[("dsl", "Query DSL"), ("kql", "KQL"), ("lucene", "Query string"), ("esql", "ES|QL")]
         }
     }
 }

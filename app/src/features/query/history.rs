@@ -109,7 +109,8 @@ fn render_row(row: TryRow, label: AnyView, is_current: bool, chips: Signal<Chips
 }
 
 fn render_label(row: &TryRow) -> AnyView {
-    let untitled = row.query.as_ref().map(|query| &query.ask).filter(|ask| ask.text() == row.title);
+    let untitled =
+        row.query.as_ref().map(|query| &query.ask).filter(|ask| ask.entered_text() == row.title);
     let title = match untitled {
         Some(ask)
             if ask.source_kind() == SourceKind::Prometheus && row.title.len() > MAX_QUERY_BYTES =>

@@ -67,7 +67,7 @@ pub(super) fn SearchOptions(source: Memo<SourceCard>, draft: Draft) -> impl Into
                 value=draft.time_field
                 placeholder=time_field
             />
-            <Show when=move || draft.language.get() == "lucene">
+            <Show when=move || matches!(draft.language.get().as_str(), "lucene" | "kql")>
                 <InlineField name="size" label="Lines" value=draft.size placeholder="20"/>
             </Show>
         </div>

@@ -196,13 +196,14 @@ fn render_expanded(
     });
     let record = Memo::new(move |_| current.read().0.clone());
     let title = Memo::new(move |_| current.read().1.clone());
+    let links = Signal::derive(move || data.read().links.clone());
     // Someone else's next result must not replace the one being worked on.
     let keep = move |_| {
         if selected.get_untracked().is_none() {
             selected.set(Some(id));
         }
     };
-    Some(view! { <div on:focusin=keep><ResultCard record title/></div> }.into_any())
+    Some(view! { <div on:focusin=keep><ResultCard record title links/></div> }.into_any())
 }
 
 /// Connects the query editor to the URL.

@@ -175,7 +175,7 @@ fn describe_evidence(context: &Context, evidence: &state::Evidence) -> Item {
         EvidenceKind::Run(run) => Item {
             window: Some(run.query.window.into()),
             outcome: Some(Outcome::of(run)),
-            ..new(run.query.ask.text())
+            ..new(&run.query.ask.entered_text())
         },
         EvidenceKind::Material { title, .. } => new(title),
     }

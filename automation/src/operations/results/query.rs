@@ -67,7 +67,7 @@ pub(crate) struct QuerySpec {
 impl From<&Query> for QuerySpec {
     fn from(query: &Query) -> Self {
         let promql = Self {
-            query: query.ask.text().to_owned(),
+            query: query.ask.entered_text().into_owned(),
             language: Language::Promql,
             from: Some(query.window.start.rfc3339()),
             to: query.window.end.rfc3339(),
@@ -86,7 +86,10 @@ impl From<&Query> for QuerySpec {
             Ask::QueryString { time_field, size, .. } => {
                 (Language::Lucene, time_field, Some(*size))
             }
-            Ask::QueryDsl { time_field, .. } => (Language::Dsl, time_field, None),
+            Ask::QueryDsl { time_field, .. } => match query.ask.kql() {
+                Some(kql) => (Language::Kql, time_field, Some(kql.size)),
+                None => (Language::Dsl, time_field, None),
+            },
             Ask::Esql { time_field, .. } => (Language::Esql, time_field, None),
         };
         let time_field = Some(if field.is_empty() { "-".to_owned() } else { field.clone() });

@@ -1,0 +1,71 @@
+//! Endpoints that diagnose, compare and chart query results.
+
+use super::codec::Text;
+use api::error::ApiError;
+use api::results::{ComparisonView, HistogramView};
+use ledger::id::{CommandId, EvidenceId, Slug};
+use leptos::prelude::*;
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use {
+    super::request::request_context,
+    api::{records::RunStarted, results::BaselineWindow},
+    ledger::refusal::{Refusal, RefusalKind},
+};
+
+/// Returns once the diagnosis is recorded.
+#[server(prefix = "/rpc", endpoint = "diagnose-empty")]
+pub async fn diagnose_empty(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.diagnose_empty(&session, &slug, &command_id, evidence).await
+}
+
+/// `period` is `previous`, `day`, `week` or `custom`, which starts at `from`.
+#[server(prefix = "/rpc", endpoint = "run-baseline")]
+pub async fn run_baseline(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+    period: String,
+    #[server(default)] from: String,
+) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    let refuse = |why: &str, hint: &str| {
+        Err(Refusal::new(RefusalKind::Invalid, "could not compare", why, hint).into())
+    };
+    let window = match period.as_str() {
+        "previous" => BaselineWindow::PreviousPeriod,
+        "day" => BaselineWindow::PreviousDay,
+        "week" => BaselineWindow::PreviousWeek,
+        "custom" => BaselineWindow::StartingAt(from),
+        _ => return refuse("the period is unknown", "Choose previous, day, week or custom."),
+    };
+    match backend.run_baseline(&session, &slug, &command_id, evidence, &window).await? {
+        RunStarted::InLine { .. } => Ok(()),
+        RunStarted::NotSent { reason, .. } => refuse(&reason.what, &reason.todo),
+    }
+}
+
+#[server(prefix = "/rpc", endpoint = "comparison", input = GetUrl, output = Text)]
+pub async fn read_comparison(
+    slug: Slug,
+    evidence: EvidenceId,
+    baseline: EvidenceId,
+) -> Result<ComparisonView, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.read_comparison(&session, &slug, evidence, baseline).await
+}
+
+#[server(prefix = "/rpc", endpoint = "histogram", input = GetUrl, output = Text)]
+pub async fn read_histogram(
+    slug: Slug,
+    evidence: EvidenceId,
+) -> Result<Option<HistogramView>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.read_histogram(&session, &slug, evidence).await
+}

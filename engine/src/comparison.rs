@@ -1,0 +1,184 @@
+//! Repeats a query over another window, and compares two stored results.
+
+mod present;
+
+use crate::backend::signed_in;
+use crate::charts::parse_evidence;
+use crate::diagnosis::authorize_repeat;
+use crate::refusal::refuse;
+use crate::results::parse_measurement;
+use crate::runs::RunRequest;
+use crate::{Engine, failed, is_redacted};
+use analysis::comparison::{Row, Side, compare};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::RunStarted;
+use api::results::BaselineWindow;
+use evidence::query::{Ask, Query};
+use evidence::reading::{Outcome, Reading};
+use evidence::search::histogram;
+use evidence::time::{Micros, Window, parse_timestamp};
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
+use ledger::linked_runs::RunLink;
+use ledger::state::{Progress, Run, State};
+
+const OPERATION: &str = "compare the results";
+const DAY_SECS: i64 = 86_400;
+
+pub struct Comparison {
+    pub baseline: (EvidenceId, Side),
+    pub result: (EvidenceId, Side),
+    pub rows: Vec<Row>,
+    pub warnings: Vec<String>,
+}
+
+impl Engine {
+    /// Queues the query of `evidence` again, as its baseline or, over the same window, as a rerun.
+    pub async fn run_comparison(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+        window: &BaselineWindow,
+    ) -> Result<RunStarted, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        let original = &authorize_repeat(&state, actor, evidence, OPERATION)?.query;
+        let mut request = RunRequest::beside(&state, evidence, original.clone())?;
+        if *window == BaselineWindow::Same {
+            request.rerun_of = Some(evidence);
+        } else {
+            request.query.window = move_window(original, window, self.clock.now())?;
+            request.link = Some(RunLink::BaselineOf(evidence));
+        }
+        self.enqueue(actor, (&ledger, &state), command_id, request).await
+    }
+
+    /// The caller has checked that the incident may be read.
+    pub async fn compare_results(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+        baseline: EvidenceId,
+    ) -> Result<Comparison, ApiError> {
+        let (new, old) =
+            state.find_run(evidence).zip(state.find_run(baseline)).ok_or(ApiError::Missing)?;
+        let length = |run: &Run| find_evaluated(&run.query).secs();
+        if (&old.source, &old.query.ask, length(old)) != (&new.source, &new.query.ask, length(new))
+        {
+            let why = format!("{baseline} and {evidence} differ in their query or its duration");
+            return Err(refuse(OPERATION, why, "Compare two runs of the same query."));
+        }
+        let mut warnings = Vec::new();
+        let result = self.load_side(ledger, state, evidence, &mut warnings).await?;
+        let mut old = self.load_side(ledger, state, baseline, &mut warnings).await?;
+        let comparing = tokio::task::spawn_blocking(move || {
+            old.align_with(result.window);
+            let rows = compare(&old, &result);
+            Comparison { baseline: (baseline, old), result: (evidence, result), rows, warnings }
+        });
+        comparing.await.map_err(failed)
+    }
+
+    async fn load_side(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        warnings: &mut Vec<String>,
+    ) -> Result<Side, ApiError> {
+        let run = state.find_run(id).ok_or(ApiError::Missing)?;
+        let window = find_evaluated(&run.query);
+        warnings.extend(state.retraction_of(id).map(|_| format!("{id} was retracted.")));
+        let missing = match check_result(state, run) {
+            Ok(missing) => missing,
+            Err(why) => {
+                warnings.push(format!("{id} {why}."));
+                return Ok(Side::without_result(window));
+            }
+        };
+        let parse = parse_evidence(self.bodies.as_ref(), ledger, state, id, move |record, body| {
+            let (query, reading) = parse_measurement(record, body)?;
+            let (query, reading) =
+                (Query { window, ..query.clone() }, Reading { missing, ..reading });
+            let side =
+                Side::new(&query, &reading, histogram::read(&query, &reading, body).as_ref());
+            Some((side, describe_caveat(&reading)))
+        });
+        let (side, caveat) = parse.await?;
+        warnings.extend(caveat.map(|caveat| format!("{id} {caveat}.")));
+        Ok(side)
+    }
+}
+
+/// Returns the parts that the result is known to miss, or why there is no result.
+fn check_result(state: &State, run: &Run) -> Result<Vec<String>, String> {
+    let answered = match &run.progress {
+        Progress::Pending => return Err("is still running".to_owned()),
+        Progress::Ended { .. } => return Err("ended without a result".to_owned()),
+        Progress::Answered(answered) => answered,
+    };
+    match (&answered.summary.reason, &answered.raw) {
+        (Some(reason), _) => Err(format!("failed: {}", reason.what)),
+        (None, Some(raw)) if !is_redacted(state, &raw.body) => Ok(answered.summary.missing.clone()),
+        (None, _) => Err("was redacted".to_owned()),
+    }
+}
+
+fn describe_caveat(reading: &Reading) -> Option<String> {
+    let is_empty = reading.outcome != Outcome::Value && reading.data.counts().0 == 0;
+    match &reading.truncated {
+        _ if reading.partial() => Some(format!("is partial: {}", reading.missing.join("; "))),
+        Some(how) => Some(format!("is truncated: {how}")),
+        None => is_empty.then(|| "is empty. The source may lack data for that time".to_owned()),
+    }
+}
+
+/// An instant query ignores the start of its window.
+fn find_evaluated(Query { ask, window }: &Query) -> Window {
+    match ask {
+        Ask::PromqlInstant { .. } => Window { start: window.end, end: window.end },
+        _ => *window,
+    }
+}
+
+fn move_window(query: &Query, target: &BaselineWindow, now: Micros) -> Result<Window, ApiError> {
+    if has_own_times(&query.ask) {
+        let hint = "Remove the times from the query, and use the time range instead.";
+        return Err(refuse(OPERATION, "the query does not follow its time range", hint));
+    }
+    let window = find_evaluated(query);
+    let invalid = |why: &str| refuse(OPERATION, why, "Choose another time.");
+    let shift = match target {
+        BaselineWindow::Same => 0,
+        BaselineWindow::PreviousPeriod => -window.secs(),
+        BaselineWindow::PreviousDay => -DAY_SECS,
+        BaselineWindow::PreviousWeek => -7 * DAY_SECS,
+        BaselineWindow::StartingAt(text) => {
+            let start = parse_timestamp(text, now).map_err(|error| invalid(&error.to_string()))?;
+            start.secs() - window.start.secs()
+        }
+    };
+    match shift {
+        0 => Err(invalid("both time ranges would be the same")),
+        1.. if window.end.plus_secs(shift) > now => {
+            Err(invalid("that time range has not ended yet"))
+        }
+        _ => Ok(Window { start: window.start.plus_secs(shift), end: window.end.plus_secs(shift) }),
+    }
+}
+
+/// Whether a search would ignore another window, or filter all of it out.
+fn has_own_times(ask: &Ask) -> bool {
+    let (Ask::QueryDsl { text, time_field: field, .. }
+    | Ask::QueryString { text, time_field: field, .. }
+    | Ask::Esql { text, time_field: field }) = ask
+    else {
+        return false;
+    };
+    let name = regex::escape(field);
+    let filter = format!(r#""range"\s*:\s*\{{\s*"{name}"|(^|[\s("+]){name}\s*[:<>]"#);
+    field.is_empty() || regex::Regex::new(&filter).is_ok_and(|filter| filter.is_match(text))
+}

@@ -1,0 +1,72 @@
+//! KQL input, and the histogram above a search's hits.
+
+use crate::Engine;
+use crate::charts::parse_evidence;
+use crate::refusal::refuse;
+use crate::results::parse_response;
+use api::error::ApiError;
+use api::results::{Figure, HistogramView};
+use charts::inline::draw_histogram;
+use evidence::kql::Kql;
+use evidence::paste::build_kql_search;
+use evidence::query::Ask;
+use evidence::reading::{Cell, Column, ColumnRole, Table};
+use evidence::search::histogram::{self, MatchHistogram};
+use evidence::time::duration_text;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::state::{Evidence, Progress, State};
+
+pub(crate) fn resolve_kql(kql: &Kql, index: &str, time_field: &str) -> Result<Ask, ApiError> {
+    build_kql_search(kql, index, time_field)
+        .map_err(|why| refuse("read the KQL", why, "Correct it and run again; nothing was sent."))
+}
+
+/// Refuses a body that would be displayed as KQL which it is not the translation of.
+pub(crate) fn resolve_dsl(text: String, index: &str, time_field: &str) -> Result<Ask, ApiError> {
+    let ask = Ask::QueryDsl { index: index.to_owned(), text, time_field: time_field.to_owned() };
+    match ask.kql() {
+        Some(kql) if resolve_kql(&kql, index, time_field)? != ask => {
+            Err(refuse("run the query", "Query DSL has no key \"kql\"", "Choose the language KQL."))
+        }
+        _ => Ok(ask),
+    }
+}
+
+impl Engine {
+    /// `None` unless the stored response accounts for all matches.
+    pub(crate) async fn load_histogram(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+    ) -> Result<Option<HistogramView>, ApiError> {
+        let Some(Progress::Answered(answered)) = state.find_run(id).map(|run| &run.progress) else {
+            return Ok(None);
+        };
+        let missing = answered.summary.missing.clone();
+        let build = |record: &Evidence, body: &[u8]| Some(build_histogram(record, body, missing));
+        parse_evidence(self.bodies.as_ref(), ledger, state, id, build).await
+    }
+}
+
+fn build_histogram(record: &Evidence, body: &[u8], missing: Vec<String>) -> Option<HistogramView> {
+    let (query, mut reading) = parse_response(record, body)?;
+    reading.missing = missing;
+    let MatchHistogram { interval_secs, buckets } = histogram::read(query, &reading, body)?;
+    let total = buckets.iter().map(|(_, count)| *count).fold(0, u64::saturating_add);
+    let bound = if reading.partial() || reading.truncated.is_some() { "at least " } else { "" };
+    let caption = format!("Matches per {}, {bound}{total} in total", duration_text(interval_secs));
+    let html = draw_histogram(query.window, interval_secs, &buckets, &caption);
+    let table = Table {
+        columns: vec![
+            Column::new("From", ColumnRole::Key),
+            Column::new("Matches", ColumnRole::Count),
+        ],
+        rows: buckets
+            .iter()
+            .map(|(at, count)| vec![Cell::Time(*at), Cell::count(Some(*count))])
+            .collect(),
+        total: None,
+    };
+    Some(HistogramView { figure: Figure { caption, html }, table })
+}
