@@ -14,6 +14,7 @@ import { signIn } from "../tests/browser/desk.mjs";
 import { hydrated } from "../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../tests/browser/support.mjs";
 import { measureCluster } from "./cluster.mjs";
+import { measureHistory } from "./history.mjs";
 import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
 import { measureParsing } from "./parsing.mjs";
@@ -360,6 +361,7 @@ await prometheus.stop();
 await measureCluster(note);
 await measureMcp(note);
 await measureScale(note);
+await measureHistory(note);
 await measureReaders(note);
 await measureParsing(note);
 
