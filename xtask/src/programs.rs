@@ -63,7 +63,7 @@ pub const ALL: [Program; 13] = [
 ];
 
 /// Required by the benchmark.
-pub const BENCH: [Program; 3] = [PROMETHEUS, CHROMIUM, VIRTUALENV];
+pub const BENCH: [Program; 4] = [PROMETHEUS, CHROMIUM, VIRTUALENV, INITDB];
 
 /// Required by the lab.
 pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JAVAC, MAVEN];
