@@ -12,3 +12,4 @@ mod cli;
 mod demo;
 #[path = "../../../store/tests/store/support.rs"]
 mod support;
+mod traps;
