@@ -9,6 +9,7 @@ mod groups;
 mod lab;
 mod matrix;
 mod programs;
+mod s3;
 mod setup;
 mod step;
 mod wasm;
@@ -38,6 +39,7 @@ usage: cargo xtask COMMAND
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab record            run the demo's queries against the lab and save the responses in demo/recording
   matrix [SERVER ...]   test against each supported version of each source, or only those named
+  s3                    test evidence storage against SeaweedFS (needs weed or micromamba)
   bench                 build the release binary and benchmark it against the goals
   check                 the quick groups only: fmt js clippy doc
 ";
@@ -63,6 +65,7 @@ fn main() -> ExitCode {
         ("unit", arguments) => groups::run_filtered(arguments),
         ("lab", []) => lab::run(&mut steps),
         ("matrix", servers) => matrix::run(&mut steps, servers),
+        ("s3", []) => s3::run(&mut steps),
         ("bench", []) => bench::run(&mut steps),
         ("lab", [what]) if what == "record" => lab::record(&mut steps),
         ("check", []) => {

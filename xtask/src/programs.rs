@@ -65,6 +65,9 @@ pub const ALL: [Program; 13] = [
 /// Required by the benchmark.
 pub const BENCH: [Program; 4] = [PROMETHEUS, CHROMIUM, VIRTUALENV, INITDB];
 
+/// Required by the S3 tests, besides SeaweedFS.
+pub const S3: [Program; 3] = [INITDB, PG_CTL, CHROMIUM];
+
 /// Required by the lab.
 pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JAVAC, MAVEN];
 
@@ -104,7 +107,7 @@ fn missing(needed: &[Program]) -> Vec<Program> {
 }
 
 /// Debian keeps nginx and the PostgreSQL server programs out of an ordinary user's search path.
-fn is_present(name: &str) -> bool {
+pub fn is_present(name: &str) -> bool {
     let found =
         format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
     step::read(Command::new("sh").args(["-c", &found]), "").is_ok()

@@ -1,6 +1,9 @@
 //! Session and CSRF middleware.
 
-use super::{AppState, evidence::error_response};
+use super::{
+    AppState,
+    evidence::{error_response, status_of},
+};
 use api::backend::{Session, find_cookie};
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -33,6 +36,9 @@ pub async fn guard(
             zone: find_cookie(request.headers(), ZONE_COOKIE).map(str::to_owned),
             ..session
         },
+        Err(error) if request.uri().path().starts_with("/rpc/") => {
+            return (status_of(&error), axum::Json(error)).into_response();
+        }
         Err(error) => return error_response(&error),
     };
     let path = request.uri().path();

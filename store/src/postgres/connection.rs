@@ -43,6 +43,7 @@ const PARAMETERS: [&str; 11] = [
 pub(crate) fn parse_url(text: &str) -> Result<PgConnectOptions, StoreError> {
     let attempted = "use the database URL";
     let url = check_url(text).map_err(|why| StoreError::invalid(attempted, why))?;
+    check_files(&url)?;
     let mut options = PgConnectOptions::from_url(&url).map_err(StoreError::database(attempted))?;
     // As in libpq, `require` verifies the certificate when there is a root to verify it with.
     let has_root = url.query_pairs().any(|(key, _)| key == "sslrootcert");
@@ -69,6 +70,18 @@ fn check_url(text: &str) -> Result<Url, String> {
         }
         None => Ok(url),
     }
+}
+
+/// sqlx would report a missing certificate as a connection failure, without its path.
+fn check_files(url: &Url) -> Result<(), StoreError> {
+    for (key, path) in url.query_pairs() {
+        if matches!(&*key, "sslrootcert" | "sslcert" | "sslkey")
+            && let Err(source) = std::fs::File::open(&*path)
+        {
+            return Err(StoreError::Folder { attempted: "read", path: (&*path).into(), source });
+        }
+    }
+    Ok(())
 }
 
 /// The URL without credentials and parameters.

@@ -1,4 +1,4 @@
-//! Atomicity and integrity of the blob store.
+//! Atomicity and integrity of blobs in files.
 
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
@@ -69,23 +69,6 @@ async fn until(condition: impl Fn() -> bool) {
 }
 
 #[tokio::test]
-async fn written_chunks_are_concatenated() {
-    let fixture = Fixture::new();
-    let (raw, _) = fixture.write_blob(&[b"{\"status\":", b"", b"\"success\"}"], false).await;
-    assert_eq!(
-        fixture.bodies.read(&fixture.ledger, &raw.body).await.unwrap(),
-        b"{\"status\":\"success\"}"
-    );
-}
-
-#[tokio::test]
-async fn an_empty_blob_round_trips() {
-    let fixture = Fixture::new();
-    let (raw, _) = fixture.write_blob(&[], false).await;
-    assert_eq!(fixture.bodies.read(&fixture.ledger, &raw.body).await.unwrap(), b"");
-}
-
-#[tokio::test]
 async fn a_large_blob_round_trips_and_is_compressed() {
     let fixture = Fixture::new();
     let line = b"2026-09-10T12:00:00Z produce took 120000 ms\n".repeat(1000);
@@ -96,15 +79,6 @@ async fn a_large_blob_round_trips_and_is_compressed() {
         fs::metadata(fixture.folder().join(format!("{}.zst", raw.body))).unwrap().len()
             < raw.size_bytes / 100
     );
-}
-
-#[tokio::test]
-async fn the_plain_digest_is_the_sha256_of_the_bytes() {
-    let fixture = Fixture::new();
-    let (raw, sha256) = fixture.write_blob(&[b"ab", b"c"], false).await;
-    // The test vector from FIPS 180-2.
-    assert_eq!(sha256, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
-    assert_eq!(fixture.bodies.facts(&fixture.ledger, &raw.body).await.unwrap().sha256, sha256);
 }
 
 #[tokio::test]
@@ -123,18 +97,6 @@ async fn identical_blobs_have_different_salted_digests() {
         fixture.write_blob(&[b"abc"], false).await.0.digest,
         fixture.write_blob(&[b"abc"], false).await.0.digest
     );
-}
-
-#[tokio::test]
-async fn metadata_round_trips() {
-    let fixture = Fixture::new();
-    let (raw, _) = fixture.write_blob(&[b"abc"], true).await;
-    let facts = fixture.bodies.facts(&fixture.ledger, &raw.body).await.unwrap();
-    assert_eq!(
-        (facts.size_bytes, facts.media_type.as_str(), facts.cut),
-        (3, "application/json", true)
-    );
-    assert_eq!((raw.size_bytes, raw.media_type.as_str(), raw.cut), (3, "application/json", true));
 }
 
 #[tokio::test]
@@ -183,27 +145,6 @@ async fn a_sweep_without_a_folder_finds_nothing() {
 }
 
 #[tokio::test]
-async fn an_unknown_blob_is_missing() {
-    let fixture = Fixture::new();
-    let read = fixture
-        .bodies
-        .read(&fixture.ledger, &BodyId::from("00000000-0000-7000-8000-00000000000f"))
-        .await;
-    assert!(matches!(read, Err(BlobError::Missing { .. })), "{read:?}");
-}
-
-#[tokio::test]
-async fn another_ledgers_body_is_missing() {
-    let fixture = Fixture::new();
-    let (raw, _) = fixture.write_blob(&[b"abc"], false).await;
-    let read = fixture
-        .bodies
-        .read(&LedgerId::from("00000000-0000-7000-8000-000000000002"), &raw.body)
-        .await;
-    assert!(matches!(read, Err(BlobError::Missing { .. })), "{read:?}");
-}
-
-#[tokio::test]
 async fn an_id_that_leads_out_of_the_folder_is_refused() {
     let fixture = Fixture::new();
     for id in ["../../etc/passwd", "..", "", "a/b", "A", "a.b", &"a".repeat(65)] {
@@ -211,19 +152,6 @@ async fn an_id_that_leads_out_of_the_folder_is_refused() {
         assert!(matches!(body, Err(BlobError::NotAnId(_))), "body {id:?}: {body:?}");
         let ledger = fixture.bodies.begin(&LedgerId::from(id), "").await.map(drop);
         assert!(matches!(ledger, Err(BlobError::NotAnId(_))), "ledger {id:?}: {ledger:?}");
-    }
-}
-
-#[tokio::test]
-async fn a_blob_is_verified_against_its_reference() {
-    let fixture = Fixture::new();
-    let (raw, _) = fixture.write_blob(&[b"abc"], false).await;
-    fixture.bodies.check(&fixture.ledger, &raw).await.unwrap();
-    for wrong in
-        [BodyRef { digest: "00".repeat(32), ..raw.clone() }, BodyRef { size_bytes: 4, ..raw }]
-    {
-        let checked = fixture.bodies.check(&fixture.ledger, &wrong).await;
-        assert!(matches!(checked, Err(BlobError::Damaged { .. })), "{checked:?}");
     }
 }
 

@@ -1,97 +1,23 @@
 //! Contract tests of the event store, run on SQLite and on a real Postgres.
 
-use crate::postgres::Postgres;
+use crate::fixture::{Case, Fixture, cases, run_on_postgres, run_on_sqlite};
 use crate::records::records_after;
 use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
-use futures::future::{BoxFuture, join_all};
+use futures::future::join_all;
 use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId, ParagraphId, Slug};
 use ledger::record::{Envelope, GENESIS, Record, body_sha256, redact, seal, verify};
-use sqlx::postgres::PgConnectOptions;
-use sqlx::sqlite::SqliteConnectOptions;
-use sqlx::{ConnectOptions, Executor};
+use sqlx::Executor;
+use sqlx::postgres::PgListener;
 use std::sync::Arc;
 use std::time::Duration;
 use store::{
-    Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore,
-    SqliteStore, StoreError,
+    Appended, Created, EVENTS_CHANNEL, Head, LedgerKind, LedgerRow, Ledgers, SearchScope,
+    StoreError,
 };
-use tempfile::TempDir;
 
-enum Fixture {
-    Sqlite(TempDir),
-    Postgres(Box<PgConnectOptions>),
-}
-
-impl Fixture {
-    /// Opens an independent store, as another process would.
-    async fn open(&self) -> Arc<dyn Ledgers> {
-        match self {
-            Self::Sqlite(folder) => Arc::new(
-                SqliteStore::open(&DataFolder::create(folder.path()).unwrap()).await.unwrap(),
-            ),
-            Self::Postgres(options) => {
-                Arc::new(PostgresStore::open((**options).clone()).await.unwrap())
-            }
-        }
-    }
-
-    /// Searches SQLite's raw files or Postgres's tables for `text`.
-    async fn contains_text(&self, text: &str) -> bool {
-        match self {
-            Self::Sqlite(folder) => std::fs::read_dir(folder.path()).unwrap().any(|file| {
-                let bytes = std::fs::read(file.unwrap().path()).unwrap_or_default();
-                bytes.windows(text.len()).any(|window| window == text.as_bytes())
-            }),
-            Self::Postgres(options) => {
-                let mut connection = options.connect().await.unwrap();
-                let found: i64 = sqlx::query_scalar(
-                    "select (select count(*) from events where convert_from(body, 'UTF8') like $1) + (select count(*) from docs where text like $1)",
-                )
-                .bind(format!("%{text}%"))
-                .fetch_one(&mut connection)
-                .await
-                .unwrap();
-                found > 0
-            }
-        }
-    }
-
-    /// Executes SQL directly, bypassing the store.
-    async fn execute(&self, statement: &'static str) -> Result<u64, String> {
-        match self {
-            Self::Sqlite(folder) => {
-                let mut connection = SqliteConnectOptions::new()
-                    .filename(folder.path().join("inquest.db"))
-                    .connect()
-                    .await
-                    .unwrap();
-                connection
-                    .execute(statement)
-                    .await
-                    .map(|done| done.rows_affected())
-                    .map_err(|error| error.to_string())
-            }
-            Self::Postgres(options) => {
-                let mut connection = options.connect().await.unwrap();
-                connection
-                    .execute(statement)
-                    .await
-                    .map(|done| done.rows_affected())
-                    .map_err(|error| error.to_string())
-            }
-        }
-    }
-}
-
-type Case = (&'static str, fn(Fixture) -> BoxFuture<'static, ()>);
-
-macro_rules! cases {
-    ($($case:ident,)*) => { [$((stringify!($case), |fixture| Box::pin($case(fixture)))),*] };
-}
-
-const CASES: [Case; 23] = cases![
+const CASES: &[Case] = &cases![
     a_new_store_lists_no_ledger,
     a_ledger_is_found_and_listed,
     a_duplicate_slug_is_reported,
@@ -115,23 +41,29 @@ const CASES: [Case; 23] = cases![
     a_conflicting_redaction_writes_nothing,
     search_matches_substrings_ignoring_case,
     reindexing_repairs_the_search_index,
+    search_handles_any_script_and_punctuation,
+    the_search_scope_applies_before_the_limit,
+    concurrent_repeats_of_a_command_write_once,
+    records_are_read_by_kind,
+];
+
+const POSTGRES_CASES: &[Case] = &cases![
+    concurrent_first_starts_all_succeed,
+    only_successful_appends_notify,
+    search_crosses_segments_newest_first,
+    a_purge_waits_for_older_snapshots,
+    a_connection_left_in_a_transaction_is_not_reused,
 ];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_case_holds_on_sqlite() {
-    for (name, case) in CASES {
-        println!("case {name}");
-        case(Fixture::Sqlite(tempfile::tempdir().unwrap())).await;
-    }
+    run_on_sqlite(CASES).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_case_holds_on_postgres() {
-    let postgres = Postgres::start();
-    for (name, case) in CASES {
-        println!("case {name}");
-        case(Fixture::Postgres(Box::new(postgres.create_database(name).await))).await;
-    }
+    run_on_postgres(CASES, None).await;
+    run_on_postgres(POSTGRES_CASES, None).await;
 }
 
 const EMPTY: Head = Head { seq: 0, at: evidence::time::Micros(0), hash: GENESIS };
@@ -475,6 +407,155 @@ async fn reindexing_repairs_the_search_index(fixture: Fixture) {
     assert_eq!(store.reindex(&ledger).await.unwrap(), 2);
     assert_eq!(store.reindex(&ledger).await.unwrap(), 0);
     assert_eq!(store.search(&["stalls".to_owned()], 10).await.unwrap().len(), 1);
+}
+
+async fn write_texts(store: &dyn Ledgers, slug: &str, texts: &[&str]) -> LedgerId {
+    let ledger = empty_ledger(store, slug).await;
+    let events: Vec<_> = (1..).zip(texts).map(|(number, text)| paragraph(number, text)).collect();
+    let records = seal_events(EMPTY, &ledger, "first", &events);
+    store.append(&ledger, 0, &"first".into(), &records).await.unwrap();
+    ledger
+}
+
+async fn search_handles_any_script_and_punctuation(fixture: Fixture) {
+    let store = fixture.open().await;
+    let texts = [
+        "ÜBERLAST in Zürich",
+        "Ошибка на диске",
+        "ΟΔΟΣ 磁盘已满",
+        "before\0after",
+        r"path C:\tmp --> 100% [^x]",
+        "path 17",
+    ];
+    let ledger = write_texts(&*store, "scripts", &texts).await;
+    let expected: &[(&str, &[u64])] = &[
+        ("überlast ZÜRICH", &[1]),
+        ("zurich", &[]),
+        ("ОШИБКА НА", &[2]),
+        ("οδος", &[3]),
+        ("盘已满", &[3]),
+        ("after", &[4]),
+        ("re\0af", &[4]),
+        ("beforeafter", &[]),
+        (r"c:\t", &[5]),
+        ("-->", &[5]),
+        ("path %", &[5]),
+        ("path [^ ] --", &[5]),
+        ("path 17", &[6]),
+        ("path *", &[]),
+        ("path _", &[]),
+        ("17", &[]),
+    ];
+    for (query, seqs) in expected {
+        let words: Vec<_> = query.split(' ').map(str::to_owned).collect();
+        for scope in [SearchScope::Except(vec![]), SearchScope::Only(vec![ledger.clone()])] {
+            let hits = store.search_in(&words, &scope, 10).await.unwrap();
+            assert_eq!(hits.iter().map(|hit| hit.seq).collect::<Vec<_>>(), *seqs, "{query:?}");
+        }
+    }
+    assert_eq!(store.reindex(&ledger).await.unwrap(), 0);
+    assert_eq!(store.find_ledger(&"scripts\0".into()).await.unwrap(), None);
+}
+
+async fn the_search_scope_applies_before_the_limit(fixture: Fixture) {
+    let store = fixture.open().await;
+    let visible = write_texts(&*store, "visible", &["an older and longer stall"]).await;
+    let hidden = write_texts(&*store, "hidden", &["stall"; 5]).await;
+    let many = (0..100).map(|number| LedgerId(number.to_string())).chain([visible.clone()]);
+    let words = ["stall".to_owned()];
+    for scope in [
+        SearchScope::Except(vec![hidden]),
+        SearchScope::Only(vec![visible.clone()]),
+        SearchScope::Only(many.collect()),
+    ] {
+        let hits = store.search_in(&words, &scope, 2).await.unwrap();
+        assert_eq!(hits.iter().map(|hit| &hit.ledger).collect::<Vec<_>>(), [&visible]);
+    }
+    assert_eq!(store.search_in(&words, &SearchScope::Only(vec![]), 2).await.unwrap(), []);
+}
+
+async fn concurrent_repeats_of_a_command_write_once(fixture: Fixture) {
+    let store = fixture.open().await;
+    let ledger = empty_ledger(&*store, "lock-convoy").await;
+    let (command, records) = (CommandId::from("first"), records_after(EMPTY, &ledger, "first", 2));
+    let outcomes = join_all((0..4).map(|_| store.append(&ledger, 0, &command, &records))).await;
+    let others: Vec<_> = outcomes
+        .into_iter()
+        .map(Result::unwrap)
+        .filter(|each| *each != Appended::Written)
+        .collect();
+    assert_eq!(others, [Appended::Repeated { first_seq: 1, last_seq: 2 }; 3]);
+    assert_eq!(store.read_after(&ledger, 0, 10).await.unwrap(), records);
+}
+
+async fn records_are_read_by_kind(fixture: Fixture) {
+    let store = fixture.open().await;
+    let (ledger, paragraphs) = write_secret(&*store).await;
+    append(&*store, &ledger, "other", 2).await;
+    assert_eq!(store.read_kind(&paragraphs[0].kind).await.unwrap(), paragraphs);
+}
+
+async fn concurrent_first_starts_all_succeed(fixture: Fixture) {
+    for store in join_all((0..4).map(|_| fixture.open())).await {
+        assert_eq!(store.list_ledgers().await.unwrap(), []);
+    }
+}
+
+async fn only_successful_appends_notify(fixture: Fixture) {
+    let storage = fixture.open_storage().await;
+    let mut listener = PgListener::connect_with(storage.postgres_pool().unwrap()).await.unwrap();
+    listener.listen(EVENTS_CHANNEL).await.unwrap();
+    let store = storage.ledgers();
+    let ledger = empty_ledger(&*store, "lock-convoy").await;
+    let records = append(&*store, &ledger, "first", 2).await;
+    store.append(&ledger, 0, &"first".into(), &records).await.unwrap();
+    append(&*store, &ledger, "second", 1).await;
+    for seq in [2, 3] {
+        assert_eq!(listener.recv().await.unwrap().payload(), format!("{ledger} {seq}"));
+    }
+}
+
+async fn search_crosses_segments_newest_first(fixture: Fixture) {
+    let store = fixture.open().await;
+    write_texts(&*store, "old", &["stall 1", "stall 2"]).await;
+    fixture.execute("select setval('docs_id_seq', 1000000)").await.unwrap();
+    write_texts(&*store, "recent", &["stall 3"]).await;
+    let hits = store.search(&["stall".to_owned()], 2).await.unwrap();
+    assert_eq!(
+        hits.iter().map(|hit| hit.text.as_str()).collect::<Vec<_>>(),
+        ["stall 3", "stall 2"]
+    );
+}
+
+async fn a_purge_waits_for_older_snapshots(fixture: Fixture) {
+    // Selects the stored row versions that contain the secret, including deleted ones.
+    const COPIES: &str = "select from unnest(array['events', 'docs']) name, \
+        heap_page_items(get_raw_page(name, 0)) where position('hunter2' in t_data) > 0";
+    let storage = fixture.open_storage().await;
+    fixture.execute("create extension pageinspect").await.unwrap();
+    let store = storage.ledgers();
+    let (ledger, records) = write_secret(&*store).await;
+    let snapshot = "begin isolation level repeatable read; select from events";
+    let reader = storage.postgres_pool().unwrap().begin_with(snapshot).await.unwrap();
+    let (event, rewritten) = redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
+    store.redact(&ledger, 2, &"redaction".into(), &event, &[rewritten]).await.unwrap();
+    assert!(!store.purge_redacted().await.unwrap());
+    assert_eq!(fixture.execute(COPIES).await, Ok(2));
+
+    reader.commit().await.unwrap();
+    assert!(fixture.open().await.purge_redacted().await.unwrap());
+    assert_eq!(fixture.execute(COPIES).await, Ok(0));
+}
+
+async fn a_connection_left_in_a_transaction_is_not_reused(fixture: Fixture) {
+    let storage = fixture.open_storage().await;
+    let (store, other) = (storage.ledgers(), fixture.open().await);
+    let ledger = empty_ledger(&*store, "lock-convoy").await;
+    storage.postgres_pool().unwrap().execute("begin").await.unwrap();
+    for seq in 1..=10 {
+        append(&*store, &ledger, &format!("command {seq}"), 1).await;
+        assert_eq!(other.head(&ledger).await.unwrap().seq, seq);
+    }
 }
 
 /// Seals events into records that continue from `head`.

@@ -7,9 +7,13 @@
     reason = "test helpers fail by panicking"
 )]
 
+mod blob_contract;
 mod blobs;
 mod contract;
+mod fixture;
 mod kill;
+mod location;
+mod people;
 mod postgres;
 mod records;
 mod support;

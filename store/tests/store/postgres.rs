@@ -1,7 +1,7 @@
 //! A temporary Postgres server on a Unix socket, stopped on drop.
 
-use sqlx::postgres::{PgConnectOptions, PgConnection};
-use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
+use sqlx::postgres::PgConnection;
+use sqlx::{AssertSqlSafe, Connection};
 use std::os::unix::fs::{MetadataExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -58,17 +58,17 @@ impl Postgres {
         postgres
     }
 
-    pub async fn create_database(&self, name: &str) -> PgConnectOptions {
-        let options =
-            PgConnectOptions::new_without_pgpass().socket(self.folder.path()).username("inquest");
-        let mut connection: PgConnection =
-            options.clone().database("postgres").connect().await.unwrap();
+    /// Returns the URL of a new database.
+    pub async fn create_database(&self, name: &str) -> String {
+        let socket = self.folder.path().display();
+        let url = |name: &str| format!("postgres://inquest@localhost/{name}?host={socket}");
+        let mut connection = PgConnection::connect(&url("postgres")).await.unwrap();
         sqlx::raw_sql(AssertSqlSafe(format!("create database \"{name}\"")))
             .execute(&mut connection)
             .await
             .unwrap();
         connection.close().await.unwrap();
-        options.database(name)
+        url(name)
     }
 
     fn run(&self, program: &str, arguments: &[&str], data: &Path) {
