@@ -4,7 +4,6 @@ mod present;
 
 use crate::backend::signed_in;
 use crate::charts::parse_evidence;
-use crate::diagnosis::authorize_repeat;
 use crate::refusal::refuse;
 use crate::results::parse_measurement;
 use crate::runs::RunRequest;
@@ -44,7 +43,7 @@ impl Engine {
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
-        let original = &authorize_repeat(&state, actor, evidence, OPERATION)?.query;
+        let original = &self.authorize_repeat(&state, actor, evidence, OPERATION).await?.query;
         let mut request = RunRequest::beside(&state, evidence, original.clone())?;
         if *window == BaselineWindow::Same {
             request.rerun_of = Some(evidence);

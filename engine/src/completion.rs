@@ -28,7 +28,7 @@ impl Engine {
         stream: &StreamKey,
         request: CompletionRequest,
     ) -> Result<Result<Vec<CompletionItem>, Reason>, ApiError> {
-        let source = self.authorize_lookup(session, slug, stream).await?;
+        let source = self.authorize_completion(session, slug, stream).await?;
         Ok(self.sources.complete(&source, request).await)
     }
 
@@ -40,12 +40,12 @@ impl Engine {
         stream: &StreamKey,
         index: &str,
     ) -> Result<Option<Vec<CompletionItem>>, ApiError> {
-        let source = self.authorize_lookup(session, slug, stream).await?;
+        let source = self.authorize_completion(session, slug, stream).await?;
         Ok(self.sources.complete_fields(&source, index).await.ok())
     }
 
     /// Returns the name of the stream's source.
-    async fn authorize_lookup(
+    async fn authorize_completion(
         &self,
         session: &Session,
         slug: &Slug,
@@ -53,10 +53,6 @@ impl Engine {
     ) -> Result<String, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
         self.authorize_lookup(&state, &signed_in(session)?.actor, stream).await?;
-        let source = state
-            .stream(stream)
-            .and_then(|stream| stream.source.clone())
-            .ok_or(ApiError::Missing)?;
-        Ok(source)
+        state.stream(stream).and_then(|stream| stream.source.clone()).ok_or(ApiError::Missing)
     }
 }

@@ -18,7 +18,6 @@ use ledger::actor::Actor;
 use ledger::event::Event;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::linked_runs::{Diagnosis, RunLink};
-use ledger::may::{Act, may};
 use ledger::state::{Progress, Run, State};
 use std::sync::Arc;
 use std::time::Duration;
@@ -52,7 +51,7 @@ impl Engine {
     ) -> Result<Diagnosis, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = signed_in(session)?.actor.clone();
-        let run = authorize_repeat(&state, &actor, evidence, OPERATION)?.clone();
+        let run = self.authorize_repeat(&state, &actor, evidence, OPERATION).await?.clone();
         let summary = match &run.progress {
             Progress::Answered(answered) if can_diagnose(&run.query, &answered.summary) => {
                 answered.summary.clone()
@@ -69,20 +68,21 @@ impl Engine {
             DiagnosisTask { engine, actor, ledger, state, command_id, evidence, run, summary };
         tokio::spawn(Arc::new(task).complete()).await.map_err(failed)?
     }
-}
 
-/// Returns a run whose source the actor may query again.
-pub(crate) fn authorize_repeat<'a>(
-    state: &'a State,
-    actor: &Actor,
-    evidence: EvidenceId,
-    operation: &str,
-) -> Result<&'a Run, ApiError> {
-    let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-    may(state, actor, Act::GetHelp(&record.stream))?;
-    let not_a_query =
-        || refuse(operation, format!("{evidence} is not a query"), "Choose a query result.");
-    state.find_run(evidence).ok_or_else(not_a_query)
+    /// Returns a run whose source the actor may query again.
+    pub(crate) async fn authorize_repeat<'a>(
+        &self,
+        state: &'a State,
+        actor: &Actor,
+        evidence: EvidenceId,
+        operation: &str,
+    ) -> Result<&'a Run, ApiError> {
+        let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
+        self.authorize_lookup(state, actor, &record.stream).await?;
+        let not_a_query =
+            || refuse(operation, format!("{evidence} is not a query"), "Choose a query result.");
+        state.find_run(evidence).ok_or_else(not_a_query)
+    }
 }
 
 impl DiagnosisTask {
