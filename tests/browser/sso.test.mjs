@@ -207,6 +207,8 @@ test("leaving a group ends source access for the user and their tokens, agents a
     "pin-watch": { evidence: id, every_secs: "60" },
     "run-checks": { playbook: "lock-convoy" },
     "query-consumer-groups": {},
+    "run-baseline": { evidence: id, period: "day" },
+    "diagnose-empty": { evidence: id },
     "take-leadership": { what: "leaders" },
     "take-queue-map": { from: query.from, to: query.to },
   }).map(([endpoint, fields]) => () => sam.send(endpoint, { slug, stream: "metrics", ...fields }));
