@@ -10,6 +10,7 @@
 mod blob_contract;
 mod blobs;
 mod contract;
+mod coordination;
 mod fixture;
 mod kill;
 mod location;
