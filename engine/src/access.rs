@@ -109,17 +109,25 @@ impl Engine {
         }
     }
 
-    /// Every name for an account; only the incident's participants for a guest.
+    /// A guest sees only the names of the incident's participants.
     pub(super) async fn visible_names(
         &self,
         session: &Session,
         state: &State,
     ) -> Result<Names, ApiError> {
-        let mut names = self.auth.names().await.map_err(failed)?;
+        let mut names = self.load_incident_names(state).await?;
         if session.only.is_some() {
             let participants = participants(state);
             names.0.retain(|actor, _| participants.contains(actor));
         }
+        Ok(names)
+    }
+
+    /// Leaves out the guests and agents of other incidents, which may be private.
+    pub(crate) async fn load_incident_names(&self, state: &State) -> Result<Names, ApiError> {
+        let mut names = self.auth.names().await.map_err(failed)?;
+        let participants = participants(state);
+        names.0.retain(|actor, name| !(name.by_link || name.agent) || participants.contains(actor));
         Ok(names)
     }
 
@@ -162,5 +170,6 @@ pub(super) fn participants(state: &State) -> BTreeSet<&ActorId> {
         .chain(owners)
         .chain(uploaders)
         .chain(redactors)
+        .chain(state.lifecycle.iter().map(|entry| &entry.stamp.by))
         .collect()
 }

@@ -115,7 +115,10 @@ impl Subscription {
         let Self { engine, incident, session, slug, .. } = &*self;
         let seq = incident.tail().last_seq();
         self.check_access(seq).await?;
-        let read_names = async { engine.auth.names().await.map_err(failed) };
+        let read_names = async {
+            let state = incident.lock().await.state.clone();
+            engine.load_incident_names(&state).await
+        };
         let mut names = incident.shared_reads.names.get(incident.tail(), seq, read_names).await?;
         let state = incident.lock().await.state.clone();
         may(&state, &signed_in(session)?.actor, Act::ReadIncident)

@@ -89,7 +89,7 @@ test("a private incident changes no list, count, search result or admin page of 
   const { info } = await send("connect-agent", { name: "Zebra agent", role: "reader", hours: "1", query_budget: "1" });
   await send("revoke-token", { id: info.id });
   await send("redact", { text: "payroll 4-89", why: "Zebra." });
-  await invite(slug);
+  assert.ok((await post(room.address, undefined, "join", { secret: await invite(slug), name: "Zebra guest" })).ok);
   await (await room.ada.get(`/i/${slug}/post-mortem.md`)).text();
   assert.deepEqual(await observe(), earlier);
 
@@ -99,6 +99,12 @@ test("a private incident changes no list, count, search result or admin page of 
     return responses.filter(([, text]) => /zebra/i.test(text) || text.includes(slug)).map(([path]) => path.split("?")[0]);
   };
   assert.deepEqual([await findTraces(otto), await findTraces(root)], [[], []]);
+  let live = "";
+  for await (const text of (await otto.get(`/i/${room.slug}/live`)).body.pipeThrough(new TextDecoderStream())) {
+    if ((live += text).includes("event: warning")) break;
+  }
+  assert.match(live, /Ada/);
+  assert.doesNotMatch(live, /zebra/i);
   const seenByMember = await findTraces(room.ben);
   for (const path of ["/", "/search", "/rpc/incidents", "/rpc/source-restriction"]) assert.ok(seenByMember.includes(path), path);
   await root.send("lift-restrictions", { source: "metrics" });
