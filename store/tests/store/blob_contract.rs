@@ -36,6 +36,7 @@ async fn blobs_work_in_postgres() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs the server that `cargo xtask s3` starts"]
+#[expect(clippy::disallowed_methods, reason = "the test harness passes the server's address")]
 async fn blobs_work_in_s3() {
     let url = std::env::var("INQUEST_TEST_BUCKET").expect("run `cargo xtask s3`");
     let bucket = S3Config::new(&url, |name| std::env::var(format!("INQUEST_TEST_{name}")).ok());
