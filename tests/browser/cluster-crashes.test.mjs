@@ -91,6 +91,8 @@ test(`${ROUNDS} failures lose and duplicate no write, and a stressed source sees
   t.diagnostic(`${writes} writes acknowledged, ${interrupted} requests interrupted, ${source.queries.length} queries sent`);
   assert.ok(interrupted > 0, "no failure hit a request");
   assert.deepEqual([source.peak, new Set(source.queries).size], [1, source.queries.length]);
-  const { status, stdout, stderr } = inquest(["verify", "--database", cluster.database]);
-  assert.equal(status, 0, stdout + stderr);
+  for (const { slug } of incidents) {
+    const { status, stdout, stderr } = inquest(["verify", slug, "--database", cluster.database]);
+    assert.equal(status, 0, stdout + stderr);
+  }
 });
