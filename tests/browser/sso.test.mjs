@@ -296,6 +296,23 @@ test("the audit log covers the browser, REST and the command line, without redac
   assert.equal((await readAuditLog(ada, {})).at(-1), "Dan | Signed in | Single sign-on");
 });
 
+test("the audit log is paged, and filtered by user and day", async () => {
+  await signInWithBrowser("ada", "/admin/users");
+  await page.getByRole("row", { name: /Dan.*SSO/ }).waitFor();
+  await assertAccessible();
+  const ada = await clientOf(page.context());
+  for (let count = 0; count < 51; count++) await ada.send("create-personal-token", newToken);
+  const filter = { action: "token.created", user: (await read(ada, "incidents")).me.actor.id, until: new Date().toISOString().slice(0, 10) };
+  await page.goto(`/admin/audit?${new URLSearchParams(filter)}`);
+  await hydrated(page);
+  assert.equal(await page.locator("tbody tr").count(), 50);
+  await page.getByRole("link", { name: "Older" }).click();
+  await page.getByRole("link", { name: "Newest" }).waitFor();
+  assert.equal(await page.locator("tbody tr").count(), 1);
+  assert.deepEqual(await readAuditLog(ada, { until: "2020-01-01" }), []);
+  await assert.rejects(readAuditLog(ada, { until: "yesterday" }), /422.*is not a date/);
+});
+
 test("a second server finishes the sign-in, and with passwords off offers no other way in", async (t) => {
   const settings = `[server]\npublic_url = "${server.address}"\n[sign_in]\npasswords = false`;
   const strict = await serve(settings);

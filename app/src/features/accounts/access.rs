@@ -1,7 +1,7 @@
 //! The account page's cards for single sign-on and active sign-ins.
 
 use crate::api::account::{EndSessions, load_account_access};
-use crate::ui::form::{CommandForm, count_successes};
+use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, status};
@@ -9,13 +9,12 @@ use crate::ui::submission::Submission;
 use api::sign_in::{AccountAccess, ActiveSession, SSO_PATH};
 use leptos::prelude::*;
 
-/// `password_changes` counts password changes, each of which replaces all sessions.
-pub(super) fn access_cards(initial: AccountAccess, password_changes: Memo<usize>) -> AnyView {
+/// Reloads after `change_password`, which replaces all sessions.
+pub(super) fn access_cards(initial: AccountAccess, change_password: Submission<()>) -> AnyView {
     let action = Submission::to::<EndSessions>();
-    let sign_outs = count_successes(action);
     let access = reloading(initial, move || {
-        sign_outs.track();
-        password_changes.track();
+        action.version.track();
+        change_password.version.track();
         load_account_access()
     });
     let rows = move || access.get().sessions.into_iter().map(session_row).collect_view();

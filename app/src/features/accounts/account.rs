@@ -9,7 +9,7 @@ use crate::features::people::tokens::{limit_fields, revoke_form};
 use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::field::{CopyField, TextField};
-use crate::ui::form::{CommandForm, count_successes};
+use crate::ui::form::CommandForm;
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
 use api::records::{Incidents, IssuedToken, TokenInfo};
@@ -40,7 +40,7 @@ fn render(site: Incidents, (access, tokens): (AccountAccess, Vec<TokenInfo>)) ->
                 <h1>"Account"</h1> <span class="meta">{site.me.name.name}</span>
             </header>
             {password}
-            {access_cards(access, count_successes(change_password))}
+            {access_cards(access, change_password)}
             {token_card(tokens)}
         </div>
     }
