@@ -87,6 +87,7 @@ pub fn is_unavailable(error: &dyn Error) -> bool {
         Some(
             sqlx::Error::Io(_)
             | sqlx::Error::Tls(_)
+            | sqlx::Error::Protocol(_)
             | sqlx::Error::PoolTimedOut
             | sqlx::Error::PoolClosed,
         ) => true,

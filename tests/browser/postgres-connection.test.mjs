@@ -58,9 +58,11 @@ test("an unprivileged role connects with TLS, and failures do not show its passw
 });
 
 test("a failing database", async (t) => {
+  // The relay needs to read the traffic.
+  administer("alter system set ssl = off; select pg_reload_conf();");
   const database = postgres.createDatabase("failing");
   const relay = await startRelay(postgres.port);
-  const env = { INQUEST_DATABASE: `postgres://inquest@127.0.0.1:${relay.port}/failing?sslmode=disable` };
+  const env = { INQUEST_DATABASE: `postgres://inquest@127.0.0.1:${relay.port}/failing` };
   const { ada, slug, request } = await startInstallation(t, env);
   const unavailable = /503.*cannot use its database/;
 
