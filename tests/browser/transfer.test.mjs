@@ -48,7 +48,11 @@ async function pauseAt(t, database, table, args) {
   await once(holder.stdout, "data");
   const finished = promisify(execFile)(process.env.INQUEST_BIN, args);
   await until("the command waits", () => psql(database, "select 1 from pg_locks where not granted"));
-  return { finished, resume: () => holder.stdin.end() };
+  async function resume() {
+    holder.stdin.end();
+    await once(holder, "exit");
+  }
+  return { finished, resume };
 }
 
 test("released data keeps every row, hash and credential through migration, backup and restore", async (t) => {
@@ -56,7 +60,9 @@ test("released data keeps every row, hash and credential through migration, back
   const migrate = ["migrate", "--data", data, "--database", database];
   const old = await serve(t, [], data);
   const ada = await signIn(old.address, "Ada", PASSWORD);
-  const link = await ada.send("join-link", { slug: await openIncident(ada, "Größe"), role: "reader", hours: "1" });
+  const slug = await openIncident(ada, "Größe");
+  await ada.send("upload-token", { slug, stream: "files" });
+  const link = await ada.send("join-link", { slug, role: "reader", hours: "1" });
   const token = createToken(data, "Script", { user: "Ada" });
   succeed(["user", "disable", "Bob", "--data", data]);
   runSql(data, "insert into identities select actor_id, 'https://id.example', 'bob', '[]', 1 from people where name = 'Bob'");
@@ -95,7 +101,7 @@ test("a migration refuses damaged data, and can be repeated after being killed b
     const { finished, resume } = await pauseAt(t, database, table, migrate);
     finished.child.kill("SIGKILL");
     await assert.rejects(finished);
-    resume();
+    await resume();
     assert.equal(psql(database, "select exists (select from events)"), hasEvents);
   }
   succeed(migrate);
@@ -128,7 +134,7 @@ test("a backup of a running PostgreSQL installation restores to a folder, with p
   const { finished, resume } = await pauseAt(t, database, "uploads", ["backup", archive, "--data", data, "--database", database]);
   const redacted = ada.send("redact", { slug, text: "swordfish", why: "A key." }).catch((error) => assert.match(error.message, /still on disk/));
   await until("the redaction", async () => !(await (await ada.get(`/i/${slug}/state`)).text()).includes("swordfish"));
-  resume();
+  await resume();
   await redacted;
   assert.match((await finished).stderr, /interrupted by a redaction/);
   assert.equal((await readFile(archive)).includes("swordfish"), false);

@@ -11,13 +11,14 @@ use store::{LedgerKind, StoreError};
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Prints a line when a step ends, and at intervals until then.
+/// Prints a line when a step begins and ends, and at intervals in between.
 pub(super) fn create_progress_printer() -> impl Fn(&str, usize, usize) + Sync {
-    let last_line = Mutex::new(Instant::now());
+    let last_line = Mutex::new((String::new(), Instant::now()));
     move |step, done, total| {
         let mut last_line = last_line.lock().unwrap_or_else(PoisonError::into_inner);
-        if done == total || last_line.elapsed() >= PROGRESS_INTERVAL {
-            *last_line = Instant::now();
+        let (last_step, printed) = &*last_line;
+        if last_step != step || done == total || printed.elapsed() >= PROGRESS_INTERVAL {
+            *last_line = (step.to_owned(), Instant::now());
             // A closed terminal must not abort the copy.
             let _ = writeln!(io::stderr(), "{step}: {done} of {total}");
         }
