@@ -11,7 +11,12 @@ use serde::{Deserialize, Serialize};
 pub fn can_diagnose(query: &Query, summary: &Summary) -> bool {
     match (&query.ask, &summary.reason) {
         (Ask::Esql { .. }, _) => false,
-        (_, Some(reason)) => reason.code == "no_such_index",
+        // Sorting by a time field that the index lacks is an error.
+        (Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. }, Some(reason)) => {
+            reason.code == "no_such_index"
+                || reason.detail.contains(&format!("No mapping found for [{time_field}]"))
+        }
+        (_, Some(_)) => false,
         (Ask::PromqlRange { .. } | Ask::PromqlInstant { .. }, None) => {
             summary.outcome == Outcome::NoData && summary.series == 0
         }

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
-import { hydrated } from "../browser/demo.mjs";
+import { hydrated, readState as readDemoState, startDemo } from "../browser/demo.mjs";
+import { desk } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../browser/support.mjs";
@@ -71,7 +72,7 @@ test("probes obey a stressed source's limits, and none reaches a paused source",
     assert.equal(diagnosis.cause, cause, diagnosis.explanation);
     const { evidence } = await readState();
     for (const { ask, window } of diagnosis.probes.map((probe) => evidence[probe].what.run.query)) {
-      assert.ok(Date.parse(window.end) - Date.parse(window.start) <= 3_600_000 && ask.time_field !== "" && !ask.text.includes("top_hits"));
+      assert.ok(window.end - window.start <= 3_600e6 && ask.time_field !== "" && !ask.text.includes("top_hits"));
     }
   }
   await setMode("paused");
@@ -118,6 +119,16 @@ test("invalid KQL is refused with its cause, and fields are completed for any in
   const listFields = async (name) => (await room.ada.get(`/i/${slug}/s/logs/help/fields?index=${name}`)).json();
   assert.ok(!(await listFields("")).includes("created"));
   assert.ok((await listFields(`${index}-audit`)).includes("created"));
+});
+
+test("the demo's recording answers the probes for its misleading search", async (context) => {
+  const demo = await startDemo();
+  context.after(() => demo.stop());
+  const cookie = await demo.be("demo-broker-logs");
+  await desk(demo.address, cookie).send("diagnose-empty", { slug: "lock-convoy", evidence: "E-46" });
+  const { diagnoses, evidence } = await readDemoState(demo.address, cookie);
+  assert.equal(diagnoses[0].cause, "ignore_above", "update the probes in demo/extras/broker-logs.extra");
+  assert.deepEqual(diagnoses[0].correction, evidence["E-50"].what.run.query);
 });
 
 test("in the browser, an empty KQL search is diagnosed, corrected, charted and compared", async (context) => {

@@ -16,6 +16,7 @@ pub enum Cause {
     IgnoreAbove,
     SplitByAnalyzer,
     LetterCase,
+    QuotedWildcard,
     WrongTimeField,
     NoLongerEmpty,
     /// The query reads existing data, and none of it matches.
@@ -50,6 +51,7 @@ impl Cause {
             Self::IgnoreAbove => ("ignore_above", "Value longer than ignore_above"),
             Self::SplitByAnalyzer => ("split_by_analyzer", "Term split by the analyzer"),
             Self::LetterCase => ("letter_case", "Different letter case"),
+            Self::QuotedWildcard => ("quoted_wildcard", "Wildcard taken literally"),
             Self::WrongTimeField => ("wrong_time_field", "Wrong time field"),
             Self::NoLongerEmpty => ("no_longer_empty", "No longer empty"),
             Self::NoFault => ("no_fault", "No fault found"),

@@ -1,16 +1,21 @@
 //! Picks the existing name that a mistyped one most likely stands for.
 
+use std::collections::BTreeSet;
+
 const MAX_EDITS: usize = 2;
 const CHARS_PER_EDIT: usize = 4;
 const MAX_NAME_BYTES: usize = 256;
 
+/// Returns `None` if two names are equally close.
 pub(super) fn find_similar<'a>(
     wanted: &str,
     names: impl IntoIterator<Item = &'a str>,
 ) -> Option<&'a str> {
     let others = names.into_iter().filter(|name| *name != wanted && !name.is_empty());
     let rank = |name: &'a str| Some((measure(&wanted.to_lowercase(), &name.to_lowercase())?, name));
-    others.filter_map(rank).min().map(|(_, name)| name)
+    let mut ranked: BTreeSet<_> = others.filter_map(rank).collect();
+    let (edits, name) = ranked.pop_first()?;
+    ranked.first().is_none_or(|(next, _)| *next > edits).then_some(name)
 }
 
 /// The edit distance, if it is a typo or a missing prefix or suffix. Another number is never a

@@ -66,9 +66,9 @@ fn a_missing_count_is_not_zero() {
 }
 
 #[test]
-fn a_metric_is_unknown_only_if_other_times_were_searched() {
+fn an_empty_or_limited_source_does_not_prove_a_metric_unknown() {
     let ([metric, _], empty) = (list_asks(), Ok(build_empty_reading()));
-    assert_eq!(diagnose(metric.clone(), i64::MAX, &empty).0.cause, Cause::UnknownMetric);
+    assert_eq!(diagnose(metric.clone(), i64::MAX, &empty).0.cause, Cause::NoSamples);
     let (verdict, probes) = diagnose(metric, 3_600, &empty);
     assert_eq!(verdict.cause, Cause::NoSamples);
     assert!(verdict.explanation.contains("narrowed"), "{verdict:?}");
@@ -87,7 +87,8 @@ fn nothing_is_sent_to_a_source_that_permits_nothing() {
 
 #[test]
 fn only_typos_and_missing_affixes_are_similar() {
-    let names = ["200", "kafka-10", "kafka-1:9404", "log.level", "Produce", "service"];
+    let names =
+        ["200", "kafka-10", "kafka-1:9404", "log.level", "Produce", "service", "pod-a", "pod-b"];
     for (wanted, expected) in [
         ("500", None),
         ("kafka-11", None),
@@ -96,6 +97,7 @@ fn only_typos_and_missing_affixes_are_similar() {
         ("produce", Some("Produce")),
         ("sevrice", Some("service")),
         ("server", None),
+        ("pod-z", None),
     ] {
         assert_eq!(find_similar(wanted, names), expected, "{wanted}");
     }

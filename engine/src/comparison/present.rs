@@ -27,22 +27,16 @@ impl Comparison {
 
     pub(crate) fn to_view(&self) -> ComparisonView {
         let has_times =
-            |row: &&Row| self.sides().iter().any(|(_, side)| !list_points(side, row).is_empty());
-        let over_time: Vec<_> = self.rows.iter().filter(has_times).collect();
-        let (figures, drawable) = if over_time.is_empty() {
-            (
-                self.rows.iter().take(MAX_FIGURES).map(|row| self.draw_bars(row)).collect(),
-                self.rows.len(),
-            )
-        } else {
-            (
-                over_time.iter().take(MAX_FIGURES).map(|row| self.draw_lines(row)).collect(),
-                over_time.len(),
-            )
-        };
+            |row: &Row| self.sides().iter().any(|(_, side)| !list_points(side, row).is_empty());
+        let is_over_time = self.rows.iter().any(has_times);
+        let rows = (self.rows.iter())
+            .filter(|row| has_times(row) == is_over_time)
+            .filter(|row| !self.is_rerun() || row.change != Change::Unchanged || has_gaps(row));
+        let drawable = rows.clone().count();
+        let draw = if is_over_time { Self::draw_lines } else { Self::draw_bars };
+        let figures = rows.take(MAX_FIGURES).map(|row| draw(self, row)).collect();
         let footnotes = [
-            (!over_time.is_empty())
-                .then(|| "Values over time are averaged where both have data.".to_owned()),
+            is_over_time.then(|| "Values over time are averaged where both have data.".to_owned()),
             (drawable > MAX_FIGURES).then(|| format!("{MAX_FIGURES} of {drawable} are charted.")),
             (self.rows.len() > MAX_ROWS)
                 .then(|| format!("{MAX_ROWS} of {} are listed.", self.rows.len())),
@@ -56,6 +50,10 @@ impl Comparison {
         }
     }
 
+    fn is_rerun(&self) -> bool {
+        self.result.1.window == self.baseline.1.window
+    }
+
     fn sides(&self) -> [&(EvidenceId, Side); 2] {
         [&self.result, &self.baseline]
     }
@@ -66,7 +64,7 @@ impl Comparison {
     }
 
     fn name_sides(&self) -> [String; 2] {
-        if self.result.1.window == self.baseline.1.window {
+        if self.is_rerun() {
             return [format!("Rerun ({})", self.result.0), format!("Stored ({})", self.baseline.0)];
         }
         self.sides().map(|(id, side)| format!("{} ({id})", side.window.start.short()))

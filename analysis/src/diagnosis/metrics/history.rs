@@ -14,6 +14,8 @@ use evidence::time::{Window, default_step};
 
 const NEAR_MARGINS_SECS: [i64; 3] = [86_400, 21_600, 3_600];
 const FAR_MARGIN_SECS: i64 = 30 * 86_400;
+/// For a source that may have stopped collecting altogether.
+const IDLE_MARGIN_SECS: i64 = 400 * 86_400;
 const MAX_POINTS: u32 = 700;
 const MIN_STEP_SECS: u32 = 300;
 const ANY_SERIES: &str = "any series";
@@ -65,7 +67,7 @@ pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned
             return Ok(verdict.unwrap_or_else(|| explain_missing(empty, survey, None)));
         }
         (None, Some(period)) => explain_gap(empty, &empty.metric(), period),
-        (None, None) => return Ok(explain_missing(empty, survey, far.map(|far| far.window))),
+        (None, None) => return Ok(explain_missing(empty, survey, far.as_ref())),
     };
     let precedes_all_data = !shows_other_data(survey)
         && far.is_some_and(|far| !far.counts.has(ANY_SERIES) && !far.has_metric_until(empty.span));
@@ -102,7 +104,8 @@ fn search_far<'a>(
     } else if near.counts.has(METRIC) || survey.counts.has(METRIC_NOW) {
         Window { start: span.start.plus_secs(-FAR_MARGIN_SECS), end: span.end }
     } else {
-        Window { start: span.start.min(now).plus_secs(-FAR_MARGIN_SECS), end: span.end.max(now) }
+        let margin = if shows_other_data(survey) { FAR_MARGIN_SECS } else { IDLE_MARGIN_SECS };
+        Window { start: span.start.min(now).plus_secs(-margin), end: span.end.max(now) }
     };
     let mut checks = Checks::default();
     if !shows_other_data(survey) {
@@ -173,13 +176,24 @@ pub(super) fn explain_missed(empty: &EmptySelector<'_>, period: Window) -> Verdi
 fn explain_missing(
     empty: &EmptySelector<'_>,
     survey: &Survey<'_>,
-    searched: Option<Window>,
+    searched: Option<&History<'_>>,
 ) -> Verdict {
     let verdict = match searched {
-        Some(Window { start, end }) => {
+        Some(far) if !shows_other_data(survey) && !far.counts.has(ANY_SERIES) => {
+            let text = format!(
+                "The source has no series at all at this time, and `{}` has had none since {}.",
+                empty.metric(),
+                far.window.start.day()
+            );
+            Verdict::new(Cause::NoSamples, text)
+        }
+        Some(History { window: Window { start, end }, .. }) => {
             let (metric, start, end) = (empty.metric(), start.day(), end.day());
             let text = format!("`{metric}` has no series from {start} to {end}.");
-            Verdict::new(Cause::UnknownMetric, text)
+            Verdict::new(
+                if empty.name.is_some() { Cause::UnknownMetric } else { Cause::Matcher },
+                text,
+            )
         }
         None => {
             Verdict::new(Cause::NoSamples, format!("`{}` has no samples here.", empty.selector()))

@@ -35,6 +35,7 @@ pub(super) fn list(leaf: &Leaf, counts: &Counts) -> Vec<Alternative> {
     let condition = &leaf.condition;
     let mut alternatives = Vec::from_iter(search_unindexed(condition, counts));
     if !counts.has(&leaf.clause) {
+        alternatives.extend(expand_wildcards(condition));
         alternatives.extend(treat_as_text(leaf));
         alternatives.extend(vary_case(condition));
         alternatives.extend(search_parent(condition));
@@ -62,6 +63,14 @@ fn search_unindexed(condition: &Condition, counts: &Counts) -> Option<Alternativ
         phrase.or((condition.operator == Operator::Pattern).then(|| condition.clone()))?;
     let alternative = Alternative::new(replacement.with_field(parent), cause, &text);
     Some(Alternative { clause: without(field, &alternative.clause), ..alternative })
+}
+
+fn expand_wildcards(condition: &Condition) -> Option<Alternative> {
+    let is_literal = matches!(condition.operator, Operator::Term | Operator::Phrase);
+    let pattern = Condition { operator: Operator::Pattern, ..condition.clone() };
+    let text = "In quotes and in `term` or `match` queries, `*` is an ordinary character.";
+    (is_literal && condition.value.contains('*'))
+        .then(|| Alternative::new(pattern, Cause::QuotedWildcard, text))
 }
 
 /// An unanalyzed value misses the words that an analyzer made of it.
@@ -136,9 +145,9 @@ pub(super) fn search_within_values(condition: &Condition) -> Option<Alternative>
         && condition.parent_field().is_none();
     let field = condition.field.as_deref().filter(|_| is_word)?;
     let words = escape(&condition.value, |letter| letter.is_ascii_punctuation());
-    let clause = query_leniently(Some(field), &format!("/(.* )?{words}[.,:;]?( .*)?/"));
+    let clause = query_leniently(Some(field), &format!("/(.*[ .])?{words}([ .,:;].*)?/"));
     let value = format!("*{}*", condition.value);
     let pattern = Condition { operator: Operator::Pattern, value, ..condition.clone() };
-    let text = format!("`{field}` is a keyword field, so it matches only whole values.");
+    let text = format!("`{field}` matches whole terms, and has this only within a longer one.");
     Some(Alternative { clause, ..Alternative::new(pattern, Cause::TextVersusKeyword, &text) })
 }

@@ -109,7 +109,12 @@ impl<'a> Filter<'a> {
 
     fn split_text(&self, pointer: &str, clause: &Value) -> Option<Vec<Leaf>> {
         let whole = clause.pointer("/query_string/query")?.as_str()?;
-        let default_field = clause.pointer("/query_string/default_field").and_then(Value::as_str);
+        let default_field = match clause.pointer("/query_string/fields").and_then(Value::as_array) {
+            Some(fields) if fields.len() > 1 => return None,
+            Some(fields) => fields.first(),
+            None => clause.pointer("/query_string/default_field"),
+        };
+        let default_field = default_field.and_then(|field| field.as_str()?.split('^').next());
         let to_leaf = |span: Span| {
             let (text, mut condition) = (span.isolate(whole), span.read(whole, self.dialect));
             condition.field = condition.field.or(default_field.map(str::to_owned));

@@ -83,10 +83,10 @@ pub(crate) fn ResultCard(
                 <Show when=move || can_record.get()>
                     <FindingForm evidence=id question open cited ranks/>
                 </Show>
-                <div class="result">{move || render_headline(&record.read().shown)} {content}</div>
                 <For each=move || baseline.get() key=|baseline| *baseline let:baseline>
                     <Comparison id baseline=baseline.0 is_ready=baseline.1/>
                 </For>
+                <div class="result">{move || render_headline(&record.read().shown)} {content}</div>
                 {(!is_detailed).then(|| render_origin(&record.read_untracked()))}
             </div>
         </article>
