@@ -80,7 +80,7 @@ test("a private incident changes no list, count, search result or admin page of 
 
   const slug = await openPrivate("Zebra payroll");
   const send = (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields });
-  await room.ada.run(slug, { stream: "metrics", language: "promql", text: "zebra" });
+  await room.ada.run(slug, { stream: "metrics", language: "promql", text: "zebra", from: "", to: "", step: "" });
   // More matches than a search reads from the index.
   for (let batch = 0; batch < 5; batch++) {
     await send("add-moments", { day: "2026-09-10", text: Array.from({ length: 90 }, (_, index) => `13:05 Zebra payroll ${batch}-${index}`).join("\n") });

@@ -131,7 +131,7 @@ test("a pause survives a restart and ends when its incident is resolved", async 
   await room.terminate();
   requests.length = 0;
   const ada = await room.startAgain();
-  const query = { slug: room.slug, stream, language: "promql", text: "up" };
+  const query = { slug: room.slug, stream, language: "promql", text: "up", step: "", ...window };
   assert.equal((await ada.send("run-query", query)).reason.code, "paused");
   assert.deepEqual(requests, []);
   await ada.send("resolve-incident", { slug: room.slug, summary: "Fixed." });

@@ -27,6 +27,7 @@ pub fn NotSent(
             <li class="row run-row">
                 <div class="grow">
                     <p>{capitalize(&offer.words)}</p>
+                    <p><code>{offer.query.ask.entered_text().into_owned()}</code></p>
                     <p class="meta">{describe_range(&offer.query)}</p>
                 </div>
                 <button type="button" class="button" on:click=move |_| draft.put(fields.clone())>
