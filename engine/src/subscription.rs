@@ -22,6 +22,8 @@ use tokio::sync::watch;
 const CATCH_UP_EVENTS: u32 = 500;
 /// How often the session is loaded again, which keeps it from expiring while a page is open.
 const SESSION_REFRESH: Duration = Duration::from_secs(60);
+/// With single sign-on a guest also depends on their sponsor's groups, which [`Access`] omits.
+const SSO_GUEST_REFRESH: Duration = Duration::from_secs(5);
 
 /// Events as JSON, each with its sequence number.
 type EventBatch = Vec<(u64, Arc<str>)>;
@@ -108,7 +110,9 @@ impl Subscription {
     }
 
     pub async fn load_status(&mut self) -> Result<LiveStatus, SubscriptionEnd> {
-        if self.session_loaded.elapsed() >= SESSION_REFRESH {
+        let is_sso_guest = self.session.only.is_some() && self.engine.auth.oidc().is_some();
+        let refresh = if is_sso_guest { SSO_GUEST_REFRESH } else { SESSION_REFRESH };
+        if self.session_loaded.elapsed() >= refresh {
             self.session = self.engine.reauthenticate(self.session_token.as_deref()).await?;
             self.session_loaded = Instant::now();
         }

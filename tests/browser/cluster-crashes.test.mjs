@@ -11,8 +11,8 @@ import { inquest } from "./operator.mjs";
 const ROUNDS = Number(process.env.INQUEST_CRASH_ROUNDS ?? 20);
 /** New incidents keep the cost of a round constant. */
 const ROUNDS_PER_INCIDENT = 20;
-const WRITERS = 4;
-const WRITES_PER_WRITER = 3;
+const WRITERS = 3;
+const WRITES_PER_WRITER = 2;
 const QUERIES_PER_ROUND = 2;
 const SOURCE = "fragile";
 

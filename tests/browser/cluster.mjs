@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
+import { rootCertificates } from "node:tls";
 import { desk, post } from "./desk.mjs";
 import { openIncident } from "./operator.mjs";
 import { findFreePort, startPostgres } from "./postgres.mjs";
@@ -66,6 +67,8 @@ export async function startCluster(config = "", postgresSettings = {}) {
   const database = postgres.createDatabase();
   const address = `http://127.0.0.1:${await findFreePort()}`;
   await writeFile(join(folder, "inquest.toml"), `[server]\npublic_url = "${address}"\n${config}`);
+  // Loading all the system's certificates would slow every restart.
+  await writeFile(join(folder, "roots.pem"), rootCertificates[0]);
   const servers = [new Server(folder, database), new Server(folder, database)];
   let nginx;
   async function stop() {
@@ -109,7 +112,7 @@ class Server {
 
   async start() {
     const args = ["serve", "--listen", this.host, "--database", this.database, "--config", "inquest.toml", "--log", "warn"];
-    this.process = spawn(process.env.INQUEST_BIN, args, { cwd: this.folder, env: { PATH: process.env.PATH } });
+    this.process = spawn(process.env.INQUEST_BIN, args, { cwd: this.folder, env: { PATH: process.env.PATH, SSL_CERT_FILE: "roots.pem" } });
     this.ended = once(this.process, "close");
     this.log = [];
     this.host = await new Promise((resolve, reject) => {
