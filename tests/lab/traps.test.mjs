@@ -117,7 +117,8 @@ const EXPECTED = {
   "lowercase-operator": [3, 1],
   "mixed-and-or": [1, 2],
   "or-not": [0, 4],
-  "comparison-without-colon": [0, 2],
+  // The one hit is the INFO line, whose message contains "500".
+  "comparison-without-colon": [1, 2],
   "path-as-regex": [2, 1],
   "quoted-wildcard": [0, 2],
   "term-on-text": [0, 1],

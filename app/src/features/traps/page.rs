@@ -5,7 +5,7 @@ use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::asof::{asked_time, fetched_time};
 use crate::ui::chip::id_chip;
-use crate::ui::icon::{Icon, icon};
+use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reload::reloading;
@@ -97,7 +97,7 @@ fn TrapRow(page: PageContext, list: Memo<TrapList>, initial: TrapEntry) -> impl 
         <article class="trap" aria-label=id>
             <details>
                 <summary>
-                    <b>{move || trap.get().warning} " " {icon(Icon::Down)}</b>
+                    <b>{move || trap.get().warning}</b>
                     <code>{move || trap.get().example}</code>
                 </summary>
                 {move || render_details(trap.get())}

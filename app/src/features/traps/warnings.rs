@@ -171,7 +171,7 @@ fn render_warning(warning: TrapWarning, action: Option<AnyView>) -> AnyView {
         <div class="notice warning trap-warning">
             {icon(Icon::Warn)}
             <details>
-                <summary><b>"Known trap: "</b> {warning} " " {icon(Icon::Down)}</summary>
+                <summary><b>"Known trap: "</b> {warning}</summary>
                 <div class="stack tight">
                     <p>{explanation} " " <a href=url>"View or mute this trap"</a></p>
                     {corrected.map(|text| view! { <pre class="code">{text}</pre> })}
