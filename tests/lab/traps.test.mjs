@@ -36,6 +36,7 @@ const SERIES = {
   'kafka_consumergroup_lag{consumergroup="a",partition="1"}': -500,
   'kafka_consumergroup_members{consumergroup="a"}': 0,
   'kafka_network_requestchannel_requestqueuesize{pod="kafka-0"}': 0,
+  'kafka_network_requestchannel_requestqueuesize{pod="kafka-3"}': 34,
   'kafka_network_processor_idle_percent{pod="main-broker-0"}': 0.9,
   [`${IDLE}_percent`]: 0.9,
   [`${IDLE}percent_count`]: counter(1e8),
@@ -185,6 +186,14 @@ test("each example misleads and raises its trap, and its counterexample does nei
       assert.deepEqual([wrong.trap?.warning, right.trap], [trap.warning, undefined]);
     });
   }
+});
+
+test("a combined pod's zero is flagged beside another pod's real queue size", async () => {
+  const raises = async (pods) => {
+    const query = `kafka_network_requestchannel_requestqueuesize{pod=~"kafka-[${pods}]"}`;
+    return Boolean((await run({ id: "request-queue-reads-zero", language: "promql" }, query)).trap);
+  };
+  assert.deepEqual([await raises("03"), await raises("3")], [true, false]);
 });
 
 test("KQL is corrected as KQL", async () => {

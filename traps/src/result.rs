@@ -26,6 +26,7 @@ pub(crate) enum ResultCondition {
     NoData,
     Empty,
     NoSeries,
+    ZeroSeries,
     NotANumber,
     Infinite,
     Above(f64),
@@ -49,6 +50,9 @@ impl ResultCondition {
             Self::NoData => outcome == Outcome::NoData,
             Self::Empty => matches!(outcome, Outcome::Zero | Outcome::NoData),
             Self::NoSeries => outcome == Outcome::NoData && !node.tree.nodes().any(is_filter),
+            Self::ZeroSeries => {
+                outcome == Outcome::Zero || series.iter().any(|one| one.outcome == Outcome::Zero)
+            }
             Self::NotANumber => all(&f64::is_nan),
             Self::Infinite => values().any(f64::is_infinite),
             Self::Above(limit) => values().any(|value| value > limit),
