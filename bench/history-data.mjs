@@ -100,9 +100,10 @@ export async function seedHistory(database, count, folder) {
     insert into blobs select n || '-' || upload_id, 'incident-' || n, body_id, started_at, metadata from ${numbers}, blobs;
     insert into blob_chunks select n || '-' || upload_id, number, bytes from ${numbers}, blob_chunks;`);
   await copyEvents(database, count);
-  // Building the trigram index once is much faster than updating it. A placeholder keeps `reindex` from creating it.
-  psql(database, "drop index docs_by_trigram; create view docs_by_trigram as select; analyze events");
+  // Building the trigram index once is much faster than updating it.
+  const createIndex = psql(database, "select pg_get_indexdef('docs_by_trigram'::regclass)");
+  psql(database, "drop index docs_by_trigram; analyze events");
   succeed(["reindex", "--database", database]);
-  psql(database, "drop view docs_by_trigram");
+  psql(database, `${createIndex}; alter index docs_by_trigram alter 1 set statistics 0`);
   succeed(["verify", `incident-${count}`, "--database", database]);
 }
