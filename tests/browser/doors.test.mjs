@@ -49,6 +49,7 @@ before(async () => {
   assert.equal(await runQuery(), "E-2");
   assert.equal(await addLog(), "E-3");
   await send("publish", { profile: "internal", why: "First version." });
+  await send("retract-claim", { claim: await addFinding(), killed_by: "E-1", why });
   await addEntry();
 });
 after(async () => {

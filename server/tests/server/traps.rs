@@ -73,6 +73,8 @@ impl Warnings {
             if let Some((name, _)) = section.split_once(" (200)\n")
                 && let Some(text) = section.lines().find(|line| line.starts_with('{'))
                 && name.starts_with("search_")
+                // The list abbreviates long requests.
+                && evidence::dsl::check(text).is_ok()
             {
                 let (index, time_field) = Default::default();
                 let ask = Ask::QueryDsl { index, text: text.to_owned(), time_field };
