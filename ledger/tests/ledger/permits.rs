@@ -566,7 +566,7 @@ fn the_table_has_every_command() {
         format!("{} {}", wire["command"], wire["act"])
     });
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 83);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 84);
 }
 
 #[test]

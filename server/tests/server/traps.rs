@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use traps::{QueryResult, Tree, built_in};
 
 /// The queries that do mislead, model-labelled from the stories and the samples' descriptions.
-const MISLEADING: [&str; 10] = [
+const MISLEADING: [&str; 11] = [
     r#"kafka_network_requestchannel_requestqueuesize{pod="broker-a"}"#,
     r#"max by (pod) (kafka_network_requestchannel_requestqueuesize{pod=~"broker-[abc]"})"#,
     r#"kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{pod=~"broker-[abc]"} > 1"#,
@@ -19,6 +19,7 @@ const MISLEADING: [&str; 10] = [
     "host.name:kafka-node-5",
     "kafka_network_requestchannel_requestqueuesize",
     "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
+    "sum by (topic) (kafka_topic_partition_leader_is_preferred == 0)",
     "rate(kafka_server_replicamanager_leadercount[5m])",
     r#"histogram_quantile(0.75, sum by (instance, le) (rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m])))"#,
 ];
