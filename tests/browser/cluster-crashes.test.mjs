@@ -80,6 +80,8 @@ test(`${ROUNDS} failures lose and duplicate no write, and a stressed source sees
   const incidents = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     if (round % ROUNDS_PER_INCIDENT === 0) {
+      // Servers die faster than their permits are reclaimed, so the queue needs a pause to move.
+      if (round > 0) await assertComplete(cluster, incidents.at(-1));
       const fields = { command_id: randomUUID() };
       const slug = await retry("a new incident", () => openSoloIncident(cluster.ada, `Round ${round}`, SOURCE, fields));
       incidents.push({ slug, paragraphs: [], queries: [] });

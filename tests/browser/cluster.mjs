@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
-import { rootCertificates } from "node:tls";
 import { desk, post } from "./desk.mjs";
 import { openIncident } from "./operator.mjs";
 import { findFreePort, startPostgres } from "./postgres.mjs";
@@ -67,13 +66,15 @@ export async function startCluster(config = "", postgresSettings = {}) {
   const database = postgres.createDatabase();
   const address = `http://127.0.0.1:${await findFreePort()}`;
   await writeFile(join(folder, "inquest.toml"), `[server]\npublic_url = "${address}"\n${config}`);
-  // Loading all the system's certificates would slow every restart.
-  await writeFile(join(folder, "roots.pem"), rootCertificates[0]);
   const servers = [new Server(folder, database), new Server(folder, database)];
   let nginx;
-  async function stop() {
+  function killAll() {
     nginx?.kill("SIGKILL");
-    await Promise.all(servers.map((server) => server.kill()));
+    return Promise.all(servers.map((server) => server.kill()));
+  }
+  process.once("exit", killAll);
+  async function stop() {
+    await killAll();
     await postgres.stop();
     await rm(folder, { recursive: true, force: true });
   }
@@ -112,7 +113,7 @@ class Server {
 
   async start() {
     const args = ["serve", "--listen", this.host, "--database", this.database, "--config", "inquest.toml", "--log", "warn"];
-    this.process = spawn(process.env.INQUEST_BIN, args, { cwd: this.folder, env: { PATH: process.env.PATH, SSL_CERT_FILE: "roots.pem" } });
+    this.process = spawn(process.env.INQUEST_BIN, args, { cwd: this.folder, env: { PATH: process.env.PATH } });
     this.ended = once(this.process, "close");
     this.log = [];
     this.host = await new Promise((resolve, reject) => {
