@@ -47,7 +47,7 @@ export const metricCases = [
 ];
 
 const LONG_MESSAGE = `Loaded settings maxRequests ${"and more ".repeat(40)}`.trim();
-const LONG_TRACE = "trace-0123456789-0123456789";
+const LONG_TRACE = "trace-0123".repeat(110);
 
 export async function callSearch(url, method, body) {
   const response = await fetch(url, { method, body, headers: { "content-type": "application/json" } });
@@ -64,7 +64,7 @@ export async function createIndices(url) {
     level: keyword,
     reason: keyword,
     node: { type: "text" },
-    trace: { ...keyword, ignore_above: 20 },
+    trace: { ...keyword, ignore_above: 1024 },
     payload: { type: "object", enabled: false },
   };
   const common = { level: "INFO", service: "Checkout", node: "kafka-1", message: "Order accepted", status: 200, trace: "t1", payload: { user: "ada" } };

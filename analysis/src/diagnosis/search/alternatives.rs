@@ -8,7 +8,7 @@ use crate::diagnosis::Cause;
 use serde_json::{Value, json};
 
 /// The `ignore_above` of dynamically mapped fields.
-const DEFAULT_IGNORE_ABOVE: usize = 256;
+pub(super) const DEFAULT_IGNORE_ABOVE: usize = 256;
 
 #[derive(Clone)]
 pub(super) struct Fault {

@@ -57,13 +57,15 @@ fn find_faults<'a>(
     suspects: &[&'a Leaf],
     counts: &Counts,
 ) -> Planned<Faults<'a>> {
-    let mut faults = try_alternatives(search, suspects, |leaf| alternatives::list(leaf, counts))?;
+    let sample = suspects.iter().find_map(|leaf| fields::select_omitted(&leaf.condition, counts));
+    let mut faults =
+        try_alternatives(search, suspects, sample, |leaf| alternatives::list(leaf, counts))?;
     let mut rest = suspects.to_vec();
     rest.retain(|leaf| faults.iter().all(|(explained, _)| explained.clause != leaf.clause));
     match fields::inspect(search, &rest, counts)? {
         Some(found) => faults.extend(found),
         None if faults.is_empty() && search.is_unrestricted() => {
-            faults = try_alternatives(search, &rest, |leaf| {
+            faults = try_alternatives(search, &rest, None, |leaf| {
                 Vec::from_iter(alternatives::search_within_values(&leaf.condition))
             })?;
         }
@@ -75,15 +77,30 @@ fn find_faults<'a>(
 fn try_alternatives<'a>(
     search: &Search<'_>,
     leaves: &[&'a Leaf],
+    sample: Option<(&str, Value)>,
     list: impl Fn(&Leaf) -> Vec<Alternative>,
 ) -> Planned<Faults<'a>> {
     let checks = Checks::of(leaves.iter().flat_map(|leaf| list(leaf)).map(|one| one.clause));
     if checks.clauses.is_empty() {
         return Ok(Vec::new());
     }
-    let counts = search.count(&checks)?;
+    let (sampled_field, sample) = sample.unzip();
+    let counts = search.count(&Checks { sample, ..checks })?;
     let find_fault = |leaf: &&'a Leaf| {
-        Some((*leaf, list(leaf).into_iter().find(|one| counts.has(&one.clause))?.fault))
+        let matched =
+            list(leaf).into_iter().find(|one| counts.has(&one.clause)).map(|one| one.fault);
+        let omitted = (sampled_field
+            .filter(|field| leaf.condition.field.as_deref() == Some(*field)))
+        .and_then(|field| fields::find_omitted_value(&leaf.condition, field, &counts, false));
+        Some((
+            *leaf,
+            match omitted {
+                Some(fault) => {
+                    Fault { replacement: matched.and_then(|one| one.replacement), ..fault }
+                }
+                None => matched?,
+            },
+        ))
     };
     Ok(leaves.iter().filter_map(find_fault).collect())
 }

@@ -1,8 +1,8 @@
 //! Examines fields that are missing from the index, by comparing it with sample documents.
 
 use super::Search;
-use super::alternatives::Fault;
-use super::checks::{Checks, Counts, describe_count, exists, ignored, match_all};
+use super::alternatives::{DEFAULT_IGNORE_ABOVE, Fault};
+use super::checks::{Checks, Counts, describe_count, exists, ignored, match_all, without};
 use super::condition::{Condition, Operator};
 use super::faults::Faults;
 use super::filter::Leaf;
@@ -28,7 +28,7 @@ pub(super) fn inspect<'a>(
     };
     let sample =
         search.count(&Checks { sample: Some(ignored(field)), ..Checks::of([match_all()]) })?;
-    let fault = find_ignored_value(&leaf.condition, field, &sample);
+    let fault = find_omitted_value(&leaf.condition, field, &sample, true);
     Ok(Some(Vec::from_iter(fault.map(|fault| (leaf, fault)))))
 }
 
@@ -71,7 +71,28 @@ fn describe_missing(
     Fault { cause, explanation, replacement: similar.map(|name| condition.with_field(name)) }
 }
 
-fn find_ignored_value(condition: &Condition, field: &str, sample: &Counts) -> Option<Fault> {
+/// OpenSearch does not list long values in `_ignored`. Returns the field, and a clause for the
+/// documents that may have such a value.
+pub(super) fn select_omitted<'a>(
+    condition: &'a Condition,
+    counts: &Counts,
+) -> Option<(&'a str, Value)> {
+    let field = condition.field.as_deref().filter(|field| !counts.has(&ignored(field)))?;
+    let is_partly_indexed = (1..counts.get(&match_all())).contains(&counts.get(&exists(field)));
+    let candidates = match condition.parent_field() {
+        Some(parent) => condition.to_phrase()?.with_field(parent).to_lenient_clause(),
+        None => match_all(),
+    };
+    is_partly_indexed.then(|| (field, without(field, &candidates)))
+}
+
+/// Looks for the condition's value in a sample of documents that are missing from the field's index.
+pub(super) fn find_omitted_value(
+    condition: &Condition,
+    field: &str,
+    sample: &Counts,
+    is_marked_ignored: bool,
+) -> Option<Fault> {
     let wanted = condition.to_phrase()?.value;
     let source_field = condition.parent_field().unwrap_or(field);
     let is_wanted = |value: &str| match condition.operator {
@@ -79,9 +100,14 @@ fn find_ignored_value(condition: &Condition, field: &str, sample: &Counts) -> Op
         _ => value == wanted,
     };
     let values = sample.list_sample_fields();
-    values
+    let (_, value) = values
         .iter()
         .find(|(name, value)| name == source_field && value.as_str().is_some_and(is_wanted))?;
+    if !is_marked_ignored && value.as_str()?.chars().count() <= DEFAULT_IGNORE_ABOVE {
+        let explanation =
+            format!("A document has this value, but `{field}` omits it. Check `ignore_above`.");
+        return Some(Fault { cause: Cause::NotIndexed, explanation, replacement: None });
+    }
     let explanation = format!(
         "A document has this value, but `{field}` omits values that are longer than its \
          `ignore_above` setting."
