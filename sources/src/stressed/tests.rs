@@ -95,7 +95,7 @@ fn promql_that_cannot_be_parsed_is_refused() {
 }
 
 fn any_promql() -> impl Strategy<Value = String> {
-    let leaf = r#"up|up\{a=~"b\\\\.c"\}|rate\(x\[[1-9][0-9]?[smhd]\]( offset 1d| @ 100)?\)"#;
+    let leaf = r#"up|up\{a=~"b\\\\[.]c"\}|rate\(x\[[1-9][0-9]?[smhd]\]( offset 1d| @ 100)?\)"#;
     leaf.prop_recursive(4, 12, 2, |inner| {
         prop_oneof![
             ("sum|count by \\(a\\) |abs|-|", inner.clone())
