@@ -173,7 +173,9 @@ proptest! {
     #[test]
     fn search_without_successful_shards_is_a_failure(total in 0_u64..3, hits in 0_u64..2) {
         let body = serde_json::json!({"_shards": {"total": total, "successful": 0, "failed": total}, "hits": {"total": {"value": hits, "relation": "eq"}, "hits": []}});
-        prop_assert_eq!(search::read(search::Endpoint::Search, 200, None, body.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
+        // Amazon OpenSearch Serverless reports matches beside zero shards.
+        let expected = if total == 0 && hits > 0 { Outcome::Value } else { Outcome::CouldNotAsk };
+        prop_assert_eq!(search::read(search::Endpoint::Search, 200, None, body.to_string().as_bytes()).outcome, expected);
     }
 
     #[test]
