@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { PASSWORD, retry } from "../browser/cluster.mjs";
 import { psql, startPostgres } from "../browser/postgres.mjs";
+import { assertReleasedHeads, succeed, unpackFixture } from "../browser/released.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";
 import { startSeaweedFs } from "./seaweedfs.mjs";
 
@@ -70,4 +71,15 @@ test("another location or wrong credentials are refused", async () => {
   await assertRefused({ AWS_SECRET_ACCESS_KEY: "hunter2" }, /SignatureDoesNotMatch/);
   psql(env.INQUEST_DATABASE, "update settings set value = 'another' where name = 'id'");
   await assertRefused({}, /does not belong to this database/);
+});
+
+test("released data migrates into the bucket, and a backup takes it out again", async (t) => {
+  const [env, data] = [configure("migrated"), await unpackFixture(t, "data")];
+  for (const args of [["migrate", "--data", data], ["backup", `${data}/backup.tar`]]) {
+    const { ok, output } = await runCommand(args, env);
+    assert.ok(ok, output);
+  }
+  assert.equal(psql(env.INQUEST_DATABASE, "select count(*) from blob_chunks"), "0");
+  succeed(["restore", `${data}/backup.tar`, "--data", `${data}/restored`]);
+  assertReleasedHeads(["--data", `${data}/restored`]);
 });
