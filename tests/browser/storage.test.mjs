@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, open, rm, writeFile } from "node:fs/promises";
+import { mkdir, open, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
@@ -52,15 +52,17 @@ test("a redaction that a reader delays says so, and completes when the reader le
 
 test("a backup that a redaction interrupts is complete and free of the secret", async (t) => {
   const [slug, restored] = [await leak("backup-secret"), await scratchFolder(t)];
-  // The backup reads this pipe after its database snapshot and before any real body, and waits until it is closed.
-  const pipe = join(room.data, "bodies", "0", "0.zst");
-  await mkdir(join(pipe, ".."));
-  execFileSync("mkfifo", [pipe]);
+  // The backup opens these pipes after its database snapshot and before any real body, and waits for a writer at each.
+  const pipes = join(room.data, "bodies", "0");
+  await mkdir(pipes);
+  execFileSync("mkfifo", ["0.zst", "1.zst"], { cwd: pipes });
   const backup = promisify(execFile)(process.env.INQUEST_BIN, ["backup", join(restored, "backup.tar"), "--data", room.data]);
-  const pause = await open(pipe, "w");
-  await rm(pipe);
-  await redact(slug, "backup-secret").finally(() => pause.close());
-  await backup;
+  await (await open(join(pipes, "0.zst"), "w")).close();
+  await redact(slug, "backup-secret").finally(async () => {
+    await rename(pipes, join(restored, "pipes"));
+    await (await open(join(restored, "pipes", "1.zst"), "r+")).close();
+  });
+  assert.match((await backup).stderr, /interrupted by a redaction/);
 
   execFileSync("tar", ["-xf", "backup.tar"], { cwd: restored });
   const verified = inquest(["verify", slug, "--data", restored]);
