@@ -47,6 +47,8 @@ test("a person saves a trap from a retracted finding, finds it, confirms it and 
   await submitDialog(form, "Save trap");
 
   await page.getByRole("link", { name: "Traps", exact: true }).click();
+  await page.getByRole("link", { name: "Show all" }).click();
+  await page.getByRole("article", { name: "renamed-jvm-metric" }).waitFor();
   await page.getByRole("searchbox", { name: "Search traps" }).fill("PODS useless");
   await page.getByText(/^1 of \d+ traps$/).waitFor();
   const row = page.getByRole("article").filter({ hasText: "Useless on <b>our</b>" });

@@ -8,6 +8,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::query_string::with_param;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, empty_state};
 use api::traps::{TrapEntry, TrapList, TrapOrigin};
@@ -16,6 +17,7 @@ use leptos_router::hooks::use_query_map;
 use server_fn::ServerFn;
 
 const TITLE: &str = "Traps";
+const INITIAL_ROWS: usize = 15;
 
 #[component]
 pub(crate) fn TrapsPage() -> impl IntoView {
@@ -36,6 +38,15 @@ fn render(page: PageContext, initial: TrapList) -> AnyView {
         traps
     };
     let count = move || format!("{} of {} traps", found().len(), list.read().traps.len());
+    let query = use_query_map();
+    let limit =
+        move || if query.read().get_str("all").is_some() { usize::MAX } else { INITIAL_ROWS };
+    let shown = move || found().into_iter().take(limit()).collect::<Vec<_>>();
+    let show_all = move || {
+        let url = with_param("all=true", "search", &search.read());
+        let link = view! { <a class="link" href=url data-noscroll="">"Show all"</a> };
+        (found().len() > limit()).then(|| view! { <div class="card-footer">{link}</div> })
+    };
     let empty = move || {
         found()
             .is_empty()
@@ -60,10 +71,10 @@ fn render(page: PageContext, initial: TrapList) -> AnyView {
                 <span class="meta" role="status">{count}</span>
             </form>
             <div class="card">
-                <For each=found key=|trap| trap.id.clone() let(trap)>
+                <For each=shown key=|trap| trap.id.clone() let(trap)>
                     <TrapRow page list initial=trap/>
                 </For>
-                {empty}
+                {empty} {show_all}
             </div>
         </main>
     }
