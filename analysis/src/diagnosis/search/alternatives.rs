@@ -116,11 +116,11 @@ fn vary_case(condition: &Condition) -> Vec<Alternative> {
         Alternative::new(Condition { value, ..condition.clone() }, Cause::LetterCase, &text)
     };
     let mut alternatives: Vec<_> = spellings.filter(|other| other != value).map(respell).collect();
-    // The option is an error on fields of numbers, dates, addresses and booleans.
+    // The option is an error for long values, numbers, dates, addresses and booleans.
     let is_text = value.starts_with(char::is_alphabetic)
         && !value.contains(':')
         && !["true", "false", "now"].iter().any(|word| value.starts_with(word));
-    if is_text && !field.starts_with('_') {
+    if is_text && value.len() <= DEFAULT_IGNORE_ABOVE && !field.starts_with('_') {
         let kind = if condition.operator == Operator::Pattern { "wildcard" } else { "term" };
         alternatives.push(Alternative {
             clause: json!({ kind: { field: { "value": value, "case_insensitive": true } } }),
