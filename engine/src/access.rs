@@ -123,11 +123,15 @@ impl Engine {
         Ok(names)
     }
 
-    /// Leaves out the guests and agents of other incidents, which may be private.
+    /// Leaves out the guests and agents of other private incidents.
     pub(crate) async fn load_incident_names(&self, state: &State) -> Result<Names, ApiError> {
         let mut names = self.auth.names().await.map_err(failed)?;
         let participants = participants(state);
-        names.0.retain(|actor, name| !(name.by_link || name.agent) || participants.contains(actor));
+        for visitor in self.auth.people.list_private_visitors().await.map_err(failed)? {
+            if !participants.contains(&visitor) {
+                names.0.remove(&visitor);
+            }
+        }
         Ok(names)
     }
 

@@ -122,6 +122,21 @@ impl People {
         Ok(found.into_iter().map(|(actor,)| ActorId(actor)).collect())
     }
 
+    /// Lists the guests and agents of the incidents that are or have been private.
+    pub async fn list_private_visitors(&self) -> Result<Vec<ActorId>, StoreError> {
+        let found: Vec<(String,)> = sql(
+            "list the visitors of private incidents",
+            "select actor_id from ( \
+                 select actor_id, ledger_id from guests join links using (link_id) \
+                 union all select actor_id, ledger_id from tokens \
+             ) as visitors where ledger_id in \
+             (select ledger_id from events where kind = 'incident.visibility_set')",
+        )
+        .fetch_all(&self.database)
+        .await?;
+        Ok(found.into_iter().map(|(actor,)| ActorId(actor)).collect())
+    }
+
     /// Returns the display names of all accounts, guests and agents.
     pub async fn list_names(&self) -> Result<Names, StoreError> {
         let found: Vec<(String, String, bool, bool)> = sql(
