@@ -95,10 +95,12 @@ impl Engine {
         secret: &str,
     ) -> Result<InvitationPreview, ApiError> {
         let link = self.require_active_link(secret).await?;
-        if session.account().is_none() {
-            self.check_admits_guests(&link).await?;
-        }
         let state = self.state(&link.ledger).await?;
+        match session.account() {
+            None => self.check_admits_guests(&link).await?,
+            Some(me) if Audience::of(&state).includes(&me.actor) => {}
+            Some(me) => check_admits_outsider(&link, &state, &me.actor)?,
+        }
         let names = self.auth.names().await.map_err(failed)?;
         Ok(InvitationPreview {
             title: state.incident.as_ref().ok_or(ApiError::Missing)?.title.clone(),
@@ -162,38 +164,23 @@ impl Engine {
         Ok(link.slug)
     }
 
-    /// Adds an account to a private incident with the link's role, unless it was removed before.
+    /// Adds an account to a private incident with the link's role.
     async fn admit_outsider(
         &self,
         actor: &Actor,
         link: LinkRow,
         state: &State,
     ) -> Result<Slug, ApiError> {
-        if state.assigned_roles.contains_key(&actor.id) {
-            return Err(inactive_link());
-        }
-        self.check_admits_guests(&link).await?;
+        check_admits_outsider(&link, state, actor)?;
         let added = Event::RoleAssigned { member: actor.id.clone(), role: Some(link.role) };
         self.record_events(&link.ledger, &link.made_by, |_| vec![added.clone()]).await?;
         Ok(link.slug)
     }
 
-    /// Closing an incident suspends its links. One created afterwards, for example to review the
-    /// post-mortem, works.
     async fn check_admits_guests(&self, link: &LinkRow) -> Result<(), ApiError> {
         self.require_passwords(JOIN_FAILED)?;
         let state = self.state(&link.ledger).await?;
-        let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
-        if closed
-            .is_some_and(|(closed, _)| link.created_at().is_none_or(|created| created <= closed.at))
-        {
-            return Err(refuse(
-                JOIN_FAILED,
-                "the incident is closed",
-                "Ask the coordinator for a new link.",
-            ));
-        }
-        Ok(())
+        check_not_suspended(link, &state)
     }
 
     async fn require_active_link(&self, secret: &str) -> Result<LinkRow, ApiError> {
@@ -213,6 +200,27 @@ impl Engine {
         self.reject_token("manage invite links")?;
         Ok(ledger)
     }
+}
+
+/// An account that was removed from a private incident cannot return through a link.
+fn check_admits_outsider(link: &LinkRow, state: &State, actor: &Actor) -> Result<(), ApiError> {
+    if state.assigned_roles.contains_key(&actor.id) {
+        return Err(inactive_link());
+    }
+    check_not_suspended(link, state)
+}
+
+/// Closing an incident suspends its links. One created afterwards, for example to review the
+/// post-mortem, works.
+fn check_not_suspended(link: &LinkRow, state: &State) -> Result<(), ApiError> {
+    let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
+    if closed
+        .is_some_and(|(closed, _)| link.created_at().is_none_or(|created| created <= closed.at))
+    {
+        let hint = "Ask the coordinator for a new link.";
+        return Err(refuse(JOIN_FAILED, "the incident is closed", hint));
+    }
+    Ok(())
 }
 
 /// Such a link may have been shared with anybody.

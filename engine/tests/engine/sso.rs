@@ -1,4 +1,4 @@
-//! The time limits of single sign-on, and the size and paging of the audit log.
+//! The time limits and invite links of single sign-on, and the size and paging of the audit log.
 
 use crate::support::START;
 use api::administration::Administration;
@@ -8,12 +8,15 @@ use api::records::{NewToken, TokenScope};
 use api::sign_in::SsoFailure;
 use engine::audit::{AuditAction, Entry};
 use engine::auth::{Auth, NewPerson, ProviderUser};
-use engine::{Engine, Parts, command_line_session};
+use engine::{Engine, Parts, command_line_session, ids};
 use futures::future::join_all;
-use ledger::id::ActorId;
+use ledger::command::{Command, NewIncident};
+use ledger::event::Role;
+use ledger::id::{ActorId, Slug};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::SignInConfig;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
@@ -61,6 +64,25 @@ async fn add_local_account(engine: &Engine) -> (ActorId, String) {
     engine.auth.add_without_password(&actor, new, START).await.unwrap();
     let cookie = engine.auth.session_for(&actor, START).await.unwrap();
     (actor, cookie)
+}
+
+/// Returns the coordinator, the incident and the secret of an invite link.
+async fn invite_to_private_incident(engine: &Engine) -> (Session, Slug, String) {
+    // Links are dated by the system clock, and must be newer than the incident.
+    engine.clock.set(START.plus_secs(-1000 * DAY));
+    let (_, coordinator) = sign_in(engine, "1", "staff").await;
+    let open = Command::OpenPrivateIncident(NewIncident {
+        title: "Leaked keys".into(),
+        severity: 2,
+        onset: None,
+        description: String::new(),
+        labels: BTreeMap::new(),
+        streams: Vec::new(),
+        solo: false,
+    });
+    let slug = Backend::open(engine, &coordinator, ids::command(), open).await.unwrap();
+    let link = engine.join_link(&coordinator, &slug, Role::Reader, 1).await.unwrap();
+    (coordinator, slug, link.address.trim_start_matches("/join/").to_owned())
 }
 
 async fn read_log(engine: &Engine, before: String) -> AuditPage {
@@ -133,6 +155,34 @@ async fn turning_passwords_off_ends_their_sessions_and_the_setup_link() {
     assert_eq!(strict.create_setup_link().await.unwrap(), None);
     let (_, cookie) = add_local_account(&start_engine(&folder, true).await).await;
     assert!(strict.authenticate(Some(&cookie)).await.unwrap().me.is_none());
+}
+
+#[tokio::test]
+async fn without_passwords_a_link_admits_only_accounts_to_a_private_incident() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, false).await;
+    let (_, slug, secret) = invite_to_private_incident(&engine).await;
+    let (_, invited) = sign_in(&engine, "2", "staff").await;
+    let ledger = engine.ledger_at(&slug).await.unwrap();
+    assert_eq!(engine.can_read(&invited, &ledger).await, Ok(false));
+    assert_eq!(engine.join_with_account(&invited, &secret).await, Ok(slug));
+    assert_eq!(engine.can_read(&invited, &ledger).await, Ok(true));
+    assert!(Backend::join(&engine, &secret, "Guest").await.is_err());
+}
+
+#[tokio::test]
+async fn a_link_hides_the_private_title_from_a_removed_member() {
+    let folder = tempdir().unwrap();
+    let engine = start_engine(&folder, false).await;
+    let (coordinator, slug, secret) = invite_to_private_incident(&engine).await;
+    let (_, invited) = sign_in(&engine, "2", "staff").await;
+    assert_eq!(engine.preview_invitation(&invited, &secret).await.unwrap().title, "Leaked keys");
+    engine.join_with_account(&invited, &secret).await.unwrap();
+    let member = invited.me.as_ref().unwrap().actor.id.clone();
+    let remove = Command::SetMember { member, role: None };
+    Backend::execute(&engine, &coordinator, &slug, ids::command(), remove).await.unwrap();
+    assert!(engine.preview_invitation(&invited, &secret).await.is_err());
+    assert!(engine.join_with_account(&invited, &secret).await.is_err());
 }
 
 #[tokio::test]
