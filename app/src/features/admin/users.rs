@@ -160,13 +160,17 @@ fn change_form(Account { id, name, .. }: Account, change: AccountChange) -> AnyV
             ("disable", " will lose access, as will their tokens, agents and guests.")
         }
         AccountChange::Enable => ("enable", " will be able to sign in again."),
-        AccountChange::Promote => ("promote", " will be able to manage all users and incidents."),
-        AccountChange::Demote => ("demote", " will become an ordinary user."),
-        AccountChange::Unlink => {
-            ("unlink", " will be signed out, lose their tokens and need a password.")
+        AccountChange::Promote => {
+            ("promote", " will be able to manage users and non-private incidents.")
         }
+        AccountChange::Demote => ("demote", " will become an ordinary user."),
+        AccountChange::Unlink => (
+            "unlink",
+            " will be signed out and lose their tokens. Only a password will open this account.",
+        ),
     };
-    let (action, danger) = (Submission::to::<ChangeAccount>(), change == AccountChange::Disable);
+    let action = Submission::to::<ChangeAccount>();
+    let danger = matches!(change, AccountChange::Disable | AccountChange::Unlink);
     view! {
         <DialogForm action name="change-account" submit=label(change) danger>
             {hidden("account", id)}
