@@ -101,5 +101,6 @@ async fn find_incomplete_mapping(target: &Target, index: &str, field: &str) -> O
         target.time_fields.lock().insert(key, Instant::now());
         return None;
     }
-    Some(caps)
+    // Only the field and its parents were requested. Any other response proves nothing about it.
+    caps.fields.keys().all(|name| field.starts_with(name.as_str())).then_some(caps)
 }
