@@ -25,7 +25,7 @@ pub(super) fn rewrite(ask: &Ask, default_time_field: &str) -> Option<Rewrite> {
     if !is_aggregation(&ask) {
         match &mut ask {
             Ask::QueryString { size, .. } => *size = 0,
-            Ask::QueryDsl { text, .. } => *text = count_dsl(serde_json::from_str(text).ok()?),
+            Ask::QueryDsl { text, .. } => *text = count_dsl(serde_json::from_str(text).ok()?)?,
             Ask::Esql { text, .. } => *text = count_esql(split_commands(text).ok()?),
             Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => return None,
         }
@@ -70,10 +70,30 @@ fn is_refused_part(key: &str, value: &Value) -> bool {
     definitions.filter_map(Value::as_object).flatten().any(|(key, part)| is_refused_part(key, part))
 }
 
-fn count_dsl(mut body: Map<String, Value>) -> String {
+/// `None` if the count would cover other documents than the search.
+fn count_dsl(mut body: Map<String, Value>) -> Option<String> {
+    if body.contains_key("knn") || body.contains_key("retriever") {
+        return None;
+    }
+    remove_refused_aggregations(&mut body);
     body.retain(|key, value| !HIT_KEYS.contains(&key.as_str()) && !is_refused_part(key, value));
     body.insert("size".to_owned(), 0.into());
-    Value::Object(body).to_string()
+    Some(Value::Object(body).to_string())
+}
+
+/// Keeps their siblings and parents.
+fn remove_refused_aggregations(parent: &mut Map<String, Value>) {
+    parent.retain(|key, value| match value {
+        Value::Object(definitions) if AGGREGATION_KEYS.contains(&key.as_str()) => {
+            definitions.retain(|_, definition| {
+                let Value::Object(parts) = definition else { return true };
+                remove_refused_aggregations(parts);
+                !parts.is_empty() && !parts.iter().any(|(key, part)| is_refused_part(key, part))
+            });
+            !definitions.is_empty()
+        }
+        _ => true,
+    });
 }
 
 fn count_esql(mut commands: Vec<String>) -> String {

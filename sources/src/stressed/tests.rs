@@ -94,6 +94,22 @@ fn promql_that_cannot_be_parsed_is_refused() {
     assert!(check(&configure(&query.ask, ""), &query, &[]).is_err());
 }
 
+#[test]
+fn an_offer_keeps_the_permitted_aggregations() {
+    let terms = json!({"field": "pod"});
+    let body = json!({"aggs": {"pods": {"terms": terms, "aggs": {"last": {"top_hits": {}}}}}});
+    let offer = first_offer(&over(600, dsl(&body)), &[]).unwrap();
+    let offered: Value = serde_json::from_str(offer.ask.text()).unwrap();
+    assert_eq!(offered, json!({"size": 0, "aggs": {"pods": {"terms": terms}}}));
+}
+
+#[test]
+fn no_offer_drops_the_conditions_of_a_search() {
+    let body = json!({"retriever": {"standard": {"query": {"term": {"level": "FATAL"}}}}});
+    let query = over(600, dsl(&body));
+    assert!(check(&configure(&query.ask, ""), &query, &[]).unwrap_err().offers.is_empty());
+}
+
 fn any_promql() -> impl Strategy<Value = String> {
     let leaf = r#"up|up\{a=~"b\\\\[.]c"\}|rate\(x\[[1-9][0-9]?[smhd]\]( offset 1d| @ 100)?\)"#;
     leaf.prop_recursive(4, 12, 2, |inner| {
