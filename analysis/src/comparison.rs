@@ -2,10 +2,12 @@
 //!
 //! Values are compared only where both results have one, so a gap is neither a zero nor a change.
 
+mod fixed_time;
 mod measures;
 #[cfg(test)]
 mod tests;
 
+pub use fixed_time::has_fixed_time;
 pub use measures::{Coverage, Measure, Side};
 
 use std::collections::BTreeSet;

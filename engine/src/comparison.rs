@@ -8,7 +8,7 @@ use crate::refusal::refuse;
 use crate::results::parse_measurement;
 use crate::runs::RunRequest;
 use crate::{Engine, failed, is_redacted};
-use analysis::comparison::{Row, Side, compare};
+use analysis::comparison::{Row, Side, compare, has_fixed_time};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
@@ -169,13 +169,13 @@ fn move_window(query: &Query, target: &BaselineWindow, now: Micros) -> Result<Wi
     }
 }
 
-/// Whether a search would ignore another window, or filter all of it out.
+/// Whether a query would ignore another window, or filter all of it out.
 fn has_own_times(ask: &Ask) -> bool {
     let (Ask::QueryDsl { text, time_field: field, .. }
     | Ask::QueryString { text, time_field: field, .. }
     | Ask::Esql { text, time_field: field }) = ask
     else {
-        return false;
+        return has_fixed_time(ask.text());
     };
     let name = regex::escape(field);
     let filter = format!(r#""range"\s*:\s*\{{\s*"{name}"|(^|[\s("+]){name}\s*[:<>]"#);

@@ -59,3 +59,13 @@ fn a_lower_bound_or_a_failure_has_no_difference() {
         assert_eq!((row.change, row.difference()), (Change::Unknown, None));
     }
 }
+
+#[test]
+fn only_a_timestamp_fixes_the_time_of_promql() {
+    for text in ["sum(up @ 100)", "2 * rate(a[5m] @ 100)", "max_over_time(a[5m:] @ 100)"] {
+        assert!(has_fixed_time(text), "{text}");
+    }
+    for text in ["up offset 1d", "up @ end()", "up{user='a @ 100'}"] {
+        assert!(!has_fixed_time(text), "{text}");
+    }
+}
