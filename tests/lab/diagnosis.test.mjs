@@ -45,6 +45,11 @@ test("a rate over fewer than two samples gets a longer range", async () => {
   await checkCase(rest, "metrics", { request, cause: "range_too_short", fix: "rate(shop_orders_total[5m])" });
 });
 
+test("a runtime field is not reported as unknown", async () => {
+  const id = await run("logs", JSON.stringify({ runtime_mappings: { zone: { type: "keyword" } }, query: { term: { zone: "b" } } }));
+  assert.match((await rest.send(`/evidence/${id}/diagnosis`, {})).body.hint, /runtime_mappings/);
+});
+
 test("a repeated command runs no further probes, and redaction reaches the diagnosis", async () => {
   await openIncident("Repeats");
   const evidence = await run("metrics", 'shop_queue_length{pod="hunter2"}');

@@ -17,6 +17,7 @@ pub enum Cause {
     SplitByAnalyzer,
     LetterCase,
     QuotedWildcard,
+    EqualsSign,
     WrongTimeField,
     NoLongerEmpty,
     /// The query reads existing data, and none of it matches.
@@ -52,6 +53,7 @@ impl Cause {
             Self::SplitByAnalyzer => ("split_by_analyzer", "Term split by the analyzer"),
             Self::LetterCase => ("letter_case", "Different letter case"),
             Self::QuotedWildcard => ("quoted_wildcard", "Wildcard taken literally"),
+            Self::EqualsSign => ("equals_sign", "Equals sign instead of a colon"),
             Self::WrongTimeField => ("wrong_time_field", "Wrong time field"),
             Self::NoLongerEmpty => ("no_longer_empty", "No longer empty"),
             Self::NoFault => ("no_fault", "No fault found"),

@@ -15,6 +15,10 @@ use super::{Planned, Verdict};
 use checks::{Checks, Counts};
 use evidence::query::{Ask, Query};
 use filter::Filter;
+use serde_json::json;
+
+/// Parts of a search that decide what it matches, and that are too expensive to repeat in probes.
+const UNSUPPORTED_KEYS: [&str; 3] = ["knn", "retriever", "runtime_mappings"];
 
 struct Search<'a> {
     prober: Prober<'a>,
@@ -36,6 +40,10 @@ pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
     let search = Search { prober, index, time_field, filter };
     if prober.case.summary.reason.as_ref().is_some_and(|reason| reason.code == "no_such_index") {
         return index::explain(&search);
+    }
+    let is_used = |key: &&str| search.filter.body.get(*key).is_some_and(|part| *part != json!({}));
+    if let Some(key) = UNSUPPORTED_KEYS.into_iter().find(is_used) {
+        return Err(give_up(&format!("A search with `{key}` cannot be diagnosed.")));
     }
     faults::explain(&search)
 }

@@ -59,10 +59,31 @@ fn explain_comparison(
     if !has_threshold && !has_series(metrics, node, &Expr::Binary(unfiltered))? {
         return Ok(explain_mismatch(binary));
     }
-    let operand = if is_scalar(&binary.lhs) { &binary.rhs } else { &binary.lhs };
+    let (operand, threshold) = if is_scalar(&binary.lhs) {
+        (&binary.rhs, &binary.lhs)
+    } else {
+        (&binary.lhs, &binary.rhs)
+    };
+    if has_threshold && !node.is_in_subquery() && is_always_nan(metrics, threshold)? {
+        let text = format!(
+            "`{threshold}` is NaN, so no value can pass the comparison. `scalar` returns NaN \
+             unless its argument has exactly one series."
+        );
+        return Ok(Verdict::new(Cause::Comparison, text));
+    }
     let range = if node.is_in_subquery() { None } else { describe_values(metrics, operand)? };
     let text = format!("There is data, but `{binary}` is never true.{}", range.unwrap_or_default());
     Ok(Verdict::new(Cause::Comparison, text).with_correction(metrics.replace(node.expr, operand)))
+}
+
+/// Probes only a threshold that depends on data. NaN is the one value that differs from itself.
+fn is_always_nan(metrics: &Metrics<'_>, threshold: &Expr) -> Planned<bool> {
+    if !threshold.to_string().contains("scalar(") {
+        return Ok(false);
+    }
+    let mut checks = Checks::default();
+    checks.count("number", &format!("vector({threshold}) == vector({threshold})"));
+    Ok(!metrics.evaluate(&checks)?.has("number"))
 }
 
 fn describe_values(metrics: &Metrics<'_>, operand: &Expr) -> Planned<Option<String>> {

@@ -9,6 +9,8 @@ use serde_json::{Value, json};
 
 /// The `ignore_above` of dynamically mapped fields.
 pub(super) const DEFAULT_IGNORE_ABOVE: usize = 256;
+/// Shorter words are often one letter away from unrelated ones.
+const MIN_MISSPELLED_CHARS: usize = 5;
 
 #[derive(Clone)]
 pub(super) struct Fault {
@@ -35,6 +37,7 @@ pub(super) fn list(leaf: &Leaf, counts: &Counts) -> Vec<Alternative> {
     let condition = &leaf.condition;
     let mut alternatives = Vec::from_iter(search_unindexed(condition, counts));
     if !counts.has(&leaf.clause) {
+        alternatives.extend(split_at_equals_sign(condition));
         alternatives.extend(expand_wildcards(condition));
         alternatives.extend(treat_as_text(leaf));
         alternatives.extend(vary_case(condition));
@@ -63,6 +66,22 @@ fn search_unindexed(condition: &Condition, counts: &Counts) -> Option<Alternativ
         phrase.or((condition.operator == Operator::Pattern).then(|| condition.clone()))?;
     let alternative = Alternative::new(replacement.with_field(parent), cause, &text);
     Some(Alternative { clause: without(field, &alternative.clause), ..alternative })
+}
+
+/// Reads `level=ERROR` as `level:ERROR`.
+fn split_at_equals_sign(condition: &Condition) -> Option<Alternative> {
+    let (field, value) = condition.value.split_once('=')?;
+    let value = value.trim_start_matches('=').to_owned();
+    let is_bare = condition.field.is_none()
+        && matches!(condition.operator, Operator::Phrase | Operator::Pattern);
+    let is_name = field.starts_with(char::is_alphabetic)
+        && field.chars().all(|letter| letter.is_alphanumeric() || "_.-".contains(letter));
+    if !is_bare || !is_name || value.is_empty() {
+        return None;
+    }
+    let text = format!("`{}` is searched as text. A colon selects a field.", condition.value);
+    let replacement = Condition { value, ..condition.with_field(field) };
+    Some(Alternative::new(replacement, Cause::EqualsSign, &text))
 }
 
 fn expand_wildcards(condition: &Condition) -> Option<Alternative> {
@@ -150,4 +169,21 @@ pub(super) fn search_within_values(condition: &Condition) -> Option<Alternative>
     let pattern = Condition { operator: Operator::Pattern, value, ..condition.clone() };
     let text = format!("`{field}` matches whole terms, and has this only within a longer one.");
     Some(Alternative { clause, ..Alternative::new(pattern, Cause::TextVersusKeyword, &text) })
+}
+
+/// Looks for a term that is one edit away, which suggests a typo without proving it.
+pub(super) fn search_similar_terms(condition: &Condition) -> Option<Alternative> {
+    let value = &condition.value;
+    let is_word = matches!(condition.operator, Operator::Term | Operator::Phrase)
+        && value.chars().all(char::is_alphabetic)
+        && (MIN_MISSPELLED_CHARS..=DEFAULT_IGNORE_ABOVE / 4).contains(&value.chars().count());
+    let field = condition.field.as_deref().filter(|_| is_word)?;
+    let explanation = format!(
+        "`{field}` has no `{value}` in this time range, but a nearly identical term. \
+         Check the spelling."
+    );
+    Some(Alternative {
+        clause: query_leniently(Some(field), &format!("{value}~1")),
+        fault: Fault { cause: Cause::Unknown, explanation, replacement: None },
+    })
 }

@@ -66,7 +66,10 @@ fn find_faults<'a>(
         Some(found) => faults.extend(found),
         None if faults.is_empty() && search.is_unrestricted() => {
             faults = try_alternatives(search, &rest, None, |leaf| {
-                Vec::from_iter(alternatives::search_within_values(&leaf.condition))
+                let within = alternatives::search_within_values(&leaf.condition);
+                let similar = alternatives::search_similar_terms(&leaf.condition)
+                    .filter(|_| !counts.has(&leaf.clause));
+                within.into_iter().chain(similar).collect()
             })?;
         }
         None => {}
