@@ -206,9 +206,8 @@ impl Auth {
     /// Resolves a cookie to its user and extends the session. `None` if it is unknown or expired.
     pub async fn session(&self, cookie: &str, now: Micros) -> Result<Option<Visitor>, AuthError> {
         let Some(sha256) = token::sha256_of(cookie) else { return Ok(None) };
-        let Some(session) =
-            self.people.find_session(&sha256).await?.filter(|session| session.expires_at > now)
-        else {
+        let found = self.people.find_session_with_account(&sha256).await?;
+        let Some((session, account)) = found.filter(|(session, _)| session.expires_at > now) else {
             return Ok(None);
         };
         let deadline = self.find_session_deadline(&session).await?;
@@ -216,7 +215,7 @@ impl Auth {
             return Ok(None);
         }
         let (visitor, latest) = match &session.link {
-            None => (self.find_account(&session.actor).await?, deadline),
+            None => (account.map(to_visitor), deadline),
             Some(link) => self.load_guest(&session.actor, link, now).await?,
         };
         if visitor.is_some() && now.0.saturating_sub(session.last_seen_at.0) >= EXTEND_INTERVAL_US {
@@ -399,15 +398,7 @@ impl Auth {
     }
 
     pub(crate) async fn find_account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
-        Ok(self.people.find_enabled_person(actor).await?.map(|person| Visitor {
-            actor: Actor {
-                id: person.actor.clone(),
-                nature: nature_of(&person),
-                via: AuthMethod::Account { admin: person.admin },
-            },
-            name: Name { name: person.name, by_link: false, agent: person.agent },
-            only: None,
-        }))
+        Ok(self.people.find_enabled_person(actor).await?.map(to_visitor))
     }
 
     /// Returns the guest, if their link is active, and the link's expiry.
@@ -434,6 +425,18 @@ impl Auth {
 
 fn session_end(now: Micros, latest: Micros) -> Micros {
     Micros(now.0.saturating_add(IDLE_TIMEOUT_US)).min(latest)
+}
+
+fn to_visitor(person: Person) -> Visitor {
+    Visitor {
+        actor: Actor {
+            id: person.actor.clone(),
+            nature: nature_of(&person),
+            via: AuthMethod::Account { admin: person.admin },
+        },
+        name: Name { name: person.name, by_link: false, agent: person.agent },
+        only: None,
+    }
 }
 
 fn nature_of(person: &Person) -> ActorKind {

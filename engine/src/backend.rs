@@ -145,10 +145,12 @@ impl Backend for Engine {
         command_id: CommandId,
         command: Command,
     ) -> Result<CommandResult, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command)
-            .await?
-            .made)
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let incident = self.load_incident_through(&ledger, state.seq).await?;
+        // While the state is shared, applying the new events would copy it.
+        drop(state);
+        let actor = &signed_in(session)?.actor;
+        Ok(self.execute_loaded(actor, &incident, &command_id, &command, None).await?.made)
     }
 
     async fn playbook_report(
@@ -780,8 +782,10 @@ impl Engine {
         slug: &Slug,
     ) -> Result<(LedgerId, Arc<State>), ApiError> {
         let me = signed_in(session)?;
-        let ledger = self.ledger_at(slug).await?;
-        let state = self.state(&ledger).await?;
+        let found = self.store.find_ledger_end(slug).await.map_err(failed)?;
+        let (ledger, seq) = found.ok_or(ApiError::Missing)?;
+        let incident = self.load_incident_through(&ledger, seq).await?;
+        let state = incident.lock().await.state.clone();
         // An empty ledger may be about to become a private incident.
         if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
             return Err(ApiError::Missing);

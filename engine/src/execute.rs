@@ -41,24 +41,29 @@ impl Engine {
         command_id: &CommandId,
         command: &Command,
     ) -> Result<Executed, ApiError> {
-        self.execute_linked(actor, ledger, command_id, command, None).await
+        let incident = self.load_incident(ledger).await?;
+        self.execute_loaded(actor, &incident, command_id, command, None).await
     }
 
-    /// Like [`execute`](Self::execute), and links the query that the command records.
-    pub(crate) async fn execute_linked(
+    /// Like [`execute`](Self::execute), for an incident that this request has loaded. The append
+    /// detects later writes. `link` applies to the query that the command records.
+    pub(crate) async fn execute_loaded(
         &self,
         actor: &Actor,
-        ledger: &LedgerId,
+        incident: &CachedIncident,
         command_id: &CommandId,
         command: &Command,
         link: Option<RunLink>,
     ) -> Result<Executed, ApiError> {
         check_command_id(command_id)?;
-        let incident = self.load_incident(ledger).await?;
+        let ledger = &incident.ledger;
         let mut folded = incident.lock().await;
         for attempt in 0..MAX_ATTEMPTS {
             self.check_writer_can_see(actor, &folded.state, command)?;
-            if let Some(span) = self.store.find_command(ledger, command_id).await.map_err(failed)? {
+            if folded.commands.contains(command_id)
+                && let Some(span) =
+                    self.store.find_command(ledger, command_id).await.map_err(failed)?
+            {
                 return Ok(Executed {
                     made: self.load_previous_result(ledger, &folded.state, span).await?,
                     repeated: true,
@@ -82,14 +87,14 @@ impl Engine {
             // A command that changes nothing produces no events.
             if decision.events.is_empty()
                 || self
-                    .append(&incident, &mut folded, &actor.id, command_id, at, &decision.events)
+                    .append(incident, &mut folded, &actor.id, command_id, at, &decision.events)
                     .await?
             {
                 let mut made = summarize_events(&folded.state, &decision.events);
                 made.hint = decision.hint;
                 return Ok(Executed { made, repeated: false });
             }
-            self.catch_up(&incident, &mut folded).await?;
+            self.catch_up(incident, &mut folded).await?;
         }
         Err(write_conflict().into())
     }

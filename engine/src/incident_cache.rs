@@ -10,11 +10,11 @@ use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::Event;
-use ledger::id::{ActorId, LedgerId};
+use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::ratings::{Ratings, without_rating};
 use ledger::record::{Record, decode};
 use ledger::state::{EvidenceKind, Progress, State};
-use std::collections::{HashMap, VecDeque};
+use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Mutex as AsyncMutex, watch};
 
@@ -72,6 +72,8 @@ pub(super) struct FoldedState {
     /// The time of each author's last event.
     pub last_writes: HashMap<ActorId, Micros>,
     pub pending_runs: PendingRuns,
+    /// The commands that wrote the events, so that a new one needs no lookup in the store.
+    pub commands: HashSet<CommandId>,
     /// The hash of the last record.
     pub hash: [u8; 32],
 }
@@ -158,6 +160,7 @@ impl CachedIncident {
             bytes += record.body.as_ref().map_or(0, Vec::len) + 256;
             apply(state, &entry);
             ratings.add(&entry);
+            folded.commands.insert(record.command.clone());
             folded.last_writes.insert(record.actor.clone(), record.at);
             if let Content::Event(Event::QueryAsked { evidence, .. }) = &entry.event {
                 folded.pending_runs.insert(*evidence, record.command.clone());
@@ -177,9 +180,21 @@ impl CachedIncident {
 impl Engine {
     /// Returns the cached incident, brought up to date with the store.
     pub async fn load_incident(&self, ledger: &LedgerId) -> Result<Arc<CachedIncident>, ApiError> {
+        self.load_incident_through(ledger, u64::MAX).await
+    }
+
+    /// Like [`load_incident`](Self::load_incident), for a request that has already read the
+    /// ledger's last sequence number. Reads the store only if the cache is behind `seq`.
+    pub(crate) async fn load_incident_through(
+        &self,
+        ledger: &LedgerId,
+        seq: u64,
+    ) -> Result<Arc<CachedIncident>, ApiError> {
         let (incident, fresh) = self.get_or_insert_incident(ledger);
         let mut folded = incident.lock().await;
-        self.catch_up(&incident, &mut folded).await?;
+        if folded.state.seq < seq {
+            self.catch_up(&incident, &mut folded).await?;
+        }
         if fresh {
             self.end_orphans(ledger, &folded.pending_runs);
         }

@@ -206,8 +206,9 @@ impl Engine {
         }
         let admission = self.admit_query(actor, &source)?;
         let claim = self.claim_run(ledger, command_id).await?;
+        let incident = self.load_incident_through(ledger, state.seq).await?;
         let Executed { made, repeated } =
-            self.execute_linked(actor, ledger, command_id, &ask, link).await?;
+            self.execute_loaded(actor, &incident, command_id, &ask, link).await?;
         let created = made.ids.iter().find_map(|id| {
             if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None }
         });

@@ -10,6 +10,7 @@ mod postgres;
 
 pub use lease::Lease;
 
+use crate::sql::Database;
 use crate::{Storage, StoreError};
 use async_trait::async_trait;
 use ledger::id::LedgerId;
@@ -100,7 +101,7 @@ impl Coordination {
 
     /// Registers this process as one of the servers that use `storage`.
     pub async fn join(storage: &Storage) -> Result<Self, StoreError> {
-        let Some(pool) = storage.postgres_pool() else { return Ok(Self::local()) };
+        let Database::Postgres(pool) = storage.database() else { return Ok(Self::local()) };
         let server = ServerId(Uuid::new_v4().as_u64_pair().0.cast_signed());
         let signals = broadcast::Sender::new(BUFFERED_SIGNALS);
         let backend = postgres::Postgres::join(pool.clone(), server, signals.clone()).await?;

@@ -120,6 +120,15 @@ impl<T: Dialect> Ledgers for T {
         Ok(found.map(|(id,)| LedgerId(id)))
     }
 
+    async fn find_ledger_end(&self, slug: &Slug) -> Result<Option<(LedgerId, u64)>, StoreError> {
+        let select = sql(
+            "look up a slug",
+            "select ledger_id, kind, slug, created_at_us, last_seq from ledgers where slug = $1",
+        );
+        let found = select.bind(&slug.0).fetch_optional(self.database()).await?;
+        Ok(found.map(rows::to_ledger_row).transpose()?.map(|row| (row.ledger, row.last_seq)))
+    }
+
     async fn find_slug(&self, ledger: &LedgerId) -> Result<Option<Slug>, StoreError> {
         let found = sql("look up a ledger", "select slug from ledgers where ledger_id = $1")
             .bind(&ledger.0)

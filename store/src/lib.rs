@@ -61,6 +61,13 @@ pub trait Ledgers: Send + Sync {
 
     async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError>;
 
+    /// Like [`find_ledger`](Self::find_ledger), with the last sequence number.
+    async fn find_ledger_end(&self, slug: &Slug) -> Result<Option<(LedgerId, u64)>, StoreError> {
+        let Some(ledger) = self.find_ledger(slug).await? else { return Ok(None) };
+        let seq = self.head(&ledger).await?.seq;
+        Ok(Some((ledger, seq)))
+    }
+
     /// A ledger's current slug, which a redaction can change.
     async fn find_slug(&self, ledger: &LedgerId) -> Result<Option<Slug>, StoreError> {
         let mut rows = self.list_ledgers().await?.into_iter();

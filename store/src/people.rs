@@ -55,6 +55,18 @@ pub struct SessionRow {
 }
 
 type PersonRow = (String, String, String, bool, bool, i64);
+type SessionAccountRow = (
+    String,
+    Option<String>,
+    i64,
+    i64,
+    i64,
+    Option<String>,
+    Option<String>,
+    Option<bool>,
+    Option<bool>,
+    Option<i64>,
+);
 
 impl People {
     /// Returns `false` if the name is taken, ignoring case.
@@ -175,22 +187,25 @@ impl People {
         &self,
         token_sha256: &[u8; 32],
     ) -> Result<Option<SessionRow>, StoreError> {
-        let found: Option<(String, Option<String>, i64, i64, i64)> = sql(
+        Ok(self.find_session_with_account(token_sha256).await?.map(|(session, _)| session))
+    }
+
+    /// Like [`find_session`](Self::find_session), with the session's account if it is enabled.
+    pub async fn find_session_with_account(
+        &self,
+        token_sha256: &[u8; 32],
+    ) -> Result<Option<(SessionRow, Option<Person>)>, StoreError> {
+        let found: Option<SessionAccountRow> = sql(
             "look up a session",
-            "select actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us \
-             from sessions where token_sha256 = $1",
+            "select s.actor_id, s.link_id, s.created_at_us, s.expires_at_us, s.last_seen_at_us, \
+                 p.name, p.password_hash, p.admin, p.agent, p.created_at_us \
+             from sessions s left join people p on p.actor_id = s.actor_id and not p.disabled \
+             where s.token_sha256 = $1",
         )
         .bind(token_sha256)
         .fetch_optional(&self.database)
         .await?;
-        Ok(found.map(|(actor, link, created_at_us, expires_at_us, last_seen_at_us)| SessionRow {
-            token_sha256: *token_sha256,
-            actor: ActorId(actor),
-            link,
-            created_at: Micros(created_at_us),
-            expires_at: Micros(expires_at_us),
-            last_seen_at: Micros(last_seen_at_us),
-        }))
+        Ok(found.map(|row| to_session(*token_sha256, row)))
     }
 
     pub async fn extend_session(
@@ -253,6 +268,21 @@ pub(crate) fn insert_person(person: &Person) -> Statement {
 /// Names that differ only in case would be mistaken for each other.
 fn name_key(name: &str) -> String {
     name.to_lowercase()
+}
+
+fn to_session(token_sha256: [u8; 32], row: SessionAccountRow) -> (SessionRow, Option<Person>) {
+    let (actor, link, created_us, expires_us, seen_us, name, hash, admin, agent, added_us) = row;
+    let account =
+        name.and_then(|name| Some((actor.clone(), name, hash?, admin?, agent?, added_us?)));
+    let session = SessionRow {
+        token_sha256,
+        actor: ActorId(actor),
+        link,
+        created_at: Micros(created_us),
+        expires_at: Micros(expires_us),
+        last_seen_at: Micros(seen_us),
+    };
+    (session, account.map(to_person))
 }
 
 fn to_person((actor, name, password_hash, admin, agent, created_at_us): PersonRow) -> Person {

@@ -8,7 +8,7 @@ mod search;
 use crate::bundle::collect_redacted_blobs;
 use crate::events::{Batch, Dialect};
 use crate::search::{Document, SearchScope};
-use crate::sql::{Database, Statement, sql, within};
+use crate::sql::{Database, PostgresPool, Statement, sql, within};
 use crate::{People, StoreError, WriterLock, migrations};
 use async_trait::async_trait;
 use connection::{ACQUIRE_TIMEOUT, connect, create_pool, describe};
@@ -61,7 +61,7 @@ impl PostgresStore {
         migrated.map_err(|source| StoreError::Migrate { database: describe(&options), source })?;
         connection.close().await.map_err(StoreError::database(attempted))?;
         let pool = create_pool(options);
-        Ok(Self { database: Database::Postgres(pool.clone()), pool })
+        Ok(Self { database: Database::Postgres(PostgresPool::new(pool.clone())), pool })
     }
 }
 

@@ -2,8 +2,10 @@
 //!
 //! Parameters are written `$1`, `$2` and so on. Integer columns are 64 bits wide in both schemas.
 
+mod pool;
 mod value;
 
+pub(crate) use pool::PostgresPool;
 pub(crate) use value::{Value, replace_nul};
 
 use crate::StoreError;
@@ -20,7 +22,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(35);
 #[derive(Clone, Debug)]
 pub(crate) enum Database {
     Sqlite(SqlitePools),
-    Postgres(PgPool),
+    Postgres(PostgresPool),
 }
 
 #[derive(Clone, Debug)]
@@ -43,7 +45,7 @@ impl Database {
                 begun.map(Transaction::Sqlite).map_err(failed)
             }
             Self::Postgres(pool) => {
-                let begun = within(RESPONSE_TIMEOUT, pool.begin()).await;
+                let begun = within(RESPONSE_TIMEOUT, pool.inner.begin()).await;
                 let mut transaction = Transaction::Postgres(begun.map_err(failed)?);
                 sql("take a lock", "select pg_advisory_xact_lock(hashtextextended($1, 0))")
                     .bind(lock)
@@ -57,7 +59,7 @@ impl Database {
     pub fn postgres(&self) -> Option<&PgPool> {
         match self {
             Self::Sqlite(_) => None,
-            Self::Postgres(pool) => Some(pool),
+            Self::Postgres(pool) => Some(&pool.inner),
         }
     }
 }
@@ -191,7 +193,7 @@ impl Statement {
                 self.into_sqlite().execute(&mut **open).await?.rows_affected()
             }
             Target::Pool(Database::Postgres(pool)) => {
-                within(RESPONSE_TIMEOUT, self.into_postgres().execute(pool)).await?.rows_affected()
+                within(RESPONSE_TIMEOUT, pool.execute(self.into_postgres())).await?
             }
             Target::Transaction(Transaction::Postgres(open)) => {
                 let done = self.into_postgres().execute(&mut **open);
@@ -209,7 +211,7 @@ impl Statement {
                 self.into_sqlite().fetch_all(&mut **open).await.map(Rows::Sqlite)
             }
             Target::Pool(Database::Postgres(pool)) => {
-                let rows = self.into_postgres().fetch_all(pool);
+                let rows = pool.fetch_all(self.into_postgres());
                 within(RESPONSE_TIMEOUT, rows).await.map(Rows::Postgres)
             }
             Target::Transaction(Transaction::Postgres(open)) => {

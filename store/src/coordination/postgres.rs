@@ -4,8 +4,9 @@
 use super::membership::{Membership, VALUES_CHANNEL};
 use super::{Backend, Retention, ServerId, Signal, Snapshot};
 use crate::StoreError;
+use crate::sql::PostgresPool;
 use async_trait::async_trait;
-use sqlx::PgPool;
+use sqlx::FromRow;
 use tokio::sync::broadcast;
 use tokio::task::JoinHandle;
 
@@ -34,18 +35,18 @@ const SWAP: &str = "
     from (table inserted union all table updated union all table deleted) as changed";
 
 pub(super) struct Postgres {
-    pool: PgPool,
+    pool: PostgresPool,
     server: ServerId,
     membership: JoinHandle<()>,
 }
 
 impl Postgres {
     pub async fn join(
-        pool: PgPool,
+        pool: PostgresPool,
         server: ServerId,
         signals: broadcast::Sender<Signal>,
     ) -> Result<Self, StoreError> {
-        let membership = Membership { options: pool.connect_options(), server, signals };
+        let membership = Membership { options: pool.inner.connect_options(), server, signals };
         Ok(Self { pool, server, membership: membership.start().await? })
     }
 }
@@ -59,10 +60,10 @@ impl Drop for Postgres {
 #[async_trait]
 impl Backend for Postgres {
     async fn read(&self, key: &str) -> Result<Snapshot, StoreError> {
-        let (value, servers): (Option<String>, Vec<i64>) = sqlx::query_as(READ)
-            .bind(key)
-            .fetch_one(&self.pool)
-            .await
+        let rows = self.pool.fetch_all(sqlx::query(READ).bind(key.to_owned())).await;
+        let (value, servers) = rows
+            .and_then(|mut rows| rows.pop().ok_or(sqlx::Error::RowNotFound))
+            .and_then(|row| <(Option<String>, Vec<i64>)>::from_row(&row))
             .map_err(StoreError::database("read a shared value"))?;
         Ok(Snapshot { value, servers: servers.into_iter().map(ServerId).collect() })
     }
@@ -78,23 +79,21 @@ impl Backend for Postgres {
             Retention::Durable => None,
             Retention::Expiring(lifetime) => Some(lifetime.as_secs_f64()),
         };
-        let changed = sqlx::query(SWAP)
-            .bind(key)
-            .bind(old)
-            .bind(new)
+        let swap = sqlx::query(SWAP)
+            .bind(key.to_owned())
+            .bind(old.map(str::to_owned))
+            .bind(new.map(str::to_owned))
             .bind(lifetime)
-            .bind(VALUES_CHANNEL)
-            .execute(&self.pool)
-            .await
-            .map_err(StoreError::database("write a shared value"))?;
-        Ok(changed.rows_affected() == 1)
+            .bind(VALUES_CHANNEL);
+        let changed = self.pool.execute(swap).await;
+        Ok(changed.map_err(StoreError::database("write a shared value"))? == 1)
     }
 
     async fn leave(&self) -> Result<(), StoreError> {
         self.membership.abort();
         sqlx::query("delete from servers where server_id = $1")
             .bind(self.server.0)
-            .execute(&self.pool)
+            .execute(&self.pool.inner)
             .await
             .map(drop)
             .map_err(StoreError::database("unregister this server"))

@@ -73,7 +73,7 @@ impl Snapshot {
                 sql.extend(
                     locked.iter().map(|table| format!("; lock {} in exclusive mode", table.name)),
                 );
-                pool.begin_with(AssertSqlSafe(sql)).await.map(Self::Postgres)
+                pool.inner.begin_with(AssertSqlSafe(sql)).await.map(Self::Postgres)
             }
         };
         begun.map_err(StoreError::database("start a transaction"))

@@ -163,6 +163,9 @@ async fn a_repeated_command_writes_nothing(fixture: Fixture) {
         Some((2, 3))
     );
     assert_eq!(store.head(&ledger).await.unwrap().seq, 4);
+    let end = store.find_ledger_end(&Slug::from("lock-convoy")).await.unwrap();
+    assert_eq!(end, Some((ledger, 4)));
+    assert_eq!(store.find_ledger_end(&Slug::from("unknown")).await.unwrap(), None);
 }
 
 async fn exactly_one_concurrent_append_succeeds(fixture: Fixture) {

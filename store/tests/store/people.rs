@@ -70,7 +70,16 @@ async fn sessions_last_until_they_expire(fixture: Fixture) {
     people.remove_expired(LATER).await.unwrap();
     assert_eq!(people.find_session(&SECRET).await.unwrap(), None);
 
+    people.add_person(&admin("ada")).await.unwrap();
+    people.disable(&session.actor).await.unwrap();
     people.add_session(&session).await.unwrap();
+    let found = people.find_session_with_account(&SECRET).await.unwrap();
+    assert_eq!(found, Some((session.clone(), None)));
+    people.remove_session(&SECRET).await.unwrap();
+    people.enable(&session.actor).await.unwrap();
+    people.add_session(&session).await.unwrap();
+    let found = people.find_session_with_account(&SECRET).await.unwrap();
+    assert_eq!(found, Some((session.clone(), Some(admin("ada")))));
     people.set_password_hash(&session.actor, "new").await.unwrap();
     assert_eq!(people.find_session(&SECRET).await.unwrap(), None);
 }

@@ -1,0 +1,82 @@
+//! Passes a Postgres connection from one statement to the next.
+//!
+//! Returning a connection to sqlx's pool costs two round trips of checks. A connection that has
+//! just completed a statement outside a transaction needs neither, so it is set aside briefly.
+
+use super::value::PostgresQuery;
+use sqlx::pool::PoolConnection;
+use sqlx::postgres::PgRow;
+use sqlx::{PgPool, Postgres};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::Duration;
+
+/// After this long, even a busy connection goes through the pool's checks.
+const SLOT_LIFETIME: Duration = Duration::from_millis(10);
+
+type Connection = PoolConnection<Postgres>;
+/// Holds only one connection, so that transactions do not starve.
+type Slot = Mutex<Option<Connection>>;
+
+#[derive(Clone, Debug)]
+pub(crate) struct PostgresPool {
+    pub inner: PgPool,
+    /// Owned by a timer task, whose end returns the connection to `inner`.
+    slot: Arc<Mutex<Weak<Slot>>>,
+}
+
+impl PostgresPool {
+    pub fn new(inner: PgPool) -> Self {
+        Self { inner, slot: Arc::default() }
+    }
+
+    /// Returns the number of affected rows.
+    pub async fn execute(&self, query: PostgresQuery) -> sqlx::Result<u64> {
+        let (slot, mut connection) = self.acquire().await?;
+        let done = query.execute(&mut *connection).await?;
+        set_aside(&slot, connection);
+        Ok(done.rows_affected())
+    }
+
+    pub async fn fetch_all(&self, query: PostgresQuery) -> sqlx::Result<Vec<PgRow>> {
+        let (slot, mut connection) = self.acquire().await?;
+        let rows = query.fetch_all(&mut *connection).await?;
+        set_aside(&slot, connection);
+        Ok(rows)
+    }
+
+    async fn acquire(&self) -> sqlx::Result<(Weak<Slot>, Connection)> {
+        let (slot, spare) = self.take_spare();
+        match spare {
+            Some(connection) => Ok((slot, connection)),
+            None => Ok((slot, self.inner.acquire().await?)),
+        }
+    }
+
+    fn take_spare(&self) -> (Weak<Slot>, Option<Connection>) {
+        let mut current = lock(&self.slot);
+        let slot = current.upgrade().unwrap_or_else(create_slot);
+        *current = Arc::downgrade(&slot);
+        let spare = lock(&slot).take();
+        (Arc::downgrade(&slot), spare)
+    }
+}
+
+fn create_slot() -> Arc<Slot> {
+    let slot = Arc::new(Slot::default());
+    let owner = Arc::clone(&slot);
+    tokio::spawn(async move {
+        tokio::time::sleep(SLOT_LIFETIME).await;
+        drop(owner);
+    });
+    slot
+}
+
+fn set_aside(slot: &Weak<Slot>, connection: Connection) {
+    if let Some(slot) = slot.upgrade() {
+        *lock(&slot) = Some(connection);
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
