@@ -16,6 +16,8 @@ use std::collections::HashSet;
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Read, Take};
 use std::path::{Path, PathBuf};
+use std::time::{Duration, UNIX_EPOCH};
+use uuid::Uuid;
 use zstd::stream::read::Decoder;
 
 #[derive(Clone, Debug)]
@@ -200,13 +202,23 @@ fn sweep_folder(
             let path = file.path();
             let name = file.file_name().to_string_lossy().into_owned();
             let body = BodyId(name.split('.').next().unwrap_or_default().to_owned());
-            if body < *first && !known.contains(&(ledger.clone(), body)) {
+            if body < *first
+                && !known.contains(&(ledger.clone(), body))
+                && is_written_before(&file, first) == Some(true)
+            {
                 fs::remove_file(&path).map_err(io_error("remove", &path))?;
                 removed += 1;
             }
         }
     }
     Ok(removed)
+}
+
+/// An import writes blobs under their old IDs, so only the file shows that they are recent.
+fn is_written_before(file: &DirEntry, id: &BodyId) -> Option<bool> {
+    let (seconds, nanos) = Uuid::parse_str(&id.0).ok()?.get_timestamp()?.to_unix();
+    let written = file.metadata().ok()?.modified().ok()?.duration_since(UNIX_EPOCH).ok()?;
+    Some(written.as_millis() <= Duration::new(seconds, nanos).as_millis())
 }
 
 /// A missing directory counts as empty.

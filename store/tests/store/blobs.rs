@@ -140,6 +140,20 @@ async fn a_sweep_leaves_the_bodies_of_its_own_process_alone() {
 }
 
 #[tokio::test]
+async fn a_sweep_spares_a_recently_imported_blob_with_an_old_id() {
+    let fixture = Fixture::new();
+    let (raw, _) = fixture.write_blob(&[b"imported"], false).await;
+    let server = fixture.reopen();
+    for entry in fs::read_dir(fixture.folder.path().join("bodies").join(LEDGER)).unwrap() {
+        let file = fs::File::open(entry.unwrap().path()).unwrap();
+        let written = file.metadata().unwrap().modified().unwrap();
+        file.set_modified(written + Duration::from_secs(3_600)).unwrap();
+    }
+    assert_eq!(server.sweep(&HashSet::new()).await.unwrap(), 0);
+    assert_eq!(server.read(&fixture.ledger, &raw.body).await.unwrap(), b"imported");
+}
+
+#[tokio::test]
 async fn a_sweep_without_a_folder_finds_nothing() {
     assert_eq!(Fixture::new().bodies.sweep(&HashSet::new()).await.unwrap(), 0);
 }
