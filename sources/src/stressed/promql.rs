@@ -3,8 +3,8 @@
 use super::{MAX_SECS, Rewrite};
 use evidence::promql::parse;
 use evidence::query::Ask;
-use promql_parser::parser::Expr;
 use promql_parser::parser::value::ValueType;
+use promql_parser::parser::{Expr, LabelModifier};
 use std::time::Duration;
 
 const MAX_LOOKBACK: Duration = Duration::from_secs(MAX_SECS as u64);
@@ -52,7 +52,12 @@ fn replace_text(mut rewrite: Rewrite, new: String, change: String) -> Rewrite {
 /// Whether no selected series reaches the result on its own.
 fn is_aggregated(expr: &mut Expr) -> bool {
     match expr {
-        Expr::Aggregate(_) => true,
+        Expr::Aggregate(aggregate) => match &aggregate.modifier {
+            Some(LabelModifier::Exclude(dropped)) if dropped.is_empty() => {
+                is_aggregated(&mut aggregate.expr)
+            }
+            _ => true,
+        },
         Expr::Call(call) if matches!(call.func.name, "absent" | "absent_over_time" | "scalar") => {
             true
         }

@@ -6,8 +6,9 @@ use evidence::query::Ask;
 use serde_json::{Map, Value};
 
 const AGGREGATION_KEYS: [&str; 2] = ["aggs", "aggregations"];
-/// The first ignores the time filter, and the second fetches documents.
-const REFUSED_AGGREGATIONS: [&str; 2] = ["global", "top_hits"];
+/// The last fetches documents, and the others read beyond the time filter.
+const REFUSED_AGGREGATIONS: [&str; 4] =
+    ["global", "significant_terms", "significant_text", "top_hits"];
 /// Parts of a search that the time filter does not apply to.
 const UNFILTERED_KEYS: [&str; 3] = ["knn", "retriever", "suggest"];
 /// Parts of a search that only concern its hits.
@@ -64,10 +65,20 @@ fn is_aggregation(ask: &Ask) -> bool {
 /// Checks one entry of a search body or of an aggregation's definition.
 fn is_refused_part(key: &str, value: &Value) -> bool {
     if !AGGREGATION_KEYS.contains(&key) {
-        return UNFILTERED_KEYS.contains(&key) || REFUSED_AGGREGATIONS.contains(&key);
+        return UNFILTERED_KEYS.contains(&key)
+            || REFUSED_AGGREGATIONS.contains(&key)
+            || lists_unmatched_terms(key, value);
     }
     let definitions = value.as_object().into_iter().flat_map(Map::values);
     definitions.filter_map(Value::as_object).flatten().any(|(key, part)| is_refused_part(key, part))
+}
+
+/// Terms without a match are collected from the whole index. The source truncates the minimum, and
+/// accepts it as a string.
+fn lists_unmatched_terms(kind: &str, options: &Value) -> bool {
+    let read_number = |value: &Value| value.as_f64().or_else(|| value.as_str()?.parse().ok());
+    matches!(kind, "terms" | "multi_terms")
+        && options.get("min_doc_count").and_then(read_number).is_some_and(|count| count < 1.0)
 }
 
 /// `None` if the count would cover other documents than the search.

@@ -45,6 +45,9 @@ fn narrow_aggregations_are_accepted() {
         range("histogram_quantile(0.99, sum by (le) (rate(latency_bucket[5m])))"),
         range("max_over_time(sum(rate(errors{path='[7d]'}[5m]))[55m:])"),
         range("absent(up)"),
+        range("sum without (pod) (up)"),
+        dsl(&json!({"size": 0, "aggs": {"a": {"terms": {"min_doc_count": 1}}}})),
+        dsl(&json!({"size": 0, "aggs": {"a": {"date_histogram": {"min_doc_count": 0}}}})),
         dsl(&json!({"size": 0, "aggs": {"global": {"terms": {"field": "top_hits"}}}})),
         esql("from logs | stats count(*) by host | limit 5"),
     ] {
@@ -56,6 +59,7 @@ fn narrow_aggregations_are_accepted() {
 fn other_queries_are_rewritten() {
     for (refused, offered) in [
         (range("up # all"), "max(up)"),
+        (range("sum without () (up)"), "max(sum without () (up))"),
         (range("up{job=~'a.+'} / 2"), r#"max(up{job=~"a.+"} / 2)"#),
         (range("sum(up) or up"), "max(sum(up) or up)"),
         (range("sum(rate(errors[61m]))"), "sum(rate(errors[1h]))"),
@@ -77,6 +81,19 @@ fn other_queries_are_rewritten() {
         ),
     ] {
         assert_eq!(first_offer(&over(600, refused), &[]).unwrap().ask.text(), offered);
+    }
+}
+
+#[test]
+fn aggregations_that_read_beyond_the_window_are_refused() {
+    for definition in [
+        json!({"significant_terms": {"field": "pod"}}),
+        json!({"significant_text": {"field": "message"}}),
+        json!({"terms": {"field": "pod", "min_doc_count": 0}}),
+        json!({"terms": {"field": "pod", "min_doc_count": "0"}}),
+    ] {
+        let query = over(600, dsl(&json!({"size": 0, "aggs": {"a": definition}})));
+        assert_eq!(first_offer(&query, &[]).unwrap().ask.text(), r#"{"size":0}"#);
     }
 }
 
