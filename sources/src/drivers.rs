@@ -56,6 +56,11 @@ pub(crate) trait SourceDriver: Sync {
     /// `None` for an invalid query.
     fn build_request(&self, query: &Query) -> Option<Request>;
 
+    /// The request without the driver's own additions, if the source rejected those.
+    fn build_fallback(&self, _query: &Query, _response: HttpResponse<'_>) -> Option<Request> {
+        None
+    }
+
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading;
 
     /// The cheapest request that needs the same rights as a user's query.

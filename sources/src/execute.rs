@@ -229,9 +229,15 @@ async fn fetch_and_store(
 }
 
 pub(super) async fn fetch_query(target: &Target, query: &Query) -> FetchResult {
-    match (&target.fetcher, target.driver().build_request(query)) {
-        (Some(fetcher), Some(request)) => fetcher.fetch(&request).await,
-        _ => invalid_request(),
+    let driver = target.driver();
+    let (Some(fetcher), Some(request)) = (&target.fetcher, driver.build_request(query)) else {
+        return invalid_request();
+    };
+    let fetched = fetcher.fetch(&request).await;
+    let fallback = driver.build_fallback(query, fetched.as_response());
+    match fallback {
+        Some(request) => fetcher.fetch(&request).await,
+        None => fetched,
     }
 }
 
@@ -301,12 +307,10 @@ pub(super) async fn fetch_for_recording(
             "Record each piece as a separate query.",
         ));
     }
-    let (Some(fetcher), Some(http_request)) =
-        (&target.fetcher, target.driver().build_request(query))
-    else {
+    if target.fetcher.is_none() {
         let what = format!("{} is a recording itself", target.config.name);
         return Err(QueryRejection::new("recording", what, "", "Record from a live source."));
-    };
+    }
     let build = match target.health().build {
         Some(build) => Some(build),
         None => health::probe(target, &inner.clock).await.build,
@@ -318,7 +322,7 @@ pub(super) async fn fetch_for_recording(
     };
     let executed_at = inner.clock.now();
     let started = Instant::now();
-    let fetched = fetcher.fetch(&http_request).await;
+    let fetched = fetch_query(target, query).await;
     let took_us = micros_since(started);
     let reading = match &fetched.failure {
         Some(failure) => transport::reading(&target.config.name, failure),

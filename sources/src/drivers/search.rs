@@ -11,9 +11,25 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
 use evidence::search::{self, Endpoint};
 use evidence::time::{Micros, Window};
+use serde::Deserialize;
+use serde_json::Value;
 
 /// A pattern that matches nothing, because restricted credentials may not search all indices.
 const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
+
+/// Words in the errors that an aggregation causes, in lower case.
+const AGGREGATION_ERRORS: [&str; 4] = ["aggregation", "histogram", "fielddata", "too_many_buckets"];
+
+/// The parts of a response that report failures.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Failures {
+    error: Value,
+    #[serde(rename = "_shards")]
+    shards: Value,
+    #[serde(rename = "_clusters")]
+    clusters: Value,
+}
 
 pub(super) struct SearchDriver;
 
@@ -40,6 +56,14 @@ impl SourceDriver for SearchDriver {
         let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
         search::histogram::add_to_request(&mut body, query);
         Some(Request::PostJson { path, body })
+    }
+
+    /// The histogram fails on every shard whose time field cannot be aggregated as a date.
+    fn build_fallback(&self, query: &Query, response: HttpResponse<'_>) -> Option<Request> {
+        let (path, body) = dsl::build_search(&query.ask, query.window).ok()?;
+        let plain = Request::PostJson { path, body };
+        let had_histogram = self.build_request(query)? != plain;
+        (had_histogram && reports_aggregation_error(response.body)).then_some(plain)
     }
 
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
@@ -102,6 +126,13 @@ impl SourceDriver for SearchDriver {
 
 fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
     search::read(endpoint, response.status, response.media_type, response.body)
+}
+
+fn reports_aggregation_error(body: &[u8]) -> bool {
+    let failures: Failures = serde_json::from_slice(body).unwrap_or_default();
+    let Failures { error, shards, clusters } = failures;
+    let text = format!("{error}{shards}{clusters}").to_lowercase();
+    AGGREGATION_ERRORS.into_iter().any(|word| text.contains(word))
 }
 
 fn check_syntax(query: &Query) -> Result<(), QueryRejection> {
