@@ -19,6 +19,9 @@ export const openMetrics = [
   generate('shop_queue_length{job="shop",pod="old-9"}', () => 3, 30),
   generate('shop_queue_limit{job="config"}', () => 50),
   generate("nightly_import_rows", () => 1, 30),
+  generate('wait_seconds_bucket{le="1.0"}', (minute) => minute),
+  generate('wait_seconds_bucket{le="+Inf"}', (minute) => minute),
+  generate('up{job="shop"}', () => 1),
   "# EOF\n",
 ].join("");
 
@@ -43,6 +46,8 @@ export const metricCases = [
   define("a threshold without data", "shop_queue_length > scalar(zebra_crossings)", "comparison", undefined, { says: "is NaN" }),
   define("a comparison of two metrics", "sum(shop_queue_length) > sum(shop_queue_limit)", "comparison", "sum(shop_queue_length)"),
   define("a comparison of unrelated labels", "shop_queue_length < shop_queue_limit", "label_mismatch"),
+  define("a quantile without buckets", "histogram_quantile(0.9, sum(rate(wait_seconds_bucket[5m])))", "missing_bucket_label", "histogram_quantile(0.9, sum by (le) (rate(wait_seconds_bucket[5m])))"),
+  define("a threshold on a quantile", "histogram_quantile(0.9, sum by (le) (rate(wait_seconds_bucket[5m]))) > 5", "comparison", true),
   define("absent of an existing metric", "absent(shop_queue_length)", "no_fault"),
   define("unless that removes everything", "shop_queue_length unless on (pod) shop_orders_total", "no_fault"),
 ];

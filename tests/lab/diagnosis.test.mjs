@@ -45,6 +45,26 @@ test("a rate over fewer than two samples gets a longer range", async () => {
   await checkCase(rest, "metrics", { request, cause: "range_too_short", fix: "rate(shop_orders_total[5m])" });
 });
 
+test("the distant history of an active source is only sampled", async () => {
+  const request = { ...WINDOW, query: "zebra_crossings" };
+  const { probes } = await checkCase(rest, "metrics", { request, cause: "unknown_metric", says: "spot checks" });
+  const { ask } = (await readState()).evidence[probes.at(-1)].what.run.query;
+  assert.ok(ask.step_secs >= 3_600 && ask.text.includes("zebra_crossings[300s]"), JSON.stringify(ask));
+});
+
+test("a time field that has no histogram does not cost the hits", async (context) => {
+  const url = `${process.env.LAB_SEARCH}/keyword-${index}`;
+  await callSearch(url, "PUT", JSON.stringify({ mappings: { properties: { "@timestamp": { type: "keyword" } } } }));
+  context.after(() => callSearch(url, "DELETE"));
+  await callSearch(`${url}/_doc?refresh=true`, "POST", JSON.stringify({ "@timestamp": at("13:45") }));
+  const query = JSON.stringify({ query: { match_all: {} }, sort: ["_doc"] });
+  for (const names of [`keyword-${index}`, `keyword-${index},${index}-app`]) {
+    const result = await rest.call("/queries", { stream: "logs", query, index: names, ...WINDOW });
+    assert.equal(result.outcome, "value", JSON.stringify(result));
+    assert.doesNotMatch(JSON.stringify(result), /not supported/);
+  }
+});
+
 test("a runtime field is not reported as unknown", async () => {
   const id = await run("logs", JSON.stringify({ runtime_mappings: { zone: { type: "keyword" } }, query: { term: { zone: "b" } } }));
   assert.match((await rest.send(`/evidence/${id}/diagnosis`, {})).body.hint, /runtime_mappings/);

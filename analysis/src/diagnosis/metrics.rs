@@ -1,5 +1,6 @@
 //! Diagnoses PromQL: first its selectors, then the operators above them.
 
+mod buckets;
 mod checks;
 mod history;
 mod operators;
@@ -31,6 +32,9 @@ pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
         && let Some(selector) = node.selector()
     {
         return selector::explain(&metrics, node, selector);
+    }
+    if let Some(verdict) = nodes.iter().find_map(|node| buckets::explain(&metrics, node)) {
+        return Ok(verdict);
     }
     match metrics.find_first_empty(&operators)? {
         Some(node) => operators::explain(&metrics, node),

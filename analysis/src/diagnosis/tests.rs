@@ -78,6 +78,14 @@ fn an_empty_or_limited_source_does_not_prove_a_metric_unknown() {
 }
 
 #[test]
+fn no_probe_selects_every_series() {
+    let [metric, _] = list_asks();
+    let (_, probes) = diagnose(metric, i64::MAX, &Ok(build_empty_reading()));
+    assert_eq!(probes.len(), MAX_PROBES);
+    assert!(probes.iter().all(|probe| !probe.ask.text().contains(r#"=~".+""#)));
+}
+
+#[test]
 fn nothing_is_sent_to_a_source_that_permits_nothing() {
     for ask in list_asks() {
         let (verdict, probes) = diagnose(ask, -1, &Ok(build_empty_reading()));

@@ -1,11 +1,11 @@
 //! Looks for an empty selector's samples at other times.
 //!
 //! The adjacent days come first. A longer period is searched only if they hold no earlier samples,
-//! when it is likely to be empty and therefore cheap.
+//! and on an active source it is only sampled.
 
 use super::checks::{Checks, Counts};
 use super::selector::{
-    EmptySelector, METRIC, METRIC_NOW, SELECTOR, SIMILAR_NAMES, Survey, TARGETS,
+    EmptySelector, METRIC, METRIC_NOW, SELECTOR, SIMILAR_NAMES, Survey, TARGETS, TARGETS_NOW,
 };
 use crate::diagnosis::similar::find_similar;
 use crate::diagnosis::{Cause, Planned, Verdict};
@@ -18,20 +18,27 @@ const FAR_MARGIN_SECS: i64 = 30 * 86_400;
 const IDLE_MARGIN_SECS: i64 = 400 * 86_400;
 const MAX_POINTS: u32 = 700;
 const MIN_STEP_SECS: u32 = 300;
-const ANY_SERIES: &str = "any series";
+
+/// How much of each step a probe reads.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Coverage {
+    Complete,
+    /// Only the last [`MIN_STEP_SECS`].
+    Sampled,
+}
 
 struct History<'a> {
     counts: Counts<'a>,
     window: Window,
-    step_secs: i64,
+    period_secs: i64,
 }
 
 impl History<'_> {
     /// The periods in which a check found samples.
     fn list_periods(&self, check: &str) -> impl Iterator<Item = Window> {
-        let step = self.step_secs;
+        let length = self.period_secs;
         (self.counts.points(check))
-            .map(move |point| Window { start: point.at.plus_secs(-step), end: point.at })
+            .map(move |point| Window { start: point.at.plus_secs(-length), end: point.at })
     }
 
     fn find_nearest(&self, check: &str, span: Window) -> Option<Window> {
@@ -69,13 +76,13 @@ pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned
         (None, Some(period)) => explain_gap(empty, &empty.metric(), period),
         (None, None) => return Ok(explain_missing(empty, survey, far.as_ref())),
     };
-    let precedes_all_data = !shows_other_data(survey)
-        && far.is_some_and(|far| !far.counts.has(ANY_SERIES) && !far.has_metric_until(empty.span));
+    let precedes_all_data =
+        !shows_other_data(survey) && far.is_some_and(|far| !far.has_metric_until(empty.span));
     if !precedes_all_data {
         return Ok(verdict);
     }
-    let note = "The source has no other series for that time either: they have expired, or were \
-        never collected.";
+    let note = "No earlier samples were found, and `up` has none for that time either: the data \
+        has expired, or was not collected yet.";
     Ok(Verdict { cause: Cause::OutsideRetention, ..verdict }.with_note(note))
 }
 
@@ -83,11 +90,17 @@ fn shows_other_data(survey: &Survey<'_>) -> bool {
     survey.counts.has(TARGETS) || survey.counts.has(SIMILAR_NAMES)
 }
 
+/// A source that shows no activity may be a short snapshot, which sampling would miss.
+fn choose_far_coverage(survey: &Survey<'_>) -> Coverage {
+    let is_collecting = survey.counts.has(TARGETS_NOW) || survey.counts.has(METRIC_NOW);
+    if is_collecting || shows_other_data(survey) { Coverage::Sampled } else { Coverage::Complete }
+}
+
 fn search_near<'a>(empty: &EmptySelector<'a>, with_metric: bool) -> Planned<Option<History<'a>>> {
     let Window { start, end } = empty.span;
     let mut probes = NEAR_MARGINS_SECS.into_iter().map(|margin| {
         let window = Window { start: start.plus_secs(-margin), end: end.plus_secs(margin) };
-        build_probe(empty, window, with_metric, Checks::default())
+        build_probe(empty, window, with_metric, Coverage::Complete)
     });
     let permitted = probes.find(|(query, _)| empty.metrics.prober.permits(query));
     permitted.map_or(Ok(None), |probe| run(empty, probe))
@@ -107,25 +120,23 @@ fn search_far<'a>(
         let margin = if shows_other_data(survey) { FAR_MARGIN_SECS } else { IDLE_MARGIN_SECS };
         Window { start: span.start.min(now).plus_secs(-margin), end: span.end.max(now) }
     };
-    let mut checks = Checks::default();
-    if !shows_other_data(survey) {
-        checks.count(ANY_SERIES, &format!(r#"{{__name__=~".+"}} @ {}"#, span.end.secs()));
-    }
-    run(empty, build_probe(empty, window, true, checks))
+    run(empty, build_probe(empty, window, true, choose_far_coverage(survey)))
 }
 
-/// Covers the window without gaps, in periods of which one ends with the selector's span. Also
+/// Reads the window in periods, of which one ends with the selector's span. Also
 /// returns their length.
 fn build_probe(
     empty: &EmptySelector<'_>,
     window: Window,
     with_metric: bool,
-    mut checks: Checks,
+    coverage: Coverage,
 ) -> (Query, i64) {
     let step_secs = default_step(window, MAX_POINTS).max(MIN_STEP_SECS);
-    checks.count(SELECTOR, &format!("last_over_time({}[{step_secs}s])", empty.selector()));
+    let period_secs = if coverage == Coverage::Sampled { MIN_STEP_SECS } else { step_secs };
+    let mut checks = Checks::default();
+    checks.count(SELECTOR, &format!("last_over_time({}[{period_secs}s])", empty.selector()));
     if with_metric {
-        checks.count(METRIC, &format!("last_over_time({}[{step_secs}s])", empty.metric()));
+        checks.count(METRIC, &format!("last_over_time({}[{period_secs}s])", empty.metric()));
     }
     let (anchor, step) = (empty.span.end, i64::from(step_secs));
     let round_up = |secs: i64| (secs + step - 1) / step * step;
@@ -134,16 +145,16 @@ fn build_probe(
         end: anchor.plus_secs(round_up(window.end.secs() - anchor.secs())),
     };
     let ask = Ask::PromqlRange { text: checks.to_promql(), step_secs, piece_secs: None };
-    (Query { ask, window }, step)
+    (Query { ask, window }, i64::from(period_secs))
 }
 
 fn run<'a>(
     empty: &EmptySelector<'a>,
-    (query, step_secs): (Query, i64),
+    (query, period_secs): (Query, i64),
 ) -> Planned<Option<History<'a>>> {
     let window = query.window;
     let response = empty.metrics.prober.try_run(query)?;
-    Ok(response.map(|response| History { counts: Counts::of(response), window, step_secs }))
+    Ok(response.map(|response| History { counts: Counts::of(response), window, period_secs }))
 }
 
 fn contains(span: Window, period: Window) -> bool {
@@ -179,9 +190,10 @@ fn explain_missing(
     searched: Option<&History<'_>>,
 ) -> Verdict {
     let verdict = match searched {
-        Some(far) if !shows_other_data(survey) && !far.counts.has(ANY_SERIES) => {
+        Some(far) if !shows_other_data(survey) => {
             let text = format!(
-                "The source has no series at all at this time, and `{}` has had none since {}.",
+                "No series of `{}` was found since {}. `up` has none here either, so the source \
+                 may have no data for this time.",
                 empty.metric(),
                 far.window.start.day()
             );
@@ -189,7 +201,9 @@ fn explain_missing(
         }
         Some(History { window: Window { start, end }, .. }) => {
             let (metric, start, end) = (empty.metric(), start.day(), end.day());
-            let text = format!("`{metric}` has no series from {start} to {end}.");
+            let text = format!(
+                "`{metric}` has no series near this time, or in spot checks from {start} to {end}."
+            );
             Verdict::new(
                 if empty.name.is_some() { Cause::UnknownMetric } else { Cause::Matcher },
                 text,

@@ -21,6 +21,7 @@ pub(super) const SELECTOR: &str = "selector";
 pub(super) const METRIC: &str = "metric";
 pub(super) const METRIC_NOW: &str = "metric now";
 pub(super) const TARGETS: &str = "scrape targets";
+pub(super) const TARGETS_NOW: &str = "scrape targets now";
 pub(super) const SIMILAR_NAMES: &str = "similar names";
 
 pub(super) struct EmptySelector<'a> {
@@ -104,6 +105,7 @@ impl<'a> EmptySelector<'a> {
         if is_broad {
             let now = self.metrics.prober.case.now.secs();
             checks.count(METRIC_NOW, &format!("{} @ {now}", self.metric()));
+            checks.count(TARGETS_NOW, &format!("up @ {now}"));
             if let Some(name) = self.name {
                 let similar = format!("{{__name__=~\"{}\"}}", build_name_pattern(name));
                 checks.list_values(SIMILAR_NAMES, METRIC_NAME, &similar);
