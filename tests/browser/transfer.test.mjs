@@ -22,6 +22,7 @@ const NOT_COPIED = {
   "copied as evidence": ["blobs", "blob_chunks"],
   "specific to one database": ["_sqlx_migrations", "settings", "pending_purges", "servers", "shared_values"],
 };
+const TRAPS = new URL("../../traps/catalog", import.meta.url);
 const PLAYBOOK = new URL("../../analysis/playbooks/bad-deploy.toml", import.meta.url);
 
 const postgres = await startPostgres();
@@ -122,10 +123,11 @@ test("existing data is never overwritten", async (t) => {
   assert.equal(psql(database, "select count(*) from blobs"), "0");
 });
 
-test("a backup of a running PostgreSQL installation restores to a folder, with playbooks and without redacted text", async (t) => {
+test("a backup of a running PostgreSQL installation restores to a folder, with playbooks and traps, and without redacted text", async (t) => {
   const [data, database] = [await scratchFolder(t), postgres.createDatabase()];
   succeed(["restore", fixturePath("backup.tar.gz"), "--database", database]);
   await cp(PLAYBOOK, join(data, "playbooks", "own playbook.toml"));
+  await cp(TRAPS, join(data, "traps"), { recursive: true });
   const ada = await signIn((await serve(t, ["--database", database], data)).address, "Ada", PASSWORD);
   const slug = await openIncident(ada, "Leak");
   await ada.send("add-paste", { slug, stream: "files", title: "About swordfish", text: "swordfish" });
@@ -146,9 +148,10 @@ test("a backup of a running PostgreSQL installation restores to a folder, with p
   await rm(join(data, "new"), { recursive: true });
   succeed(["restore", archive, "--data", restored]);
   assert.deepEqual(await readFile(playbook), await readFile(PLAYBOOK));
+  assert.deepEqual(await readdir(join(restored, "traps")), await readdir(TRAPS));
   assertReleasedHeads(["--data", restored]);
   await assertReleasedContent(await signIn((await serve(t, [], restored)).address, "Ada", PASSWORD));
-  assert.deepEqual(await readdir(data), ["backup.tar", "new", "playbooks"]);
+  assert.deepEqual(await readdir(data), ["backup.tar", "new", "playbooks", "traps"]);
 });
 
 test("a damaged or unsafe archive is refused and leaves nothing behind", async (t) => {

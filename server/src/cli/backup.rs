@@ -12,7 +12,7 @@ use store::transfer::back_up;
 
 /// Back up a data folder or a PostgreSQL database to one file. Safe while servers are running.
 ///
-/// The file is a tar archive of a database snapshot, all evidence and the custom playbooks, for
+/// The file is a tar archive of a database snapshot, all evidence, custom playbooks and traps, for
 /// `inquest restore`. It contains incident data and password hashes, so protect it like the
 /// database. Later redactions do not affect it.
 #[derive(Args)]
@@ -44,8 +44,8 @@ pub(super) async fn run(Arguments { file, storage: options }: Arguments) -> Resu
     storage.close().await;
     let contents = written.map_err(|error| explain(&options, &context, &error))?;
     println!("{}: the database and {} bodies", file.display(), contents.bodies);
-    if contents.playbooks > 0 {
-        println!("custom playbooks: {}", contents.playbooks);
+    if contents.definitions > 0 {
+        println!("playbooks and traps: {}", contents.definitions);
     }
     Ok(EXIT_SUCCESS)
 }

@@ -9,7 +9,7 @@ use store::transfer::migrate;
 /// Copy a data folder to an empty PostgreSQL database, and verify the copy.
 ///
 /// Stop the folder's server first. Incidents keep their hashes, and passwords, sessions, links and
-/// tokens stay valid. The folder keeps its data and its custom playbooks. After an interruption,
+/// tokens stay valid. The folder keeps its data and its playbooks and traps. After an interruption,
 /// run the same command again.
 #[derive(Args)]
 #[command(mut_arg("data", |data| make_optional(data).required(true).help("Data folder to copy")))]

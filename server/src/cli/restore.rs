@@ -35,8 +35,8 @@ pub(super) async fn run(Arguments { file, storage }: Arguments) -> Result<u8, Cl
         restore_to_folder(&file, folder, &progress).await
     };
     let restored = restored.map_err(|error| explain(&storage, &context, &error))?;
-    if restored.playbooks > 0 {
-        eprintln!("The custom playbooks are in {}.", folder.join("playbooks").display());
+    if restored.definitions > 0 {
+        eprintln!("The playbooks and traps are in {}.", folder.display());
     }
     print_result(&restored.ledgers, &format!("Restored to {target} and verified."))
 }

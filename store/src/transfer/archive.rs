@@ -1,6 +1,6 @@
 //! The backup format: a tar archive of a data folder, followed by the checksums of its files.
 //!
-//! Backups of release 0.1.0 have no playbooks and no checksums.
+//! Backups of release 0.1.0 have no definitions and no checksums.
 
 use super::TransferError;
 use flate2::bufread::MultiGzDecoder;
@@ -14,7 +14,8 @@ use tar::{Archive, Builder, Entry, Header};
 
 pub(super) const DATABASE: &str = "inquest.db";
 pub(super) const BODIES: &str = "bodies";
-pub(super) const PLAYBOOKS: &str = "playbooks";
+const PLAYBOOKS: &str = "playbooks";
+const TRAPS: &str = "traps";
 /// In the format of `sha256sum`.
 const CHECKSUMS: &str = "SHA256SUMS";
 
@@ -27,10 +28,11 @@ const MAX_PADDING_BYTES: u64 = 1024 * 1024;
 #[non_exhaustive]
 pub struct ArchiveContents {
     pub bodies: usize,
-    pub playbooks: usize,
+    /// Custom playbooks and trap files.
+    pub definitions: usize,
 }
 
-/// Writes a database file, a folder of blobs and the playbooks of the data folder `folder`.
+/// Writes a database file, a folder of blobs and the definitions of the data folder `folder`.
 pub(super) fn pack(
     file: &File,
     database: &Path,
@@ -43,9 +45,9 @@ pub(super) fn pack(
     for ledger in list_folder(bodies)?.iter().filter(|ledger| ledger.is_dir()) {
         contents.bodies += packer.add_blobs(ledger)?;
     }
-    for playbook in list_playbooks(folder)? {
-        packer.add(&playbook, Path::new(PLAYBOOKS))?;
-        contents.playbooks += 1;
+    for (kind, path) in list_definitions(folder)? {
+        packer.add(&path, Path::new(kind))?;
+        contents.definitions += 1;
     }
     let Packer { mut tar, checksums } = packer;
     tar.append_data(&mut build_header(checksums.len() as u64), CHECKSUMS, checksums.as_bytes())?;
@@ -144,7 +146,10 @@ fn unpack_entry(
 
 fn is_expected(name: &Path) -> bool {
     let parts: Vec<_> = name.iter().map(|part| part.to_str().unwrap_or_default()).collect();
-    matches!(parts.as_slice(), [DATABASE | CHECKSUMS | "lock"] | [BODIES, _, _] | [PLAYBOOKS, _])
+    matches!(
+        parts.as_slice(),
+        [DATABASE | CHECKSUMS | "lock"] | [BODIES, _, _] | [PLAYBOOKS | TRAPS, _]
+    )
 }
 
 /// An archive ends with two empty blocks. The tar reader consumes one, and also accepts none.
@@ -197,11 +202,15 @@ impl<R: Read> Read for HashingReader<R> {
     }
 }
 
-/// The custom playbooks of a data folder.
-pub(super) fn list_playbooks(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
-    let mut paths = list_folder(&folder.join(PLAYBOOKS))?;
-    paths.retain(|path| has_extension(path, &["toml"]));
-    Ok(paths)
+/// The custom playbooks and trap files of a data folder, each with the name of its subfolder.
+pub(super) fn list_definitions(folder: &Path) -> io::Result<Vec<(&'static str, PathBuf)>> {
+    let mut definitions = Vec::new();
+    for kind in [PLAYBOOKS, TRAPS] {
+        let paths = list_folder(&folder.join(kind))?.into_iter();
+        definitions
+            .extend(paths.filter(|path| has_extension(path, &["toml"])).map(|path| (kind, path)));
+    }
+    Ok(definitions)
 }
 
 /// A missing folder counts as empty.

@@ -14,7 +14,7 @@ use tempfile::NamedTempFile;
 /// A concurrent redaction restarts the backup, up to this many attempts in total.
 const ATTEMPTS: usize = 10;
 
-/// Writes a new archive, with the custom playbooks of `folder`. Only a complete archive gets the
+/// Writes a new archive, with the playbooks and traps of `folder`. Only a complete archive gets the
 /// name `file`.
 pub async fn back_up(
     storage: &Storage,

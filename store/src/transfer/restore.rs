@@ -1,6 +1,6 @@
 //! Restores a backup. It is unpacked and verified in a scratch folder before the target gets data.
 
-use super::archive::{BODIES, DATABASE, PLAYBOOKS, list_folder, list_playbooks, unpack};
+use super::archive::{BODIES, DATABASE, list_definitions, list_folder, unpack};
 use super::{Progress, TransferError, VerifiedLedger, create_scratch_folder, migrate, verify_all};
 use crate::{DataFolder, Location, Storage};
 use sqlx::sqlite::SqliteConnectOptions;
@@ -16,8 +16,8 @@ const DATA_FILES: [&str; 3] = [BODIES, "inquest.db-wal", DATABASE];
 #[non_exhaustive]
 pub struct Restored {
     pub ledgers: Vec<VerifiedLedger>,
-    /// The number of custom playbooks in the backup.
-    pub playbooks: usize,
+    /// The number of playbooks and trap files in the backup.
+    pub definitions: usize,
 }
 
 /// Restores a backup to a folder without Inquest data, which is created if necessary.
@@ -30,7 +30,7 @@ pub async fn restore_to_folder(
     // On the target's file system, so that the files can be renamed into place.
     let parent = folder.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
     let scratch = stage(file, parent).await?;
-    let playbooks = Playbooks::plan(scratch.path(), folder)?;
+    let definitions = Definitions::plan(scratch.path(), folder)?;
     let storage = Storage::open_existing(&Location::folder(scratch.path())).await?;
     let verified = verify_all(&storage, "Verifying the backup", progress).await;
     storage.close().await;
@@ -39,15 +39,15 @@ pub async fn restore_to_folder(
     sync_tree(scratch.path())?;
     let _lock = DataFolder::create(folder)?.lock()?;
     check_vacant(folder)?;
-    playbooks.install(folder)?;
+    definitions.install(folder)?;
     for name in DATA_FILES.iter().filter(|name| scratch.path().join(name).exists()) {
         fs::rename(scratch.path().join(name), folder.join(name))?;
     }
     File::open(folder)?.sync_all()?;
-    Ok(Restored { ledgers, playbooks: playbooks.total })
+    Ok(Restored { ledgers, definitions: definitions.total })
 }
 
-/// Restores a backup to an empty Postgres database, and its custom playbooks to `folder`.
+/// Restores a backup to an empty Postgres database, and its playbooks and trap files to `folder`.
 pub async fn restore_to_postgres(
     file: &Path,
     target: &Location,
@@ -55,10 +55,10 @@ pub async fn restore_to_postgres(
     progress: Progress<'_>,
 ) -> Result<Restored, TransferError> {
     let scratch = stage(file, &std::env::temp_dir()).await?;
-    let playbooks = Playbooks::plan(scratch.path(), folder)?;
+    let definitions = Definitions::plan(scratch.path(), folder)?;
     let ledgers = migrate(scratch.path(), target, progress).await?;
-    playbooks.install(folder)?;
-    Ok(Restored { ledgers, playbooks: playbooks.total })
+    definitions.install(folder)?;
+    Ok(Restored { ledgers, definitions: definitions.total })
 }
 
 fn check_vacant(folder: &Path) -> Result<(), TransferError> {
@@ -95,19 +95,19 @@ fn sync_tree(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_all()
 }
 
-struct Playbooks {
+struct Definitions {
     total: usize,
     /// The path and content of each file that the target lacks.
     missing: Vec<(PathBuf, Vec<u8>)>,
 }
 
-impl Playbooks {
-    /// Fails if `folder` has a different playbook under one of the names.
+impl Definitions {
+    /// Fails if `folder` has a different file under one of the names.
     fn plan(scratch: &Path, folder: &Path) -> Result<Self, TransferError> {
-        let sources = list_playbooks(scratch)?;
+        let sources = list_definitions(scratch)?;
         let mut missing = Vec::new();
-        for source in &sources {
-            let target = folder.join(PLAYBOOKS).join(source.file_name().unwrap_or_default());
+        for (kind, source) in &sources {
+            let target = folder.join(kind).join(source.file_name().unwrap_or_default());
             let content = fs::read(source)?;
             if !target.exists() {
                 missing.push((target, content));
@@ -119,10 +119,10 @@ impl Playbooks {
     }
 
     fn install(&self, folder: &Path) -> io::Result<()> {
-        let parent = folder.join(PLAYBOOKS);
         for (path, content) in &self.missing {
-            fs::create_dir_all(&parent)?;
-            let mut file = NamedTempFile::new_in(&parent)?;
+            let parent = path.parent().unwrap_or(folder);
+            fs::create_dir_all(parent)?;
+            let mut file = NamedTempFile::new_in(parent)?;
             file.write_all(content)?;
             file.as_file().sync_all()?;
             file.persist_noclobber(path)?;
