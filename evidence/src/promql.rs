@@ -1,5 +1,6 @@
 //! Checks and inspects PromQL, and builds the HTTP request for it.
 
+mod literals;
 mod numbers;
 mod parse;
 

@@ -4,10 +4,11 @@
 //! parser is given numbered placeholders, and the patterns are restored in the tree as text.
 
 use super::SyntaxError;
+use super::literals::{check_durations, unquote};
 use crate::query::MAX_QUERY_CHARS;
 use promql_parser::label::MatchOp;
 use promql_parser::parser::{self, Expr, MatrixSelector};
-use promql_parser::util::{escape_string, unquote_string};
+use promql_parser::util::escape_string;
 use regex_syntax::ast::ErrorKind;
 use std::str::CharIndices;
 
@@ -22,7 +23,9 @@ pub fn parse(text: &str) -> Result<Expr, SyntaxError> {
     if let Some(error) = scan.invalid_string {
         return Err(error);
     }
-    let mut expr = parser::parse(&scan.parser_input).map_err(|message| SyntaxError {
+    let parsed =
+        check_durations(&scan.parser_input).and_then(|()| parser::parse(&scan.parser_input));
+    let mut expr = parsed.map_err(|message| SyntaxError {
         position: find_position(&message).filter(|_| scan.parser_input == text),
         message,
     })?;
@@ -144,8 +147,8 @@ impl Scan {
 
     /// Returns the placeholder. It matches the empty string if the pattern does, because the parser checks selectors for that.
     fn add_pattern(&mut self, literal: &str) -> Result<String, String> {
-        let pattern = unquote_string(literal)
-            .map_err(|_| "the string has an invalid escape sequence or a line break")?;
+        let pattern =
+            unquote(literal).ok_or("the string has an invalid escape sequence or a line break")?;
         let number = self.patterns.len();
         let matches_empty = match regex_syntax::ParserBuilder::new()
             .unicode(false)

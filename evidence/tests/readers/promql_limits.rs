@@ -1,6 +1,8 @@
-//! No PromQL text can exhaust the stack or the memory.
+//! No PromQL text can cause a panic, or exhaust the stack or the memory.
 
 use evidence::promql;
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
 
 fn build_selector(regex_count: usize) -> String {
     format!("up{{{}}}", r#"a=~"\\w{1000}","#.repeat(regex_count))
@@ -65,4 +67,53 @@ fn patterns_are_available_in_every_part_of_a_query() {
     let text = "topk(scalar(x{a=~'1|b'}), -rate(x{a=~ # comment\n `c|`}[5m])) + max_over_time((x{a='0',a=~\"d\"})[5m:])";
     assert_eq!(promql::listed(text, "a"), ["1", "b", "c", "d"]);
     assert_eq!(promql::exactly(text, "a"), ["0"]);
+}
+
+#[test]
+fn invalid_escapes_and_durations_are_errors() {
+    for (text, cause) in [
+        (r#"x{a=~"\é"}"#, "escape sequence"),
+        (r"x{a!~'\\\😀'}", "escape sequence"),
+        (r#"x{a="\é"}"#, "escape sequence"),
+        ("x[1e30]", "1e30 is out of range"),
+        ("x[293y]", "293y is out of range"),
+        ("x[5m:1e+999]", "1e+999 is out of range"),
+        ("x offset NaN", "NaN is out of range"),
+        ("x OFFSET - inf", "inf is out of range"),
+    ] {
+        let error = promql::check(text).expect_err(text);
+        assert!(error.message.contains(cause), "{text}: {error}");
+    }
+    for text in [r#"x{a=~"\\é"}"#, "x[292y]", "x offset -60 + 1e30", "log_offset - Inf", "a:inf"] {
+        assert_eq!(promql::check(text), Ok(()), "{text}");
+    }
+}
+
+/// Spaces separate the tokens.
+const QUERIES: &[&str] = &[
+    r#"sum by ( a ) ( rate ( x { a =~ " b " , c != ' d ' } [ 5m ] offset - 1h ) )"#,
+    "max_over_time ( ( x @ 100 ) [ 1h : 30 ] offset 60 ) > bool 0",
+    "topk ( 3 , x ) / on ( a ) group_left ( b ) y or vector ( 1 )",
+    r#"label_replace ( { " x " , a !~ ` b ` } , "a" , "$1" , "b" , "(.*)" )"#,
+];
+const TOKENS: &str = r#" \é \x \u12é \7 \ é 😀 " ' ` # ~ : , - @ ( ) [ ] { } () or offset fill(0)
+    start() 0 0x 0xfffffffffffffff 09 . 1e 1e30 1_0 NaN Inf 0s 4294967295y 1.5h 5mé"#;
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(5_000))]
+
+    #[test]
+    fn a_damaged_query_is_parsed_or_explained(
+        query in select(QUERIES),
+        edits in prop::collection::vec((any::<Index>(), select(Vec::from_iter(TOKENS.split(' ')))), 1..4),
+    ) {
+        let mut tokens: Vec<&str> = query.split(' ').collect();
+        for (at, token) in edits {
+            *at.get_mut(&mut tokens) = token;
+        }
+        for text in [tokens.join(" "), tokens.concat()] {
+            let shown = promql::parse(&text).map_or_else(|error| error.message, |expr| expr.to_string());
+            prop_assert!(!shown.is_empty());
+        }
+    }
 }
