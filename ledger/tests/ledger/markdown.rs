@@ -6,7 +6,6 @@ use ledger::text::{
     to_markdown,
 };
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 
 struct Unchanged;
@@ -106,7 +105,7 @@ fn finds_mentions() {
 const SYNTAX: &str = r"(<x>|<http|\]\(x:y\)|\]\(http://a\)|!\[|```|\n\n|\n- |\n-\|-\n|&lt;|1\. |[a *_`~|>#\[\]\\\n\r]){0,24}";
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(2_000) })]
+    #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
     fn output_has_no_raw_html_remote_images_or_other_schemes(source in SYNTAX) {

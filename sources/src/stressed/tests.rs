@@ -3,7 +3,6 @@ use crate::config::Config;
 use evidence::time::Micros;
 use proptest::prelude::*;
 use proptest::sample::select;
-use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -162,7 +161,7 @@ fn any_ask() -> impl Strategy<Value = Ask> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(500) })]
+    #![proptest_config(ProptestConfig::with_cases(500))]
 
     #[test]
     fn every_refusal_offers_queries_that_pass(

@@ -4,7 +4,6 @@ use crate::{list_raised, locate, parse, read};
 use evidence::reading::{Data, Outcome};
 use proptest::prelude::*;
 use proptest::sample::select;
-use proptest::test_runner::RngSeed;
 use traps::{Language, QueryResult, Tree, built_in, load_folder, parse_catalog};
 
 const MINIMAL: &str = r#"
@@ -86,7 +85,7 @@ fn oversized_queries_are_skipped() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(2_000) })]
+    #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
     fn a_damaged_example_is_corrected_only_if_it_raises_the_trap(
