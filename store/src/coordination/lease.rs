@@ -3,7 +3,7 @@
 use super::{Coordination, Retention, ServerId, unavailable};
 use crate::StoreError;
 use serde::{Deserialize, Serialize};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::runtime::Handle;
 
@@ -14,7 +14,11 @@ const SHARED_LIFETIME: Duration = Duration::from_secs(30 * 24 * 3_600);
 static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
 
 #[must_use = "dropping a lease releases it"]
-pub struct Lease(Claim);
+pub struct Lease {
+    claim: Claim,
+    /// Whether the last renewal failed or was cancelled. Its write may still commit.
+    is_in_doubt: AtomicBool,
+}
 
 #[derive(Clone)]
 struct Claim {
@@ -70,7 +74,8 @@ impl Coordination {
         let number = NEXT_NUMBER.fetch_add(1, Ordering::Relaxed);
         let holder = Holder { server: self.server(), number };
         // The lease exists before the write, because a write that fails may still be stored.
-        let lease = Lease(Claim { coordination: self.clone(), key: to_key(name), holder, mode });
+        let claim = Claim { coordination: self.clone(), key: to_key(name), holder, mode };
+        let lease = Lease { claim, is_in_doubt: AtomicBool::new(false) };
         // In a task, so that the release cannot overtake the write if the caller is cancelled.
         let task = tokio::spawn(async move {
             let renewed = lease.renew().await;
@@ -83,15 +88,10 @@ impl Coordination {
 impl Lease {
     /// Returns `false` if another server took the lease while this one was considered dead.
     pub async fn renew(&self) -> Result<bool, StoreError> {
-        let Claim { holder, mode, .. } = self.0;
-        let add = move |holders: &mut Vec<Holder>, servers: &[ServerId]| {
-            holders.retain(|other| servers.contains(&other.server));
-            if holders.is_empty() || mode == Mode::Shared && !holders.contains(&holder) {
-                holders.push(holder);
-            }
-            holders.contains(&holder)
-        };
-        self.0.coordination.update(&self.0.key, self.0.retention(), add).await
+        self.is_in_doubt.store(true, Ordering::Relaxed);
+        let is_granted = self.claim.request().await?;
+        self.is_in_doubt.store(false, Ordering::Relaxed);
+        Ok(is_granted)
     }
 }
 
@@ -99,7 +99,7 @@ impl Drop for Lease {
     fn drop(&mut self) {
         // Without a runtime the process is ending, which releases all its leases.
         if let Ok(runtime) = Handle::try_current() {
-            runtime.spawn(self.0.clone().release());
+            runtime.spawn(self.claim.clone().release(*self.is_in_doubt.get_mut()));
         }
     }
 }
@@ -112,8 +112,24 @@ impl Claim {
         }
     }
 
+    async fn request(&self) -> Result<bool, StoreError> {
+        let Claim { holder, mode, .. } = *self;
+        let add = move |holders: &mut Vec<Holder>, servers: &[ServerId]| {
+            holders.retain(|other| servers.contains(&other.server));
+            if holders.is_empty() || mode == Mode::Shared && !holders.contains(&holder) {
+                holders.push(holder);
+            }
+            holders.contains(&holder)
+        };
+        self.coordination.update(&self.key, self.retention(), add).await
+    }
+
     /// Retries until the database is back.
-    async fn release(self) {
+    async fn release(self, is_in_doubt: bool) {
+        // A read cannot see a stalled commit, but repeating the write waits for it.
+        while is_in_doubt && self.request().await.is_err() {
+            tokio::time::sleep(RETRY_INTERVAL).await;
+        }
         let holder = self.holder;
         let remove = move |holders: &mut Vec<Holder>, _: &[ServerId]| {
             holders.retain(|other| *other != holder);

@@ -2,6 +2,7 @@
 
 use super::postgres::Postgres;
 use futures::future::join_all;
+use sqlx::{Connection, Executor, PgConnection};
 use std::time::Duration;
 use store::coordination::{Coordination, Retention, Signal};
 use store::{Location, Storage};
@@ -28,6 +29,31 @@ async fn two_servers_coordinate_through_postgres() {
     let _successor = second.lock("leader").await.unwrap();
     assert!(lease.renew().await.is_err());
     assert!(first.check_membership().await.is_err());
+}
+
+#[tokio::test]
+async fn a_lease_that_commits_after_its_timeout_is_released() {
+    let postgres = Postgres::start();
+    let url = postgres.create_database("stalled").await;
+    let storage = Storage::open(&Location::postgres(&url).unwrap()).await.unwrap();
+    let server = Coordination::join(&storage).await.unwrap();
+    let mut blocker = PgConnection::connect(&url).await.unwrap();
+    let stall_commits = "
+        create function stall() returns trigger language plpgsql
+            as 'begin perform pg_advisory_xact_lock_shared(1); return null; end';
+        create constraint trigger stall after insert on shared_values initially deferred
+            for each row execute function stall();
+        select pg_advisory_lock(1)";
+    blocker.execute(stall_commits).await.unwrap();
+    assert!(server.try_lock("watch").await.is_err());
+
+    let retaken = async {
+        let release_is_waiting = "select from pg_locks where not granted having count(*) > 1";
+        while blocker.fetch_optional(release_is_waiting).await.unwrap().is_none() {}
+        blocker.close().await.unwrap();
+        server.lock("watch").await.unwrap()
+    };
+    assert!(tokio::time::timeout(Duration::from_secs(60), retaken).await.is_ok());
 }
 
 async fn increment(server: &Coordination, key: &str, retention: Retention) -> u32 {
