@@ -4,12 +4,10 @@ use crate::{Engine, Parts, failed};
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use std::time::Duration;
-use store::coordination::{Coordination, Retention, ServerId, Signal};
+use store::coordination::{Coordination, Signal};
 
 /// Covers lost signals, and writers that send none.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-const SWEEP_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
-const SWEEP_CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 
 impl Engine {
     /// Creates the engine of a server that shares its store with others.
@@ -48,23 +46,6 @@ impl Engine {
             }
         };
         tokio::join!(notified, polled);
-    }
-
-    /// Removes the blobs left by a crash before their event was recorded, forever. One server does
-    /// so each day.
-    pub async fn keep_sweeping(self) {
-        let claim = |is_done: &mut bool, _: &[ServerId]| !std::mem::replace(is_done, true);
-        let retention = Retention::Expiring(SWEEP_INTERVAL);
-        loop {
-            if self.coordination().update("sweep", retention, claim).await.unwrap_or(false) {
-                match self.sweep_bodies().await {
-                    Ok(0) => {}
-                    Ok(count) => tracing::info!(count, "removed orphaned blobs"),
-                    Err(error) => tracing::warn!(%error, "could not remove orphaned blobs"),
-                }
-            }
-            tokio::time::sleep(SWEEP_CHECK_INTERVAL).await;
-        }
     }
 
     /// Updates the incidents that have subscribers or pending queries.

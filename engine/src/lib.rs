@@ -57,6 +57,7 @@ mod sign_in;
 mod source_access;
 mod startup;
 mod subscription;
+mod sweep;
 pub mod system_ledger;
 mod tokens;
 mod traps;

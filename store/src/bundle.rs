@@ -3,18 +3,19 @@
 //! The content must hash to the declared head, which makes changes detectable. Account and guest
 //! names are not included.
 
+mod importing;
 mod streaming;
 
+pub use importing::{import, is_being_imported};
 pub use streaming::stream_bundle;
 
 #[doc(hidden)]
 pub use crate::compat::bundle::*;
 
-use crate::blobs::{BlobError, BlobIdentity, BlobStore, redacted_blobs, referenced_blob};
-use crate::{Appended, Created, LedgerKind, Ledgers, StoreError};
+use crate::blobs::{BlobError, BlobStore, redacted_blobs, referenced_blob};
+use crate::{Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use evidence::time::Micros;
 use ledger::apply::Content;
 use ledger::event::{BodyRef, Event};
 use ledger::id::{BodyId, LedgerId, Slug};
@@ -193,72 +194,6 @@ fn check_blob(body: &BundledBody, raw: &BodyRef) -> Option<String> {
     let digest = hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize());
     let is_intact = digest == raw.digest && u64::try_from(bytes.len()) == Ok(raw.size_bytes);
     (!is_intact).then(|| format!("body {} does not match the digest in its event", body.body))
-}
-
-/// Imports the blobs, then the events. Does nothing if the ledger exists with the same head.
-pub async fn import(
-    store: &dyn Ledgers,
-    bodies: &dyn BlobStore,
-    bundle: &Bundle,
-    slug: &Slug,
-    now: Micros,
-) -> Result<u64, BundleError> {
-    if let Some(problem) = find_problems(bundle).into_iter().next() {
-        return Err(BundleError::NotWhole(problem));
-    }
-    match store.find_ledger(slug).await? {
-        Some(existing) if existing == bundle.ledger => {
-            let head = store.head(&existing).await?;
-            if head.seq == bundle.head.seq && hex::encode(head.hash) == bundle.head.hash {
-                return Ok(0);
-            }
-            if head.seq > 0 {
-                return Err(BundleError::AlreadyHere(head.seq));
-            }
-        }
-        Some(_) => return Err(BundleError::SlugTaken(slug.clone())),
-        None => {}
-    }
-    for body in &bundle.bodies {
-        let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
-            return Err(BundleError::NotWhole(format!("body {} cannot be read", body.body)));
-        };
-        let known = BlobIdentity { body: body.body.clone(), salt };
-        let mut writer = bodies.begin_known(&bundle.ledger, known, &body.media_type).await?;
-        writer.write(&bytes).await?;
-        writer.finish(body.cut).await?;
-    }
-    // An incident that was made private later would be public until that event is appended.
-    let is_staged = bundle.records.iter().any(|record| record.kind == "incident.visibility_set");
-    let first_slug =
-        if is_staged { &Slug(format!("{STAGING_PREFIX}{}", bundle.ledger)) } else { slug };
-    if store.create_ledger(&bundle.ledger, LedgerKind::Incident, first_slug, now).await?
-        == Created::SlugTaken
-        && store.find_ledger(first_slug).await?.as_ref() != Some(&bundle.ledger)
-    {
-        return Err(BundleError::SlugTaken(slug.clone()));
-    }
-    // Append each command's events atomically, as in the original.
-    for batch in bundle.records.chunk_by(|one, next| one.command == next.command) {
-        let Some(first) = batch.first() else { continue };
-        if let Appended::Conflict { last_seq } =
-            store.append(&bundle.ledger, first.seq - 1, &first.command, batch).await?
-        {
-            return Err(BundleError::AlreadyHere(last_seq));
-        }
-    }
-    if is_staged && !store.rename_ledger(&bundle.ledger, slug).await? {
-        return Err(BundleError::SlugTaken(slug.clone()));
-    }
-    Ok(bundle.head.seq)
-}
-
-/// Cannot collide with incident slugs, which start with a letter or digit.
-const STAGING_PREFIX: &str = "_import-";
-
-/// Whether `slug` belongs to an unfinished import, which nobody may see yet.
-pub fn is_being_imported(slug: &Slug) -> bool {
-    slug.0.starts_with(STAGING_PREFIX)
 }
 
 fn parse_salt(text: &str) -> Option<[u8; 32]> {

@@ -112,6 +112,10 @@ impl<T: Dialect> Ledgers for T {
         Ok(updated == 1)
     }
 
+    fn can_rename(&self) -> bool {
+        true
+    }
+
     async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError> {
         let found = sql("look up a slug", "select ledger_id from ledgers where slug = $1")
             .bind(&slug.0)

@@ -121,6 +121,11 @@ pub trait Ledgers: Send + Sync {
         Ok(false)
     }
 
+    /// Whether [`rename_ledger`](Self::rename_ledger) is supported.
+    fn can_rename(&self) -> bool {
+        false
+    }
+
     /// Fails if the store is unreachable or known to be unable to accept a write.
     async fn check_ready(&self) -> Result<(), StoreError> {
         self.data_version().await.map(drop)

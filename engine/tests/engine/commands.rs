@@ -24,6 +24,7 @@ use std::process::Command as Program;
 use std::sync::Arc;
 use std::time::Duration;
 use store::blobs::FileBlobStore;
+use store::bundle::{bundle, import};
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
@@ -440,4 +441,36 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
             .await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
     assert!(view().await.is_err());
+}
+
+#[tokio::test]
+async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated() {
+    let origin = Fixture::new().await;
+    origin.paste("paste-leaders", LEADERS).await;
+    let Fixture { engine, ada, ledger, slug, .. } = &origin;
+    let export = async |from: &Engine| {
+        bundle(&*from.store, &*from.bodies, ledger, slug, false).await.unwrap()
+    };
+    let exported = export(engine).await;
+    let import_into =
+        async |to: &Engine| import(&*to.store, &*to.bodies, &exported, slug, to.clock.now()).await;
+
+    let folder = tempfile::tempdir().unwrap();
+    let data = DataFolder::create(folder.path()).unwrap();
+    let importer = start_engine(&data).await;
+    let mut database =
+        SqliteConnectOptions::new().filename(data.database()).connect().await.unwrap();
+    let trigger = "create trigger fail before insert on events when new.command_id = 'paste-leaders' \
+                   begin select raise(abort, 'disk full'); end";
+    database.execute(trigger).await.unwrap();
+    assert!(import_into(&importer).await.is_err());
+
+    let server = start_engine(&data).await;
+    assert!(!server.can_read(ada, ledger).await.unwrap());
+    assert_eq!(server.sweep_bodies().await.unwrap(), 0);
+
+    database.execute("drop trigger fail").await.unwrap();
+    assert_eq!(import_into(&importer).await.unwrap(), exported.head.seq);
+    assert!(server.can_read(ada, ledger).await.unwrap());
+    assert_eq!(export(&server).await, exported);
 }

@@ -61,7 +61,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
                 "Keep the existing incident, or import into another installation."
             }
             BundleError::Store(_) | BundleError::Body(_) => {
-                "Check the data folder or database and the space left on its disk."
+                "Check the data folder or database and the space left on its disk, then import again."
             }
         };
         CliError::new(&context, &error, hint)

@@ -1,0 +1,102 @@
+//! Imports a bundle under a hidden slug, and reveals the incident once it is complete.
+//!
+//! Part of a ledger would mislead: it could lack a retraction, or the event that makes it private.
+
+use super::{Bundle, BundleError, find_problems, parse_salt, read_all};
+use crate::blobs::{BlobIdentity, BlobStore};
+use crate::{Appended, Created, LedgerKind, Ledgers, StoreError};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use evidence::time::Micros;
+use ledger::id::Slug;
+
+/// Cannot collide with incident slugs, which start with a letter or digit.
+const STAGING_PREFIX: &str = "_import-";
+
+/// Whether `slug` belongs to an unfinished import, which nobody may see yet.
+pub fn is_being_imported(slug: &Slug) -> bool {
+    slug.0.starts_with(STAGING_PREFIX)
+}
+
+/// Returns the number of events, or 0 if the incident exists with the same head. Completes an
+/// interrupted import of the same bundle.
+pub async fn import(
+    store: &dyn Ledgers,
+    bodies: &dyn BlobStore,
+    bundle: &Bundle,
+    slug: &Slug,
+    now: Micros,
+) -> Result<u64, BundleError> {
+    if let Some(problem) = find_problems(bundle).into_iter().next() {
+        return Err(BundleError::NotWhole(problem));
+    }
+    if let Some(existing) = store.find_ledger(slug).await? {
+        if existing != bundle.ledger {
+            return Err(BundleError::SlugTaken(slug.clone()));
+        }
+        if hex::encode(store.head(&existing).await?.hash) == bundle.head.hash {
+            return Ok(0);
+        }
+    }
+    // The ledger comes first, because it tells servers not to sweep the unreferenced blobs.
+    let current_slug = prepare_ledger(store, bundle, slug, now).await?;
+    write_blobs(bodies, bundle).await?;
+    append_events(store, bundle).await?;
+    if current_slug != *slug && !store.rename_ledger(&bundle.ledger, slug).await? {
+        return Err(BundleError::SlugTaken(slug.clone()));
+    }
+    Ok(bundle.head.seq)
+}
+
+/// Creates the ledger, or checks that the bundle can complete it. Returns its current slug.
+async fn prepare_ledger(
+    store: &dyn Ledgers,
+    bundle: &Bundle,
+    slug: &Slug,
+    now: Micros,
+) -> Result<Slug, BundleError> {
+    let Some(current) = store.find_slug(&bundle.ledger).await? else {
+        let hidden = Slug(format!("{STAGING_PREFIX}{}", bundle.ledger));
+        let first = if store.can_rename() { hidden } else { slug.clone() };
+        return match store.create_ledger(&bundle.ledger, LedgerKind::Incident, &first, now).await? {
+            Created::Yes => Ok(first),
+            Created::SlugTaken => Err(BundleError::SlugTaken(slug.clone())),
+        };
+    };
+    let stored = read_all(store, &bundle.ledger).await?;
+    if let Some(last) = stored.last().filter(|_| !is_being_imported(&current)) {
+        return Err(BundleError::AlreadyHere(last.seq));
+    }
+    // Equal hashes are not enough: the stored events could hold text that this bundle redacts.
+    if !bundle.records.starts_with(&stored) {
+        let why = "it began with a different export of this incident; import that file again";
+        return Err(StoreError::invalid("complete an interrupted import", why).into());
+    }
+    Ok(current)
+}
+
+async fn write_blobs(bodies: &dyn BlobStore, bundle: &Bundle) -> Result<(), BundleError> {
+    for body in &bundle.bodies {
+        let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
+            return Err(BundleError::NotWhole(format!("body {} cannot be read", body.body)));
+        };
+        let known = BlobIdentity { body: body.body.clone(), salt };
+        let mut writer = bodies.begin_known(&bundle.ledger, known, &body.media_type).await?;
+        writer.write(&bytes).await?;
+        writer.finish(body.cut).await?;
+    }
+    Ok(())
+}
+
+/// Appends each command's events atomically, as in the original. The store skips those it has.
+async fn append_events(store: &dyn Ledgers, bundle: &Bundle) -> Result<(), BundleError> {
+    for batch in bundle.records.chunk_by(|one, next| one.command == next.command) {
+        let Some(first) = batch.first() else { continue };
+        if let Appended::Conflict { last_seq } =
+            store.append(&bundle.ledger, first.seq - 1, &first.command, batch).await?
+        {
+            return Err(BundleError::AlreadyHere(last_seq));
+        }
+    }
+    Ok(())
+}
