@@ -7,6 +7,7 @@
 use super::{Engine, failed};
 use api::error::ApiError;
 use evidence::query::Query;
+use evidence::reading::{Reading, Reason, Summary};
 use evidence::time::{Micros, Window};
 use ledger::command::SystemCommand;
 use ledger::id::{EvidenceId, LedgerId};
@@ -153,7 +154,6 @@ impl Engine {
             && let EvidenceKind::Run(run) = &found.what
             && !self.sources.is_stressed(&run.source)
         {
-            self.authorize_source(&watch.pinned.by, &run.source).await?;
             let request = QueryRequest {
                 source: run.source.clone(),
                 query: shift_to(&run.query, self.clock.now()),
@@ -162,19 +162,45 @@ impl Engine {
                 stream: found.stream.clone(),
                 who: watch.pinned.by.clone(),
             };
-            if let QueryOutcome::Answered(answer) =
-                self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await
-            {
-                if let Some(raw) = &answer.raw {
-                    self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
-                }
-                let (executed_at, summary) = (answer.executed_at, Box::new(answer.summary));
+            if let Some((executed_at, summary)) = self.take_reading(request).await? {
+                let summary = Box::new(summary);
                 self.record(ledger, &SystemCommand::ReadWatch { evidence, executed_at, summary })
                     .await?;
             }
         }
         self.0.watches.reschedule(ledger, evidence, next);
         Ok(())
+    }
+
+    /// A refusal is a failed reading, so that the previous number does not look current. Returns
+    /// `None` during shutdown.
+    async fn take_reading(
+        &self,
+        request: QueryRequest,
+    ) -> Result<Option<(Micros, Summary)>, ApiError> {
+        let now = self.clock.now();
+        match self.authorize_source(&request.who, &request.source).await {
+            Err(ApiError::Refused { refusal }) => {
+                let hint = "Ask a member of these groups to restart the watch.";
+                let reading =
+                    Reading::failed("forbidden", "no access to the source", refusal.why, hint);
+                return Ok(Some((now, reading.summary())));
+            }
+            other => other?,
+        }
+        let ledger = request.ledger.clone();
+        match self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await {
+            QueryOutcome::Answered(answer) => {
+                if let Some(raw) = &answer.raw {
+                    self.bodies.remove(&ledger, &raw.body).await.map_err(failed)?;
+                }
+                Ok(Some((answer.executed_at, answer.summary)))
+            }
+            QueryOutcome::Refused(Reason { code, what, detail, todo }) => {
+                Ok(Some((now, Reading::failed(&code, what, detail, todo).summary())))
+            }
+            QueryOutcome::Cancelled | QueryOutcome::ServerStopped => Ok(None),
+        }
     }
 }
 

@@ -11,9 +11,9 @@ use ledger::command::{Command, CommandResult, NewIncident, NewStream, WatchComma
 use ledger::event::{Material, MomentKind, QueryEnd};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
-use ledger::state::{EvidenceKind, Progress};
+use ledger::state::{EvidenceKind, Progress, State};
 use sources::clock::Clock;
-use sources::config::Config;
+use sources::config::{Config, SignInConfig};
 use sources::{CompletionRequest, Sources};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor, SqliteConnection};
@@ -240,11 +240,12 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
     let config = format!(
         "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:1\"\n{source_settings}"
     );
+    let sign_in = SignInConfig::parse(&config, Path::new("inquest.toml")).unwrap();
     let config = Config::parse(&config, Path::new("inquest.toml"), &|_| None).unwrap();
     let store = SqliteStore::open(data).await.unwrap();
     let clock = Clock::system();
     Engine::new(Parts {
-        auth: Auth::new(store.people()),
+        auth: Auth::new(store.people()).with_config(sign_in),
         store: Arc::new(store),
         bodies: Arc::new(FileBlobStore::new(data.bodies())),
         sources: Sources::new(&config.sources, clock.clone()).unwrap(),
@@ -473,4 +474,30 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
     assert_eq!(import_into(&importer).await.unwrap(), exported.head.seq);
     assert!(server.can_read(ada, ledger).await.unwrap());
     assert_eq!(export(&server).await, exported);
+}
+
+#[tokio::test]
+async fn a_watch_that_may_no_longer_run_records_a_failure() {
+    let restricted = "[sign_in.oidc]\nissuer = 'https://id.example'\nclient_id = 'inquest'\n\
+                      source_groups.metrics = ['sre']";
+    for (settings, cause) in [(restricted, "groups: sre"), ("policy.max_points = 2", "points")] {
+        let fixture = Fixture::new().await;
+        let evidence = fixture.run_query().await;
+        fixture.wait_for_outcome(&fixture.engine, evidence).await;
+        let pin = Command::Watch(WatchCommand::Pin { evidence, every_secs: 60 });
+        fixture
+            .engine
+            .execute(fixture.actor(), &fixture.ledger, &ids::command(), &pin)
+            .await
+            .unwrap();
+
+        let engine = start_engine_with(&fixture.data, settings).await;
+        tokio::spawn(engine.clone().keep_watching());
+        let find_reason = |state: &State| state.watch.as_ref()?.readings.last()?.reason.clone();
+        let has_failed = |state: &State| find_reason(state).is_some();
+        let state =
+            engine.wait_until(&fixture.ledger, &has_failed, tokio::time::sleep(TIMEOUT)).await;
+        let reason = format!("{:?}", find_reason(&state.unwrap()));
+        assert!(reason.contains(cause), "{reason}");
+    }
 }
