@@ -205,28 +205,28 @@ impl Engine {
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let admission = self.admit_query(actor, &source)?;
-        let claim = self.claim_run(ledger, command_id).await?;
         let incident = self.load_incident_through(ledger, state.seq).await?;
-        let Executed { made, repeated } =
-            self.execute_loaded(actor, &incident, command_id, &ask, link).await?;
-        let created = made.ids.iter().find_map(|id| {
-            if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None }
+        let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
+        // In a task, so that a recorded query starts even if the client disconnects.
+        let task = self.0.runs.tasks.spawn(async move {
+            let claim = engine.claim_run(&incident.ledger, &command_id).await?;
+            let Executed { made, repeated } =
+                engine.execute_loaded(&actor, &incident, &command_id, &ask, link).await?;
+            let evidence = find_evidence(&made.ids)?;
+            if !repeated {
+                let request = QueryRequest {
+                    source,
+                    query: query.clone(),
+                    ledger: incident.ledger.clone(),
+                    evidence: evidence.to_string(),
+                    stream,
+                    who: actor.id,
+                };
+                engine.start(evidence, request, admission, claim, then);
+            }
+            Ok(RunStarted::InLine { evidence, query })
         });
-        let evidence = created.ok_or_else(|| {
-            failed(std::io::Error::other("an accepted query made no evidence id"))
-        })?;
-        if !repeated {
-            let request = QueryRequest {
-                source,
-                query: query.clone(),
-                ledger: ledger.clone(),
-                evidence: evidence.to_string(),
-                stream,
-                who: actor.id.clone(),
-            };
-            self.start(evidence, request, admission, claim, then);
-        }
-        Ok(RunStarted::InLine { evidence, query })
+        task.await.map_err(failed)?
     }
 
     /// Checks a query against its source's policy. This parses the query, so it runs on a blocking
@@ -411,6 +411,14 @@ impl Engine {
         };
         Ok(Query { ask, window: plan.window })
     }
+}
+
+fn find_evidence(created: &[AnyId]) -> Result<EvidenceId, ApiError> {
+    let found = created.iter().find_map(|id| match id {
+        AnyId::EvidenceId(evidence) => Some(*evidence),
+        _ => None,
+    });
+    found.ok_or_else(|| failed(std::io::Error::other("an accepted query created no evidence")))
 }
 
 pub(super) fn source_of(state: &State, stream: &StreamKey) -> Result<String, ApiError> {

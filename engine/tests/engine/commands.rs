@@ -5,7 +5,7 @@ use api::error::ApiError;
 use api::records::{LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm};
 use engine::auth::{Auth, NewPerson};
 use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, ids, raw_of};
-use futures::StreamExt;
+use futures::{FutureExt, StreamExt};
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
 use ledger::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
 use ledger::event::{Material, MomentKind, QueryEnd};
@@ -500,4 +500,18 @@ async fn a_watch_that_may_no_longer_run_records_a_failure() {
         let reason = format!("{:?}", find_reason(&state.unwrap()));
         assert!(reason.contains(cause), "{reason}");
     }
+}
+
+#[tokio::test]
+async fn a_recorded_query_runs_although_its_client_disconnects() {
+    let fixture = Fixture::new().await;
+    let mut database = fixture.database().await;
+    let mut request = Box::pin(fixture.run_query());
+    let recorded = "select 1 from events where kind = 'query.asked'";
+    while request.as_mut().now_or_never().is_none()
+        && database.fetch_optional(recorded).await.unwrap().is_none()
+    {}
+    drop(request);
+    let progress = fixture.wait_for_outcome(&fixture.engine, "E-1".parse().unwrap()).await;
+    assert!(matches!(progress, Progress::Answered(_)), "{progress:?}");
 }
