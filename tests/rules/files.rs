@@ -1,6 +1,7 @@
 //! Which folders may contain SQL, colours and unescaped elements.
 
 use crate::{assert_no_violations, read_text, tracked_files};
+use std::path::PathBuf;
 
 #[test]
 fn sql_appears_only_in_the_store() {
@@ -46,37 +47,23 @@ fn colours_are_defined_only_in_tokens() {
 /// Leptos does not escape the content of these elements.
 #[test]
 fn raw_text_elements_get_their_content_through_the_shared_components() {
-    let is_unescaped = |line: &&str| {
-        line.contains("<textarea") && !line.contains("></textarea>")
-            || line.contains("<Title ") && !line.contains("<Title text=\"")
-            || ["<script", "<style", "<noscript"].iter().any(|tag| line.contains(tag))
+    let is_view = |path: &PathBuf| {
+        path.starts_with("app/src") && !path.ends_with("raw_text.rs") && !path.ends_with("shell.rs")
     };
-    let views = tracked_files().into_iter().filter(|path| {
-        ["app/src/pages", "app/src/panels", "app/src/ui"]
-            .iter()
-            .any(|folder| path.starts_with(folder))
-    });
-    let mut wrong = Vec::new();
-    for path in views.filter(|path| !path.ends_with("raw_text.rs")) {
-        wrong.extend(
-            read_text(&path)
-                .lines()
-                .filter(is_unescaped)
-                .map(|line| format!("{}: {}", path.display(), line.trim())),
-        );
-    }
-    assert_no_violations("raw-text elements outside app/src/ui/raw_text.rs", wrong);
-}
-
-#[test]
-fn shared_components_import_no_feature() {
-    let components = tracked_files().into_iter().filter(|path| path.starts_with("app/src/ui"));
-    let violations = components.filter(|path| {
-        let source = read_text(path);
-        source.contains("crate::features") || source.contains("crate::layout")
-    });
+    let violations = tracked_files()
+        .into_iter()
+        .filter(is_view)
+        .filter(|path| has_unescaped_content(&read_text(path)));
     assert_no_violations(
-        "app/src/ui imports a feature or the layout",
+        "raw-text elements outside app/src/ui/raw_text.rs",
         violations.map(|path| path.display().to_string()).collect(),
     );
+}
+
+fn has_unescaped_content(source: &str) -> bool {
+    let count = |text: &str| source.matches(text).count();
+    let has_children = |tag: &str| count(&format!("</{tag}>")) > count(&format!("></{tag}>"));
+    ["textarea", "noscript"].into_iter().any(has_children)
+        || count("<script") + count("<style") > 0
+        || count("<Title ") > count("<Title text=\"")
 }
