@@ -11,6 +11,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { loadState, startCluster } from "../tests/browser/cluster.mjs";
+import { readPeakMemory } from "../tests/browser/load.mjs";
 import { openIncident } from "../tests/browser/operator.mjs";
 import { findProgram, psql } from "../tests/browser/postgres.mjs";
 
@@ -127,6 +128,8 @@ export async function measureCluster(report, readers = 1000, writes = 300) {
     report(`a write over HTTP on Postgres (${mean.toFixed(2)} ms) beside a bare commit (${bare.toFixed(2)} ms), mean`, mean / bare, "times", "<= 3", mean <= 3 * bare);
     const p99 = quantile(await measureDelivery(cluster, slug, readers, writes), 0.99);
     report(`a write reaches ${readers} readers on two servers, p99`, p99, "ms", "<= 100", p99 <= 100);
+    const peak = await readPeakMemory({ pid: cluster.servers[0].process?.pid });
+    report(`peak memory of a server with ${readers / 2} readers`, peak, "MiB", "< 512", peak < 512);
   } finally {
     await cluster.stop();
   }

@@ -94,7 +94,9 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     let router = build_router(engine, &settings.automation, provider, stopped);
     // Live events are small writes, which Nagle's algorithm would hold back.
     let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
-    let server = axum::serve(listener, router).with_graceful_shutdown(async move {
+    // Given the router itself, axum would copy every route for each connection.
+    let service = router.into_make_service();
+    let server = axum::serve(listener, service).with_graceful_shutdown(async move {
         wait_for_shutdown().await;
         tracing::info!("stopping: no new requests are accepted");
         stop.send_replace(true);
