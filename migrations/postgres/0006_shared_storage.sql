@@ -29,9 +29,9 @@ create function doc_segment(id bigint) returns bigint
 language sql immutable parallel safe as 'select id / 8192';
 
 -- One key for each three consecutive bytes. The high cost keeps the planner from evaluating this
--- for every row.
+-- for every row. Without the generic plan, the query inside is planned again on every call.
 create function search_keys(segment bigint, words text) returns bigint[]
-language plpgsql immutable cost 10000 as $$
+language plpgsql immutable cost 10000 set plan_cache_mode = force_generic_plan as $$
 declare
     bytes bytea := convert_to(words, 'UTF8');
 begin
