@@ -154,6 +154,8 @@ impl CachedIncident {
         let Some(last) = records.last() else { return };
         let state = Arc::make_mut(&mut folded.state);
         let ratings = Arc::make_mut(&mut folded.ratings);
+        // Most incidents are loaded for one page. A later subscriber can read from the store.
+        let is_buffered = state.seq > 0 || self.tail.readers() > 0;
         let mut bytes = 0;
         for record in records {
             let entry = decode(record);
@@ -165,7 +167,9 @@ impl CachedIncident {
             if let Content::Event(Event::QueryAsked { evidence, .. }) = &entry.event {
                 folded.pending_runs.insert(*evidence, record.command.clone());
             }
-            self.tail.push(entry);
+            if is_buffered {
+                self.tail.push(entry);
+            }
         }
         folded.pending_runs.retain(|evidence, _| {
             let kind = state.evidence.get(evidence).map(|found| &found.what);

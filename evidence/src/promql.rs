@@ -71,6 +71,9 @@ pub fn listed(text: &str, label: &str) -> Vec<String> {
 
 /// Returns the values of the equality matchers on `label`, in order of appearance.
 pub fn exactly(text: &str, label: &str) -> Vec<String> {
+    if !may_mention(text, label) {
+        return Vec::new();
+    }
     let selectors = parse(text).map_or_else(|_| Vec::new(), |expr| selectors(&expr));
     let matchers = selectors.iter().flat_map(|selector| &selector.matchers.matchers);
     matchers
@@ -109,7 +112,12 @@ pub fn has_matcher_on(text: &str, label: &str) -> bool {
     let chooses = |selector: &VectorSelector| {
         selector.matchers.matchers.iter().any(|matcher| matcher.name == label)
     };
-    parse(text).is_ok_and(|expr| selectors(&expr).iter().any(chooses))
+    may_mention(text, label) && parse(text).is_ok_and(|expr| selectors(&expr).iter().any(chooses))
+}
+
+/// Much cheaper than parsing. A quoted name can be escaped, and `{"up"}` implies `__name__`.
+fn may_mention(text: &str, label: &str) -> bool {
+    text.contains(label) || text.contains('\\') || label == "__name__"
 }
 
 /// Whether the query returns the selected counts or aggregates of them, rather than rates, ratios or filtered values.

@@ -30,6 +30,6 @@ pub async fn load_overview(
     let overview =
         ledger::view::overview::build_overview(&snapshot.state, &snapshot.names, viewer, notes);
     // The status and the note must stay readable when the charts cannot be drawn.
-    let charts = super::charts::chart_cards(slug, at).await.unwrap_or_default();
+    let charts = backend.chart_cards(&session, &slug, &snapshot.state).await.unwrap_or_default();
     Ok(Page { frame: snapshot.frame, view: Dashboard { overview, charts } })
 }

@@ -50,15 +50,16 @@ pub(super) fn find_unfiltered_source(record: &Evidence) -> Option<Provenance> {
 }
 
 fn selects_consumer_metrics(query: &str) -> bool {
-    promql::metric_names(query).iter().any(|name| name.contains("consumergroup"))
+    query.contains("consumergroup")
+        && promql::metric_names(query).iter().any(|name| name.contains("consumergroup"))
 }
 
 /// Whether the evidence maps brokers to addresses.
 pub(super) fn is_broker_info(record: &Evidence) -> bool {
-    query_of(record).is_some_and(|(query, _)| {
-        promql::metric_names(query.ask.text())
-            .iter()
-            .any(|name| name.ends_with("kafka_broker_info"))
+    const METRIC: &str = "kafka_broker_info";
+    query_of(record).map(|(query, _)| query.ask.text()).is_some_and(|text| {
+        text.contains(METRIC)
+            && promql::metric_names(text).iter().any(|name| name.ends_with(METRIC))
     })
 }
 

@@ -45,6 +45,10 @@ pub enum Origin {
 
 /// The leadership metric in a query and its origin; `None` if the result cannot be read as counts.
 pub fn origin_of(query: &str) -> Option<(Origin, String)> {
+    // Pages classify every query of an incident, so avoid parsing those that cannot match.
+    if !query.to_ascii_lowercase().contains("leader") {
+        return None;
+    }
     let origin = |name: String| {
         let normalized = normalize_name(&name);
         if normalized.ends_with("kafka_topic_partition_leader") {

@@ -28,16 +28,16 @@ impl Missing {
             return None;
         }
         let text = query.to_ascii_lowercase();
-        let counts = promql::keeps_counts(query);
-        if counts && text.contains("offlinepartitionscount")
+        let counts = || promql::keeps_counts(query);
+        if text.contains("offlinepartitionscount") && counts()
             || text.contains("kafka_topic_partitions") && text.contains("topic_partition_leader")
         {
             Some(Self::Offline)
-        } else if counts && text.contains("underminisrpartitioncount") {
+        } else if text.contains("underminisrpartitioncount") && counts() {
             Some(Self::UnderMinIsr)
-        } else if counts
-            && (text.contains("underreplicatedpartitions")
-                || text.contains("under_replicated_partition"))
+        } else if (text.contains("underreplicatedpartitions")
+            || text.contains("under_replicated_partition"))
+            && counts()
         {
             Some(Self::UnderReplicated)
         } else {
