@@ -102,6 +102,8 @@ async function createAdministrator([first, second]) {
 /** Keeps its port across restarts. */
 class Server {
   host = "127.0.0.1:0";
+  /** @type {import("node:child_process").ChildProcess | undefined} */
+  process;
 
   constructor(folder, database) {
     Object.assign(this, { folder, database });

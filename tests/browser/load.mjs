@@ -92,7 +92,7 @@ export async function download(room, path) {
 }
 
 /**
- * @param {{ pid: number }} room
+ * @param {{ pid?: number }} room
  * @returns {Promise<number>} the server's peak resident memory in MiB
  */
 export async function readPeakMemory(room) {
