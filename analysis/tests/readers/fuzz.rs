@@ -1,4 +1,4 @@
-//! Feeds each reader mutated samples. `INQUEST_FUZZ_SECS` sets the time per reader for a long run.
+//! Feeds each reader mutated samples. `INQUEST_FUZZ_SECS` sets the CPU time per reader on Linux.
 
 use crate::{NOW, load, load_text};
 use analysis::viewer::{Filter, read_page};
@@ -7,7 +7,7 @@ use evidence::time::Zone;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
-use std::time::Instant;
+use std::time::Duration;
 
 const MAX_SAMPLE_BYTES: usize = 24_000;
 const TOKENS: &[&str] = &[
@@ -73,13 +73,20 @@ impl Mutation {
     }
 }
 
+/// This thread's CPU time. Wall time would shorten the run of readers that share a core.
+fn read_cpu_time() -> Duration {
+    let stats = std::fs::read_to_string("/proc/thread-self/schedstat").expect("Linux's /proc");
+    let nanos = stats.split(' ').next().and_then(|nanos| nanos.parse().ok());
+    Duration::from_nanos(nanos.expect("nanoseconds"))
+}
+
 fn fuzz(samples: &[Vec<u8>], check: impl Fn(&[u8])) {
     #[expect(clippy::disallowed_methods, reason = "a setting of the test, not of the product")]
     let secs = std::env::var("INQUEST_FUZZ_SECS").map_or(0, |secs| secs.parse().expect("seconds"));
-    let start = Instant::now();
     let cases =
         (0..samples.len(), prop::collection::vec((any::<Index>(), Mutation::generate()), 1..30));
-    for seed in (0..).take_while(|seed| *seed == 0 || start.elapsed().as_secs() < secs) {
+    let has_time_left = || secs > 0 && read_cpu_time().as_secs() < secs;
+    for seed in (0..).take_while(|seed| *seed == 0 || has_time_left()) {
         let config = Config {
             cases: 200,
             rng_seed: RngSeed::Fixed(seed),
