@@ -11,7 +11,7 @@ impl Number {
     /// Accepts decimal and scientific notation, `NaN`, `+Inf`, `-Inf` and `Infinity`.
     #[inline]
     pub fn parse(text: &str) -> Option<Self> {
-        if is_plain_decimal(text) {
+        if count_integer_digits(text).is_some() {
             return Some(Self(text.into()));
         }
         let text = text.trim();
@@ -36,16 +36,25 @@ impl Number {
     pub fn is_zero(&self) -> bool {
         self.value() == 0.0
     }
+
+    /// For a plain decimal, a key that is cheaper than the value and never contradicts its order.
+    pub(crate) fn sort_key(&self) -> Option<(usize, &str)> {
+        let digits = count_integer_digits(&self.0)?;
+        (digits == 1 || !self.0.starts_with('0')).then_some((digits, &self.0))
+    }
 }
 
-/// Recognizes most samples, at a fraction of the cost of converting them.
-fn is_plain_decimal(text: &str) -> bool {
+/// `None` unless `text` is a plain decimal. This recognizes most samples, at a fraction of the cost
+/// of converting them.
+#[inline]
+fn count_integer_digits(text: &str) -> Option<usize> {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
-    match text.as_bytes().split_at(digits) {
+    let is_plain = match text.as_bytes().split_at(digits) {
         ([_, ..], []) => true,
         ([_, ..], [b'.', fraction @ ..]) => fraction.iter().all(u8::is_ascii_digit),
         _ => false,
-    }
+    };
+    is_plain.then_some(digits)
 }
 
 /// The precision of numbers in headlines and sentences.

@@ -100,10 +100,14 @@ impl<'de> Deserialize<'de> for Sample {
     #[inline]
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(serde::Deserialize)]
-        struct Pair<'a>(f64, #[serde(borrow)] Cow<'a, str>);
+        struct Pair<'a>(serde_json::Number, #[serde(borrow)] Cow<'a, str>);
         let Pair(secs, text) = Pair::deserialize(deserializer)?;
-        let at =
-            Micros::from_secs_f64(secs).ok_or_else(|| D::Error::custom("time out of range"))?;
+        // Most times are whole seconds, which need no rounding.
+        let at = match secs.as_u64().map(u32::try_from) {
+            Some(Ok(secs)) => Some(Micros::from_secs(secs.into())),
+            _ => secs.as_f64().and_then(Micros::from_secs_f64),
+        };
+        let at = at.ok_or_else(|| D::Error::custom("time out of range"))?;
         let value =
             Number::parse(&text).ok_or_else(|| D::Error::custom("value is not a number"))?;
         Ok(Self(Point { at, value }))
