@@ -5,13 +5,15 @@
 
 use super::checks::{Checks, Counts};
 use super::selector::{
-    EmptySelector, METRIC, METRIC_NOW, SELECTOR, SIMILAR_NAMES, Survey, TARGETS, TARGETS_NOW,
+    EmptySelector, METRIC_NOW, SELECTOR, SIMILAR_NAMES, Survey, TARGETS, TARGETS_NOW,
 };
 use crate::diagnosis::similar::find_similar;
 use crate::diagnosis::{Cause, Planned, Verdict};
 use evidence::query::{Ask, Query};
 use evidence::time::{Window, default_step};
 
+/// The check that counts the selector without some or all of its label matchers.
+const BROADER: &str = "fewer matchers";
 const NEAR_MARGINS_SECS: [i64; 3] = [86_400, 21_600, 3_600];
 const FAR_MARGIN_SECS: i64 = 30 * 86_400;
 /// For a source that may have stopped collecting altogether.
@@ -48,17 +50,15 @@ impl History<'_> {
     }
 
     fn has_metric_until(&self, span: Window) -> bool {
-        self.list_periods(METRIC).any(|period| period.start.secs() < span.end.secs())
+        self.list_periods(BROADER).any(|period| period.start.secs() < span.end.secs())
     }
 }
 
 pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned<Verdict> {
     if let Some(verdict) = empty.blame_matcher(survey) {
-        let near = search_near(empty, false)?;
-        let period = near.and_then(|near| near.find_nearest(SELECTOR, empty.span));
-        return Ok(period.map_or(verdict, |period| explain_gap(empty, &empty.selector(), period)));
+        return confirm_blame(empty, survey, verdict);
     }
-    let near = search_near(empty, true)?;
+    let near = search_near(empty, Some(&empty.metric()))?;
     let far = match &near {
         Some(near) if !near.has_metric_until(empty.span) => search_far(empty, survey, near)?,
         _ => None,
@@ -67,7 +67,7 @@ pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned
     let now = empty.metrics.prober.case.now;
     let current = Window { start: now.plus_secs(-empty.span.secs()), end: now };
     let current = survey.counts.has(METRIC_NOW).then_some(current);
-    let verdict = match (find(SELECTOR), find(METRIC).or(current)) {
+    let verdict = match (find(SELECTOR), find(BROADER).or(current)) {
         (Some(period), _) => explain_gap(empty, &empty.selector(), period),
         (None, Some(period)) if contains(empty.span, period) => {
             let verdict = empty.blame_matcher(&empty.survey(period)?);
@@ -86,6 +86,23 @@ pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned
     Ok(Verdict { cause: Cause::OutsideRetention, ..verdict }.with_note(note))
 }
 
+/// The survey covers only the end of a long range, and the blamed matcher may have series earlier.
+fn confirm_blame(
+    empty: &EmptySelector<'_>,
+    survey: &Survey<'_>,
+    verdict: Verdict,
+) -> Planned<Verdict> {
+    let near = search_near(empty, empty.select_through_blamed(survey).as_deref())?;
+    let find = |check| near.as_ref()?.find_nearest(check, empty.span);
+    Ok(match (find(SELECTOR), find(BROADER)) {
+        (Some(period), _) => explain_gap(empty, &empty.selector(), period),
+        (None, Some(period)) if contains(empty.span, period) => {
+            empty.blame_matcher(&empty.survey(period)?).unwrap_or(verdict)
+        }
+        (None, _) => verdict,
+    })
+}
+
 fn shows_other_data(survey: &Survey<'_>) -> bool {
     survey.counts.has(TARGETS) || survey.counts.has(SIMILAR_NAMES)
 }
@@ -96,11 +113,14 @@ fn choose_far_coverage(survey: &Survey<'_>) -> Coverage {
     if is_collecting || shows_other_data(survey) { Coverage::Sampled } else { Coverage::Complete }
 }
 
-fn search_near<'a>(empty: &EmptySelector<'a>, with_metric: bool) -> Planned<Option<History<'a>>> {
+fn search_near<'a>(
+    empty: &EmptySelector<'a>,
+    broader: Option<&str>,
+) -> Planned<Option<History<'a>>> {
     let Window { start, end } = empty.span;
     let mut probes = NEAR_MARGINS_SECS.into_iter().map(|margin| {
         let window = Window { start: start.plus_secs(-margin), end: end.plus_secs(margin) };
-        build_probe(empty, window, with_metric, Coverage::Complete)
+        build_probe(empty, window, broader, Coverage::Complete)
     });
     let permitted = probes.find(|(query, _)| empty.metrics.prober.permits(query));
     permitted.map_or(Ok(None), |probe| run(empty, probe))
@@ -114,13 +134,13 @@ fn search_far<'a>(
     let (span, now) = (empty.span, empty.metrics.prober.case.now);
     let window = if survey.counts.has(METRIC_NOW) && now < span.start {
         return Ok(None);
-    } else if near.counts.has(METRIC) || survey.counts.has(METRIC_NOW) {
+    } else if near.counts.has(BROADER) || survey.counts.has(METRIC_NOW) {
         Window { start: span.start.plus_secs(-FAR_MARGIN_SECS), end: span.end }
     } else {
         let margin = if shows_other_data(survey) { FAR_MARGIN_SECS } else { IDLE_MARGIN_SECS };
         Window { start: span.start.min(now).plus_secs(-margin), end: span.end.max(now) }
     };
-    run(empty, build_probe(empty, window, true, choose_far_coverage(survey)))
+    run(empty, build_probe(empty, window, Some(&empty.metric()), choose_far_coverage(survey)))
 }
 
 /// Reads the window in periods, of which one ends with the selector's span. Also
@@ -128,15 +148,15 @@ fn search_far<'a>(
 fn build_probe(
     empty: &EmptySelector<'_>,
     window: Window,
-    with_metric: bool,
+    broader: Option<&str>,
     coverage: Coverage,
 ) -> (Query, i64) {
     let step_secs = default_step(window, MAX_POINTS).max(MIN_STEP_SECS);
     let period_secs = if coverage == Coverage::Sampled { MIN_STEP_SECS } else { step_secs };
     let mut checks = Checks::default();
     checks.count(SELECTOR, &format!("last_over_time({}[{period_secs}s])", empty.selector()));
-    if with_metric {
-        checks.count(METRIC, &format!("last_over_time({}[{period_secs}s])", empty.metric()));
+    if let Some(broader) = broader {
+        checks.count(BROADER, &format!("last_over_time({broader}[{period_secs}s])"));
     }
     let (anchor, step) = (empty.span.end, i64::from(step_secs));
     let round_up = |secs: i64| (secs + step - 1) / step * step;

@@ -21,7 +21,7 @@ pub(super) fn explain(metrics: &Metrics<'_>, node: &Node<'_>) -> Planned<Verdict
             Ok(Verdict::new(Cause::NoFault, text))
         }
         Expr::Binary(binary) if !is_scalar(&binary.lhs) && !is_scalar(&binary.rhs) => {
-            Ok(explain_mismatch(binary))
+            explain_unpaired(metrics, node, binary)
         }
         Expr::Call(call) if call.func.name.starts_with("absent") => {
             let text = format!("`{}` is empty because `{}` has data.", call.func.name, call.args);
@@ -52,12 +52,11 @@ fn explain_comparison(
     node: &Node<'_>,
     binary: &BinaryExpr,
 ) -> Planned<Verdict> {
-    // With `bool`, a comparison keeps every pair of series that it can match.
-    let mut unfiltered = binary.clone();
-    unfiltered.modifier.get_or_insert_default().return_bool = true;
+    let mut unfiltered = node.expr.clone();
+    disable_filter(&mut unfiltered);
     let has_threshold = is_scalar(&binary.lhs) || is_scalar(&binary.rhs);
-    if !has_threshold && !has_series(metrics, node, &Expr::Binary(unfiltered))? {
-        return Ok(explain_mismatch(binary));
+    if !has_threshold && !has_series(metrics, node, &unfiltered)? {
+        return explain_unpaired(metrics, node, binary);
     }
     let (operand, threshold) = if is_scalar(&binary.lhs) {
         (&binary.rhs, &binary.lhs)
@@ -99,12 +98,34 @@ fn describe_values(metrics: &Metrics<'_>, operand: &Expr) -> Planned<Option<Stri
     }))
 }
 
-fn explain_mismatch(BinaryExpr { lhs, rhs, .. }: &BinaryExpr) -> Verdict {
+/// With `bool`, a comparison keeps every pair of series that it can match.
+fn disable_filter(expr: &mut Expr) {
+    if let Expr::Binary(binary) = expr
+        && binary.op.is_comparison_operator()
+    {
+        binary.modifier.get_or_insert_default().return_bool = true;
+    }
+}
+
+/// Distinguishes labels that differ from conditions that never hold together.
+fn explain_unpaired(
+    metrics: &Metrics<'_>,
+    node: &Node<'_>,
+    BinaryExpr { lhs, rhs, .. }: &BinaryExpr,
+) -> Planned<Verdict> {
+    let unfiltered = tree::rewrite(node.expr, disable_filter);
+    if unfiltered != *node.expr && has_series(metrics, node, &unfiltered)? {
+        let text = format!(
+            "`{lhs}` and `{rhs}` both have data, but their comparisons never let matching series \
+             through at the same time."
+        );
+        return Ok(Verdict::new(Cause::Comparison, text));
+    }
     let text = format!(
         "`{lhs}` and `{rhs}` both have data, but never with matching labels at the same time. \
          If their labels differ, match them with `on` or `ignoring`."
     );
-    Verdict::new(Cause::LabelMismatch, text)
+    Ok(Verdict::new(Cause::LabelMismatch, text))
 }
 
 fn has_series(metrics: &Metrics<'_>, node: &Node<'_>, replacement: &Expr) -> Planned<bool> {

@@ -11,6 +11,7 @@ use evidence::time::Window;
 use promql_parser::label::{METRIC_NAME, MatchOp, Matcher, Matchers};
 use promql_parser::parser::{Expr, MatrixSelector, VectorSelector};
 use regex::Regex;
+use std::cell::Cell;
 
 /// A survey reads every series of the metric, so it covers only the end of a long range.
 const SURVEY_LENGTHS_SECS: [i64; 3] = [3_600, 1_800, 300];
@@ -18,7 +19,6 @@ const MAX_LISTED_VALUES: usize = 6;
 const NAME_PARTS: usize = 4;
 
 pub(super) const SELECTOR: &str = "selector";
-pub(super) const METRIC: &str = "metric";
 pub(super) const METRIC_NOW: &str = "metric now";
 pub(super) const TARGETS: &str = "scrape targets";
 pub(super) const TARGETS_NOW: &str = "scrape targets now";
@@ -114,29 +114,54 @@ impl<'a> EmptySelector<'a> {
         Query { ask: Ask::PromqlInstant { text: checks.to_promql() }, window }
     }
 
+    /// The matcher that removed the last series, and its position.
+    fn find_blamed(&self, survey: &Survey<'_>) -> Option<(usize, &Matcher)> {
+        (self.labels.iter().enumerate())
+            .rfind(|(position, _)| survey.counts.has(&name_matcher_check(*position)))
+    }
+
+    /// The selector up to and including the blamed matcher, unless that is the last one.
+    pub fn select_through_blamed(&self, survey: &Survey<'_>) -> Option<String> {
+        let count = self.find_blamed(survey)?.0 + 1;
+        (count < self.labels.len()).then(|| self.with_labels(count))
+    }
+
     /// Names the matcher that removed the last series. `None` if the metric had none.
     pub fn blame_matcher(&self, survey: &Survey<'_>) -> Option<Verdict> {
-        let (position, matcher) = (self.labels.iter().enumerate())
-            .rfind(|(position, _)| survey.counts.has(&name_matcher_check(*position)))?;
+        let (position, matcher) = self.find_blamed(survey)?;
         let values = survey.counts.values(&name_matcher_check(position));
         let replacement = correct_matcher(matcher, &values);
+        let period =
+            (survey.window != self.span).then(|| format!(" within {}", survey.window.text()));
         let mut text = format!(
-            "`{}` has series, but none with `{matcher}`. {}",
+            "`{}` has series{}, but none with `{matcher}`. {}",
             self.with_labels(position),
+            period.unwrap_or_default(),
             describe_values(&matcher.name, &values)
         );
         if replacement.is_none() && !values.is_empty() {
+            // Without the matcher, a count of errors would become a count of all requests.
             text.push_str(" If the matcher is right, no such series was reported.");
+            return Some(Verdict::new(Cause::Matcher, text));
         }
-        let correction = self.rewrite_selectors(|selector| {
+        let correction = self.replace_matcher(matcher, replacement.as_ref());
+        Some(Verdict::new(Cause::Matcher, text).with_correction(correction))
+    }
+
+    /// `None` if this would remove what distinguishes two selectors, as in an error ratio.
+    fn replace_matcher(&self, old: &Matcher, new: Option<&Matcher>) -> Option<Query> {
+        let is_in_all = Cell::new(true);
+        let query = self.rewrite_selectors(|selector| {
             let matchers = &mut selector.matchers.matchers;
-            let same = matchers.iter().position(|other| other.to_string() == matcher.to_string());
-            if let Some(position) = same {
-                matchers.remove(position);
-                matchers.extend(replacement.clone());
+            match matchers.iter().position(|other| other.to_string() == old.to_string()) {
+                Some(position) => {
+                    matchers.remove(position);
+                    matchers.extend(new.cloned());
+                }
+                None => is_in_all.set(false),
             }
         });
-        Some(Verdict::new(Cause::Matcher, text).with_correction(correction))
+        (new.is_some() || is_in_all.get()).then_some(query)
     }
 
     pub fn rename(&self, name: &str) -> Query {
@@ -212,7 +237,11 @@ fn correct_matcher(matcher: &Matcher, values: &[&str]) -> Option<Matcher> {
     };
     match op {
         MatchOp::Equal => as_regex(value).or_else(as_typo),
-        MatchOp::Re(_) => as_regex(&format!(".*({value}).*")).or_else(as_typo),
+        MatchOp::Re(_) if value.starts_with(char::is_alphabetic) => {
+            as_regex(&format!(".*({value}).*")).or_else(as_typo)
+        }
+        // With a leading `.*`, the pattern `5.*` would match status 405.
+        MatchOp::Re(_) => as_regex(&format!("({value}).*")).or_else(as_typo),
         MatchOp::NotEqual | MatchOp::NotRe(_) => None,
     }
 }

@@ -25,8 +25,7 @@ pub(super) fn explain(search: &Search<'_>) -> Planned<Verdict> {
     if counts.has(&whole) {
         return fields::explain_aggregations(search, counts.get(&whole));
     }
-    let is_suspect = |leaf: &&Leaf| !counts.has(&leaf.clause) || has_unindexed(leaf, &counts);
-    let suspects: Vec<_> = leaves.iter().filter(is_suspect).collect();
+    let suspects = list_suspects(&leaves, &counts);
     let faults = find_faults(search, suspects.get(..MAX_SUSPECTS).unwrap_or(&suspects), &counts)?;
     match faults.first() {
         Some((_, first)) => confirm(search, first.cause, &faults),
@@ -34,9 +33,20 @@ pub(super) fn explain(search: &Search<'_>) -> Planned<Verdict> {
     }
 }
 
+/// While a required condition matches nothing, correcting an optional one cannot help.
+fn list_suspects<'a>(leaves: &'a [Leaf], counts: &Counts) -> Vec<&'a Leaf> {
+    let is_suspect = |leaf: &&Leaf| !counts.has(&leaf.clause) || has_unindexed(leaf, counts);
+    let is_required = |leaf: &&Leaf| !leaf.groups.iter().any(|group| counts.has(group));
+    let mut suspects: Vec<_> = leaves.iter().filter(is_suspect).collect();
+    if suspects.iter().any(|leaf| is_required(leaf) && !counts.has(&leaf.clause)) {
+        suspects.retain(is_required);
+    }
+    suspects
+}
+
 fn list_checks(leaf: &Leaf) -> Vec<Value> {
-    let field = leaf.condition.field.as_deref();
-    [vec![leaf.clause.clone()], Vec::from_iter(field.map(exists)), list_unindexed(leaf)].concat()
+    let field = Vec::from_iter(leaf.condition.field.as_deref().map(exists));
+    [vec![leaf.clause.clone()], field, list_unindexed(leaf), leaf.groups.clone()].concat()
 }
 
 /// Clauses for documents that have a value which the condition cannot see. Some versions do not

@@ -26,6 +26,8 @@ pub(super) struct Leaf {
     pub condition: Condition,
     /// The condition as a search of its own.
     pub clause: Value,
+    /// The enclosing groups as searches of their own. If one matches, it does not need this leaf.
+    pub groups: Vec<Value>,
     /// As the user wrote it.
     pub text: String,
     /// The JSON pointer to its clause.
@@ -90,8 +92,11 @@ impl<'a> Filter<'a> {
         }
         let parts = match first_entry(clause).map(|(kind, _)| kind) {
             Some("bool") => {
-                let lists = ["bool/must", "bool/filter", "bool/should"];
-                Some(lists.into_iter().flat_map(descend).collect())
+                let mut alternatives =
+                    if is_should_optional(clause) { Vec::new() } else { descend("bool/should") };
+                alternatives.iter_mut().for_each(|leaf| leaf.groups.push(clause.clone()));
+                let required = ["bool/must", "bool/filter"].into_iter().flat_map(descend);
+                Some(required.chain(alternatives).collect())
             }
             Some("constant_score") => Some(descend("constant_score/filter")),
             Some("query_string") => self.split_text(pointer, clause),
@@ -103,7 +108,7 @@ impl<'a> Filter<'a> {
             let (condition, clause) =
                 (read_clause(clause).unwrap_or(opaque), self.translate(clause));
             let (text, pointer) = (clause.to_string(), pointer.to_owned());
-            vec![Leaf { condition, clause, text, pointer, span: None }]
+            vec![Leaf { condition, clause, groups: Vec::new(), text, pointer, span: None }]
         })
     }
 
@@ -115,13 +120,17 @@ impl<'a> Filter<'a> {
             None => clause.pointer("/query_string/default_field"),
         };
         let default_field = default_field.and_then(|field| field.as_str()?.split('^').next());
+        let isolate = |span: &Span| {
+            let mut alone = clause.clone();
+            *alone.pointer_mut("/query_string/query")? = json!(span.isolate(whole));
+            Some(self.translate(&alone))
+        };
         let to_leaf = |span: Span| {
             let (text, mut condition) = (span.isolate(whole), span.read(whole, self.dialect));
             condition.field = condition.field.or(default_field.map(str::to_owned));
-            let mut alone = clause.clone();
-            *alone.pointer_mut("/query_string/query")? = json!(text);
-            let (clause, pointer) = (self.translate(&alone), pointer.to_owned());
-            Some(Leaf { condition, clause, text, pointer, span: Some(span) })
+            let groups = span.groups.iter().map(isolate).collect::<Option<_>>()?;
+            let (clause, pointer) = (isolate(&span)?, pointer.to_owned());
+            Some(Leaf { condition, clause, groups, text, pointer, span: Some(span) })
         };
         scan(whole, self.dialect)?.into_iter().map(to_leaf).collect()
     }
@@ -170,6 +179,12 @@ impl<'a> Filter<'a> {
         }
         edits
     }
+}
+
+/// Beside `must` or `filter`, the `should` clauses only affect the ranking by default.
+fn is_should_optional(clause: &Value) -> bool {
+    let has = |path| clause.pointer(path).is_some_and(|part| *part != json!([]));
+    (has("/bool/must") || has("/bool/filter")) && !has("/bool/minimum_should_match")
 }
 
 fn first_entry(object: &Value) -> Option<(&str, &Value)> {

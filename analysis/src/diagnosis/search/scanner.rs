@@ -27,6 +27,8 @@ pub(super) struct Span {
     pub value: Range<usize>,
     comparison: Option<String>,
     is_negated: bool,
+    /// The parentheses around it, each with the field that applies to them.
+    pub groups: Vec<Span>,
 }
 
 /// Omits negated conditions, which cannot empty a result by matching nothing. Returns `None` for
@@ -44,9 +46,14 @@ pub(super) fn scan(text: &str, dialect: Dialect) -> Option<Vec<Span>> {
         } else if is("not") || word == "NOT" {
             next.is_negated = !next.is_negated;
         } else if is("open") {
-            groups.push(next.clone());
+            groups.push(Span { value: whole.range(), ..next.clone() });
         } else if is("close") {
-            groups.pop();
+            if let Some(mut group) = groups.pop().filter(|group| !group.is_negated) {
+                group.value.end = whole.end();
+                for span in spans.iter_mut().filter(|span| span.value.start > group.value.start) {
+                    span.groups.push(group.clone());
+                }
+            }
             next = groups.last().cloned().unwrap_or_default();
         } else if let Some(field) = token.name("field") {
             next.field = Some(field.range());

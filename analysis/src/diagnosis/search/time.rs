@@ -35,10 +35,17 @@ pub(super) fn explain_empty_window(search: &Search<'_>) -> Planned<Verdict> {
     for other in &candidates {
         let counts = search.try_count(other, &Checks::of([clause.clone()]))?;
         if let Some(count @ 1..) = counts.map(|counts| counts.get(&clause)) {
-            let text = format!(
+            let mut text = format!(
                 "No document has `{field}` in this time range. With `{other}`, the query matches {}.",
                 describe_count(count)
             );
+            // The other field may hold a business date, such as that of an order.
+            if let Some(extent) = overall.as_ref().and_then(read_extent) {
+                let extent = extent.text();
+                text += &format!(
+                    " Use it only if it is the time of the event: `{field}` covers {extent}."
+                );
+            }
             let correction = search.filter.to_query(search.index, other);
             return Ok(Verdict::new(Cause::WrongTimeField, text).with_correction(correction));
         }
@@ -49,14 +56,19 @@ pub(super) fn explain_empty_window(search: &Search<'_>) -> Planned<Verdict> {
     })
 }
 
-fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
+/// The times of the oldest and the newest document.
+fn read_extent(overall: &Counts) -> Option<Window> {
     let read = |kind: &str| {
         // Only dates are formatted.
         let extreme = overall.aggregations.get(kind)?;
         extreme.get("value_as_string")?;
         Micros::from_secs_f64((extreme.get("value")?.as_f64()? / 1_000.0).floor())
     };
-    let (Some(oldest), Some(newest)) = (read("min"), read("max")) else {
+    Some(Window { start: read("min")?, end: read("max")? })
+}
+
+fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
+    let Some(extent @ Window { start: oldest, end: newest }) = read_extent(overall) else {
         return Verdict::new(Cause::Unknown, EMPTY_WINDOW);
     };
     let Query { ask, window } = search.prober.case.query;
@@ -67,7 +79,7 @@ fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
     };
     let moved = start.map(|start| Window { start, end: start.plus_secs(window.secs()) });
     Verdict::new(cause, EMPTY_WINDOW)
-        .with_note(&format!("It covers {}.", Window { start: oldest, end: newest }.text()))
+        .with_note(&format!("It covers {}.", extent.text()))
         .with_correction(moved.map(|window| Query { ask: ask.clone(), window }))
 }
 
