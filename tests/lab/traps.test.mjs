@@ -40,6 +40,8 @@ const SERIES = {
   'kafka_network_processor_idle_percent{pod="main-broker-0"}': 0.9,
   [`${IDLE}_percent`]: 0.9,
   [`${IDLE}percent_count`]: counter(1e8),
+  [`${IDLE}percent_total{rules="gauge"}`]: 0.9,
+  [`${IDLE}percent_total{rules="counter"}`]: counter(1e8),
   [`${IDLE}percent_oneminuterate`]: 1.1,
   [`${REQUESTS}_requestqueuetimems{pod="kafka-0",request="Produce",quantile="0.99"}`]: 4000,
   [`${REQUESTS}_totaltimems{request="FetchConsumer",quantile="0.99"}`]: 502,
@@ -199,11 +201,24 @@ test("a combined pod's zero is flagged beside another pod's real queue size", as
 test("KQL is corrected as KQL", async () => {
   const trap = { id: "keyword-length-limit", language: "kql" };
   const { corrected_query } = (await run(trap, "level: INFO and message.keyword: *queued.max.requests*")).trap;
-  assert.equal(corrected_query, 'level: INFO and message:"queued.max.requests"');
+  assert.equal(corrected_query, "level: INFO and message:*queued.max.requests*");
   assert.deepEqual(await run(trap, corrected_query), { value: 1, trap: undefined });
 });
 
 test("a hyphenated name in a keyword field raises nothing", async () => {
   const trap = { id: "name-split-by-analyzer", language: "lucene" };
   assert.deepEqual(await run(trap, "host.name.keyword:kafka-node-6"), { value: 2, trap: undefined });
+});
+
+test("an idle gauge is not mistaken for the counter of the same name", async () => {
+  const trap = { id: "handler-idle-nanoseconds", language: "promql" };
+  assert.deepEqual(await run(trap, `${IDLE}percent_total{rules="gauge"}`), { value: 0.9, trap: undefined });
+  const { corrected_query } = (await run(trap, `${IDLE}percent_total{rules="counter"}`)).trap;
+  assert.deepEqual(await run(trap, corrected_query), { value: 0.1, trap: undefined });
+});
+
+test("the correction of a partial dotted name still finds the line", async () => {
+  const trap = { id: "keyword-length-limit", language: "lucene" };
+  const { corrected_query } = (await run(trap, "message.keyword:*queued.Max*")).trap;
+  assert.deepEqual(await run(trap, corrected_query), { value: 1, trap: undefined });
 });
