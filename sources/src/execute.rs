@@ -7,7 +7,7 @@ use super::recording::RecordedSource;
 use super::{Inner, QueryRejection, Target, health, pieces, time_field};
 use crate::config::Connection;
 use evidence::query::Query;
-use evidence::reading::{Reading, Reason, Remark, Summary};
+use evidence::reading::{Outcome, Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
 use evidence::transport::{self, Failure};
 use ledger::event::{BodyRef, Replayed, SourceMode};
@@ -84,19 +84,25 @@ pub(super) async fn execute(
         stream: request.stream.clone(),
         since: inner.clock.now(),
     };
+    let queued = Instant::now();
     let run = async {
         let _ticket = match target.wait_for_turn(entry).await {
             Ok(ticket) => ticket,
             Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
             Err(EnqueueError::Full) => return QueryOutcome::Refused(reject_full(target).reason),
         };
-        // The source may have been restricted while the query waited.
+        // While the query waited, the source may have been restricted, or a copy may have failed.
+        let failed = target.failures.list_since(&request.ledger, queued);
         if target.mode() != SourceMode::Normal
-            && let Err(refused) = target.check_limits(&request.query, &[])
+            && let Err(refused) = target.check_limits(&request.query, &failed)
         {
             return QueryOutcome::Refused(refused.reason);
         }
-        QueryOutcome::Answered(Box::new(run(target, inner, &request, bodies).await))
+        let answer = run(target, inner, &request, bodies).await;
+        if answer.summary.outcome == Outcome::CouldNotAsk {
+            target.failures.add(&request.ledger, &request.query);
+        }
+        QueryOutcome::Answered(Box::new(answer))
     };
     let outcome = tokio::select! {
         biased;

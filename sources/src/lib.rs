@@ -90,6 +90,7 @@ struct Target {
     admission: Arc<AdmissionControl>,
     health: Mutex<Health>,
     mode: restriction::ModeCache,
+    failures: stressed::RecentFailures,
     completions: Mutex<HashMap<CacheKey, CacheEntry>>,
 }
 
@@ -191,6 +192,7 @@ impl Sources {
                 admission: AdmissionControl::new(config.policy.permits),
                 health: Mutex::new(Health::unknown()),
                 mode: Default::default(),
+                failures: Default::default(),
                 completions: Mutex::default(),
             })
         };

@@ -1,9 +1,12 @@
 //! The rules for a source that an incident has marked as stressed.
 
+mod failures;
 mod promql;
 mod search;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use failures::RecentFailures;
 
 use crate::config::SourceConfig;
 use crate::{Offer, QueryRejection, policy};

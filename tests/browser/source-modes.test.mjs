@@ -62,6 +62,17 @@ test("a stressed source gets a failed query again only with a shorter window", a
   assert.equal(requests.filter((query) => query === "sum(failing)").length, 2);
 });
 
+test("copies that were queued behind a failed query do not reach a stressed source", async () => {
+  await setMode("stressed");
+  requests.length = 0;
+  const copies = await Promise.all([1, 2, 3].map(() => run("sum(held_failing)", { wait_secs: 0 })));
+  await until("the first copy", () => held.length === 1);
+  held.pop()();
+  const ends = await Promise.all(copies.map(waitForEnd));
+  assert.deepEqual(ends.map((end) => end.ended?.how ?? "answered").sort(), ["answered", "refused", "refused"]);
+  assert.deepEqual(requests, ["sum(held_failing)"]);
+});
+
 test("queries that are already queued obey a new restriction", async () => {
   await setMode("normal");
   const running = await Promise.all([1, 2, 3, 4].map(() => run("held", { wait_secs: 0 })));
