@@ -144,16 +144,14 @@ impl Engine {
         let permit = may(&State::default(), actor, Act::Write(command))?;
         decide(&State::default(), &permit, command, self.clock.now())?;
         let ledger = crate::ids::ledger_of(&actor.id, command_id);
-        if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
-            self.execute(actor, &ledger, command_id, command).await?;
-            return Ok(slug);
-        }
         for number in 1..1000 {
-            let slug = Slug(if number == 1 { base.clone() } else { format!("{base}-{number}") });
-            if self.create(&ledger, &slug).await? {
+            // The previous round or a repeat of this command, even a concurrent one, has created it.
+            if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
                 self.execute(actor, &ledger, command_id, command).await?;
                 return Ok(slug);
             }
+            let slug = Slug(if number == 1 { base.clone() } else { format!("{base}-{number}") });
+            self.create(&ledger, &slug).await?;
         }
         Err(write_conflict().into())
     }

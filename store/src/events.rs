@@ -85,7 +85,7 @@ impl<T: Dialect> Ledgers for T {
         let inserted = sql(
             "create a ledger",
             "insert into ledgers (ledger_id, kind, slug, created_at_us) values ($1, $2, $3, $4) \
-             on conflict (slug) do nothing",
+             on conflict do nothing",
         )
         .bind(&ledger.0)
         .bind(rows::kind_column(kind))

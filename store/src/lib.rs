@@ -195,6 +195,7 @@ pub enum LedgerKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Created {
     Yes,
+    /// The slug is in use, or the ledger already exists under another one.
     SlugTaken,
 }
 

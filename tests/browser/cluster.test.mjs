@@ -214,6 +214,13 @@ test("idempotency keys and rate limits count both servers", async () => {
   assert.deepEqual(new Set(reads.map(({ status }) => status)), new Set([200, 429]));
 });
 
+test("an incident that is opened on both servers at once is created once", async () => {
+  for (const round of range(8)) {
+    const fields = { title: `Twice ${round}`, severity: "2", onset: "", description: "", labels: "", streams: "", command_id: `open-twice-${round}` };
+    assert.deepEqual(await onBoth(({ ada }) => ada.send("open-incident", fields)), [`twice-${round}`, `twice-${round}`]);
+  }
+});
+
 test("wrong passwords on both servers add to one count", async () => {
   await onBoth(({ address }) => assert.rejects(signIn(address, "Nobody", "a wrong password")));
   assert.equal(psql(cluster.database, "select value::json->>'count' from shared_values where key like 'sign-in/%'"), "2");

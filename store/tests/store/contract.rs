@@ -101,6 +101,8 @@ async fn a_duplicate_slug_is_reported(fixture: Fixture) {
         store.create_ledger(&second, LedgerKind::House, &slug, START).await.unwrap(),
         Created::SlugTaken
     );
+    let repeated = store.create_ledger(&first, LedgerKind::Incident, &"other".into(), START).await;
+    assert_eq!(repeated.unwrap(), Created::SlugTaken);
     assert_eq!(store.find_ledger(&slug).await.unwrap(), Some(first));
 }
 
