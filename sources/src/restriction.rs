@@ -25,7 +25,7 @@ pub struct Restriction {
     pub mode: SourceMode,
     /// Only for those who can see the incident.
     pub reason: String,
-    source: String,
+    pub source: String,
 }
 
 /// The restrictions in force.
@@ -53,6 +53,10 @@ impl Restrictions {
 
     pub fn list(&self, source: &str) -> Vec<&Restriction> {
         self.active.iter().filter(|one| one.source == source).collect()
+    }
+
+    pub fn list_set_by(&self, ledger: &LedgerId) -> Vec<&Restriction> {
+        self.active.iter().filter(|one| one.ledger == *ledger).collect()
     }
 
     /// The strictest mode that any incident has set.

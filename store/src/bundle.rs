@@ -6,6 +6,7 @@
 mod importing;
 mod streaming;
 
+pub(crate) use importing::STAGING_PREFIX;
 pub use importing::{import, is_being_imported};
 pub use streaming::stream_bundle;
 

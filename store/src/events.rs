@@ -245,8 +245,13 @@ impl<T: Dialect> Ledgers for T {
     }
 
     async fn read_kind(&self, kind: &str) -> Result<Vec<Record>, StoreError> {
-        let text = select_events!("where kind = $1 order by ledger_id, seq");
-        let found = sql("read events", text).bind(kind).fetch_all(self.database()).await?;
+        let text = select_events!(
+            "where kind = $1 and not exists (select 1 from ledgers \
+                 where ledgers.ledger_id = events.ledger_id and substr(slug, 1, length($2)) = $2) \
+             order by ledger_id, seq"
+        );
+        let select = sql("read events", text).bind(kind).bind(crate::bundle::STAGING_PREFIX);
+        let found = select.fetch_all(self.database()).await?;
         found.into_iter().map(rows::to_record).collect()
     }
 

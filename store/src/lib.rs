@@ -157,10 +157,12 @@ pub trait Ledgers: Send + Sync {
         limit: u32,
     ) -> Result<Vec<Record>, StoreError>;
 
-    /// Returns the records of one kind from all ledgers, each ledger's in sequence order.
+    /// Returns the records of one kind from all ledgers, each ledger's in sequence order. Omits
+    /// unfinished imports, whose events must have no effect yet.
     async fn read_kind(&self, kind: &str) -> Result<Vec<Record>, StoreError> {
         let mut found = Vec::new();
-        for row in self.list_ledgers().await? {
+        let rows = self.list_ledgers().await?;
+        for row in rows.iter().filter(|row| !bundle::is_being_imported(&row.slug)) {
             let records = self.read_after(&row.ledger, 0, u32::MAX).await?;
             found.extend(records.into_iter().filter(|record| record.kind == kind));
         }

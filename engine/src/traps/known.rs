@@ -85,9 +85,6 @@ impl Engine {
             return Ok(traps);
         }
         let (state, slug) = (self.state(&ledger).await?, self.find_slug(&ledger).await?);
-        if store::bundle::is_being_imported(&slug) {
-            return Ok(Vec::new());
-        }
         let traps = list_shared(&ledger, &slug, &state);
         self.0.traps.shared().insert(ledger, SharedTraps { seq, traps: traps.clone() });
         Ok(traps)

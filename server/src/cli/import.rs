@@ -6,6 +6,7 @@ use super::storage::StorageOptions;
 use super::verify::read_bundle;
 use clap::Args;
 use ledger::id::Slug;
+use sources::Restrictions;
 use sources::clock::Clock;
 use std::path::PathBuf;
 use store::bundle::{self, BundleError};
@@ -50,6 +51,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let storage = arguments.storage.open_or_create(&context).await?;
     let (store, bodies) = (storage.ledgers(), storage.blobs());
     let imported = bundle::import(&*store, &*bodies, &bundle, &slug, Clock::system().now()).await;
+    let restrictions = Restrictions::load(&*store).await;
     store.close().await;
     let events = imported.map_err(|error| {
         let hint = match &error {
@@ -73,6 +75,12 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             "{slug}: {events} events, {} bodies; head {}",
             bundle.bodies.len(),
             bundle.head.hash
+        );
+    }
+    for restriction in restrictions.iter().flat_map(|all| all.list_set_by(&bundle.ledger)) {
+        let (source, mode) = (&restriction.source, restriction.mode.as_str());
+        eprintln!(
+            "This incident keeps the source {source:?} {mode} for all incidents. Lift that at /admin/sources."
         );
     }
     Ok(EXIT_SUCCESS)

@@ -11,7 +11,7 @@ use evidence::time::Micros;
 use ledger::id::Slug;
 
 /// Cannot collide with incident slugs, which start with a letter or digit.
-const STAGING_PREFIX: &str = "_import-";
+pub(crate) const STAGING_PREFIX: &str = "_import-";
 
 /// Whether `slug` belongs to an unfinished import, which nobody may see yet.
 pub fn is_being_imported(slug: &Slug) -> bool {
