@@ -1,8 +1,11 @@
 //! Error reports of the command line.
 
 use engine::auth::AuthError;
+use regex::Regex;
+use std::borrow::Cow;
 use std::error::Error;
 use std::fmt;
+use std::sync::LazyLock;
 use store::{StoreError, is_disk_full};
 
 /// The failed operation, its causes and a suggested next step.
@@ -73,10 +76,18 @@ impl CliError {
 
 impl fmt::Display for CliError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "inquest: {}", self.context)?;
+        write!(formatter, "inquest: {}", hide_passwords(&self.context))?;
         for cause in &self.causes {
-            write!(formatter, "\n  because: {cause}")?;
+            write!(formatter, "\n  because: {}", hide_passwords(cause))?;
         }
         write!(formatter, "\n  next:    {}", self.hint)
     }
+}
+
+/// A misplaced or mistyped URL gets quoted as a file name, a database name or a parameter's value.
+fn hide_passwords(text: &str) -> Cow<'_, str> {
+    #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests")]
+    static PASSWORD: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r#"(://[^\s/:]*:)\S*(@)|(password=)[^\s&"]+"#).unwrap());
+    PASSWORD.replace_all(text, "$1$3…$2")
 }
