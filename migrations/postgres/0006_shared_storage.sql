@@ -75,6 +75,7 @@ create table pending_purges (
 );
 
 -- Planner statistics hold sample values, which a redaction could not reach.
+alter table ledgers alter slug set statistics 0;
 alter table events alter body set statistics 0, alter nonce set statistics 0;
 alter table docs alter text set statistics 0, alter folded set statistics 0;
 alter table blobs alter metadata set statistics 0;

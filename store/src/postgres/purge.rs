@@ -13,7 +13,7 @@ const VACUUM_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Truncation would block writers.
 const VACUUM: &str = "vacuum (index_cleanup true, truncate false) \
-    events, docs, blobs, blob_chunks, summaries, previews";
+    ledgers, events, docs, blobs, blob_chunks, summaries, previews";
 
 /// Must not commit before the deletion that it refers to.
 pub(crate) fn schedule() -> Statement {
