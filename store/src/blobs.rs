@@ -18,6 +18,7 @@ pub use writer::BlobWriter;
 #[doc(hidden)]
 pub use crate::compat::blobs::*;
 
+use crate::StoreError;
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
 use ledger::event::{BodyRef, Event};
@@ -149,6 +150,15 @@ pub enum BlobError {
     /// The writer thread ended because of an earlier failure or a shutdown.
     #[error("writing the body was aborted")]
     GivenUp,
+}
+
+impl BlobError {
+    pub(crate) fn into_store_error(self) -> StoreError {
+        match self {
+            Self::Io { attempted, path, source } => StoreError::Folder { attempted, path, source },
+            other => StoreError::invalid("use the evidence store", other.to_string()),
+        }
+    }
 }
 
 pub fn referenced_blob(event: &Event) -> Option<&BodyRef> {

@@ -1,7 +1,7 @@
 //! Verifies a stored ledger: its hash chain, and the blobs that its events refer to.
 
 use crate::blobs::{BlobError, redacted_blobs, referenced_blob};
-use crate::{Ledgers, Storage, StoreError};
+use crate::{Ledgers, Storage, StoreError, is_unavailable};
 use ledger::apply::Content;
 use ledger::event::{BodyRef, Event};
 use ledger::id::{BodyId, LedgerId};
@@ -36,6 +36,8 @@ pub async fn check_ledger(storage: &Storage, ledger: &LedgerId) -> Result<Report
             Ok(()) => {}
             Err(BlobError::Missing { body })
                 if is_broken || report.redacted_blobs.contains(&body) => {}
+            // An outage says nothing about the blob.
+            Err(error) if is_unavailable(&error) => return Err(error.into_store_error()),
             Err(error) => report.problems.push(format!("event {seq}: {error}")),
         }
     }

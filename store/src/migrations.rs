@@ -1,7 +1,7 @@
 //! Embedded migrations. Each has one file per database.
 
-use sqlx::SqlSafeStr;
-use sqlx::migrate::{Migration, MigrationType, Migrator};
+use sqlx::migrate::{Migrate, MigrateError, Migration, MigrationType, Migrator};
+use sqlx::{PgConnection, SqlSafeStr};
 
 struct Script {
     number: i64,
@@ -43,8 +43,17 @@ pub(super) fn sqlite() -> Migrator {
     migrator(SCRIPTS, |script| script.sqlite)
 }
 
-pub(super) fn postgres() -> Migrator {
-    migrator(SCRIPTS, |script| script.postgres)
+/// Writes nothing if the schema is current, so that a read-only database can still be backed up.
+pub(super) async fn upgrade_postgres(connection: &mut PgConnection) -> Result<(), MigrateError> {
+    let migrator = migrator(SCRIPTS, |script| script.postgres);
+    // A new database has no such table. The migrator reports any other failure.
+    let applied =
+        connection.list_applied_migrations(&migrator.table_name).await.unwrap_or_default();
+    if applied.iter().map(|one| &one.checksum).eq(migrator.iter().map(|one| &one.checksum)) {
+        return Ok(());
+    }
+    // `run` would make this future `!Send`.
+    migrator.run_direct(None, connection, false).await
 }
 
 fn migrator(scripts: &[Script], select: fn(&Script) -> &'static str) -> Migrator {

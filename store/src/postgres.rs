@@ -56,8 +56,7 @@ impl PostgresStore {
         require(&mut connection, stores_any_text, "its encoding must be UTF8").await?;
         let quiet = connection.execute("set client_min_messages = warning").await;
         quiet.map_err(StoreError::database(attempted))?;
-        // `run` would make this future `!Send`.
-        let migrated = migrations::postgres().run_direct(None, &mut connection, false).await;
+        let migrated = migrations::upgrade_postgres(&mut connection).await;
         migrated.map_err(|source| StoreError::Migrate { database: describe(&options), source })?;
         connection.close().await.map_err(StoreError::database(attempted))?;
         let pool = create_pool(options);

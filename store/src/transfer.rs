@@ -11,11 +11,12 @@ mod schema;
 mod tables;
 
 pub use archive::ArchiveContents;
-pub use backup::back_up;
+pub use backup::{Backup, back_up};
 pub use migrate::migrate;
 pub use restore::{Restored, restore_to_folder, restore_to_postgres};
 
 use crate::blobs::{BlobError, BlobIdentity};
+use crate::bundle::is_being_imported;
 use crate::integrity::{Report, check_ledger};
 use crate::{LedgerRow, Storage, StoreError};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -66,20 +67,39 @@ async fn verify_all(
     step: &str,
     progress: Progress<'_>,
 ) -> Result<Vec<VerifiedLedger>, TransferError> {
-    let rows = storage.ledgers().list_ledgers().await?;
-    let (total, mut verified) = (rows.len(), Vec::new());
-    for row in rows {
-        let report = check_ledger(storage, &row.ledger).await?;
-        if let Some(problem) = report.problems.first() {
-            return Err(TransferError::Damaged { slug: row.slug, problem: problem.clone() });
-        }
-        verified.push(VerifiedLedger { row, report });
-        progress(step, verified.len(), total);
-    }
-    Ok(verified)
+    let (verified, damage) = check_all(storage, step, progress).await?;
+    damage.into_iter().next().map_or(Ok(verified), Err)
 }
 
-/// Continues an interrupted copy: keeps intact blobs, and removes those redacted since.
+/// Returns the intact ledgers, and the first problem of each other one.
+async fn check_all(
+    storage: &Storage,
+    step: &str,
+    progress: Progress<'_>,
+) -> Result<(Vec<VerifiedLedger>, Vec<TransferError>), StoreError> {
+    let rows = list_complete_ledgers(storage).await?;
+    let (total, mut verified, mut damage) = (rows.len(), Vec::new(), Vec::new());
+    for (done, row) in (1..).zip(rows) {
+        let report = check_ledger(storage, &row.ledger).await?;
+        match report.problems.first().cloned() {
+            Some(problem) => damage.push(TransferError::Damaged { slug: row.slug, problem }),
+            None => verified.push(VerifiedLedger { row, report }),
+        }
+        progress(step, done, total);
+    }
+    Ok((verified, damage))
+}
+
+/// An unfinished import can lack the redaction that explains its erased events. Its rows are still
+/// copied, and repeating the import writes its blobs again.
+async fn list_complete_ledgers(storage: &Storage) -> Result<Vec<LedgerRow>, StoreError> {
+    let mut rows = storage.ledgers().list_ledgers().await?;
+    rows.retain(|row| !is_being_imported(&row.slug));
+    Ok(rows)
+}
+
+/// Continues an interrupted copy: keeps intact blobs, and removes those redacted since. Skips
+/// missing and damaged ones, so the caller must check the target afterwards.
 async fn copy_blobs(
     source: &Storage,
     target: &Storage,
@@ -89,10 +109,14 @@ async fn copy_blobs(
     for body in &report.redacted_blobs {
         target.blobs().remove(ledger, body).await?;
     }
-    stream::iter(report.live_blobs())
-        .map(Ok)
-        .try_for_each_concurrent(CONCURRENT_BLOBS, |raw| copy_blob(source, target, ledger, raw))
-        .await
+    let copy = |raw| async move {
+        match copy_blob(source, target, ledger, raw).await {
+            Err(BlobError::Missing { .. } | BlobError::Damaged { .. }) => Ok(()),
+            copied => copied,
+        }
+    };
+    let blobs = stream::iter(report.live_blobs()).map(Ok);
+    Ok(blobs.try_for_each_concurrent(CONCURRENT_BLOBS, copy).await?)
 }
 
 async fn copy_blob(
@@ -100,25 +124,27 @@ async fn copy_blob(
     target: &Storage,
     ledger: &LedgerId,
     raw: &BodyRef,
-) -> Result<(), TransferError> {
+) -> Result<(), BlobError> {
     let (source, target) = (source.blobs(), target.blobs());
     if target.check(ledger, raw).await.is_ok() {
         return Ok(());
     }
-    let damaged = |what: &str| BlobError::Damaged { body: raw.body.clone(), what: what.to_owned() };
     let metadata = source.facts(ledger, &raw.body).await?;
     let mut salt = [0; 32];
-    hex::decode_to_slice(&metadata.salt, &mut salt).map_err(|_| damaged("its salt is invalid"))?;
+    hex::decode_to_slice(&metadata.salt, &mut salt).map_err(|_| BlobError::Damaged {
+        body: raw.body.clone(),
+        what: "its salt is invalid".to_owned(),
+    })?;
     let identity = BlobIdentity { body: raw.body.clone(), salt };
     let mut writer = target.begin_known(ledger, identity, &metadata.media_type).await?;
-    let mut chunks = source.stream(ledger, &raw.body).await?;
+    let mut chunks = source.stream(ledger, &raw.body).await?.map_err(|error| {
+        let path = raw.body.0.clone().into();
+        error.downcast().unwrap_or_else(|source| BlobError::Io { attempted: "read", path, source })
+    });
     while let Some(chunk) = chunks.try_next().await? {
         writer.write(&chunk).await?;
     }
-    if writer.finish(metadata.cut).await?.0.digest != raw.digest {
-        return Err(damaged("its digest does not match the ledger").into());
-    }
-    Ok(())
+    writer.finish(metadata.cut).await.map(drop)
 }
 
 /// Creates a folder that only this user can read, and that is removed on drop.

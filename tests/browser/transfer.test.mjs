@@ -14,6 +14,7 @@ import { findProgram, psql, startPostgres } from "./postgres.mjs";
 import {
   INCIDENTS, PASSWORD, assertFails, assertReleasedContent, assertReleasedHeads, fixturePath, readFixture, succeed, unpackFixture,
 } from "./released.mjs";
+import { startPrometheusRoom } from "./stub.mjs";
 import { startServer } from "./support.mjs";
 
 /** Every other table of PostgreSQL must be copied row by row. */
@@ -75,6 +76,7 @@ test("released data keeps every row, hash and credential through migration, back
   assert.match(stderr, /Copying events: (\d+) of \1\n/);
   for (const { head } of Object.values(INCIDENTS)) assert.ok(stdout.includes(head));
   assertReleasedHeads(["--database", database]);
+  assert.equal(psql(database, "select count(*) from pg_stats where tablename = 'ledgers' and attname = 'slug'"), "0", "a redaction could not reach these samples");
   const counts = listCopiedTables(database).map((table) => `select '${table}', count(*) from ${table}`).join(" union ") + " order by 1";
   assert.equal(psql(database, counts), runSql(data, counts));
   assert.doesNotMatch(psql(database, counts), /\|0$/m, "this test must put a row into every table");
@@ -154,6 +156,67 @@ test("a backup of a running PostgreSQL installation restores to a folder, with p
   assert.deepEqual(await readdir(data), ["backup.tar", "new", "playbooks", "traps"]);
 });
 
+test("a lost blob is reported at backup time, and the archive holds the other incidents", async (t) => {
+  const [data, database] = [await unpackFixture(t, "data"), postgres.createDatabase()];
+  succeed(["migrate", "--data", data, "--database", database]);
+  const ledger = psql(database, "select ledger_id from ledgers where slug = 'lock-convoy'");
+  psql(database, `delete from blob_chunks where upload_id = (select min(upload_id) from blobs where ledger_id = '${ledger}' and metadata is not null)`);
+  await rm(join(data, "bodies", ledger), { recursive: true });
+  for (const flags of [["--data", data], ["--database", database]]) {
+    const work = await scratchFolder(t);
+    const { status, stderr } = inquest(["backup", join(work, "backup.tar"), ...flags]);
+    assert.equal(status, 2, stderr);
+    assert.match(stderr, /lock-convoy is damaged: event \d+: body .* is missing/);
+    execFileSync("tar", ["-xf", "backup.tar"], { cwd: work });
+    assert.ok(succeed(["verify", "small-incident", "--data", work]).stdout.includes(INCIDENTS["small-incident"].head));
+  }
+});
+
+test("a read-only database can be verified and backed up", async (t) => {
+  const [work, database] = [await scratchFolder(t), postgres.createDatabase()];
+  succeed(["restore", fixturePath("backup.tar.gz"), "--database", database]);
+  psql(database, `alter database ${psql(database, "select current_database()")} set default_transaction_read_only = on`);
+  assertReleasedHeads(["--database", database]);
+  succeed(["export", "small-incident", "--format", "json", "--out", join(work, "bundle.json"), "--database", database]);
+  succeed(["backup", join(work, "backup.tar"), "--database", database]);
+  succeed(["restore", join(work, "backup.tar"), "--data", join(work, "restored")]);
+  assertReleasedHeads(["--data", join(work, "restored")]);
+});
+
+test("an unfinished import neither spoils a backup nor pauses a source, and can be completed after a restore", async (t) => {
+  const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "data"), postgres.createDatabase()];
+  const room = await startPrometheusRoom((_, response) => response.end());
+  t.after(() => room.stop());
+  const { slug } = room;
+  await room.ada.send("set-source-mode", { slug, source: "prometheus", mode: "paused", why: "Slow." });
+  await room.ada.send("add-paste", { slug, stream: "prometheus", title: "About swordfish", text: "swordfish" });
+  await room.ada.send("redact", { slug, text: "swordfish", why: "A key." });
+  const bundle = join(work, "bundle.json");
+  succeed(["export", slug, "--format", "json", "--out", bundle, "--data", room.data]);
+  async function loadSourcesPage(folder, flags) {
+    const server = await serve(t, [...flags, "--config", join(room.data, "inquest.toml")], folder);
+    const page = await (await (await signIn(server.address, "Ada", PASSWORD)).get("/admin/sources")).text();
+    await server.stop();
+    return page;
+  }
+
+  runSql(data, "create trigger interrupt before insert on events when new.kind = 'text.redacted' begin select raise(abort, 'interrupted'); end");
+  const interrupted = inquest(["import", bundle, "--data", data]);
+  assert.match(interrupted.stderr, /interrupted/);
+  runSql(data, "drop trigger interrupt");
+  succeed(["migrate", "--data", data, "--database", database]);
+  for (const serveFlags of [[], ["--database", database]]) {
+    const flags = ["--data", data, ...serveFlags];
+    const [archive, restored] = [join(await scratchFolder(t), "backup.tar"), await scratchFolder(t)];
+    assert.doesNotMatch(await loadSourcesPage(data, serveFlags), /paused/i);
+    succeed(["backup", archive, ...flags]);
+    succeed(["restore", archive, "--data", restored]);
+    assert.match(succeed(["import", bundle, "--data", restored]).stderr, /keeps the source "prometheus" paused/);
+    succeed(["verify", slug, "--data", restored]);
+    assert.match(await loadSourcesPage(restored, []), /paused/i);
+  }
+});
+
 test("a damaged or unsafe archive is refused and leaves nothing behind", async (t) => {
   const [files, work, database] = [await unpackFixture(t, "backup"), await scratchFolder(t), postgres.createDatabase()];
   const [archive, released] = [join(work, "backup.tar"), readFixture("backup.tar")];
@@ -217,6 +280,10 @@ test("help and errors never show the database password", async (t) => {
     ["backup out.tar", 1],
     [`user list --database ${url.replace("postgres", "mysql")}`, 1],
     [`user list --database ${url}?sslmode=wrong`, 1],
+    [`user list --database ${url}?sslmode=prefer?password=swordfish`, 1],
+    [`user list --database ${postgres.createDatabase()}&password=swordfish`, 1],
+    [`verify ${url}`, 1],
+    [`import ${url}`, 1],
     [`user list --data ${url}`, 64],
     [`migrate ${url}`, 64],
   ];

@@ -52,6 +52,8 @@ test("an outage of the bucket affects only evidence, and a redaction finishes af
   assert.equal((await request(`/i/${slug}/E-1/raw`)).status, 503);
   assert.equal((await request(`/i/${slug}`)).status, 200);
   assert.ok((await runCommand(["reindex"], env)).ok);
+  const { output } = await runCommand(["verify", slug], env);
+  assert.ok(output.includes("could not check") && !output.includes("not whole"), output);
   await assert.rejects(ada.send("redact", { slug, text: "hunter2", why: "A password." }), /503/);
   await assert.rejects(ada.send("redact", { slug, text: "", evidence: "E-1", why: "A password." }), /recorded, but/);
   relay.down = false;

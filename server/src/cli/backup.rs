@@ -1,14 +1,14 @@
 //! `inquest backup`.
 
-use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::storage::StorageOptions;
 use super::transfer::{create_progress_printer, explain};
+use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use clap::Args;
 use engine::audit::{AuditAction, Entry, record};
 use sources::clock::Clock;
 use std::path::PathBuf;
-use store::transfer::back_up;
+use store::transfer::{Backup, back_up};
 
 /// Back up a data folder or a PostgreSQL database to one file. Safe while servers are running.
 ///
@@ -21,7 +21,7 @@ Examples:
   inquest backup inquest.tar --data ./inquest-data
   inquest backup inquest.tar --database postgres://inquest@db.example/inquest
 
-Exit codes: 0 written, 1 not written; the reason is on standard error, and no partial file remains.")]
+Exit codes: 0 written, 1 not written (no partial file remains), 2 written, but an incident is damaged.")]
 pub(super) struct Arguments {
     /// File to write; must not exist
     file: PathBuf,
@@ -42,10 +42,20 @@ pub(super) async fn run(Arguments { file, storage: options }: Arguments) -> Resu
         record(&storage.people(), Clock::system().now(), entry).await;
     }
     storage.close().await;
-    let contents = written.map_err(|error| explain(&options, &context, &error))?;
+    let Backup { contents, damage, .. } =
+        written.map_err(|error| explain(&options, &context, &error))?;
     println!("{}: the database and {} bodies", file.display(), contents.bodies);
     if contents.definitions > 0 {
         println!("playbooks and traps: {}", contents.definitions);
     }
-    Ok(EXIT_SUCCESS)
+    if damage.is_empty() {
+        return Ok(EXIT_SUCCESS);
+    }
+    for problem in damage {
+        eprintln!("{problem}");
+    }
+    eprintln!(
+        "Keep your earlier backups. `inquest restore` refuses this one, but tar can unpack it."
+    );
+    Ok(EXIT_CHECK_FAILED)
 }

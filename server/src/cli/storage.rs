@@ -4,7 +4,7 @@ use super::error::CliError;
 use clap::Args;
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use std::path::{Path, PathBuf};
-use store::{DataFolder, Location, S3Config, Storage, StoreError};
+use store::{DataFolder, Location, S3Config, Storage, StoreError, is_unavailable};
 
 pub(super) const DEFAULT_FOLDER: &str = "inquest-data";
 
@@ -71,13 +71,12 @@ impl StorageOptions {
 
     /// Adds the hint that fits the kind of storage.
     pub fn explain(&self, context: &str, error: &StoreError) -> CliError {
-        match error {
-            StoreError::Database { .. } | StoreError::Migrate { .. } if self.uses_postgres() => {
-                let hint = "Check --database, --evidence-store and that their servers are running.";
-                CliError::new(context, error, hint)
-            }
-            _ => CliError::from_store(context, error),
+        let is_database = matches!(error, StoreError::Database { .. } | StoreError::Migrate { .. });
+        if self.uses_postgres() && (is_database || is_unavailable(error)) {
+            let hint = "Check --database, --evidence-store and that their servers are running.";
+            return CliError::new(context, error, hint);
         }
+        CliError::from_store(context, error)
     }
 }
 

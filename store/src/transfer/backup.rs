@@ -3,7 +3,9 @@
 use super::archive::{ArchiveContents, pack};
 use super::schema::Schema;
 use super::tables::Snapshot;
-use super::{Progress, TransferError, copy_blobs, create_scratch_folder};
+use super::{
+    Progress, TransferError, check_all, copy_blobs, create_scratch_folder, list_complete_ledgers,
+};
 use crate::integrity::check_chain;
 use crate::sql::sql;
 use crate::{DataFolder, Location, Storage, StoreError};
@@ -13,15 +15,23 @@ use tempfile::NamedTempFile;
 
 /// A concurrent redaction restarts the backup, up to this many attempts in total.
 const ATTEMPTS: usize = 10;
+const VERIFYING: &str = "Verifying incidents";
+
+#[non_exhaustive]
+pub struct Backup {
+    pub contents: ArchiveContents,
+    /// The first problem of each damaged ledger. If there is any, a restore refuses the archive.
+    pub damage: Vec<TransferError>,
+}
 
 /// Writes a new archive, with the playbooks and traps of `folder`. Only a complete archive gets the
-/// name `file`.
+/// name `file`. Damage to one incident does not prevent the backup of the others.
 pub async fn back_up(
     storage: &Storage,
     folder: &Path,
     file: &Path,
     progress: Progress<'_>,
-) -> Result<ArchiveContents, TransferError> {
+) -> Result<Backup, TransferError> {
     // Temporary files go next to the final one, because a rename cannot cross file systems.
     let parent =
         file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
@@ -33,11 +43,11 @@ pub async fn back_up(
             write_archive(storage, folder, scratch.path(), archive.as_file(), progress).await;
         // A snapshot from before a redaction contains the secret, and may name deleted blobs.
         if count_redactions(storage).await? == redactions {
-            let contents = written?;
+            let backup = written?;
             archive.as_file().sync_all()?;
             archive.persist_noclobber(file).map_err(|error| error.error)?;
             File::open(parent)?.sync_all()?;
-            return Ok(contents);
+            return Ok(backup);
         }
         progress("Attempts interrupted by a redaction", attempt, ATTEMPTS);
     }
@@ -57,18 +67,23 @@ async fn write_archive(
     scratch: &Path,
     archive: &File,
     progress: Progress<'_>,
-) -> Result<ArchiveContents, TransferError> {
+) -> Result<Backup, TransferError> {
     let snapshot = DataFolder::create(scratch)?;
-    if let Some(sqlite) = storage.sqlite() {
+    let (_, damage) = if let Some(sqlite) = storage.sqlite() {
         sqlite.copy_to(&snapshot.database()).await?;
+        check_all(storage, VERIFYING, progress).await?
     } else {
         let copy = Storage::open(&Location::folder(scratch)).await?;
-        let copied = copy_from_postgres(storage, &copy, progress).await;
+        let checked = async {
+            copy_from_postgres(storage, &copy, progress).await?;
+            check_all(&copy, VERIFYING, progress).await.map_err(TransferError::from)
+        }
+        .await;
         copy.close().await;
-        copied?;
-    }
+        checked?
+    };
     let bodies = storage.folder().unwrap_or(&snapshot).bodies();
-    Ok(pack(archive, &snapshot.database(), &bodies, folder)?)
+    Ok(Backup { contents: pack(archive, &snapshot.database(), &bodies, folder)?, damage })
 }
 
 async fn copy_from_postgres(
@@ -86,15 +101,9 @@ async fn copy_from_postgres(
         .execute(target.database())
         .await?;
 
-    let rows = target.ledgers().list_ledgers().await?;
+    let rows = list_complete_ledgers(target).await?;
     for (index, row) in rows.iter().enumerate() {
         let report = check_chain(&*target.ledgers(), &row.ledger).await?;
-        if let Some(problem) = report.problems.first() {
-            return Err(TransferError::Damaged {
-                slug: row.slug.clone(),
-                problem: problem.clone(),
-            });
-        }
         copy_blobs(source, target, &row.ledger, &report).await?;
         progress("Copying evidence", index + 1, rows.len());
     }

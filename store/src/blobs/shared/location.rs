@@ -3,7 +3,7 @@
 use super::table::ChunkTable;
 use super::{ChunkStore, S3Config, SharedBlobStore};
 use crate::blobs::BlobError;
-use crate::sql::{Database, Transaction, sql};
+use crate::sql::{Database, Statement, sql};
 use crate::{StoreError, is_unavailable};
 use std::sync::Arc;
 
@@ -17,23 +17,30 @@ pub(crate) async fn open_shared(
 ) -> Result<SharedBlobStore, StoreError> {
     let wanted = bucket.map_or_else(|| "Postgres".to_owned(), S3Config::to_string);
     let mut transaction = database.begin(SETTING).await?;
-    let inserted =
-        sql(ATTEMPTED, "insert into settings (name, value) values ($1, $2) on conflict do nothing")
-            .bind(SETTING)
-            .bind(&wanted)
-            .execute(&mut transaction)
-            .await?;
-    let recorded = read_setting(&mut transaction, SETTING).await?;
-    if recorded != wanted {
-        let why = format!("this database keeps its evidence in {recorded}, not in {wanted}");
-        return Err(StoreError::invalid(ATTEMPTED, why));
+    // Reads first, because the database may be read-only.
+    let recorded = select_setting(SETTING).fetch_optional(&mut transaction).await?;
+    let recorded: Option<String> = recorded.map(|(value,)| value);
+    match &recorded {
+        None => {
+            let insert = sql(ATTEMPTED, "insert into settings (name, value) values ($1, $2)");
+            insert.bind(SETTING).bind(&wanted).execute(&mut transaction).await?;
+        }
+        Some(recorded) if *recorded != wanted => {
+            let why = format!("this database keeps its evidence in {recorded}, not in {wanted}");
+            return Err(StoreError::invalid(ATTEMPTED, why));
+        }
+        Some(_) => {}
     }
     let chunks: Arc<dyn ChunkStore> = match bucket {
         None => Arc::new(ChunkTable(database.clone())),
         Some(bucket) => {
-            let marker = format!("database-{}", read_setting(&mut transaction, "id").await?);
-            if inserted == 1 {
-                bucket.put(&marker, 0, wanted.into_bytes()).await.map_err(to_store_error)?;
+            let (id,): (String,) = select_setting("id").fetch_one(&mut transaction).await?;
+            let marker = format!("database-{id}");
+            if recorded.is_none() {
+                bucket
+                    .put(&marker, 0, wanted.into_bytes())
+                    .await
+                    .map_err(BlobError::into_store_error)?;
             } else {
                 check_marker(bucket, &marker).await?;
             }
@@ -44,9 +51,8 @@ pub(crate) async fn open_shared(
     Ok(SharedBlobStore { database: database.clone(), chunks })
 }
 
-async fn read_setting(transaction: &mut Transaction, name: &str) -> Result<String, StoreError> {
-    let select = sql("read a setting", "select value from settings where name = $1").bind(name);
-    select.fetch_one(transaction).await.map(|(value,)| value)
+fn select_setting(name: &str) -> Statement {
+    sql("read a setting", "select value from settings where name = $1").bind(name)
 }
 
 /// Detects wrong credentials, and a bucket of the same name at another endpoint.
@@ -64,13 +70,6 @@ async fn check_marker(bucket: &S3Config, marker: &str) -> Result<(), StoreError>
             tracing::warn!(%error, "evidence is unavailable until the bucket can be reached");
             Ok(())
         }
-        Err(error) => Err(to_store_error(error)),
-    }
-}
-
-fn to_store_error(error: BlobError) -> StoreError {
-    match error {
-        BlobError::Io { attempted, path, source } => StoreError::Folder { attempted, path, source },
-        other => StoreError::invalid(ATTEMPTED, other.to_string()),
+        Err(error) => Err(error.into_store_error()),
     }
 }
