@@ -129,7 +129,8 @@ for (let round = 0; round < 10; round += 1) {
 }
 note("start to ready, median of 10", quantile(starts, 0.5), "ms", "< 100", quantile(starts, 0.5) < 100);
 let server = await serve(data, config);
-note("idle memory", await resident(server.child.pid), "MiB", "< 64", (await resident(server.child.pid)) < 64);
+const idleMemory = await resident(server.child.pid);
+note("idle memory", idleMemory, "MiB", "< 64", idleMemory < 64);
 
 // A large incident.
 const ada = await signIn(server.captured, "Ada", password);
