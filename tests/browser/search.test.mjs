@@ -67,6 +67,15 @@ test("a claim of another incident is copied as a hunch", async () => {
   assert.deepEqual(state.findings, {});
 });
 
+test("a search from an incident always renders the same forms, or it could not hydrate", async () => {
+  const counts = new Set();
+  for (let round = 0; round < 30; round += 1) {
+    const html = await (await page.request.get(`${demo.address}/search?q=F-21&into=again`)).text();
+    counts.add(html.match(/name="slug"/g).length);
+  }
+  assert.equal(counts.size, 1, [...counts].join(", "));
+});
+
 test("a token from the command line keeps the demo at the time of its story", async () => {
   const { stdout } = inquest(["token", "create", "--data", demo.data, "--incident", "lock-convoy", "--name", "Robot", "--stream", "metrics"]);
   const response = await fetch(`${demo.address}/api/v1/incidents`, { redirect: "manual", headers: { authorization: `Bearer ${stdout.trim()}` } });

@@ -23,19 +23,19 @@ const MIN_HIGHLIGHT_BYTES: usize = 3;
 #[component]
 pub fn SearchPage() -> impl IntoView {
     let query = use_query_map();
+    // The incident that the search was started from. The frame's forms read it too, so it must be
+    // there before the first render: the server may render twice, and the browser only once.
+    if let Some(slug) = query.get_untracked().get("into").filter(|slug| !slug.is_empty()) {
+        provide_context(Slug(slug));
+    }
     let text = move || query.read().get("q").unwrap_or_default();
     let page = Resource::new_serde_wb(text, |text| load_site_page(read::search(text)));
     in_site_frame("Search", page, render)
 }
 
 fn render(_: Incidents, hits: Hits) -> AnyView {
-    let query = use_query_map().get_untracked();
-    let text = query.get("q").unwrap_or_default();
-    // The incident that the search was started from.
-    let origin = query.get("into").filter(|slug| !slug.is_empty()).map(Slug);
-    if let Some(slug) = &origin {
-        provide_context(slug.clone());
-    }
+    let text = use_query_map().get_untracked().get("q").unwrap_or_default();
+    let origin = use_context::<Slug>();
     let results = result_list(&hits, &text, origin.as_ref());
     let back = origin.as_ref().map(|slug| {
         view! { <a class="link push" href=format!("/i/{slug}")>"Back to the incident"</a> }
