@@ -22,9 +22,13 @@ const POSTGRES_SUITES: &[&str] = &[
     "export-import",
     "mcp",
     "redaction",
+    "redaction-copies",
     "search",
     "summaries",
 ];
+
+/// One for each release.
+const COMPATIBILITY_CHECKS: [&str; 2] = ["tests/compat/check.py", "tests/compat/b425576/check.py"];
 
 /// One group of checks, which can be run alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -163,15 +167,17 @@ impl Group {
                     tests.args(["test", "--package", "tests"]),
                     "fix the tests named above; run one again with `cargo test --package tests NAME`",
                 )?;
-                let mut check = Command::new("python3");
-                check
-                    .arg("tests/compat/check.py")
-                    .arg(workspace.target.join("debug/inquest"))
-                    .current_dir(&workspace.root);
-                step::run(
-                    &mut check,
-                    "restore compatibility with the released version; never regenerate the fixtures",
-                )
+                COMPATIBILITY_CHECKS.iter().try_for_each(|script| {
+                    let mut check = Command::new("python3");
+                    check
+                        .arg(script)
+                        .arg(workspace.target.join("debug/inquest"))
+                        .current_dir(&workspace.root);
+                    step::run(
+                        &mut check,
+                        "restore compatibility with the released version; never regenerate the fixtures",
+                    )
+                })
             }
             Self::Browser => run_node_tests(workspace, "sqlite", &browser_tests(workspace)?),
             Self::Postgres => {

@@ -10,6 +10,9 @@
 mod bundle;
 mod cli;
 mod demo;
+#[rustfmt::skip]
+#[path = "../../../tests/compat/b425576/public_paths.rs"]
+mod public_paths;
 #[path = "../../../store/tests/store/support.rs"]
 mod support;
 mod traps;
