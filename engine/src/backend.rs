@@ -630,7 +630,7 @@ impl Backend for Engine {
         writer.write(bytes).await.map_err(failed)?;
         let raw = writer.finish(false).await.map_err(failed)?.0;
         let command = Command::AddEvidence { stream, title, material, raw: Some(raw), question };
-        Ok(Engine::execute(self, actor, &ledger, &command_id, &command).await?.made)
+        self.add_stored(actor, &ledger, &command_id, &command).await
     }
 
     async fn join_link(

@@ -5,6 +5,7 @@
 //! sweep.
 
 mod caches;
+mod derived;
 mod purge;
 mod slug;
 
@@ -19,12 +20,13 @@ use crate::parsing::scan_body;
 use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope};
+use derived::Targets;
 use ledger::actor::Actor;
 use ledger::event::BodyRef;
 use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
-use ledger::record::{Envelope, Record, body_sha256, redact, seal};
+use ledger::record::{Envelope, Record, Secret, body_sha256, seal};
 use ledger::state::State;
 use regex::{Captures, Regex};
 use std::borrow::Cow;
@@ -154,27 +156,29 @@ impl Engine {
             plan.evidence.retain(|(_, body)| !is_redacted(state, body));
             (plan.scanned_seq, plan.redactions) = (0, state.redactions.len());
         }
+        let targets = Targets::new(state, &form.text);
         let scanned = &mut plan.scanned_bodies;
-        let affected = self.find_affected_evidence(ledger, state, form, scanned).await?;
+        let affected = self.find_affected_evidence(ledger, state, form, &targets, scanned).await?;
         plan.evidence.extend(affected);
         while plan.scanned_seq < state.seq {
             let page = self.store.read_after(ledger, plan.scanned_seq, PAGE_SIZE);
             let records = page.await.map_err(failed)?;
             plan.scanned_seq = records.last().map_or(state.seq, |last| last.seq);
             for record in &records {
-                plan.records.extend(rewrite(record, &form.text)?);
+                plan.records.extend(rewrite(record, &targets)?);
             }
         }
         Ok(())
     }
 
-    /// Finds the named evidence and all whose body contains the text. Skips bodies in `scanned`,
-    /// and adds the others to it.
+    /// Finds the named evidence, all whose body contains the text, and the probes derived from it.
+    /// Skips bodies in `scanned`, and adds the others to it.
     async fn find_affected_evidence(
         &self,
         ledger: &LedgerId,
         state: &State,
         form: &RedactForm,
+        targets: &Targets,
         scanned: &mut HashSet<BodyId>,
     ) -> Result<Vec<(EvidenceId, BodyId)>, ApiError> {
         let mut found = Vec::new();
@@ -186,6 +190,7 @@ impl Engine {
                 continue;
             }
             if form.evidence == Some(*id)
+                || targets.is_derived_probe(*id)
                 || !form.text.is_empty() && self.body_contains(ledger, raw, &form.text).await?
             {
                 found.push((*id, raw.body.clone()));
@@ -239,16 +244,19 @@ fn search_chunks(
     Ok(false)
 }
 
-/// Searches through up to [`MAX_ESCAPE_DEPTH`] levels of JSON escapes (`\u0026` for `&`). The body
-/// is not parsed, because truncated responses and multi-document files are not valid JSON.
+/// Searches in any letter case, through up to [`MAX_ESCAPE_DEPTH`] levels of JSON escapes (`\u0026`
+/// for `&`). The body is not parsed, because truncated responses and multi-document files are
+/// not valid JSON.
 fn contains_unescaped(body: &str, text: &str) -> bool {
     #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests below")]
     // Match runs of escapes, because a surrogate pair takes two.
     static ESCAPES: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r#"(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+"#).unwrap());
+    let lowercase = text.to_lowercase();
+    let has_text = |body: &str| body.contains(text) || body.to_lowercase().contains(&lowercase);
     let mut body = Cow::Borrowed(body);
     for _ in 0..MAX_ESCAPE_DEPTH {
-        if body.contains(text) {
+        if has_text(&body) {
             return true;
         }
         let plain = ESCAPES.replace_all(&body, |found: &Captures<'_>| {
@@ -258,12 +266,12 @@ fn contains_unescaped(body: &str, text: &str) -> bool {
         let Cow::Owned(plain) = plain else { return false };
         body = Cow::Owned(plain);
     }
-    body.contains(text)
+    has_text(&body)
 }
 
-fn rewrite(record: &Record, text: &str) -> Result<Option<Record>, ApiError> {
+fn rewrite(record: &Record, targets: &Targets) -> Result<Option<Record>, ApiError> {
     let hint = "Enter a longer text that is not an id or the name of a stream or source.";
-    redact(record, text).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
+    targets.redact(record).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
 }
 
 fn to_event(plan: &RedactionPlan, form: &RedactForm) -> Event {
@@ -281,7 +289,7 @@ fn check_not_empty(plan: &RedactionPlan) -> Result<(), ApiError> {
         return Err(refuse(
             REDACTION_FAILED,
             "no event, query result or file of this incident contains it",
-            "Check the spelling: the search is exact, upper and lower case included.",
+            "Check the spelling: only upper and lower case may differ.",
         ));
     }
     Ok(())
@@ -296,7 +304,7 @@ fn check_reason(form: &RedactForm) -> Result<(), ApiError> {
             "Give the reason in one sentence; it stays on record.",
         ));
     }
-    if !form.text.is_empty() && why.contains(&form.text) {
+    if Secret::new(&form.text, Vec::new()).occurs_in(why) {
         return Err(refuse(
             REDACTION_FAILED,
             "the reason repeats the text to redact",

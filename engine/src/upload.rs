@@ -9,7 +9,7 @@ use evidence::capture_time;
 use evidence::time::{Micros, TimeError, parse_timestamp};
 use futures::StreamExt;
 use ledger::actor::Actor;
-use ledger::command::Command;
+use ledger::command::{Command, CommandResult};
 use ledger::event::{BodyRef, Material, MomentKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
@@ -119,17 +119,10 @@ impl Engine {
             self.bodies.remove(&ledger, &raw.body).await.map_err(failed)?;
             evidence
         } else {
-            let created = self
-                .execute(
-                    &actor,
-                    &ledger,
-                    &upload.command_id,
-                    &upload.to_command(taken_at, Some(raw)),
-                )
-                .await?
-                .made
-                .ids;
-            created
+            let command = upload.to_command(taken_at, Some(raw));
+            let result = self.add_stored(&actor, &ledger, &upload.command_id, &command).await?;
+            result
+                .ids
                 .into_iter()
                 .find_map(|id| if let AnyId::EvidenceId(id) = id { Some(id) } else { None })
                 .ok_or(ApiError::Missing)?
@@ -138,6 +131,40 @@ impl Engine {
             evidence,
             import_summary: self.import_upload(&actor, &ledger, evidence, upload).await,
         })
+    }
+
+    /// Executes a command that adds evidence whose blob is already stored. If the command is refused
+    /// or repeated, deletes the blob, because no redaction would find it.
+    pub(crate) async fn add_stored(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        command: &Command,
+    ) -> Result<CommandResult, ApiError> {
+        let executed = self.execute(actor, ledger, command_id, command).await;
+        let may_be_unused = match &executed {
+            Ok(executed) => executed.repeated,
+            // After an outage, the write may still be committed.
+            Err(error) => {
+                *error != ApiError::unavailable() && !matches!(error, ApiError::Failed { .. })
+            }
+        };
+        if may_be_unused && let Command::AddEvidence { raw: Some(raw), .. } = command {
+            self.remove_if_unused(ledger, raw).await;
+        }
+        Ok(executed?.made)
+    }
+
+    /// Deletes a blob that no evidence refers to. After a failure, the next sweep does.
+    async fn remove_if_unused(&self, ledger: &LedgerId, raw: &BodyRef) {
+        let Ok(state) = self.state(ledger).await else { return };
+        let mut used = state.evidence.values().filter_map(|record| raw_of(record));
+        if !used.any(|known| known.body == raw.body)
+            && let Err(error) = self.bodies.remove(ledger, &raw.body).await
+        {
+            tracing::warn!(%error, "could not remove an unused blob");
+        }
     }
 
     /// Returns the body's reference and its SHA-256 in hex.

@@ -8,7 +8,7 @@ use api::error::ApiError;
 use ledger::apply::Content;
 use ledger::event::Event;
 use ledger::id::{LedgerId, Slug, slug_of};
-use ledger::record::decode;
+use ledger::record::{Secret, decode};
 
 impl Engine {
     /// Renames the incident if any part of `text` went into its slug.
@@ -37,7 +37,8 @@ impl Engine {
 }
 
 fn replacement_slug(current: &str, title: &str, text: &str) -> Option<String> {
-    let (before, after) = (slug_of(title), slug_of(&title.replace(text, " redacted ")));
+    let redacted = Secret::new(text, Vec::new()).replace(title)?;
+    let (before, after) = (slug_of(title), slug_of(&redacted));
     (!slug_of(text).is_empty() && before != after && current.starts_with(&before)).then_some(after)
 }
 

@@ -3,9 +3,12 @@
 //! A redacted record keeps its digest and hash but loses its nonce. A later `text.redacted` event
 //! stores the digest of the new body, so further changes are detectable.
 
+mod copies;
+
 use super::{Record, decode};
 use crate::apply::Content;
 use crate::event::Event;
+use copies::CopyFinder;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -19,19 +22,98 @@ pub struct RedactionError {
     pub seq: u64,
 }
 
+/// A text to redact, with the copies that were derived from it.
+#[derive(Clone, Debug)]
+pub struct Secret {
+    text: String,
+    copies: Vec<CopyFinder>,
+    identifiers: Vec<String>,
+}
+
+impl Secret {
+    /// Other events refer to `identifiers`, so those change only if they contain the exact text.
+    pub fn new(text: &str, identifiers: Vec<String>) -> Self {
+        Self { text: text.to_owned(), copies: vec![CopyFinder::new(text)], identifiers }
+    }
+
+    /// Also matches each word alone, for records that were made by taking the text apart.
+    pub fn with_words(&self) -> Self {
+        let is_separator = |letter: char| letter.is_whitespace() || "\"():={},|".contains(letter);
+        let mut secret = self.clone();
+        secret.copies.extend(self.text.split(is_separator).map(CopyFinder::new));
+        secret
+    }
+
+    pub fn occurs_in(&self, string: &str) -> bool {
+        self.replace(string).is_some()
+    }
+
+    /// Replaces every occurrence. Returns `None` if the record has none.
+    pub fn redact(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
+        // What looks like a copy can be structure, such as the tag `alert` for the text "Alert".
+        self.rewrite(record)
+            .or_else(|_| Self { copies: Vec::new(), ..self.clone() }.rewrite(record))
+    }
+
+    fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
+        let Some(body) = &record.body else { return Ok(None) };
+        let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
+        if self.text.is_empty() || !self.redact_value(&mut value) {
+            return Ok(None);
+        }
+        let rewritten =
+            Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
+        match decode::<Event>(&rewritten).event {
+            Content::Event(_) => Ok(Some(rewritten)),
+            Content::Redacted | Content::Unreadable { .. } => {
+                Err(RedactionError { seq: record.seq })
+            }
+        }
+    }
+
+    /// Returns whether anything was replaced.
+    fn redact_value(&self, value: &mut Value) -> bool {
+        let redact_next = |found: bool, item: &mut Value| self.redact_value(item) | found;
+        match value {
+            Value::String(string) => self.replace(string).map(|new| *string = new).is_some(),
+            Value::Array(items) => items.iter_mut().fold(false, redact_next),
+            Value::Object(fields) => {
+                let is_in_name = fields.keys().any(|name| name.contains(&self.text));
+                if is_in_name {
+                    *fields = std::mem::take(fields)
+                        .into_iter()
+                        .map(|(name, item)| (name.replace(&self.text, REDACTED), item))
+                        .collect();
+                }
+                fields.values_mut().fold(is_in_name, redact_next)
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns `None` if `string` has no occurrence.
+    pub fn replace(&self, string: &str) -> Option<String> {
+        let exact = string.match_indices(&self.text).map(|(at, text)| at..at + text.len());
+        let mut ranges: Vec<_> = exact.filter(|range| !range.is_empty()).collect();
+        if !self.identifiers.iter().any(|identifier| identifier == string) {
+            ranges.extend(self.copies.iter().flat_map(|finder| finder.find(string)));
+        }
+        ranges.sort_by_key(|range| range.start);
+        let (mut replaced, mut end) = (String::new(), 0);
+        for range in &ranges {
+            // There is no gap if the range overlaps the previous one.
+            if let Some(gap) = string.get(end..range.start) {
+                replaced.extend([gap, REDACTED]);
+            }
+            end = end.max(range.end);
+        }
+        (!ranges.is_empty()).then(|| replaced + string.get(end..).unwrap_or_default())
+    }
+}
+
 /// Replaces every occurrence of `text`. Returns `None` if the record does not contain it.
 pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, RedactionError> {
-    let Some(body) = &record.body else { return Ok(None) };
-    let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
-    if text.is_empty() || !redact_value(&mut value, text) {
-        return Ok(None);
-    }
-    let rewritten =
-        Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
-    match decode::<Event>(&rewritten).event {
-        Content::Event(_) => Ok(Some(rewritten)),
-        Content::Redacted | Content::Unreadable { .. } => Err(RedactionError { seq: record.seq }),
-    }
+    Secret::new(text, Vec::new()).redact(record)
 }
 
 /// Hex SHA-256 of the current body. An erased body is hashed as empty.
@@ -40,33 +122,54 @@ pub fn body_sha256(record: &Record) -> String {
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Returns whether anything was replaced.
-fn redact_value(value: &mut Value, text: &str) -> bool {
-    match value {
-        Value::String(string) if string.contains(text) => {
-            *string = string.replace(text, REDACTED);
-            true
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn derived_copies_are_replaced() {
+        for (text, string, expected) in [
+            (
+                "first.last@x.org",
+                "a:FIRST.LAST@X.ORG b:First.last@x.org",
+                "a:[redacted] b:[redacted]",
+            ),
+            ("Straße 12", "in STRASSE 12.", "in [redacted]."),
+            ("key-\"7\"/a", r#"{"q":"key\\-\"7\"\\/a"}"#, r#"{"q":"[redacted]"}"#),
+            ("jürgen@x.org", "?to=j%C3%BCrgen%40x.org&n=1", "?to=[redacted]&n=1"),
+            ("BEGIN KEY\n  abcd", r"BEGIN KEY abcd, BEGIN KEY\n abcd", "[redacted], [redacted]"),
+            ("code E-77 here", "code `E-77` here", "[redacted]"),
+            ("ababcdefgh", "token abababcd… more", "token ab[redacted]… more"),
+            ("aaaa", "aaaaaa b aaaa", "[redacted] b [redacted]"),
+        ] {
+            assert_eq!(Secret::new(text, Vec::new()).replace(string).unwrap(), expected);
         }
-        Value::Array(items) => {
-            let mut found = false;
-            for item in items {
-                found |= redact_value(item, text);
-            }
-            found
-        }
-        Value::Object(fields) => {
-            let mut found = fields.keys().any(|name| name.contains(text));
-            if found {
-                *fields = std::mem::take(fields)
-                    .into_iter()
-                    .map(|(name, item)| (name.replace(text, REDACTED), item))
-                    .collect();
-            }
-            for item in fields.values_mut() {
-                found |= redact_value(item, text);
-            }
-            found
-        }
-        _ => false,
+    }
+
+    #[test]
+    fn a_cut_without_an_ellipsis_is_found_only_in_a_long_string() {
+        let secret = Secret::new("broker-1 has the key hunter2", Vec::new());
+        assert!(secret.occurs_in(&format!("{} broker-1 has the key hun", "x".repeat(100))));
+        assert!(!secret.occurs_in("broker-1"));
+    }
+
+    #[test]
+    fn text_that_only_shares_a_part_is_kept() {
+        let secret = Secret::new("https://example.com/login?key=abc", Vec::new());
+        assert!(!secret.occurs_in("See https://example.com/login?key=xyz and example.com."));
+    }
+
+    #[test]
+    fn identifiers_are_not_taken_for_copies() {
+        let secret = Secret::new("Payments", vec!["payments".to_owned()]);
+        assert!(!secret.occurs_in("payments") && secret.occurs_in("payments failed"));
+    }
+
+    #[test]
+    fn words_match_alone_only_on_request() {
+        let secret = Secret::new("Ada Lovelace", Vec::new());
+        assert!(
+            !secret.occurs_in("name:LOVELACE") && secret.with_words().occurs_in("name:LOVELACE")
+        );
     }
 }
