@@ -60,6 +60,7 @@ pub(crate) enum ProblemCode {
     SourceBusy,
     Internal,
     Unavailable,
+    DiskFull,
 }
 
 impl ProblemCode {
@@ -76,6 +77,7 @@ impl ProblemCode {
             Self::RateLimited | Self::SourceBusy => StatusCode::TOO_MANY_REQUESTS,
             Self::Internal => StatusCode::INTERNAL_SERVER_ERROR,
             Self::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
+            Self::DiskFull => StatusCode::INSUFFICIENT_STORAGE,
         }
     }
 }
@@ -135,6 +137,7 @@ impl From<ApiError> for Problem {
             _ if error == ApiError::unavailable() => {
                 with_code(ProblemCode::Unavailable).retry_after(OUTAGE_RETRY_SECS)
             }
+            _ if error == ApiError::disk_full() => with_code(ProblemCode::DiskFull),
             _ if engine::is_budget_exhausted(&error) => with_code(ProblemCode::BudgetExhausted),
             _ if engine::is_queue_busy(&error) => {
                 with_code(ProblemCode::SourceBusy).retry_after(QUEUE_RETRY_SECS)

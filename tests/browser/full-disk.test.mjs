@@ -6,6 +6,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { createToken, restClient } from "./agents.mjs";
 import { signIn } from "./desk.mjs";
 import { inquest, openIncident, runSql, scratchFolder, upload } from "./operator.mjs";
 import { startServer } from "./support.mjs";
@@ -39,6 +40,15 @@ test("a failed write names the full disk, even when it cannot be logged", async 
   await assert.rejects(ada.send("write-paragraph", { slug, text: "A note." }), /507.*disk is full/);
   await assert.rejects(openIncident(ada, "Another"), /507.*disk is full/);
   assert.equal(await upload(address, slug, { cookie: ada.cookie }), 507);
+});
+
+test("REST reports a full disk as a server error", async (t) => {
+  const { slug, address, data, fillDisk } = await start(t);
+  const { send } = restClient(address, createToken(data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+  await fillDisk();
+  for (const { status, body } of [await send("/note", { text: "A note." }), await send("/streams/files/files?name=a.log", "content")]) {
+    assert.deepEqual([status, body.code], [507, "disk_full"]);
+  }
 });
 
 test("reading works although the session cannot be extended", async (t) => {
