@@ -1,7 +1,7 @@
 //! Runs a real Prometheus and a real search engine on loopback, loaded with the lock convoy
-//! incident.
+//! incident or the recording of a web shop.
 //!
-//! [`data`] generates the content. The servers keep their data in a folder chosen by the caller,
+//! [`data`] generates the convoy's content. The servers keep their data in a folder chosen by the caller,
 //! and stop when their handle is dropped or this process is killed.
 
 pub mod data;
@@ -10,6 +10,7 @@ mod http;
 mod process;
 pub mod prometheus;
 pub mod search;
+mod shop;
 
 use std::path::Path;
 use std::thread;
@@ -27,6 +28,8 @@ pub struct Lab {
     pub prometheus_url: String,
     /// URL of the search engine, such as `http://127.0.0.1:40124`.
     pub search_url: String,
+    /// The name and index pattern of each log source.
+    log_sources: &'static [(&'static str, &'static str)],
     _prometheus: Prometheus,
     _search: Search,
 }
@@ -38,9 +41,31 @@ impl Lab {
     ///
     /// A program is missing, a folder is not writable, or a server does not become ready.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
+        let log_sources = &[("broker-logs", "broker-logs-*"), ("app-logs", "app-logs-*")];
+        Self::start_both(|| prometheus_only(folder), || search_only(folder), log_sources)
+    }
+
+    /// Like [`start`](Self::start), with the web shop in `tests/samples/shop`.
+    ///
+    /// # Errors
+    ///
+    /// See [`start`](Self::start).
+    pub fn start_shop(folder: &Path) -> Result<Self, LabError> {
+        Self::start_both(
+            || shop::start_prometheus(&folder.join("prometheus")),
+            || shop::start_search(&folder.join("search")),
+            &[("shop-logs", shop::INDEX)],
+        )
+    }
+
+    fn start_both(
+        start_prometheus: impl FnOnce() -> Result<Prometheus, LabError> + Send,
+        start_search: impl FnOnce() -> Result<Search, LabError>,
+        log_sources: &'static [(&'static str, &'static str)],
+    ) -> Result<Self, LabError> {
         let (prometheus, search) = thread::scope(|scope| {
-            let prometheus = scope.spawn(|| prometheus_only(folder));
-            let search = search_only(folder);
+            let prometheus = scope.spawn(start_prometheus);
+            let search = start_search();
             // Propagate a panic from the other thread.
             (prometheus.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), search)
         });
@@ -48,6 +73,7 @@ impl Lab {
         Ok(Self {
             prometheus_url: prometheus.url.clone(),
             search_url: search.url.clone(),
+            log_sources,
             _prometheus: prometheus,
             _search: search,
         })
@@ -56,27 +82,26 @@ impl Lab {
     /// Returns the part of Inquest's configuration that names these servers as sources.
     pub fn config_toml(&self) -> String {
         let Self { prometheus_url, search_url, .. } = self;
-        format!(
+        let mut config = format!(
             r#"[[source]]
 name = "prometheus-main"
 kind = "prometheus"
 url = "{prometheus_url}"
-
+"#
+        );
+        for (name, index) in self.log_sources {
+            config.push_str(&format!(
+                r#"
 [[source]]
-name = "broker-logs"
+name = "{name}"
 kind = "search"
 url = "{search_url}"
-index = "broker-logs-*"
-time_field = "@timestamp"
-
-[[source]]
-name = "app-logs"
-kind = "search"
-url = "{search_url}"
-index = "app-logs-*"
+index = "{index}"
 time_field = "@timestamp"
 "#
-        )
+            ));
+        }
+        config
     }
 }
 

@@ -1,25 +1,31 @@
-//! `lab FOLDER`: runs the lab's servers until interrupted, with their data and a matching Inquest
-//! configuration in `FOLDER`.
+//! `lab FOLDER [shop]`: runs the lab's servers until interrupted, with their data and a matching
+//! Inquest configuration in `FOLDER`.
 
 use std::error::Error;
 use std::path::Path;
 use std::process::ExitCode;
 use std::{convert::Infallible, fs, thread};
 
-use lab::Lab;
+use lab::{Lab, LabError};
 
 fn main() -> ExitCode {
-    let Some(folder) = std::env::args_os().nth(1) else {
-        eprintln!("usage: lab FOLDER");
-        return ExitCode::from(2);
+    let Err(error) = match std::env::args_os().skip(1).collect::<Vec<_>>().as_slice() {
+        [folder] => serve(Path::new(folder), Lab::start),
+        [folder, data] if data == "shop" => serve(Path::new(folder), Lab::start_shop),
+        _ => {
+            eprintln!("usage: lab FOLDER [shop]");
+            return ExitCode::from(2);
+        }
     };
-    let Err(error) = serve(Path::new(&folder));
     eprintln!("could not start the lab: {error}");
     ExitCode::FAILURE
 }
 
-fn serve(folder: &Path) -> Result<Infallible, Box<dyn Error>> {
-    let lab = Lab::start(folder)?;
+fn serve(
+    folder: &Path,
+    start: fn(&Path) -> Result<Lab, LabError>,
+) -> Result<Infallible, Box<dyn Error>> {
+    let lab = start(folder)?;
     let config = folder.join("inquest.toml");
     fs::write(&config, lab.config_toml())?;
     println!("\nPrometheus:     {}\nSearch engine:  {}", lab.prometheus_url, lab.search_url);

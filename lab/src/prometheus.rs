@@ -33,9 +33,17 @@ impl Prometheus {
     /// `prometheus` or `promtool` is missing, the folder is not writable, or the server does not
     /// become ready.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
+        Self::serve(folder, backfill)
+    }
+
+    /// Serves the database that `prepare` puts below `folder`.
+    pub(crate) fn serve(
+        folder: &Path,
+        prepare: impl FnOnce(&Path) -> Result<PathBuf, LabError>,
+    ) -> Result<Self, LabError> {
         create_folder(folder)?;
         let log = Log::claim("Prometheus", folder.join("prometheus.log"))?;
-        let series = backfill(folder)?;
+        let series = prepare(folder)?;
         let settings = folder.join("prometheus.yml");
         // No scrape targets: all data is backfilled.
         write_file(&settings, "global: {}\n")?;

@@ -1,6 +1,7 @@
 //! A real Elasticsearch on loopback that holds the log lines, run from the jars of Maven Central.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
@@ -48,11 +49,20 @@ impl Search {
     /// A JDK or Maven is missing, the download fails, the folder is not writable, the node is not
     /// ready within five minutes, or it rejects the logs.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
+        let documents = logs::lines().into_iter().map(|line| (line.index, line.document));
+        Self::serve(folder, &logs::mappings(), &build_bulk_bodies(documents))
+    }
+
+    /// Serves the documents in `bulks`. `mappings` has an entry for each family of indices.
+    pub(crate) fn serve(
+        folder: &Path,
+        mappings: &[(&str, Value)],
+        bulks: &[String],
+    ) -> Result<Self, LabError> {
         let program = compile()?;
         create_folder(folder)?;
         let log = Log::claim("the search engine", folder.join("search.log"))?;
         let (node, digest_file) = (folder.join("node"), folder.join("digest"));
-        let bulks = build_bulk_bodies();
         let digest = digest(bulks.iter().map(String::as_bytes));
         let loaded = file_equals(&digest_file, &digest) && node.is_dir();
         if !loaded {
@@ -75,7 +85,7 @@ impl Search {
         let health = format!("{url}/_cluster/health?wait_for_status=yellow&timeout=1s");
         server.wait_until(TIMEOUT, || http::is_ready(&client, &health))?;
         if !loaded {
-            load(&client, &url, &bulks)?;
+            load(&client, &url, mappings, bulks)?;
             write_file(&digest_file, &digest)?;
         }
         Ok(Self { url, _server: server })
@@ -138,23 +148,26 @@ fn cache_folder() -> Result<PathBuf, LabError> {
         .ok_or(LabError::NoCache)
 }
 
-/// Builds the bulk request bodies. Document IDs are sequential within each index.
-fn build_bulk_bodies() -> Vec<String> {
+/// Builds the bulk request bodies from pairs of an index and a JSON document. Document IDs are
+/// sequential within each index.
+pub(crate) fn build_bulk_bodies(
+    documents: impl Iterator<Item = (String, impl Display)>,
+) -> Vec<String> {
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
-    let numbered = logs::lines().into_iter().map(|line| {
-        let number =
-            numbers.entry(line.index.clone()).and_modify(|number| *number += 1).or_insert(1);
-        format!(
-            "{}\n{}\n",
-            json!({"index": {"_index": line.index, "_id": number.to_string()}}),
-            line.document
-        )
+    let numbered = documents.map(|(index, document)| {
+        let number = numbers.entry(index.clone()).and_modify(|number| *number += 1).or_insert(1);
+        format!("{}\n{document}\n", json!({"index": {"_index": index, "_id": number.to_string()}}))
     });
     numbered.collect::<Vec<_>>().chunks(BULK_LINES).map(<[String]>::concat).collect()
 }
 
-fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
-    for (family, mappings) in logs::mappings() {
+fn load(
+    client: &Agent,
+    url: &str,
+    mappings: &[(&str, Value)],
+    bulks: &[String],
+) -> Result<(), LabError> {
+    for (family, mappings) in mappings {
         let template = json!({
             "index_patterns": [format!("{family}-*")],
             "template": {"settings": {"number_of_shards": 1, "number_of_replicas": 0}, "mappings": mappings},

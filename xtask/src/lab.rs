@@ -4,14 +4,18 @@ use crate::programs;
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
-/// Runs the lab until interrupted and writes an Inquest configuration for its servers.
-pub fn run(steps: &mut Steps) -> Result<(), Failure> {
+/// Runs the lab until interrupted and writes an Inquest configuration for its servers. They hold
+/// the demo's data, or the named recording.
+pub fn run(steps: &mut Steps, recording: Option<&str>) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     programs::ensure(steps, &programs::SOURCES)?;
-    let folder = workspace.root.join("inquest-data").join("lab");
+    let folder = workspace.root.join("inquest-data").join(recording.unwrap_or("lab"));
     let next = format!("remove {} to rebuild its data, then try again", folder.display());
     steps.run("lab", || {
-        step::run(workspace.cargo().args(["run", "--package", "lab", "--"]).arg(&folder), &next)
+        step::run(
+            workspace.cargo().args(["run", "--package", "lab", "--"]).arg(&folder).args(recording),
+            &next,
+        )
     })
 }
 

@@ -37,6 +37,7 @@ usage: cargo xtask COMMAND
   site [--release]      rebuild only the web assets
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
   lab                   start a real Prometheus and a real search engine that hold the demo's data
+  lab shop              start the same servers with the recording of a web shop
   lab record            run the demo's queries against the lab and save the responses in demo/recording
   matrix [SERVER ...]   test against each supported version of each source, or only those named
   s3                    test evidence storage against SeaweedFS (needs weed or micromamba)
@@ -63,7 +64,8 @@ fn main() -> ExitCode {
         ("dist", []) => dist::run(&mut steps, None),
         ("dist", [binary]) => dist::run(&mut steps, Some(binary.as_ref())),
         ("unit", arguments) => groups::run_filtered(arguments),
-        ("lab", []) => lab::run(&mut steps),
+        ("lab", []) => lab::run(&mut steps, None),
+        ("lab", [what]) if what == "shop" => lab::run(&mut steps, Some(what)),
         ("matrix", servers) => matrix::run(&mut steps, servers),
         ("s3", []) => s3::run(&mut steps),
         ("bench", []) => bench::run(&mut steps),
