@@ -9,7 +9,6 @@ mod credentials;
 mod decode;
 mod msearch;
 mod prepare;
-mod verifier;
 
 use crate::clock::Clock;
 use crate::config::options::SourceOptions;

@@ -28,6 +28,7 @@ mod sql;
 mod sqlite;
 mod storage;
 pub mod summaries;
+pub mod tls;
 pub mod tokens;
 pub mod transfer;
 

@@ -4,6 +4,7 @@ mod append;
 pub(crate) mod connection;
 pub(crate) mod purge;
 mod search;
+mod tunnel;
 
 use crate::bundle::collect_redacted_blobs;
 use crate::events::{Batch, Dialect};
@@ -11,10 +12,11 @@ use crate::search::{Document, SearchScope};
 use crate::sql::{Database, PostgresPool, Statement, sql, within};
 use crate::{People, StoreError, WriterLock, migrations};
 use async_trait::async_trait;
-use connection::{ACQUIRE_TIMEOUT, connect, create_pool, describe};
+use connection::{ACQUIRE_TIMEOUT, connect, connect_unshared, create_pool, describe};
 use ledger::id::LedgerId;
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{Connection, Executor, PgConnection, PgPool};
+use tunnel::Tunnel;
 
 /// The `NOTIFY` channel for changed ledgers. A payload is the ledger's ID, a space, and its last
 /// sequence number, or 0 if it was renamed.
@@ -32,15 +34,17 @@ pub struct PostgresStore {
 impl PostgresStore {
     /// Connects and runs pending migrations. Several processes may do so at once.
     pub async fn open(options: PgConnectOptions) -> Result<Self, StoreError> {
-        Self::migrate(connect(&options).await?, options).await
+        let (options, tunnel) = Tunnel::open_if_needed(options)?;
+        Self::migrate(connect_unshared(&options).await?, options, tunnel).await
     }
 
     /// Like [`open`](Self::open), but creates no tables in a database that has none of ours.
     pub(crate) async fn open_existing(options: PgConnectOptions) -> Result<Self, StoreError> {
-        let mut connection = connect(&options).await?;
+        let (options, tunnel) = Tunnel::open_if_needed(options)?;
+        let mut connection = connect_unshared(&options).await?;
         let why = "it has no Inquest data; specify the database that `inquest serve` uses";
         require(&mut connection, "select to_regclass('ledgers') is not null", why).await?;
-        Self::migrate(connection, options).await
+        Self::migrate(connection, options, tunnel).await
     }
 
     pub fn people(&self) -> People {
@@ -50,6 +54,7 @@ impl PostgresStore {
     async fn migrate(
         mut connection: PgConnection,
         options: PgConnectOptions,
+        tunnel: Option<Tunnel>,
     ) -> Result<Self, StoreError> {
         let attempted = "prepare the database";
         let stores_any_text = "select current_setting('server_encoding') in ('UTF8', 'SQL_ASCII')";
@@ -59,7 +64,7 @@ impl PostgresStore {
         let migrated = migrations::upgrade_postgres(&mut connection).await;
         migrated.map_err(|source| StoreError::Migrate { database: describe(&options), source })?;
         connection.close().await.map_err(StoreError::database(attempted))?;
-        let pool = create_pool(options);
+        let pool = create_pool(options, tunnel);
         Ok(Self { database: Database::Postgres(PostgresPool::new(pool.clone())), pool })
     }
 }

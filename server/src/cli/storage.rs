@@ -1,5 +1,7 @@
 //! The flags that say where the data is, shared by all subcommands.
 
+mod hints;
+
 use super::error::CliError;
 use clap::Args;
 use clap::builder::{PathBufValueParser, TypedValueParser};
@@ -74,6 +76,7 @@ impl StorageOptions {
         let is_database = matches!(error, StoreError::Database { .. } | StoreError::Migrate { .. });
         if self.uses_postgres() && (is_database || is_unavailable(error)) {
             let hint = "Check --database, --evidence-store and that their servers are running.";
+            let hint = hints::find_hint(error).unwrap_or_else(|| hint.to_owned());
             return CliError::new(context, error, hint);
         }
         CliError::from_store(context, error)

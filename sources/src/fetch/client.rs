@@ -1,7 +1,6 @@
 //! Builds a source's HTTP client: trusted certificates, client certificate and proxy.
 
 use super::CONNECT_TIMEOUT;
-use super::verifier::CaFileVerifier;
 use crate::config::options::{ClientIdentity, ProxyConfig, SourceOptions};
 use crate::config::{ConfigError, Live};
 use reqwest::{Client, Proxy, redirect};
@@ -11,6 +10,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls_platform_verifier::Verifier;
 use std::sync::Arc;
+use store::tls::CaFileVerifier;
 
 pub(super) fn build(
     name: &str,

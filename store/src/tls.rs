@@ -1,4 +1,4 @@
-//! Verifies a server against `ca_file`.
+//! Verifies a database, source or identity provider against a file of trusted certificates.
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
@@ -10,9 +10,10 @@ use std::sync::Arc;
 /// Standard verification, except that the server may present one of the trusted certificates itself.
 /// `openssl req -x509` marks a self-signed certificate as a CA, which webpki rejects for a server.
 #[derive(Debug)]
-pub(super) struct CaFileVerifier {
+pub struct CaFileVerifier {
     trusted: Vec<CertificateDer<'static>>,
     standard: Arc<WebPkiServerVerifier>,
+    checks_name: bool,
 }
 
 impl CaFileVerifier {
@@ -20,8 +21,14 @@ impl CaFileVerifier {
     pub fn new(trusted: Vec<CertificateDer<'static>>) -> Option<Self> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(trusted.iter().cloned());
-        let standard = WebPkiServerVerifier::builder(Arc::new(roots)).build().ok()?;
-        Some(Self { trusted, standard })
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let standard = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider);
+        Some(Self { trusted, standard: standard.build().ok()?, checks_name: true })
+    }
+
+    /// Checks only who issued the certificate, as PostgreSQL's `verify-ca` does.
+    pub(crate) fn accept_any_name(self) -> Self {
+        Self { checks_name: false, ..self }
     }
 }
 
@@ -42,9 +49,15 @@ impl ServerCertVerifier for CaFileVerifier {
                 if !self.trusted.iter().any(|trusted| trusted.as_ref() == certificate.as_ref()) {
                     return Err(CertificateError::UnknownIssuer.into());
                 }
-                verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
+                if self.checks_name {
+                    verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
+                }
                 Ok(ServerCertVerified::assertion())
             }
+            // The name is checked last, after the chain.
+            Err(Error::InvalidCertificate(
+                CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. },
+            )) if !self.checks_name => Ok(ServerCertVerified::assertion()),
             result => result,
         }
     }
