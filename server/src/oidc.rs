@@ -16,15 +16,19 @@ use openidconnect::core::{
 };
 use openidconnect::url::Url;
 use openidconnect::{
-    AuthType, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointMaybeSet,
-    EndpointNotSet, EndpointSet, IssuerUrl, Nonce, OAuth2TokenResponse, PkceCodeChallenge,
-    PkceCodeVerifier, RedirectUrl, Scope, SubjectIdentifier, TokenResponse, UserInfoClaims,
+    AccessToken, AuthType, AuthorizationCode, ClientId, ClientSecret, CsrfToken, DiscoveryError,
+    EndpointMaybeSet, EndpointNotSet, EndpointSet, IssuerUrl, Nonce, OAuth2TokenResponse,
+    PkceCodeChallenge, PkceCodeVerifier, RedirectUrl, Scope, SubjectIdentifier, TokenResponse,
+    UserInfoClaims, UserInfoError,
 };
 use serde::{Deserialize, Serialize};
 use sources::config::{ConfigError, OidcConfig};
 use std::error::Error;
 use std::sync::Arc;
 use transport::Transport;
+
+const NO_SIGNING_KEY: &str =
+    "the provider publishes no signing key; select one in its settings for this application";
 
 type BoxError = Box<dyn Error + Send + Sync>;
 type Client = CoreClient<
@@ -99,7 +103,13 @@ impl Provider {
 
     async fn discover(&self) -> Result<Client, BoxError> {
         let issuer = IssuerUrl::new(self.config.issuer.clone())?;
-        let metadata = CoreProviderMetadata::discover_async(issuer, &self.transport).await?;
+        let metadata = CoreProviderMetadata::discover_async(issuer, &self.transport).await;
+        let metadata = metadata.map_err(|error| match error {
+            DiscoveryError::Parse(error) if error.to_string().contains("missing field `keys`") => {
+                BoxError::from(NO_SIGNING_KEY)
+            }
+            error => error.into(),
+        })?;
         let supports_basic = metadata
             .token_endpoint_auth_methods_supported()
             .is_none_or(|methods| methods.contains(&CoreClientAuthMethod::ClientSecretBasic));
@@ -124,13 +134,37 @@ impl Provider {
             exchange.set_pkce_verifier(proof.verifier).request_async(&self.transport).await?;
         let (subject, mut claims) = verify_id_token(client, &tokens, &proof.nonce)?;
         let lacks_groups = self.config.uses_groups() && !claims.contains(&self.config.groups_claim);
-        if (lacks_groups || !claims.contains("name")) && client.user_info_url().is_some() {
-            let request = client.user_info(tokens.access_token().clone(), Some(subject.clone()))?;
-            let user_info: UserInfoClaims<CustomClaims, CoreGenderClaim> =
-                request.request_async(&self.transport).await?;
-            claims.add(&user_info)?;
+        if let Some(url) = client.user_info_url()
+            && (lacks_groups || !claims.contains("name"))
+        {
+            match self.fetch_user_info(client, tokens.access_token(), &subject).await {
+                Ok(user_info) => claims.add(&user_info)?,
+                Err(error) => {
+                    let causes = format!("{}: {}", url.as_str(), join_causes(&error));
+                    if lacks_groups {
+                        let problem = "the ID token has no groups, and the userinfo request failed";
+                        return Err(format!("{problem}: {causes}").into());
+                    }
+                    tracing::warn!(causes, "the userinfo request failed; using the ID token alone");
+                }
+            }
         }
         Ok((subject, claims))
+    }
+
+    async fn fetch_user_info(
+        &self,
+        client: &Client,
+        token: &AccessToken,
+        subject: &SubjectIdentifier,
+    ) -> Result<UserInfoClaims<CustomClaims, CoreGenderClaim>, BoxError> {
+        let request = client.user_info(token.clone(), Some(subject.clone()))?;
+        request.request_async(&self.transport).await.map_err(|error| match error {
+            UserInfoError::Response(status, ..) if !status.is_success() => {
+                format!("HTTP status {status}").into()
+            }
+            error => error.into(),
+        })
     }
 }
 
@@ -143,7 +177,14 @@ fn verify_id_token(
     // Parsed again, because the library's standard token type discards custom claims.
     let token: CustomIdToken =
         tokens.id_token().ok_or("the response has no ID token")?.to_string().parse()?;
-    let verified = token.claims(&client.id_token_verifier(), nonce)?;
+    let verifier = client.id_token_verifier().set_other_audience_verifier_fn(|_| true);
+    let verified = token.claims(&verifier, nonce)?;
+    // Zitadel adds its project as an audience. `azp` says which of them the token was issued to.
+    let id = client.client_id();
+    let has_others = verified.audiences().iter().any(|audience| audience.as_str() != id.as_str());
+    if has_others && verified.authorized_party() != Some(id) {
+        return Err("the ID token has other audiences, and its azp claim is not client_id".into());
+    }
     let mut claims = Claims::default();
     claims.add(verified)?;
     Ok((verified.subject().clone(), claims))
@@ -152,10 +193,13 @@ fn verify_id_token(
 /// Logs an error's causes for the operator. The visitor sees only `failure`.
 fn log_as(failure: SsoFailure) -> impl Fn(BoxError) -> SsoFailure {
     move |error| {
-        let first: &dyn Error = &*error;
-        let chain = std::iter::successors(Some(first), |&error| error.source());
-        let causes = chain.map(ToString::to_string).collect::<Vec<_>>().join(": ");
-        tracing::warn!(causes, "single sign-on failed");
+        tracing::warn!(causes = join_causes(&error), "single sign-on failed");
         failure
     }
+}
+
+fn join_causes(error: &BoxError) -> String {
+    let first: &dyn Error = &**error;
+    let chain = std::iter::successors(Some(first), |&error| error.source());
+    chain.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }

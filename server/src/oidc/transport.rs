@@ -2,10 +2,15 @@
 
 use futures::future::BoxFuture;
 use openidconnect::{AsyncHttpClient, HttpRequest, HttpResponse};
-use reqwest::{Certificate, Client, redirect};
+use reqwest::{Client, redirect};
+use rustls::ClientConfig;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
 use sources::config::{ConfigError, OidcConfig};
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
+use store::tls::CaFileVerifier;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
@@ -32,7 +37,7 @@ impl Transport {
             .pool_max_idle_per_host(0)
             .timeout(TIMEOUT);
         if let Some(path) = &config.ca_file {
-            builder = builder.tls_certs_only(read_certificates(path)?);
+            builder = builder.tls_backend_preconfigured(trust_only(path)?);
         }
         let name = config.issuer.clone();
         builder.build().map(Self).map_err(|source| ConfigError::Client { name, source })
@@ -62,12 +67,15 @@ impl<'c> AsyncHttpClient<'c> for Transport {
     }
 }
 
-fn read_certificates(path: &Path) -> Result<Vec<Certificate>, ConfigError> {
-    let pem = std::fs::read(path)
-        .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
-    let certificates = Certificate::from_pem_bundle(&pem).ok().filter(|found| !found.is_empty());
-    certificates.ok_or_else(|| ConfigError::Syntax {
-        file: path.display().to_string(),
-        message: "[sign_in.oidc] ca_file contains no valid PEM certificate".to_owned(),
-    })
+fn trust_only(ca_file: &Path) -> Result<ClientConfig, ConfigError> {
+    let pem = std::fs::read(ca_file)
+        .map_err(|source| ConfigError::Unreadable { path: ca_file.to_owned(), source })?;
+    let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
+    let verifier =
+        certificates.ok().and_then(CaFileVerifier::new).ok_or_else(|| ConfigError::Syntax {
+            file: ca_file.display().to_string(),
+            message: "[sign_in.oidc] ca_file contains no valid PEM certificate".to_owned(),
+        })?;
+    let builder = ClientConfig::builder().dangerous();
+    Ok(builder.with_custom_certificate_verifier(Arc::new(verifier)).with_no_client_auth())
 }

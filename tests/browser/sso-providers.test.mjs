@@ -1,0 +1,91 @@
+// Single sign-on against a provider that behaves like Zitadel, AD FS or Authentik, and has a self-signed certificate.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { generateKeyPairSync, sign } from "node:crypto";
+import { once } from "node:events";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { createServer } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { startService } from "./service.mjs";
+
+const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+let folder, provider, issuer, service, responses;
+
+function signToken(claims) {
+  const signed = [{ alg: "RS256" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+  return `${signed}.${sign("sha256", Buffer.from(signed), privateKey).toString("base64url")}`;
+}
+
+async function createCertificate(name) {
+  const command = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=provider -addext subjectAltName=IP:127.0.0.1 -keyout ${name}.key -out ${name}.pem`;
+  execFileSync("openssl", command.split(" "), { cwd: folder, stdio: "pipe" });
+  return { key: await readFile(join(folder, `${name}.key`)), cert: await readFile(join(folder, `${name}.pem`)) };
+}
+
+before(async () => {
+  folder = await mkdtemp(join(tmpdir(), "inquest-sso-"));
+  provider = createServer(await createCertificate("provider"), (request, response) => {
+    const body = responses[request.url];
+    if (typeof body === "number") response.writeHead(body).end();
+    else response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
+  });
+  await once(provider.listen(0, "127.0.0.1"), "listening");
+  issuer = `https://127.0.0.1:${provider.address().port}`;
+  service = await startService(folder, `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "provider.pem"\nallowed_groups = ["staff"]\n`);
+});
+after(async () => {
+  await service?.stop();
+  provider?.close();
+  await rm(folder, { recursive: true, force: true });
+});
+
+/** Returns whether a session was opened. `overrides` maps the provider's paths to a body or a status. */
+async function signIn(claims, overrides = {}) {
+  responses = {
+    "/.well-known/openid-configuration": {
+      issuer, authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, userinfo_endpoint: `${issuer}/userinfo`, jwks_uri: `${issuer}/keys`,
+      response_types_supported: ["code"], subject_types_supported: ["public"], id_token_signing_alg_values_supported: ["RS256"],
+    },
+    "/keys": { keys: [publicKey.export({ format: "jwk" })] },
+    ...overrides,
+  };
+  const started = await fetch(`${service.address}/sign-in/sso`, { redirect: "manual" });
+  const { state, nonce } = Object.fromEntries(new URL(started.headers.get("location"), service.address).searchParams);
+  if (!state) return false;
+  const iat = Math.floor(Date.now() / 1000);
+  const standard = { iss: issuer, sub: "ada", aud: "inquest", iat, exp: iat + 600, nonce, name: "Ada", groups: ["staff"] };
+  responses["/token"] = { access_token: "access", token_type: "Bearer", id_token: signToken({ ...standard, ...claims }) };
+  const cookie = started.headers.getSetCookie()[0].split(";")[0];
+  const finished = await fetch(`${service.address}/sign-in/sso/callback?code=code&state=${state}`, { redirect: "manual", headers: { cookie } });
+  return finished.headers.getSetCookie().some((line) => line.startsWith("inquest="));
+}
+
+test("further audiences are accepted only if the token was issued to this client", async () => {
+  assert.equal(await signIn({ aud: ["inquest", "project"], azp: "inquest" }), true);
+  assert.equal(await signIn({ aud: ["inquest", "project"], azp: "project" }), false);
+  assert.equal(await signIn({ aud: ["inquest", "project"] }), false);
+  assert.equal(await signIn({ aud: ["project"], azp: "inquest" }), false);
+});
+
+test("a failed userinfo request refuses a sign-in only if the groups were needed", async () => {
+  for (const status of [401, 503]) {
+    assert.equal(await signIn({ sub: "ben", name: undefined, preferred_username: "ben" }, { "/userinfo": status }), true);
+    assert.equal(await signIn({ groups: undefined }, { "/userinfo": status }), false);
+    await service.waitForLog(new RegExp(`single sign-on failed.*no groups.*${issuer}/userinfo: HTTP status ${status}`));
+  }
+});
+
+test("an empty key set is logged as a missing signing key", async () => {
+  assert.equal(await signIn({}, { "/keys": {} }), false);
+  await service.waitForLog(/publishes no signing key; select one/);
+});
+
+test("only the self-signed certificate in ca_file is trusted", async () => {
+  assert.equal(await signIn({}), true);
+  provider.setSecureContext(await createCertificate("another"));
+  assert.equal(await signIn({}), false);
+  await service.waitForLog(/invalid peer certificate/);
+});
