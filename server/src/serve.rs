@@ -1,5 +1,6 @@
 //! Runs the server from startup to graceful shutdown.
 
+mod file_limit;
 mod startup;
 mod tasks;
 
@@ -76,6 +77,7 @@ pub(crate) struct Flags {
 
 pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(), ServeError> {
     let settings = Settings::load(&options, flags)?;
+    file_limit::raise();
     let storage = Storage::open(&settings.location).await?;
     // Held until shutdown, because servers cannot coordinate through SQLite.
     let _lock = match storage.sqlite() {
