@@ -355,6 +355,9 @@ const siteRoutes = [
   ...["/api/v1/docs", "/api/v1/openapi.json"].map((path) => [path, everyone(200)]),
   // These accept only API tokens, whatever the session.
   ...["/mcp", "/api/v1/incidents"].map((path) => [path, everyone(401)]),
+  // MCP clients look for OAuth here.
+  ["/.well-known/oauth-authorization-server", everyone(404)],
+  ["/register", everyone(405)],
   ["/account", ACCOUNTS.with(0, 303)],
   // This server has no identity provider; sso.test.mjs has one.
   ...["/sign-in/sso", "/sign-in/sso/callback"].map((path) => [path, everyone(404)]),

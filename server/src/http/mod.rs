@@ -10,6 +10,7 @@ mod isolation;
 mod live;
 mod log;
 mod metrics;
+mod oauth;
 mod sso;
 mod status;
 mod timeline;
@@ -25,7 +26,7 @@ use app::shell::shell;
 use axum::extract::{FromRef, Request};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
 use axum::response::Response;
-use axum::routing::{get, put};
+use axum::routing::{get, post, put};
 use axum::{Extension, Router, middleware};
 use engine::Engine;
 use leptos::config::LeptosOptions;
@@ -140,6 +141,8 @@ pub(crate) fn build_router(
         .merge(automation.with_state(()))
         // Nobody in particular
         .route("/pkg/{build}/{*file}", get(assets::asset))
+        .route("/.well-known/{*name}", get(oauth::not_supported))
+        .route("/register", post(oauth::not_supported))
         .route("/healthz", get(metrics::healthy))
         .route("/readyz", get(metrics::ready))
         .route("/metrics", get(metrics::metrics));
