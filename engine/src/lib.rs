@@ -22,6 +22,7 @@ mod completion;
 mod consumer_groups;
 mod coordination;
 pub mod csv;
+mod deliveries;
 mod diagnosis;
 mod downloads;
 pub mod drawing;
@@ -129,6 +130,7 @@ struct Inner {
     redactions: redact::AppliedRedactions,
     runs: runs::Runs,
     watches: watch::Watches,
+    deliveries: deliveries::DeliveryCounts,
     /// Keeps this server's setup link valid.
     setup_link: tokio::sync::Mutex<Option<Lease>>,
     renderer: ChartRenderer,
@@ -175,6 +177,7 @@ impl Engine {
             redactions: redact::AppliedRedactions::default(),
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
+            deliveries: deliveries::DeliveryCounts::default(),
             setup_link: Default::default(),
             renderer: ChartRenderer::default(),
             demo_users: OnceLock::new(),

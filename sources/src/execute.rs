@@ -70,7 +70,7 @@ pub(super) struct CapturedResponse {
 pub(super) async fn execute(
     target: &Target,
     inner: &Inner,
-    request: QueryRequest,
+    request: &QueryRequest,
     bodies: &dyn BlobStore,
     cancel: CancellationToken,
 ) -> QueryOutcome {
@@ -98,33 +98,18 @@ pub(super) async fn execute(
         {
             return QueryOutcome::Refused(refused.reason);
         }
-        let answer = run(target, inner, &request, bodies).await;
+        let answer = run(target, inner, request, bodies).await;
         if answer.summary.outcome == Outcome::CouldNotAsk {
             target.failures.add(&request.ledger, &request.query);
         }
         QueryOutcome::Answered(Box::new(answer))
     };
-    let outcome = tokio::select! {
+    tokio::select! {
         biased;
         () = cancel.cancelled() => QueryOutcome::Cancelled,
         () = inner.stopping.cancelled() => QueryOutcome::ServerStopped,
         outcome = run => outcome,
-    };
-    match &outcome {
-        QueryOutcome::Answered(answer) => tracing::info!(
-            source = target.config.name,
-            ledger = %request.ledger,
-            evidence = request.evidence,
-            who = %request.who,
-            outcome = ?answer.summary.outcome,
-            took_us = answer.took_us,
-            "query answered"
-        ),
-        ended => {
-            tracing::info!(source = target.config.name, evidence = request.evidence, who = %request.who, ?ended, "query ended")
-        }
     }
-    outcome
 }
 
 fn reject_full(target: &Target) -> QueryRejection {

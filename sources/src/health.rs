@@ -74,12 +74,23 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
             HealthState::Fails { reason, since }
         }
     };
+    log_change(&target.config.name, &before.state, &state);
     target.set_health(Health {
         state,
         build: build.or(before.build),
         clock_skew_ms: skew(&fetched, now),
         checked_at: Some(now),
     })
+}
+
+fn log_change(source: &str, before: &HealthState, after: &HealthState) {
+    match (matches!(before, HealthState::Fails { .. }), after) {
+        (false, HealthState::Fails { reason: Reason { code, what, detail, .. }, .. }) => {
+            tracing::warn!(source, code, cause = what, detail, "source failed its health check");
+        }
+        (true, HealthState::Answers { .. }) => tracing::info!(source, "source recovered"),
+        _ => {}
+    }
 }
 
 /// The version is optional, because read-only credentials may not be allowed to see it.

@@ -16,6 +16,7 @@ mod execute;
 mod fetch;
 mod health;
 mod lookup;
+mod outcomes;
 mod pieces;
 mod policy;
 mod queue;
@@ -91,6 +92,7 @@ struct Target {
     health: Mutex<Health>,
     mode: restriction::ModeCache,
     failures: stressed::RecentFailures,
+    outcomes: outcomes::OutcomeCounts,
     completions: Mutex<HashMap<CacheKey, CacheEntry>>,
 }
 
@@ -193,6 +195,7 @@ impl Sources {
                 health: Mutex::new(Health::unknown()),
                 mode: Default::default(),
                 failures: Default::default(),
+                outcomes: Default::default(),
                 completions: Mutex::default(),
             })
         };
@@ -266,10 +269,19 @@ impl Sources {
         bodies: &dyn BlobStore,
         cancel: CancellationToken,
     ) -> QueryOutcome {
-        match self.target(&request.source) {
-            Ok(target) => execute::execute(target, &self.0, request, bodies, cancel).await,
-            Err(refused) => QueryOutcome::Refused(refused.reason),
-        }
+        let target = match self.target(&request.source) {
+            Ok(target) => target,
+            Err(refused) => return QueryOutcome::Refused(refused.reason),
+        };
+        let outcome = execute::execute(target, &self.0, &request, bodies, cancel).await;
+        target.outcomes.add(&outcome);
+        outcomes::log(&request, &outcome);
+        outcome
+    }
+
+    /// The number of a source's finished queries by outcome. Empty for an unknown source.
+    pub fn list_query_counts(&self, source: &str) -> impl Iterator<Item = (&'static str, u64)> {
+        self.target(source).map(|target| target.outcomes.read()).unwrap_or_default().into_iter()
     }
 
     /// Lists the successful queries of a recording. Empty for a live or unknown source.

@@ -1,7 +1,7 @@
 //! Logging options. Logs go to standard error.
 
 use clap::{Args, ValueEnum};
-use std::io;
+use std::io::{self, IsTerminal};
 use tracing_subscriber::EnvFilter;
 
 #[derive(Args)]
@@ -31,6 +31,8 @@ impl LogOptions {
             .log_internal_errors(false)
             .with_env_filter(self.log)
             .with_writer(io::stderr);
+        // On a terminal, the default respects `NO_COLOR`.
+        let logs = if io::stderr().is_terminal() { logs } else { logs.with_ansi(false) };
         match self.log_format {
             Format::Text => logs.init(),
             Format::Json => logs.json().init(),

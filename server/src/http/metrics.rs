@@ -1,5 +1,7 @@
 //! Liveness, readiness and Prometheus metrics.
 
+mod dependencies;
+
 use super::AppState;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -7,7 +9,7 @@ use axum::http::{StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use prometheus_client::encoding::EncodeLabelSet;
-use prometheus_client::encoding::text::encode;
+use prometheus_client::encoding::text::{encode, encode_registry};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
@@ -96,8 +98,11 @@ pub async fn metrics(State(state): State<AppState>) -> Response {
     metrics.live_readers.set(count(readers));
     metrics.cached_bytes.set(count(bytes));
     metrics.open_runs.set(count(state.engine.open_runs()));
+    let dependencies = dependencies::collect(&state.engine).await;
     let mut text = String::new();
-    match encode(&mut text, &metrics.registry) {
+    match encode_registry(&mut text, &metrics.registry)
+        .and_then(|()| encode(&mut text, &dependencies))
+    {
         Ok(()) => (
             [(header::CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")],
             text,

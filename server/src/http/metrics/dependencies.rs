@@ -1,0 +1,53 @@
+//! Metrics of the sources, the webhook and the database, read for each scrape.
+
+use engine::Engine;
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::Registry;
+use sources::HealthState;
+use std::time::Duration;
+
+/// Well below Prometheus's default scrape timeout, so that an outage is reported.
+const DATABASE_TIMEOUT: Duration = Duration::from_secs(4);
+
+type Labels = Vec<(&'static str, String)>;
+
+pub(super) async fn collect(engine: &Engine) -> Registry {
+    let mut registry = Registry::with_prefix("inquest");
+    register_sources(&mut registry, engine);
+
+    let deliveries = Family::<Labels, Counter>::default();
+    for (outcome, count) in engine.list_delivery_counts() {
+        deliveries.get_or_create(&vec![("outcome", outcome.to_owned())]).inc_by(count);
+    }
+    registry.register("webhook_deliveries", "Webhook notifications by outcome", deliveries);
+
+    let checked = tokio::time::timeout(DATABASE_TIMEOUT, engine.store.check_ready()).await;
+    let database_up: Gauge = Gauge::default();
+    database_up.set(i64::from(matches!(checked, Ok(Ok(())))));
+    registry.register("database_up", "Whether the database accepts writes", database_up);
+    registry
+}
+
+fn register_sources(registry: &mut Registry, engine: &Engine) {
+    let (queries, up) = (Family::<Labels, Counter>::default(), Family::<Labels, Gauge>::default());
+    for card in engine.sources.cards() {
+        let source = ("source", escape(&card.name));
+        for (outcome, count) in engine.sources.list_query_counts(&card.name) {
+            let labels = vec![source.clone(), ("outcome", outcome.to_owned())];
+            queries.get_or_create(&labels).inc_by(count);
+        }
+        if card.health.state != HealthState::Unknown {
+            let is_up = matches!(card.health.state, HealthState::Answers { .. });
+            up.get_or_create(&vec![source]).set(i64::from(is_up));
+        }
+    }
+    registry.register("queries", "Finished queries by source and outcome", queries);
+    registry.register("source_up", "Whether the source passed its latest health check", up);
+}
+
+/// The encoder writes label values as they are.
+fn escape(value: &str) -> String {
+    value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
+}
