@@ -90,7 +90,10 @@ impl Notifier {
                 (Err(error), Some(secs)) if is_transient(&error) => {
                     tokio::time::sleep(Duration::from_secs(secs)).await
                 }
-                (result, _) => return result.map(drop),
+                (result, _) => {
+                    self.engine.count_delivery(result.is_ok());
+                    return result.map(drop);
+                }
             }
         }
     }
