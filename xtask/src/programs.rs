@@ -25,6 +25,8 @@ const JAVAC: Program =
 const MAVEN: Program =
     Program { name: "mvn", package: "maven", purpose: "the search engine's libraries" };
 const NGINX: Program = Program { name: "nginx", package: "nginx", purpose: "reverse proxy tests" };
+const PGBOUNCER: Program =
+    Program { name: "pgbouncer", package: "pgbouncer", purpose: "connection pooler tests" };
 const OPENSSL: Program =
     Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
 const PYTHON: Program =
@@ -46,7 +48,7 @@ const VIRTUALENV: Program = Program {
 };
 
 /// Required by the tests.
-pub const ALL: [Program; 13] = [
+pub const ALL: [Program; 14] = [
     CHROMIUM,
     PROMETHEUS,
     PROMTOOL,
@@ -56,6 +58,7 @@ pub const ALL: [Program; 13] = [
     JAVAC,
     MAVEN,
     NGINX,
+    PGBOUNCER,
     OPENSSL,
     PYTHON,
     ALERTMANAGER,
