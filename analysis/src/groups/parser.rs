@@ -1,9 +1,9 @@
 //! Merges the offset, member and state tables of each group. A repeated table replaces the first.
 
-use super::table::{Header, Row};
+use super::table::{Header, Row, is_rule, remove_pipes};
 use super::{Group, Groups, Member, PartitionOffset};
 use crate::Report;
-use crate::input::{Input, LineResult, OVER_LIMIT, Sample};
+use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::text::{after, copy_field, starts_with_any};
 use std::collections::BTreeMap;
 use std::io;
@@ -20,12 +20,17 @@ pub(crate) fn detect(sample: &Sample<'_>) -> bool {
         Header::parse(line).is_some()
             || starts_with_any(line, NOTICES)
             || starts_with_any(line, ERRORS)
-    })
+    }) || sample.text.lines().any(is_piped_header)
+}
+
+/// Without a leading pipe, the first cell of a Markdown table looks like a prefix of Docker Compose.
+fn is_piped_header(line: &str) -> bool {
+    line.contains('|') && Header::parse(line.trim()).is_some()
 }
 
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     let mut parser = Parser { current: UNNAMED.to_owned(), ..Parser::default() };
-    input.read_lines(|line| parser.read_line(line.content().trim()))?;
+    input.read_lines(|line| parser.read_line(line))?;
     if parser.groups.values().any(|draft| draft.is_repeated) {
         input.warn("A group is described more than once. The last description counts.");
     }
@@ -42,6 +47,8 @@ struct Parser {
     groups: BTreeMap<String, Draft>,
     errors: Vec<String>,
     header: Option<Header>,
+    /// Whether a header had pipes and no prefix, so that the text before a pipe is a cell.
+    is_piped: bool,
     /// The group of rows without a GROUP column.
     current: String,
     tables: usize,
@@ -49,7 +56,13 @@ struct Parser {
 }
 
 impl Parser {
-    fn read_line(&mut self, line: &str) -> LineResult {
+    fn read_line(&mut self, line: &Line<'_>) -> LineResult {
+        self.is_piped |= is_piped_header(line.text);
+        let is_whole = self.is_piped && line.text.contains('|');
+        let line = if is_whole { line.text } else { line.content() }.trim();
+        if self.header.is_some() && is_rule(line) {
+            return Ok(());
+        }
         if self.rows.max(self.groups.len()) >= MAX_ROWS {
             return Err(OVER_LIMIT);
         }
@@ -107,7 +120,8 @@ impl Parser {
 
     fn read_row(&mut self, line: &str) -> Option<()> {
         let header = self.header.as_ref()?;
-        let row = header.split(line, &self.current);
+        let unpiped = line.contains('|').then(|| remove_pipes(line));
+        let row = header.split(unpiped.as_deref().unwrap_or(line), &self.current);
         let numeric = ["PARTITION", "CURRENT-OFFSET", "LAG", "#PARTITIONS", "#MEMBERS"];
         let is_list = !numeric.iter().any(|name| header.has(name));
         if numeric.iter().any(|name| row.lacks_number(name)) || is_list && !row.is_complete() {

@@ -60,11 +60,24 @@ impl Header {
     }
 }
 
+/// Whether a line is the rule below the header of a Markdown table.
+pub(super) fn is_rule(line: &str) -> bool {
+    line.contains('-') && line.chars().all(|ch| matches!(ch, '-' | '|' | ':' | '+' | ' ' | '\t'))
+}
+
+/// Rewrites a row of a Markdown table as the tool would print it, with a dash for an empty cell.
+pub(super) fn remove_pipes(line: &str) -> String {
+    let line = line.strip_prefix('|').unwrap_or(line);
+    let cells = line.strip_suffix('|').unwrap_or(line).split('|').take(MAX_COLUMNS);
+    let cells = cells.map(|cell| cell.trim().trim_matches(['*', '`']));
+    cells.map(|cell| if cell.is_empty() { "-" } else { cell }).collect::<Vec<_>>().join(" ")
+}
+
 fn split_words(line: &str) -> impl Iterator<Item = &str> {
     let separators: &[char] =
         if line.contains([' ', '\t']) { &[' ', '\t', '|'] } else { &[',', ';', '|'] };
     line.split(separators)
-        .map(|word| word.trim_matches([',', '"']))
+        .map(|word| word.trim_matches([',', '"', '*', '`']))
         .filter(|word| !word.is_empty())
         .take(MAX_COLUMNS)
 }

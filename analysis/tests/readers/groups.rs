@@ -74,3 +74,18 @@ fn failed_commands_are_reported_as_such() {
         [json!([0, 145]), json!([27, 0])]
     );
 }
+
+#[test]
+fn a_markdown_table_is_read_with_or_without_outer_pipes() {
+    let table = crate::load_text("inputs/groups-markdown.txt");
+    for (before, after) in [("", ""), ("| ", " |"), ("|", ""), ("> ", ""), ("  ", " |")] {
+        let lines: Vec<String> =
+            table.lines().map(|line| format!("{before}{line}{after}")).collect();
+        let result = read(lines.join("\n"));
+        assert_eq!(
+            (pick(&result["groups"], "name total_lag"), &result["warnings"]),
+            (json!([["auditing", 5], ["ticketing", 250]]), &json!([])),
+            "{before:?}"
+        );
+    }
+}
