@@ -2,15 +2,17 @@
 
 mod clients;
 mod loader;
+mod runs;
 mod take;
 
+use super::Engine;
 use super::clusters::find_other_clusters;
 use super::leadership::{StallEvidence, dumps_near, stalls_in};
-use super::selection::{format_label, invalid_parameter};
+use super::selection::{find_impact, format_label, invalid_parameter};
 use api::error::ApiError;
 use api::records::{Choice, QueueMapPage, QueueMapParams};
 use clients::may_be_client_latency;
-use evidence::kafka::{Check, QueueMap, Stall, describe_stalls, queue_map};
+use evidence::kafka::{Check, Episode, QueueMap, Stall, describe_stalls, queue_map};
 use evidence::time::{Micros, Window};
 use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, LedgerId, QuestionId, StreamKey};
@@ -25,6 +27,19 @@ const PAGE: &str = "request path";
 /// The most results offered as client latency.
 const MAX_CLIENT_CHOICES: usize = 40;
 
+impl Engine {
+    /// The Request path page, and the episodes that its text describes. The caller must have
+    /// authorized access to the incident.
+    pub async fn analyze_request_path(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        params: QueueMapParams,
+    ) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
+        analyze(self.bodies.as_ref(), ledger, state, params).await
+    }
+}
+
 /// Builds the page. Windows that `ask` leaves open are chosen here and reported in the page's own
 /// `ask`.
 pub(super) async fn page(
@@ -33,16 +48,24 @@ pub(super) async fn page(
     state: &State,
     ask: QueueMapParams,
 ) -> Result<QueueMapPage, ApiError> {
+    Ok(analyze(bodies, ledger, state, ask).await?.0)
+}
+
+async fn analyze(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    ask: QueueMapParams,
+) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
     let loader = Loader { bodies, ledger, state };
     let candidates = loader.list_candidates();
     let mut page = build_empty_page(state, &candidates, ask);
-    if let Some(status) = loader
-        .describe_unavailable(&page.ask.of)
-        .or_else(|| loader.describe_unavailable(&page.ask.healthy))
-    {
-        return Ok(QueueMapPage { about: status, ..page });
+    if let Some(status) = loader.describe_unavailable(&page.ask) {
+        return Ok((QueueMapPage { about: status, ..page }, Vec::new()));
     }
-    let Some(mut pair) = loader.load_pair(&page.ask, candidates).await? else { return Ok(page) };
+    let Some(mut pair) = loader.load_pair(&page.ask, candidates).await? else {
+        return Ok((page, Vec::new()));
+    };
     if let Some(scrapes) = loader.load_nearby_scrapes(&pair.incident).await {
         pair.incident.metrics.set_nearby_scrapes(scrapes);
     }
@@ -51,7 +74,7 @@ pub(super) async fn page(
         .load_client_latency(&page.ask, incident.window, healthy.map(|healthy| healthy.window))
         .await?;
     let broker = Some(page.ask.broker.trim()).filter(|broker| !broker.is_empty());
-    let Some(map) = queue_map(
+    let Some(mut map) = queue_map(
         broker,
         &incident.metrics,
         healthy.map(|healthy| &healthy.metrics),
@@ -63,22 +86,22 @@ pub(super) async fn page(
                 PAGE,
                 &format!("{} has no timer of \"{broker}\"", incident.id),
             )),
-            None => Ok(QueueMapPage {
-                about: format!(
-                    "Not enough data. No broker has samples in {}.",
-                    incident.window.text()
-                ),
-                ..page
-            }),
+            None => {
+                let window = incident.window.text();
+                let about = format!("Not enough data. No broker has samples in {window}.");
+                Ok((QueueMapPage { about, ..page }, Vec::new()))
+            }
         };
     };
+    let mut episodes = Vec::new();
+    if let Some(search) = healthy.map(|healthy| incident.compare_with(healthy)) {
+        episodes = search.find();
+        map = search.focus(map, &episodes, broker, find_impact(state), client.as_ref());
+    }
     add_windows(&mut page, &pair);
     add_related_items(&mut page, &loader, incident, &map).await;
-    Ok(QueueMapPage {
-        brokers: map.coverage.iter().map(|samples| samples.broker.clone()).collect(),
-        map: Some(map),
-        ..page
-    })
+    let brokers = map.coverage.iter().map(|samples| samples.broker.clone()).collect();
+    Ok((QueueMapPage { brokers, map: Some(map), ..page }, episodes))
 }
 
 fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams) -> QueueMapPage {

@@ -7,8 +7,11 @@ use api::error::ApiError;
 use evidence::display::query_title;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Outcome, Series};
+use evidence::time::{Micros, Window};
+use ledger::event::Milestone;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind, Progress};
+use ledger::rules::milestone_times;
+use ledger::state::{Evidence, EvidenceKind, Progress, State};
 
 /// The query and series count of a PromQL run that returned data.
 pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
@@ -27,6 +30,27 @@ pub(super) fn series_of(record: &Evidence, bytes: &[u8]) -> Option<(Query, Vec<S
     let (query, reading) = parse_response(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some((query.clone(), series))
+}
+
+/// From the onset until the incident was mitigated or resolved. An unknown end is open; `None` if
+/// both are unknown.
+pub(super) fn find_impact(state: &State) -> Option<Window> {
+    let times = milestone_times(state);
+    let at = |wanted: Milestone| times.iter().find(|time| time.milestone == wanted)?.at;
+    let (start, end) = (at(Milestone::Onset), at(Milestone::Mitigated).or(at(Milestone::Resolved)));
+    start.or(end)?;
+    Window::new(start.unwrap_or(Micros(0)), end.unwrap_or(Micros(i64::MAX)))
+}
+
+/// Keeps the times during the impact and returns `true`, unless there are none.
+pub(super) fn keep_within(times: &mut Vec<Micros>, impact: Option<Window>) -> bool {
+    let is_within =
+        |at: &Micros| impact.is_some_and(|impact| (impact.start..=impact.end).contains(at));
+    let has_any = times.iter().any(is_within);
+    if has_any {
+        times.retain(is_within);
+    }
+    has_any
 }
 
 /// The label of a piece of evidence in a selection list.

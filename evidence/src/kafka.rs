@@ -78,7 +78,7 @@ pub use queue_map::{
     ScrapeTimes, Separating, SlowStage, Spread, Stage, StageCell, State, Tag, Verdict, queue_map,
 };
 #[cfg(feature = "readers")]
-pub use queue_map::{RequestQueryKind, RequestSelection};
+pub use queue_map::{Episode, EpisodeSearch, RequestQueryKind, RequestSelection};
 #[cfg(feature = "readers")]
 pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]

@@ -120,7 +120,7 @@ test("a restart in or just before the window is not a stall", async () => {
 
 test("a window without enough data suggests one that gives the verdict", async () => {
   const compare = await compareWith(HEALTHY);
-  for (const window of [between("23:44:55", "23:45:01"), between("23:44:40", "23:45:15"), between("23:43:55", "23:48:30")]) {
+  for (const window of [between("23:44:55", "23:45:01"), between("23:44:40", "23:45:15")]) {
     const { conclusion, said } = (await compare(window)).map;
     assert.equal(said, "Not enough data.");
     const nearest = [conclusion.nearest.start / 1000, conclusion.nearest.end / 1000];

@@ -1,15 +1,16 @@
 //! Selects and loads the two windows that the queue map compares.
 
 use super::PAGE;
+use super::runs::{AnalysisRun, list_runs};
 use crate::charts::parse_evidence;
 use crate::clusters::find_other_clusters;
 use crate::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapParams};
-use evidence::kafka::{RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
-use evidence::query::Ask;
-use evidence::reading::{Data, Outcome};
+use evidence::kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
+use evidence::query::{Ask, Query};
+use evidence::reading::{Data, Outcome, Series};
 use evidence::time::Window;
 use ledger::event::Milestone;
 use ledger::id::{EvidenceId, LedgerId};
@@ -54,6 +55,14 @@ pub(super) struct LoadedWindow {
     pub(super) metrics: RequestMetrics,
     /// The source marked its response as partial or truncated.
     pub(super) is_partial: bool,
+    query: Query,
+    series: Vec<Series>,
+}
+
+impl LoadedWindow {
+    pub(super) fn compare_with<'a>(&'a self, healthy: &'a Self) -> EpisodeSearch<'a> {
+        EpisodeSearch::new(&self.query, &self.series, &self.metrics, &healthy.metrics)
+    }
 }
 
 pub(super) struct WindowPair {
@@ -64,8 +73,7 @@ pub(super) struct WindowPair {
 }
 
 impl Loader<'_> {
-    /// Unretracted candidates in order of preference: complete readings, then pinned ones, then the
-    /// latest window.
+    /// Unretracted candidates in order of preference: complete readings first, then the newest.
     pub(super) fn list_candidates(&self) -> Vec<Candidate> {
         let active = self
             .state
@@ -73,24 +81,38 @@ impl Loader<'_> {
             .filter(|record| !self.state.fallen.contains_key(&record.id.into()));
         let mut candidates: Vec<Candidate> =
             active.filter_map(|record| Candidate::new(record)).collect();
-        candidates.sort_by_key(|one| {
-            Reverse((
-                one.is_complete,
-                self.state.pinned.contains(&one.id.into()),
-                one.window.end,
-                one.id,
-            ))
-        });
+        candidates.sort_by_key(|one| Reverse((one.is_complete, one.id)));
         candidates
     }
 
-    /// A status message if the named evidence is a query that is still running or has failed.
-    pub(super) fn describe_unavailable(&self, id: &str) -> Option<String> {
-        let EvidenceKind::Run(run) =
-            &self.state.evidence.get(&id.parse::<EvidenceId>().ok()?)?.what
-        else {
-            return None;
+    /// The run that `params` names, or else the newest. A single window outside the incident was
+    /// read as a baseline, so it is not a default.
+    fn find_run(&self, params: &QueueMapParams) -> Option<AnalysisRun> {
+        let is_wanted = |run: &AnalysisRun| match params.of.trim() {
+            "" => {
+                params.healthy.trim().parse().ok() != Some(run.incident)
+                    && (run.healthy.is_some() || !self.is_outside_incident(run.window))
+            }
+            of => of.parse().ok() == Some(run.incident),
         };
+        list_runs(self.state).into_iter().find(is_wanted)
+    }
+
+    /// A status message if a query that the page needs is still running or has failed. An older
+    /// run never stands in for it.
+    pub(super) fn describe_unavailable(&self, params: &QueueMapParams) -> Option<String> {
+        let run = self.find_run(params);
+        let fields = [
+            (&params.of, run.map(|run| run.incident)),
+            (&params.healthy, run.and_then(|run| run.healthy)),
+        ];
+        fields.into_iter().find_map(|(field, default)| {
+            self.describe_status(if field.is_empty() { default } else { field.parse().ok() }?)
+        })
+    }
+
+    fn describe_status(&self, id: EvidenceId) -> Option<String> {
+        let EvidenceKind::Run(run) = &self.state.evidence.get(&id)?.what else { return None };
         match &run.progress {
             Progress::Pending => Some(format!("Waiting for {id}. The map will appear here.")),
             Progress::Answered(answered) => answered
@@ -118,23 +140,33 @@ impl Loader<'_> {
         mut candidates: Vec<Candidate>,
     ) -> Result<Option<WindowPair>, ApiError> {
         let mut incident = self.load_named(&params.of, "the incident window").await?;
+        let run = self.find_run(params);
+        if let Some(run) = run.filter(|_| incident.is_none()) {
+            incident = self.load(run.incident).await;
+        }
         if incident.is_none() {
             candidates.sort_by_key(|one| (!one.is_complete, self.is_outside_incident(one.window)));
             incident = self.load_first(&candidates).await;
         }
         let Some(incident) = incident else { return Ok(None) };
         let wants_none = params.healthy == NOTHING;
-        let chosen = if wants_none {
-            None
-        } else {
-            self.load_named(&params.healthy, "the healthy window").await?
+        let chosen = match run.filter(|run| run.incident == incident.id).and_then(|run| run.healthy)
+        {
+            _ if wants_none => None,
+            Some(id) if params.healthy.is_empty() => self.load(id).await,
+            _ => self.load_named(&params.healthy, "the healthy window").await?,
         };
         if wants_none || chosen.is_some() {
             return Ok(Some(WindowPair { incident, healthy: chosen, is_assumed: false }));
         }
-        let healthy = self.load_first(&self.list_baselines(&incident, candidates)).await;
-        let is_assumed =
-            healthy.as_ref().is_some_and(|healthy| !self.is_outside_incident(healthy.window));
+        let declared: Vec<EvidenceId> =
+            list_runs(self.state).into_iter().filter_map(|run| run.healthy).collect();
+        let mut baselines = self.list_baselines(&incident, candidates);
+        baselines.sort_by_key(|one| !declared.contains(&one.id));
+        let healthy = self.load_first(&baselines).await;
+        let is_assumed = healthy.as_ref().is_some_and(|healthy| {
+            !declared.contains(&healthy.id) && !self.is_outside_incident(healthy.window)
+        });
         Ok(Some(match healthy {
             // The record does not tell the two apart, so the slower one is taken as the incident.
             Some(slower)
@@ -200,16 +232,14 @@ impl Loader<'_> {
         let loaded =
             parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
                 let (query, reading) = parse_measurement(record, bytes)?;
-                let series = if let Data::Series { series } = &reading.data {
-                    series.as_slice()
-                } else {
-                    &[]
-                };
-                let metrics = RequestMetrics::read_response(query, series);
+                let series =
+                    if let Data::Series { series } = reading.data { series } else { Vec::new() };
+                let metrics = RequestMetrics::read_response(query, &series);
                 let is_usable = !metrics.brokers().is_empty()
                     || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
                 let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
-                is_usable.then_some(LoadedWindow { id, window: query.window, metrics, is_partial })
+                let (window, query) = (query.window, query.clone());
+                is_usable.then_some(LoadedWindow { id, window, metrics, is_partial, query, series })
             });
         loaded.await.ok()
     }
@@ -244,4 +274,5 @@ impl Loader<'_> {
 fn is_slower(one: &LoadedWindow, baseline: &LoadedWindow) -> bool {
     queue_map(None, &one.metrics, Some(&baseline.metrics), None)
         .is_some_and(|map| map.first.is_some())
+        || !one.compare_with(baseline).find().is_empty()
 }

@@ -9,6 +9,8 @@
 mod assessment;
 mod client;
 mod coverage;
+#[cfg(feature = "readers")]
+mod episodes;
 mod export;
 mod load;
 mod metric;
@@ -26,6 +28,8 @@ mod text;
 pub use assessment::Conclusion;
 pub use client::ClientLatency;
 pub use coverage::{BrokerSamples, SampleShortfall, ScrapeTimes};
+#[cfg(feature = "readers")]
+pub use episodes::{Episode, EpisodeSearch};
 pub use export::EXPORTER_RULES;
 pub use neighbours::{Agreement, Neighbour};
 #[cfg(feature = "readers")]

@@ -2,10 +2,10 @@
 
 use super::{NO_EVIDENCE, format_choice};
 use crate::context::{Context, non_empty, to_strings};
+use crate::operations::results::TimeRange;
 use crate::problem::Problem;
-use api::backend::Backend;
 use api::records::QueueMapParams;
-use evidence::kafka::{Qualifier, QueueMap, Stage, StageCell, Verdict};
+use evidence::kafka::{Conclusion, Episode, Qualifier, QueueMap, Stage, StageCell, Verdict};
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -15,7 +15,7 @@ pub(super) struct AnalyzeRequestPath {
     /// Default: the broker that changed most.
     #[serde(default)]
     broker: String,
-    /// Request metrics of the incident window. Default: the latest.
+    /// Request metrics of the incident window. Default: the newest run.
     #[schema(value_type = Option<String>)]
     evidence: Option<EvidenceId>,
     /// Request metrics of the healthy window.
@@ -28,6 +28,9 @@ pub(super) struct RequestPath {
     summary: String,
     advice: Option<String>,
     scope: String,
+    /// Each period in which a broker was slow or busy, oldest first. `broker` selects one for the
+    /// other fields.
+    episodes: Vec<BrokerEpisode>,
     first_slow_stage: Option<&'static str>,
     /// Whether related signals confirm that stage.
     confirmed: bool,
@@ -38,6 +41,15 @@ pub(super) struct RequestPath {
     next_questions: Vec<String>,
     /// Cite these in findings.
     evidence: Vec<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct BrokerEpisode {
+    broker: String,
+    between: TimeRange,
+    summary: String,
+    first_slow_stage: Option<&'static str>,
+    confirmed: bool,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -67,10 +79,8 @@ pub(super) async fn analyze(
         broker: input.broker.clone(),
         ..QueueMapParams::default()
     };
-    let page = context
-        .engine()
-        .queue_map(context.session(), &context.slug, &context.state, params)
-        .await?;
+    let (page, episodes) =
+        context.engine().analyze_request_path(&context.ledger, &context.state, params).await?;
     let mut path = match page.map {
         Some(map) if input.broker.is_empty() || input.broker == map.broker => {
             RequestPath::from(map)
@@ -81,10 +91,26 @@ pub(super) async fn analyze(
                 page.brokers.join(", ")
             )));
         }
-        None => RequestPath { summary: NO_EVIDENCE.to_owned(), ..RequestPath::default() },
+        None => {
+            let summary = non_empty(&page.about).unwrap_or_else(|| NO_EVIDENCE.to_owned());
+            RequestPath { summary, ..RequestPath::default() }
+        }
     };
+    path.episodes = episodes.into_iter().map(BrokerEpisode::from).collect();
     path.warnings.extend(page.assumed.map(|id| format!("{id} is assumed to be a healthy window.")));
     Ok(RequestPath { scope: page.about, evidence: to_strings(page.cites), ..path })
+}
+
+impl From<Episode> for BrokerEpisode {
+    fn from(episode: Episode) -> Self {
+        Self {
+            first_slow_stage: episode.conclusion.slow_stage().map(|slow| name_stage(slow.stage)),
+            confirmed: matches!(episode.conclusion, Conclusion::Confirmed(_)),
+            broker: episode.broker,
+            between: episode.window.into(),
+            summary: episode.summary,
+        }
+    }
 }
 
 impl From<QueueMap> for RequestPath {

@@ -5,6 +5,7 @@
 
 use super::coverage::MIN_SAMPLES;
 use super::metric::IdleKind;
+use super::readings::HandlerIdle;
 use super::samples::{Sample, Trace, secs_between};
 use super::spread::{ROUNDING_MS, find_change};
 use super::stages::SlowStage;
@@ -13,13 +14,13 @@ use super::{Comparison, RequestRow, Stage, Timer, Verdict};
 use crate::time::{Micros, Window};
 
 /// Threads are busy when their idle time is below this fraction of their own baseline.
-const BUSY_FRACTION: f64 = 0.75;
+pub(super) const BUSY_FRACTION: f64 = 0.75;
 /// A single sample is a spike from this multiple of the baseline.
-const SPIKE_FACTOR: f64 = 10.0;
+pub(super) const SPIKE_FACTOR: f64 = 10.0;
 /// Stress for less than this fraction of the window is ignored.
 const MIN_EPISODE: f64 = 0.1;
 /// A percentile that falls steadily to this fraction of its first value is decaying.
-const DECAYED_FRACTION: f64 = 0.8;
+pub(super) const DECAYED_FRACTION: f64 = 0.8;
 /// A percentile moves by about this fraction as old values leave the reservoir.
 const JITTER: f64 = 0.01;
 /// How long a restarted broker's percentiles are dominated by its cold start.
@@ -27,14 +28,20 @@ pub(super) const WARM_UP_SECS: i64 = 300;
 
 /// A period of stress, possibly intermittent.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Episode {
+pub(super) struct Stress {
     pub(super) period: Window,
     /// It spans half of the window, fills a quarter of it and was seen in enough samples.
     pub(super) is_sustained: bool,
 }
 
 impl Comparison<'_> {
-    pub(super) fn find_busy_handlers(&self) -> Option<Episode> {
+    pub(super) fn find_busy_handlers(&self) -> Option<Stress> {
+        let (idle, baseline, lag_minutes) = self.compare_handler_idle()?;
+        self.build_episode(&select_busy(&idle.trace, baseline, lag_minutes))
+    }
+
+    /// The incident's idle time, its baseline in the same unit, and the minutes that it averages.
+    pub(super) fn compare_handler_idle(&self) -> Option<(&HandlerIdle, f64, Option<u8>)> {
         let (healthy, incident) =
             (self.healthy.handler_idle.as_ref()?, self.incident.handler_idle.as_ref()?);
         let lag_minutes = match incident.kind {
@@ -44,7 +51,7 @@ impl Comparison<'_> {
         };
         let baseline =
             healthy.trace.spread.low * self.handler_unit(healthy) / self.handler_unit(incident);
-        self.build_episode(&select_busy(&incident.trace, baseline, lag_minutes))
+        Some((incident, baseline, lag_minutes))
     }
 
     pub(super) fn has_busy_network_threads(&self) -> bool {
@@ -59,7 +66,7 @@ impl Comparison<'_> {
     }
 
     /// Finds a stage that exceeded `above_ms` for a while, although its median did not rise.
-    pub(super) fn find_spike(&self, rows: &[RequestRow], above_ms: f64) -> Option<Episode> {
+    pub(super) fn find_spike(&self, rows: &[RequestRow], above_ms: f64) -> Option<Stress> {
         let cells = rows.iter().flat_map(|row| row.cells.iter().map(move |cell| (row, cell)));
         cells.filter(|(_, cell)| cell.verdict == Verdict::Still).find_map(|(row, cell)| {
             let (healthy, incident) = self.percentiles(&row.request, Timer::On(cell.stage?));
@@ -76,7 +83,7 @@ impl Comparison<'_> {
         })
     }
 
-    fn build_episode(&self, samples: &[&Sample]) -> Option<Episode> {
+    fn build_episode(&self, samples: &[&Sample]) -> Option<Stress> {
         let window = self.cluster.window;
         let fraction = |period: Window| {
             secs_between(period.start.max(window.start), period.end)
@@ -87,7 +94,7 @@ impl Comparison<'_> {
         let filled: f64 = samples.iter().map(|sample| fraction(sample.period)).sum();
         let scrapes = self.incident.scrapes.iter().filter(|at| start < **at && **at <= end).count();
         let is_sustained = fraction(period) >= 0.5 && filled >= 0.25 && scrapes >= MIN_SAMPLES;
-        (filled >= MIN_EPISODE).then_some(Episode { period, is_sustained })
+        (filled >= MIN_EPISODE).then_some(Stress { period, is_sustained })
     }
 
     /// Whether a high percentile is left over from earlier load: it never rises, and either it decays or the stage shows no load.
@@ -130,7 +137,7 @@ impl Comparison<'_> {
 }
 
 /// The samples in which threads were busy. A moving average that is climbing back at half its natural pace or faster shows past load only.
-fn select_busy(idle: &Trace, baseline: f64, lag_minutes: Option<u8>) -> Vec<&Sample> {
+pub(super) fn select_busy(idle: &Trace, baseline: f64, lag_minutes: Option<u8>) -> Vec<&Sample> {
     let is_recovering = |index: usize| {
         // The first sample has no predecessor, so it shares the trend of the second.
         let (before, after) =

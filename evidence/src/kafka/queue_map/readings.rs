@@ -4,7 +4,9 @@ use super::super::BROKER_LABELS;
 use super::Timer;
 use super::coverage::ScrapeTimes;
 use super::metric::{IdleKind, Metric};
-use super::samples::{Counter, Points, Trace, estimate_quantile, find_changes, find_reset, merge};
+use super::samples::{
+    Counter, Points, Sample, Trace, estimate_quantile, find_changes, find_reset, merge,
+};
 use crate::reading::Series;
 use crate::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
@@ -53,6 +55,8 @@ pub(super) struct HandlerIdle {
     pub(super) broker_pool_only: bool,
     /// A ratio if derived from nanoseconds, otherwise in the source's unit.
     pub(super) trace: Trace,
+    /// The ratio between each two scrapes, if derived from nanoseconds.
+    pub(super) per_scrape: Vec<Sample>,
 }
 
 /// A recognised series of one broker.
@@ -296,16 +300,17 @@ fn read_request_counts(inputs: &[Input<'_>]) -> BTreeMap<String, Counter> {
 fn read_handler_idle(inputs: &[Input<'_>], step_secs: u32) -> Option<HandlerIdle> {
     let candidates = inputs.iter().filter_map(|input| {
         let Metric::HandlerIdle { kind, broker_pool_only } = input.metric else { return None };
-        let trace = match kind {
-            IdleKind::Nanoseconds => Trace::from_counter(
-                &input.points.iter().map(|(at, nanos)| (*at, nanos / 1e9)).collect(),
-                step_secs,
-            ),
+        let (trace, per_scrape) = match kind {
+            IdleKind::Nanoseconds => {
+                let secs = input.points.iter().map(|(at, nanos)| (*at, nanos / 1e9)).collect();
+                (Trace::from_counter(&secs, step_secs), Trace::from_counter(&secs, 0))
+            }
             IdleKind::MovingAverage { .. } | IdleKind::UnknownAverage => {
-                Trace::from_gauge(&input.points)
+                (Trace::from_gauge(&input.points), None)
             }
         };
-        Some(HandlerIdle { kind, broker_pool_only, trace: trace? })
+        let per_scrape = per_scrape.map(|trace| trace.samples).unwrap_or_default();
+        Some(HandlerIdle { kind, broker_pool_only, trace: trace?, per_scrape })
     });
     candidates.min_by_key(|idle| {
         (idle.kind == IdleKind::UnknownAverage, !idle.broker_pool_only, idle.kind)

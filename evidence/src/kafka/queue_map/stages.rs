@@ -32,7 +32,7 @@ pub struct SlowStage {
 }
 
 /// A fetch waits for data, and a group join or sync waits for other members.
-fn waits_by_design(request: &str) -> bool {
+pub(super) fn waits_by_design(request: &str) -> bool {
     request.starts_with("Fetch") || ["JoinGroup", "SyncGroup"].contains(&request)
 }
 

@@ -104,7 +104,7 @@ pub(super) fn summarize(
     })
 }
 
-fn describe_shortfall(samples: &BrokerSamples, shortfall: SampleShortfall) -> String {
+pub(super) fn describe_shortfall(samples: &BrokerSamples, shortfall: SampleShortfall) -> String {
     let (broker, count) = (&samples.broker, samples.format_count());
     match shortfall {
         SampleShortfall::NoSamples => format!(
