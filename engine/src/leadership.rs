@@ -21,6 +21,7 @@ mod take;
 #[cfg(test)]
 mod tests;
 mod views;
+mod worst_time;
 
 pub(super) use self::cards::build_card;
 pub(super) use self::chart::ranking_option;
@@ -41,8 +42,8 @@ use super::selection::{format_label, query_of, series_of};
 use api::error::ApiError;
 use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection};
 use evidence::kafka::{
-    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest,
-    origin_of, stalls, worst_per_broker,
+    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
+    largest, origin_of, stalls, worst_per_broker,
 };
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
@@ -284,7 +285,8 @@ impl<'a> Loader<'a> {
         parse_evidence(self.bodies, self.ledger, self.state, id, series_of).await.ok()
     }
 
-    /// Evidence with leader counts: pinned first, then newest first.
+    /// Evidence with leader counts, newest first. Pinned evidence comes before that, unless the
+    /// analysis has been run since it was recorded.
     async fn list_readings(&self) -> Vec<EvidenceId> {
         self.list_readings_up_to(u64::MAX).await
     }
@@ -325,7 +327,13 @@ impl<'a> Loader<'a> {
                 found.push(record.id);
             }
         }
-        found.sort_by_key(|id| !self.state.pinned.contains(&(*id).into()));
+        let is_generated = |id: &EvidenceId| {
+            let query = self.state.evidence.get(id).and_then(|record| query_of(record));
+            query.is_some_and(|(query, _)| has_context(query.ask.text()))
+        };
+        let newest_run = found.iter().copied().find(is_generated);
+        found
+            .sort_by_key(|id| Some(*id) < newest_run || !self.state.pinned.contains(&(*id).into()));
         found
     }
 

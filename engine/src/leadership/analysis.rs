@@ -63,6 +63,8 @@ pub(super) struct Analysis {
     pub nearest_complete: Option<Micros>,
     /// Whether the window continues past the time shown, without another complete time.
     pub ends_incomplete: bool,
+    /// Why the time shown was chosen, unless it was requested or is the last complete one.
+    pub time_reason: Option<String>,
     pub disagreements: Vec<Disagreement>,
 }
 
@@ -93,13 +95,21 @@ impl Loader<'_> {
         let has_topics = reading.has_topics();
         let asked = parse_time(&params.at, now)?;
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
+        let loader = self.limit_to_cluster(reading.id);
+        let (reading, worst) = match asked {
+            None => loader.find_worst_time(reading).await?,
+            Some(_) => (reading, None),
+        };
+        let (at, time_reason) = worst
+            .filter(|(worst, _)| *worst != at)
+            .map_or((at, None), |(worst, reason)| (worst, Some(reason)));
         let ends_incomplete = asked.is_none()
+            && time_reason.is_none()
             && reading.range.is_some_and(|(window, step)| at.plus_secs(step.into()) <= window.end);
         let missed = asked
             .filter(|asked| !is_close(*asked, at))
             .map(|asked| self.explain_missing_time(reading.id, (asked, at), readings));
         let mut remarks = self.list_caveats(&reading, params.topics.trim(), group);
-        let loader = self.limit_to_cluster(reading.id);
         let names = match self.parse_choice(&params.names)? {
             EvidenceChoice::Default => loader.list_closest(at, is_broker_info).first().copied(),
             EvidenceChoice::Disabled => None,
@@ -218,6 +228,7 @@ impl Loader<'_> {
             remarks,
             nearest_complete,
             ends_incomplete,
+            time_reason,
             disagreements: Vec::new(),
         };
         Ok((analysis, loader))

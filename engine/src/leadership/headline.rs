@@ -3,12 +3,15 @@
 use super::analysis::Analysis;
 use super::ranked::{RankedBrokers, RankedRow};
 use api::records::NOTHING;
-use evidence::kafka::{Condition, Distribution, Out, Shortfall, Stall};
+use evidence::kafka::{Condition, Distribution, Out, Shortfall, Stall, Totals};
 use evidence::time::Micros;
 use ledger::event::MomentKind;
 use ledger::id::AnyId;
 use ledger::state::State;
+use std::cmp::Reverse;
 
+/// The headline names at most this many stalled brokers.
+const MAX_STALLED: usize = 3;
 const WIDEN_WINDOW: &str = "Query a longer window to find the nearest complete time.";
 
 /// Disagreement first, then coverage, then the measurement.
@@ -18,7 +21,7 @@ pub(super) fn summarize(analysis: &Analysis) -> Vec<String> {
         disagreement.map(|one| one.describe(&analysis.snapshot)).into_iter().collect();
     sentences.push(format!("{} UTC:", analysis.snapshot.at.day_time()));
     sentences.extend(analysis.snapshot.distribution.describe_coverage());
-    sentences.extend(describe_broker(analysis));
+    sentences.extend(describe_brokers(analysis));
     sentences.extend(
         analysis
             .ranking
@@ -29,12 +32,32 @@ pub(super) fn summarize(analysis: &Analysis) -> Vec<String> {
     sentences
 }
 
-/// The broker with the worst stall, or else the one that leads most.
-fn describe_broker(analysis: &Analysis) -> Option<String> {
+/// The stalled brokers and the one that leads most. A skew comes first unless a broker is blocked.
+fn describe_brokers(analysis: &Analysis) -> Vec<String> {
     let totals = analysis.snapshot.distribution.totals();
-    let Some(row) = analysis.ranking.as_ref().and_then(RankedBrokers::worst_stall) else {
-        return Some(format!("{}.", totals?.describe_share(totals?.by_load().first()?.0)));
-    };
+    let rows = analysis.ranking.iter().flat_map(|ranked| &ranked.rows);
+    let mut stalled: Vec<&RankedRow> =
+        rows.filter(|row| row.condition.and_then(Condition::stall).is_some()).collect();
+    stalled.sort_by_key(|row| Reverse(row.condition));
+    let omitted = stalled.len().saturating_sub(MAX_STALLED);
+    stalled.truncate(MAX_STALLED);
+    let mut sentences: Vec<String> =
+        stalled.iter().map(|row| describe_stall(analysis, totals, row)).collect();
+    sentences.extend((omitted > 0).then(|| format!("Other stalled brokers: {omitted}.")));
+    let most_led = totals.and_then(|totals| {
+        let (broker, led) = *totals.by_load().first()?;
+        let is_named = stalled.iter().any(|row| row.broker.id == broker.id);
+        (stalled.is_empty() || totals.is_skewed(led) && !is_named)
+            .then(|| format!("{}.", totals.describe_share(broker)))
+    });
+    if let Some(sentence) = most_led {
+        let is_blocked = stalled.iter().any(|row| row.condition == Some(Condition::Blocked));
+        sentences.insert(if is_blocked { sentences.len() } else { 0 }, sentence);
+    }
+    sentences
+}
+
+fn describe_stall(analysis: &Analysis, totals: Option<Totals<'_>>, row: &RankedRow) -> String {
     let subject = totals.map_or_else(
         || row.broker.called(),
         |totals| format!("{}, and", totals.describe_share(&row.broker)),
@@ -49,7 +72,7 @@ fn describe_broker(analysis: &Analysis) -> Option<String> {
     } else {
         format!(" at {}", row.condition_at.clock())
     };
-    Some(format!("{subject} is {state}{time}."))
+    format!("{subject} is {state}{time}.")
 }
 
 /// A broker without a sample may be the one that stalls, unless it leads nothing.
@@ -79,7 +102,8 @@ pub(super) fn advise(analysis: &Analysis) -> String {
         }
         (None, _) => String::new(),
     };
-    let mut sentences = distribution.describe_replicas();
+    let mut sentences: Vec<String> = analysis.time_reason.iter().cloned().collect();
+    sentences.extend(distribution.describe_replicas());
     sentences.extend(qualify_remedy(distribution).map(str::to_owned));
     format!("{} {next_step}", sentences.join(" ")).trim().to_owned()
 }
@@ -87,8 +111,11 @@ pub(super) fn advise(analysis: &Analysis) -> String {
 /// Moving leaders or replicas during an outage adds load to the remaining brokers.
 pub(super) fn qualify_remedy(distribution: &Distribution) -> Option<&'static str> {
     let mut brokers = distribution.counts().brokers.iter();
-    let has_outage =
-        brokers.any(|broker| matches!(broker.out, Some(Out::DidNotReport | Out::InSyncNowhere)));
+    // A broker that still leads partitions has only missed a scrape.
+    let has_outage = brokers.any(|broker| {
+        matches!(broker.out, Some(Out::DidNotReport | Out::InSyncNowhere))
+            && broker.led.is_none_or(|led| led == 0)
+    });
     (has_outage && distribution.totals()?.remedy().is_some()).then_some(
         "Do not rebalance yet: restore the missing brokers first, then check the skew again.",
     )

@@ -116,7 +116,7 @@ impl LeadershipReading {
         }
     }
 
-    /// The time to show. Without a request, a window opens at its last complete time.
+    /// The sample time for a request. Without one, the last complete time.
     pub fn resolve_time(&self, requested: Option<Micros>, known: &KnownBrokers) -> Option<Micros> {
         let end = self.window()?.end;
         self.nearest(requested.or_else(|| self.nearest_complete(end, known)).unwrap_or(end))

@@ -7,6 +7,7 @@ use super::{Loader, page};
 use api::charts::LeadershipDashboard;
 use api::error::ApiError;
 use api::records::{LeadershipParams, LeadershipSection};
+use evidence::kafka::Stall;
 use evidence::time::{Micros, Window};
 use ledger::id::LedgerId;
 use ledger::state::State;
@@ -35,6 +36,11 @@ impl View {
     pub fn shifts(&self) -> Vec<(Window, Vec<String>)> {
         let Some(history) = &self.analysis.history else { return Vec::new() };
         history.shifts.iter().map(|shift| (*shift, history.describe_changes(*shift))).collect()
+    }
+
+    /// The periods in which brokers stalled, earliest first.
+    pub fn stalls(&self) -> &[Stall] {
+        self.analysis.stalls()
     }
 
     /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.

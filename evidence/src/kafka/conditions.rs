@@ -92,7 +92,7 @@ impl Conditions {
 }
 
 /// Reduces the series of each broker, such as one per network processor, to their worst value.
-fn collect_worst<'a>(
+pub(super) fn collect_worst<'a>(
     signal: &Signal,
     series: &'a [Series],
     label: &str,

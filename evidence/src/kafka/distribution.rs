@@ -182,8 +182,9 @@ impl<'a> Totals<'a> {
         Some(if self.is_skewed(after_election) { Remedy::Reassignment } else { remedy })
     }
 
-    /// Four partitions on three brokers are as even as they can be, whatever the ratio.
-    fn is_skewed(self, led: u64) -> bool {
+    /// Whether leading `led` partitions is clearly more than an even share. Four partitions on
+    /// three brokers are as even as they can be, whatever the ratio.
+    pub fn is_skewed(self, led: u64) -> bool {
         led as f64 > self.even_share().ceil()
             && self.ratio(led).is_some_and(|ratio| ratio >= SKEWED_RATIO)
     }

@@ -1,6 +1,7 @@
 //! Finds the periods in which each broker stalled.
 
-use super::brokers::{called, is_same_broker};
+use super::brokers::{broker_label, called, is_same_broker};
+use super::conditions::collect_worst;
 use super::{Broker, Condition, Conditions, Judgement, KnownBrokers, Signal};
 use crate::reading::Series;
 use crate::time::{Micros, Window};
@@ -31,6 +32,14 @@ impl Stall {
     /// Whether the stall belongs to `broker`, under any of its names.
     pub fn is_of(&self, broker: &Broker, known: &KnownBrokers) -> bool {
         is_same_broker(&broker.id, &self.broker, known)
+    }
+
+    /// The broker's samples in the response that shows the stall, signed so that higher is worse.
+    pub fn measure_severity(&self, signal: &Signal, series: &[Series]) -> BTreeMap<Micros, f64> {
+        let sign = if signal.less_is_worse() { -1.0 } else { 1.0 };
+        let samples = broker_label(series)
+            .and_then(|label| collect_worst(signal, series, label).remove(self.broker.as_str()));
+        samples.into_iter().flatten().map(|(at, value)| (at, sign * value)).collect()
     }
 }
 

@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzeLeadership {
-    /// The time to show, as RFC 3339. Default: the last time with complete data.
+    /// The time to show, as RFC 3339. Default: the worst stall or skew during the impact.
     #[serde(default)]
     at: String,
     /// A second time to compare with.
@@ -34,6 +34,8 @@ pub(super) struct AnalyzeLeadership {
 pub(super) struct Leadership {
     /// The largest shifts in the whole window, oldest first.
     shifts: Vec<Shift>,
+    /// The periods in which a broker stalled, oldest first.
+    stalls: Vec<Stall>,
     /// The time that `summary` and `advice` describe.
     at: Option<String>,
     summary: String,
@@ -48,6 +50,15 @@ struct Shift {
     between: TimeRange,
     /// Each broker's net loss or gain of partitions led.
     changes: Vec<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct Stall {
+    broker: String,
+    /// `elevated` or `blocked`.
+    state: &'static str,
+    /// From the first to the last sample that shows it.
+    between: TimeRange,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -83,7 +94,7 @@ pub(super) async fn analyze(
     }
     // The page has only the first rows of each table.
     let mut sections = page.sheets;
-    let mut shifts = Vec::new();
+    let (mut shifts, mut stalls) = (Vec::new(), Vec::new());
     if !sections.is_empty() {
         let view = context.engine().leadership_view(
             &context.ledger,
@@ -94,12 +105,18 @@ pub(super) async fn analyze(
         let view = view.await?;
         sections = view.sections().to_vec();
         shifts = view.shifts();
+        stalls.extend(view.stalls().iter().map(|stall| Stall {
+            broker: stall.broker.clone(),
+            state: stall.judgement.word(),
+            between: stall.window.into(),
+        }));
     }
     Ok(Leadership {
         shifts: shifts
             .into_iter()
             .map(|(window, changes)| Shift { between: window.into(), changes })
             .collect(),
+        stalls,
         at: non_empty(&page.ask.at),
         summary: non_empty(&page.said).unwrap_or_else(|| NO_EVIDENCE.to_owned()),
         advice: non_empty(&page.advice),
