@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConsumerGroupsParams {
-    /// The evidence, such as `E-7`. Defaults to the newest.
+    /// The evidence, such as `E-7`. Defaults to the newest that shows lag.
     pub of: String,
     /// The group to show in detail. Defaults to the one with the most lag.
     pub group: String,

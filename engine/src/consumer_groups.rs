@@ -8,13 +8,14 @@ use crate::Engine;
 use crate::charts::parse_evidence;
 use crate::clusters::find_other_clusters;
 use crate::files::captured_at;
-use crate::selection::{format_label, parse_evidence_id};
+use crate::selection::{find_impact, format_label, parse_evidence_id, query_of};
 use analysis::Report;
 use analysis::groups::Group;
 use api::charts::ChartCard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams};
 use api::error::ApiError;
 use api::records::Choice;
+use evidence::display::format_value;
 use evidence::time::Micros;
 use ledger::event::Pin;
 use ledger::id::{AnyId, EvidenceId, LedgerId};
@@ -45,9 +46,10 @@ impl Engine {
         state: &State,
         params: ConsumerGroupsParams,
     ) -> Result<ConsumerGroupsPage, ApiError> {
-        let choices = self.list_group_evidence(ledger, state).await;
+        let (choices, with_lag) = self.list_group_evidence(ledger, state).await;
         let newest = choices.first().map(|choice| choice.id);
-        let selected = parse_evidence_id(&params.of, "consumer groups")?.or(newest);
+        let requested = parse_evidence_id(&params.of, "consumer groups")?;
+        let selected = requested.or(with_lag).or(newest);
         let history = find_history(state, selected);
         let ids = selected.into_iter().chain(history).map(AnyId::from);
         let chips = ids.filter_map(|id| Some((id, chip(state, id)?))).collect();
@@ -60,7 +62,10 @@ impl Engine {
                 let requested = reading.groups.iter().find(|group| group.name == params.group);
                 if let Some(group) = requested.or(reading.groups.first()) {
                     page.params.group.clone_from(&group.name);
-                    page.snapshot = Some(reading.to_snapshot(record.stream.clone(), group));
+                    let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
+                    let peak = self.describe_peak(ledger, state, history, &reading).await;
+                    snapshot.summary.extend(peak.map(|peak| format!(" {peak}")));
+                    page.snapshot = Some(snapshot);
                 }
                 page.warnings = reading.warnings;
             }
@@ -68,6 +73,8 @@ impl Engine {
             Err(error) => return Err(error),
         }
         page.warnings.extend(page.snapshot.is_none().then(|| explain_absence(record)));
+        let skipped = newest.filter(|newest| requested.is_none() && *newest != id);
+        page.warnings.extend(skipped.map(|newest| format!("{newest} is newer, but has no lag.")));
         page.warnings.extend((!is_active(state, id)).then(|| format!("{id} was retracted.")));
         Ok(page)
     }
@@ -84,14 +91,53 @@ impl Engine {
     }
 
     /// Newest first. Failed queries are included, so that older data never stands in for them.
-    async fn list_group_evidence(&self, ledger: &LedgerId, state: &State) -> Vec<Choice> {
+    /// Also returns the newest evidence that shows lag, unless a later query for lag has no data.
+    async fn list_group_evidence(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> (Vec<Choice>, Option<EvidenceId>) {
         let mut files = self.analyze_files(ledger, state).await;
         files.retain(|(_, analysis)| matches!(analysis.report, Report::Groups(_)));
         let records = state.primary_evidence().rev().filter(|record| {
             is_active(state, record.id)
                 && (exporter::is_snapshot(record) || files.iter().any(|(id, _)| *id == record.id))
         });
-        records.map(|record| Choice { id: record.id, words: format_label(record) }).collect()
+        let records: Vec<&Evidence> = records.map(|record| &**record).collect();
+        let lists_lag = |id: EvidenceId| {
+            files.iter().any(|(file, analysis)| {
+                *file == id
+                    && matches!(&analysis.report, Report::Groups(output)
+                        if output.groups.iter().any(|group| group.total_lag().is_some()))
+            })
+        };
+        let with_lag = records
+            .iter()
+            .find(|record| exporter::selects_lag(record) || lists_lag(record.id))
+            .filter(|record| query_of(record).is_some() || lists_lag(record.id));
+        let choice = |record: &&Evidence| Choice { id: record.id, words: format_label(record) };
+        (records.iter().map(choice).collect(), with_lag.map(|record| record.id))
+    }
+
+    /// The highest lag in the history, if it exceeds what the reading shows. Lag has often drained
+    /// by the time of a snapshot.
+    async fn describe_peak(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        history: Option<EvidenceId>,
+        reading: &Reading,
+    ) -> Option<String> {
+        let (id, impact) = (history?, find_impact(state));
+        let read =
+            move |record: &Evidence, bytes: &[u8]| exporter::find_peak(record, bytes, impact);
+        let (group, at, lag) =
+            parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await.ok()?;
+        let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
+        (lag > shown as f64).then(|| {
+            let (lag, at) = (format_value(lag, ""), at.day_time());
+            format!("Peak lag: {group} ({lag}) at {at} UTC, from {id}.")
+        })
     }
 
     /// Sorts the groups by lag, the most first.
@@ -103,7 +149,9 @@ impl Engine {
     ) -> Result<Reading, ApiError> {
         let id = record.id;
         let mut reading = if let EvidenceKind::Run(_) = record.what {
-            parse_evidence(self.bodies.as_ref(), ledger, state, id, exporter::read).await?
+            let impact = find_impact(state);
+            let read = move |record: &Evidence, bytes: &[u8]| exporter::read(record, bytes, impact);
+            parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await?
         } else {
             let analysis = self.analyze_file(ledger, state, id).await?;
             let Report::Groups(output) = &analysis.report else { return Err(ApiError::Missing) };

@@ -2,12 +2,12 @@
 
 use super::Reading;
 use crate::results::parse_response;
-use crate::selection::query_of;
+use crate::selection::{keep_within, query_of, series_of};
 use analysis::groups::{Group, PartitionOffset};
 use evidence::promql;
 use evidence::query::Ask;
 use evidence::reading::{Data, Series};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::state::{Evidence, EvidenceKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,6 +29,11 @@ pub(super) fn is_snapshot(record: &Evidence) -> bool {
     first.is_some_and(|name| name.ends_with(LAG) || name.ends_with(MEMBERS))
 }
 
+/// Whether a snapshot's query asks for lag, rather than only for members.
+pub(super) fn selects_lag(record: &Evidence) -> bool {
+    matches!(&record.what, EvidenceKind::Run(run) if run.query.ask.text().contains(LAG))
+}
+
 /// Whether the evidence is a sum of lag over time.
 pub(super) fn is_history(record: &Evidence) -> bool {
     let Some(Ask::PromqlRange { text, .. }) = query_of(record).map(|(query, _)| &query.ask) else {
@@ -40,11 +45,45 @@ pub(super) fn is_history(record: &Evidence) -> bool {
         && matches!(promql::metric_names(text).as_slice(), [name] if name.contains(LAG))
 }
 
-/// Reads the groups at the last time of a response.
-pub(super) fn read(record: &Evidence, bytes: &[u8]) -> Option<Reading> {
+/// The group, time and value of the highest lag in a history, during the impact if it covers that.
+pub(super) fn find_peak(
+    record: &Evidence,
+    bytes: &[u8],
+    impact: Option<Window>,
+) -> Option<(String, Micros, f64)> {
+    let (_, series) = series_of(record, bytes)?;
+    let times = list_times(&series, impact);
+    let points = series.iter().flat_map(|one| one.points.iter().map(move |point| (one, point)));
+    let (one, point) = points
+        .filter(|(_, point)| times.contains(&point.at) && point.value.value().is_finite())
+        .max_by(|(_, one), (_, other)| one.value.value().total_cmp(&other.value.value()))?;
+    Some((one.label("consumergroup")?.to_owned(), point.at, point.value.value()))
+}
+
+/// The sample times during the impact, or all if there are none.
+fn list_times(series: &[Series], impact: Option<Window>) -> BTreeSet<Micros> {
+    let mut times = series.iter().flat_map(|one| &one.points).map(|point| point.at).collect();
+    keep_within(&mut times, impact);
+    times.into_iter().collect()
+}
+
+/// The time with the most lag in total. Ties go to the latest.
+fn find_worst_time(series: &[Series], impact: Option<Window>) -> Option<Micros> {
+    let mut totals: BTreeMap<Micros, f64> =
+        list_times(series, impact).into_iter().map(|at| (at, 0.0)).collect();
+    let lags =
+        series.iter().filter(|one| one.label("__name__").is_some_and(|name| name.ends_with(LAG)));
+    for point in lags.flat_map(|one| &one.points) {
+        totals.entry(point.at).and_modify(|total| *total += point.value.value().max(0.0));
+    }
+    totals.into_iter().max_by(|one, other| one.1.total_cmp(&other.1)).map(|(at, _)| at)
+}
+
+/// Reads the groups at the time of a response that has the most lag during the impact.
+pub(super) fn read(record: &Evidence, bytes: &[u8], impact: Option<Window>) -> Option<Reading> {
     let (query, response) = parse_response(record, bytes)?;
     let Data::Series { series } = &response.data else { return None };
-    let at = series.iter().filter_map(|one| one.points.last()).map(|point| point.at).max()?;
+    let at = find_worst_time(series, impact)?;
     let mut has_conflicts = false;
     let [lags, offsets, members] =
         [LAG, OFFSET, MEMBERS].map(|metric| read_metric(series, metric, at, &mut has_conflicts));
@@ -81,7 +120,7 @@ fn read_metric<'a>(
 ) -> BTreeMap<Key<'a>, i64> {
     let sample = |one: &'a Series| {
         one.label("__name__").filter(|name| name.ends_with(metric))?;
-        let value = one.points.last().filter(|point| point.at == at)?.value.value();
+        let value = one.points.iter().find(|point| point.at == at)?.value.value();
         let partition = one.label("partition").and_then(|number| number.parse().ok());
         let key = (one.label("consumergroup")?, one.label("topic").zip(partition));
         #[expect(clippy::cast_possible_truncation, reason = "offsets and counts are integers")]

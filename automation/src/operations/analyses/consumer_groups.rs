@@ -15,7 +15,7 @@ pub(super) struct AnalyzeConsumerGroups {
     /// The group to show in detail. Default: the one with the most lag.
     #[serde(default)]
     group: String,
-    /// Lag metrics or `kafka-consumer-groups --describe` output. Default: the latest.
+    /// Lag metrics or `kafka-consumer-groups --describe` output. Default: the newest with lag.
     #[schema(value_type = Option<String>)]
     evidence: Option<EvidenceId>,
 }
