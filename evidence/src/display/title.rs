@@ -40,6 +40,9 @@ const KAFKA_NAMES: [(&str, &str); 19] = [
 /// A title such as "HTTP requests per second by code".
 pub fn query_title(ask: &Ask) -> String {
     let title = match ask {
+        Ask::PromqlRange { text, .. } if lists_broker_scrapes(text) => {
+            "Successful scrapes per broker".to_owned()
+        }
         Ask::PromqlRange { text, .. } if covers_request_path(text) => {
             "Request path metrics".to_owned()
         }
@@ -62,7 +65,15 @@ pub fn query_title(ask: &Ask) -> String {
 
 fn covers_request_path(query: &str) -> bool {
     let query = query.to_ascii_lowercase();
-    ["requestqueuetime", "localtime", "remotetime"].iter().all(|stage| query.contains(stage))
+    // A generated query is recognized even if the source lacks some of the timers.
+    query.starts_with("label_replace(last_over_time(") && query.contains("request=~\"")
+        || ["requestqueuetime", "localtime", "remotetime"].iter().all(|stage| query.contains(stage))
+}
+
+fn lists_broker_scrapes(query: &str) -> bool {
+    query.starts_with("group by (pod, ")
+        && query.contains(") (count_over_time(")
+        && query.contains("request=~\"")
 }
 
 /// The parts of a PromQL query before its first set operator.
