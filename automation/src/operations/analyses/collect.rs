@@ -9,6 +9,8 @@ use api::backend::Backend;
 use api::consumer_groups::ConsumerGroupsQuery;
 use api::playbooks::RunChecksRequest;
 use api::records::{LeadershipQueryForm, QueueMapQueryForm};
+use evidence::display::query_title;
+use evidence::kafka::RequestQueryKind;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
@@ -55,7 +57,8 @@ pub(super) struct CollectedEvidence {
 #[derive(Serialize, ToSchema)]
 struct CollectedRun {
     id: String,
-    /// The first metric in the query.
+    title: String,
+    /// The first metric in the query, unless it bundles many.
     metric: Option<String>,
     outcome: Outcome,
 }
@@ -118,8 +121,11 @@ pub(super) async fn run(
     let ids: BTreeSet<EvidenceId> = recorded.map(|record| record.id).chain(ids).collect();
     let describe = |id: EvidenceId| {
         let run = find_run(&context.state, id)?;
+        let kind = RequestQueryKind::classify(&run.query);
         let metric = evidence::promql::metric_names(run.query.ask.text()).into_iter().next();
-        Some(CollectedRun { id: id.into(), metric, outcome: Outcome::of(run) })
+        let metric = metric.filter(|_| kind != Some(RequestQueryKind::Complete));
+        let title = query_title(&run.query.ask);
+        Some(CollectedRun { id: id.into(), title, metric, outcome: Outcome::of(run) })
     };
     Ok(CollectedEvidence { evidence: ids.into_iter().filter_map(describe).collect(), hint })
 }
