@@ -2,6 +2,7 @@
 
 mod known;
 mod save;
+mod scope;
 mod warn;
 
 pub(crate) use known::Library;

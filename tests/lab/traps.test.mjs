@@ -185,7 +185,7 @@ test("each example misleads and raises its trap, and its counterexample does nei
       const [wrongValue = wrong.value, rightValue = right.value] = EXPECTED[trap.id] ?? [];
       assert.deepEqual([wrong.value, right.value], [wrongValue, rightValue]);
       if (trap.id in EXPECTED) assert.notEqual(wrong.value, right.value);
-      assert.deepEqual([wrong.trap?.warning, right.trap], [trap.warning, undefined]);
+      assert.deepEqual([wrong.trap?.warning.split(" It applies to ")[0], right.trap], [trap.warning, undefined]);
     });
   }
 });

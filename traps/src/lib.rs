@@ -7,6 +7,7 @@ mod catalog;
 mod condition;
 mod pattern;
 mod result;
+mod scope;
 mod syntax;
 mod trap;
 mod tree;

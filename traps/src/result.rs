@@ -1,5 +1,6 @@
 //! Conditions on the result of a query.
 
+use crate::scope::{holds_for, select_series};
 use crate::tree::{Attribute, Node};
 use evidence::reading::{Data, Line, Outcome, Series};
 use serde::Deserialize;
@@ -50,15 +51,16 @@ impl ResultCondition {
             Self::NoData => outcome == Outcome::NoData,
             Self::Empty => matches!(outcome, Outcome::Zero | Outcome::NoData),
             Self::NoSeries => outcome == Outcome::NoData && !node.tree.nodes().any(is_filter),
-            Self::ZeroSeries => {
-                outcome == Outcome::Zero || series.iter().any(|one| one.outcome == Outcome::Zero)
+            Self::ZeroSeries if outcome == Outcome::Zero => true,
+            Self::ZeroSeries
+            | Self::Infinite
+            | Self::Above(_)
+            | Self::Below(_)
+            | Self::FlatInteger => {
+                select_series(node, data).into_iter().any(|one| holds_for(self, one))
             }
             Self::NotANumber => all(&f64::is_nan),
-            Self::Infinite => values().any(f64::is_infinite),
-            Self::Above(limit) => values().any(|value| value > limit),
-            Self::Below(limit) => values().any(|value| value < limit),
             Self::Between([low, high]) => all(&|value| (low..=high).contains(&value)),
-            Self::FlatInteger => series.iter().any(is_flat_integer),
             Self::PartialMatch => matches!(data, Data::Lines { lines, .. }
                 if lines.iter().any(|line| matches_partly(node, line))),
         }
@@ -72,7 +74,7 @@ fn is_filter(node: Node<'_>) -> bool {
         || node.get(Attribute::Function).is_some_and(|name| name.starts_with("absent"))
 }
 
-fn is_flat_integer(series: &Series) -> bool {
+pub(crate) fn is_flat_integer(series: &Series) -> bool {
     let Some(first) = series.points.first().map(|point| &point.value) else { return false };
     series.points.len() >= MIN_FLAT_POINTS
         && first.value() > 0.0

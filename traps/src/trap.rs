@@ -4,7 +4,7 @@ use crate::condition::{Captures, Condition};
 use crate::result::{QueryResult, ResultCondition};
 use crate::syntax::escape;
 use crate::tree::{Attribute, Language, Node, Tree};
-use evidence::reading::Outcome;
+use evidence::reading::{Data, Outcome};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -59,6 +59,12 @@ struct Match<'a> {
 impl Trap {
     pub fn is_raised(&self, tree: &Tree, result: QueryResult<'_>) -> bool {
         self.find_matches(tree).any(|found| found.is_confirmed(result))
+    }
+
+    /// A sentence that names the series which raise the trap, unless all of them do.
+    pub fn describe_scope(&self, tree: &Tree, data: &Data) -> Option<String> {
+        self.find_matches(tree)
+            .find_map(|found| crate::scope::describe(found.rule.result?, found.node, data))
     }
 
     /// Whether [`is_raised`](Self::is_raised) depends on more than the result's outcome.

@@ -85,9 +85,11 @@ impl Engine {
         let (query, traps) = (run.query.ask.clone(), self.load_traps(ledger, state).await?);
         let explain_all = move || {
             let tree = Tree::from_query(&query);
-            raised.into_iter().map(|raised| explain(raised, &traps, tree.as_ref())).collect()
+            let warnings = raised.into_iter().map(|raised| explain(raised, &traps, tree.as_ref()));
+            (warnings.collect(), traps)
         };
-        spawn_blocking(explain_all).await.map_err(failed)
+        let (warnings, traps) = spawn_blocking(explain_all).await.map_err(failed)?;
+        Ok(self.name_affected_series((ledger, state), evidence, traps, warnings).await)
     }
 
     /// Returns the events to append together with a query's result.
