@@ -7,6 +7,7 @@ pub use decode::Decoder;
 pub use framing::find_json;
 
 use crate::Options;
+use crate::details::Details;
 use crate::time::TimeReader;
 use evidence::skipped::Skipped;
 use evidence::time::Micros;
@@ -126,6 +127,7 @@ pub(crate) struct Input<'a> {
     pub times: TimeReader,
     pub skipped: Skipped,
     pub warnings: Vec<String>,
+    pub details: Details,
 }
 
 impl<'a> Input<'a> {
@@ -144,6 +146,7 @@ impl<'a> Input<'a> {
             options,
             skipped: Skipped::default(),
             warnings: Vec::new(),
+            details: Details::default(),
         })
     }
 

@@ -5,6 +5,7 @@
 //! lines decide its [`FileKind`], and that kind's reader builds a [`Report`].
 
 pub mod comparison;
+mod details;
 pub mod diagnosis;
 pub mod election;
 pub mod entries;

@@ -75,7 +75,12 @@ fn is_from_broker(line: &str) -> bool {
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     let mut log = Log { preview: entries::preview(input), ..Log::default() };
     let mut rebalances = Tracker::default();
-    input.read_lines(|line| log.read_line(line, &mut rebalances))?;
+    let mut versions = crate::details::KafkaVersions::default();
+    input.read_lines(|line| {
+        versions.read_line(line);
+        log.read_line(line, &mut rebalances)
+    })?;
+    input.details.kafka_versions = versions;
     if rebalances.total > MAX_EVENTS {
         input.warn(&format!(
             "All rebalances are counted, but only the first {MAX_EVENTS} are listed."

@@ -55,6 +55,7 @@ fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis
     {
         (kind, report) = (FileKind::ThreadDump, Some(dumps));
     }
+    let details = std::mem::take(&mut input.details);
     let (input, mut warnings) = input.finish();
     if report.is_none() {
         if options.kind.is_some_and(|kind| kind != FileKind::Text) {
@@ -62,7 +63,8 @@ fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis
         }
         kind = if input.is_binary() { FileKind::Binary } else { FileKind::Text };
     }
-    Ok(Analysis::new(kind, report.unwrap_or(Report::Text {}), input, warnings))
+    Ok(Analysis::new(kind, report.unwrap_or(Report::Text {}), input, warnings)
+        .with_details(details))
 }
 
 fn detect(sample: &Sample<'_>) -> FileKind {

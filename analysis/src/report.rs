@@ -1,5 +1,6 @@
 //! The result of reading a file, and its presentation as tables and charts.
 
+use crate::details::Details;
 use crate::text::format_count;
 use crate::{FileKind, Histogram, InputReport};
 use crate::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
@@ -19,6 +20,8 @@ pub struct Analysis {
     pub input: InputReport,
     #[serde(flatten)]
     pub report: Report,
+    #[serde(flatten)]
+    pub(crate) details: Details,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -84,7 +87,7 @@ impl Analysis {
             (None, 0) => "The file is empty.".to_owned(),
             (None, lines) => format!("{} of text.", format_count(lines, "line")),
         };
-        Self { kind, summary, warnings, input, report }
+        Self { kind, summary, warnings, input, report, details: Details::default() }
     }
 
     /// The tables and charts that have data.
