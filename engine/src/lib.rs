@@ -140,7 +140,7 @@ struct Inner {
     cards: charts::CardCache,
     playbooks: OnceLock<Vec<analysis::playbooks::Playbook>>,
     traps: traps::Library,
-    checks: parsing::ParseCache<(), analysis::playbooks::Evaluation>,
+    checks: parsing::ParseCache<(), analysis::playbooks::Measurement>,
     summaries: listing::Summaries,
     leadership: leadership::Views,
 }
