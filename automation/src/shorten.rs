@@ -63,6 +63,9 @@ fn cut(name: &str, json: &mut Value, limit: (usize, usize), affected: &mut BTree
         }
         Value::Array(items) => {
             let count = items.len();
+            if name == "buckets" {
+                keep_largest_buckets(items, max_entries);
+            }
             items.truncate(max_entries);
             items.iter_mut().for_each(|item| cut(name, item, limit, affected));
             items.len() < count
@@ -82,6 +85,16 @@ fn cut(name: &str, json: &mut Value, limit: (usize, usize), affected: &mut BTree
     }
 }
 
+/// The first buckets of a chart would end before the incident. The order is unchanged.
+fn keep_largest_buckets(buckets: &mut Vec<Value>, count: usize) {
+    let value = |bucket: &Value| bucket.get("value").and_then(Value::as_f64).unwrap_or_default();
+    let mut ranked: Vec<_> = std::mem::take(buckets).into_iter().enumerate().collect();
+    ranked.sort_by(|(_, left), (_, right)| value(right).total_cmp(&value(left)));
+    ranked.truncate(count);
+    ranked.sort_by_key(|(position, _)| *position);
+    buckets.extend(ranked.into_iter().map(|(_, bucket)| bucket));
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -95,6 +108,13 @@ mod tests {
         assert!(result.to_string().len() <= 8_000);
         assert_eq!(result["id"], "E-1");
         assert_eq!(result["shortened"]["fields"], json!(["labels", "message", "rows"]));
+    }
+
+    #[test]
+    fn a_shortened_chart_keeps_its_peak() {
+        let buckets = Vec::from_iter((0..500).map(|at| json!({ "at": at, "value": at % 400 })));
+        let result = shorten(json!({ "buckets": buckets }), 1_000);
+        assert!(result["buckets"].as_array().unwrap().iter().any(|it| it["value"] == 399));
     }
 
     #[test]
