@@ -6,7 +6,9 @@ mod decoding;
 mod fuzz;
 mod groups;
 mod inputs;
+mod jvm;
 mod logs;
+mod playbooks;
 mod thread_dumps;
 
 use analysis::{Options, analyze};
