@@ -1,12 +1,17 @@
 //! Garbage collection pauses, from unified JVM logging (`-Xlog:gc*`) or the JDK 8 format.
 
+mod legacy;
+mod stops;
+
+pub(crate) use stops::Stops;
+
 use crate::Histogram;
 use crate::input::{Input, Line, LineResult, Sample};
 use crate::report::{Present, Report, Section, row};
 use crate::text::{after, before, contains_any, copy_field, format_count, word_after};
 use crate::time::{describe_span, extend_span};
 use evidence::time::Micros;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use std::io;
 
 const MAX_LONGEST: usize = 20;
@@ -30,7 +35,18 @@ pub struct GcLog {
     /// The longest comes first.
     pub longest: Vec<Pause>,
     /// The longest pause in each interval, in milliseconds.
+    #[serde(serialize_with = "serialize_chart")]
     pub over_time: Option<Histogram>,
+}
+
+fn serialize_chart<S: Serializer>(chart: &Option<Histogram>, out: S) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    struct Labelled<'a> {
+        measure: &'static str,
+        #[serde(flatten)]
+        chart: &'a Histogram,
+    }
+    chart.as_ref().map(|chart| Labelled { measure: "longest pause in ms", chart }).serialize(out)
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -50,16 +66,36 @@ fn is_gc_line(line: &str) -> bool {
     contains_any(line, &["[gc", "GC(", "[safepoint", "[GC ", "[Full GC", "threads were stopped"])
 }
 
+/// Without tags, a line of unified logging shows only its uptime or ZGC's columns of statistics.
+fn is_untagged_line(line: &str) -> bool {
+    let mut decorations = line.split(']').map_while(|part| part.strip_prefix('['));
+    let is_uptime = |text: &str| {
+        let number = text.trim().strip_suffix('s').map(|it| it.trim_end_matches(['m', 'n']));
+        number.and_then(parse_decimal).is_some()
+    };
+    decorations.any(is_uptime) || line.matches(" / ").count() >= 2
+}
+
+fn names_collection(line: &str) -> bool {
+    after(line, "GC(").is_some_and(|rest| before(rest, ") ").parse::<u64>().is_ok())
+}
+
 pub(crate) fn detect(sample: &Sample<'_>) -> bool {
-    sample.has_share(30, is_gc_line) || sample.has_share(5, |line| line.contains(" secs]"))
+    sample.has_share(30, is_gc_line)
+        || sample.has_share(5, |line| line.contains(" secs]"))
+        || sample.contents().any(names_collection)
+            && sample.has_share(50, |line| is_gc_line(line) || is_untagged_line(line))
 }
 
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     let mut parser = Parser::default();
     input.read_lines(|line| parser.read_line(line))?;
-    if let Some(pause) = parser.unfinished {
-        input.skipped.add(pause.line, UNREADABLE);
-    }
+    parser.legacy.finish();
+    parser.legacy.broken_lines.iter().for_each(|line| input.skipped.add(*line, UNREADABLE));
+    parser.log.longest_safepoint_ms =
+        parser.stops.longest_safepoint.as_ref().map(|it| it.duration_ms);
+    let is_uptime = parser.log.over_time.as_ref().is_some_and(Histogram::is_uptime);
+    input.details.stops = Some(parser.stops.finish(is_uptime));
     if parser.is_gc_log && parser.log.pauses == 0 {
         input.warn("ZGC logs its pauses only with -Xlog:gc*, and other collectors with -Xlog:gc.");
     }
@@ -71,10 +107,10 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
 struct Parser {
     log: GcLog,
     is_gc_log: bool,
-    /// The JDK 8 format has many untagged lines.
-    is_legacy: bool,
-    /// A JDK 8 pause whose duration is on a later line.
-    unfinished: Option<Pause>,
+    legacy: legacy::Reader,
+    stops: stops::Tracker,
+    /// JDK 9 to 12 name a safepoint's operation on an earlier line than its duration.
+    operation: String,
 }
 
 impl Parser {
@@ -86,24 +122,23 @@ impl Parser {
         }
         let last_ms = || parse_decimal(text.strip_suffix("ms")?.rsplit(' ').next()?);
         if let Some(nanos) = word_after(text, "Total: ").filter(|_| text.contains("Safepoint")) {
-            keep_max(
-                &mut self.log.longest_safepoint_ms,
-                parse_decimal(nanos).map(|nanos| nanos / 1e6),
-            );
+            let operation = after(text, "Safepoint \"").map_or("", |rest| before(rest, "\""));
+            self.add_safepoint(line, operation, parse_decimal(nanos).map(|nanos| nanos / 1e6));
         } else if let Some(secs) = word_after(text, "were stopped: ") {
-            keep_max(
-                &mut self.log.longest_safepoint_ms,
-                parse_decimal(secs).map(|secs| secs * 1e3),
-            );
+            let operation = std::mem::take(&mut self.operation);
+            self.add_safepoint(line, &operation, parse_decimal(secs).map(|secs| secs * 1e3));
+        } else if let Some(operation) = word_after(text, "Entering safepoint region: ") {
+            self.operation = copy_field(operation);
         } else if text.contains("Allocation Stall (") {
             self.log.allocation_stalls += 1;
             keep_max(&mut self.log.longest_stall_ms, last_ms());
         } else if let Some(name) = after(text, "] Using ").and_then(identify_collector) {
             self.log.collector = Some(name.to_owned());
         } else {
-            self.read_legacy(line);
-            if !self.is_legacy && !is_gc_line(text) {
-                return Err("not written by the garbage collector");
+            self.legacy.read_line(line).into_iter().for_each(|pause| self.add_pause(pause));
+            if !self.legacy.is_active && !is_gc_line(text) {
+                let is_known = is_untagged_line(text);
+                return if is_known { Ok(()) } else { Err("not written by the garbage collector") };
             }
         }
         self.is_gc_log = true;
@@ -123,7 +158,7 @@ impl Parser {
             return if pause.contains("->") { Err(UNREADABLE) } else { Ok(()) };
         };
         let sizes = name.rsplit_once(' ').filter(|(_, heap)| heap.contains("->"));
-        self.log.add(Pause {
+        self.add_pause(Pause {
             duration_ms: parse_decimal(duration).ok_or(UNREADABLE)?,
             heap: sizes.map(|(_, heap)| copy_field(heap)),
             ..Pause::start(line, sizes.map_or(name, |(name, _)| name))
@@ -131,24 +166,17 @@ impl Parser {
         Ok(())
     }
 
-    /// Reads `12.345: [GC pause (G1 Evacuation Pause) (young), 0.0123 secs]`.
-    fn read_legacy(&mut self, line: &Line<'_>) {
-        let text = before(line.text, "[Times");
-        let start = ["[Full GC", "[GC (", "[GC pause", "[GC remark", "[GC cleanup"]
-            .iter()
-            .find_map(|marker| Some((marker, after(text, marker)?)));
-        if let Some((marker, rest)) = start {
-            let cause = before(before(rest, "["), ",");
-            let cause = cause.rfind(')').and_then(|end| cause.get(..=end)).unwrap_or_default();
-            let name = format!("{}{cause}", marker.trim_start_matches('['));
-            (self.unfinished, self.is_legacy) = (Some(Pause::start(line, &name)), true);
+    fn add_pause(&mut self, pause: Pause) {
+        let duration_ms = pause.duration_ms;
+        if let Some(time) = self.log.add(pause) {
+            self.stops.add_pause(time, duration_ms);
         }
-        // Nested phases print their own durations first, and concurrent ones may interrupt.
-        let end = text.trim_end().strip_suffix(" secs]").filter(|_| !text.contains("concurrent-"));
-        if let Some(secs) = end.and_then(|rest| parse_decimal(rest.rsplit(' ').next()?))
-            && let Some(pause) = self.unfinished.take()
-        {
-            self.log.add(Pause { duration_ms: round_ms(secs * 1e3), ..pause });
+    }
+
+    fn add_safepoint(&mut self, line: &Line<'_>, operation: &str, ms: Option<f64>) {
+        let longest = &mut self.stops.longest_safepoint;
+        if let Some(ms) = ms.filter(|ms| longest.as_ref().is_none_or(|it| *ms > it.duration_ms)) {
+            *longest = Some(Pause { duration_ms: round_ms(ms), ..Pause::start(line, operation) });
         }
     }
 }
@@ -172,7 +200,8 @@ impl Pause {
 }
 
 impl GcLog {
-    fn add(&mut self, pause: Pause) {
+    /// Returns the time of the pause on the axis of the chart.
+    fn add(&mut self, pause: Pause) -> Option<Micros> {
         self.pauses += 1;
         self.total_pause_ms += pause.duration_ms;
         self.full_collections += u64::from(pause.name.starts_with("Full"));
@@ -194,6 +223,7 @@ impl GcLog {
         let rank = self.longest.partition_point(|longer| longer.duration_ms >= pause.duration_ms);
         self.longest.insert(rank, pause);
         self.longest.truncate(MAX_LONGEST);
+        time
     }
 }
 
@@ -240,9 +270,6 @@ impl Present for GcLog {
                 " {} of up to {ms} ms.",
                 format_count(self.allocation_stalls, "allocation stall")
             );
-        }
-        if let Some(ms) = self.longest_safepoint_ms {
-            summary += &format!(" Longest safepoint: {ms} ms.");
         }
         summary
     }

@@ -1,8 +1,11 @@
 //! JVM thread dumps: contended locks, deadlocks, pools and stacks.
 
+mod borrowers;
 mod collector;
+mod holder;
 mod json;
 mod locks;
+mod output;
 mod pools;
 mod series;
 mod stack;
@@ -26,11 +29,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 pub(crate) const TITLE: &str = "Full thread dump";
+const MAX_DESCRIBED: usize = 3;
 pub(crate) const OUTSIDE_DUMP: &str = "outside a thread dump";
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ThreadDumps {
     /// In the order of the file.
+    #[serde(serialize_with = "output::serialize_dumps")]
     pub dumps: Vec<Dump>,
 }
 
@@ -54,15 +59,17 @@ pub struct Dump {
     pub shows_locks: bool,
     pub warnings: Vec<String>,
     /// The lock with the most waiters comes first.
+    #[serde(serialize_with = "output::serialize_locks")]
     pub contended_locks: Vec<ContendedLock>,
     pub deadlocks: Vec<Deadlock>,
     pub pools: Vec<Pool>,
     /// Threads with identical stacks: waiting ones first, then by size.
+    #[serde(serialize_with = "output::serialize_stacks")]
     pub stacks: Vec<StackGroup>,
 }
 
 pub(crate) fn detect(sample: &Sample<'_>) -> bool {
-    json::detect(sample.text) || sample.contents().any(text::starts_dump)
+    json::detect(sample.text) || text::detect(sample.contents())
 }
 
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
@@ -103,19 +110,59 @@ impl Dump {
             .partition(|name| present.contains(name.as_str()))
     }
 
-    /// States the deadlock, the worst lock and the full queues, or that there are none.
+    /// What a figure for the worst lock leaves out: more locks that its thread pool waits for, and
+    /// threads that wait to borrow from a connection or object pool.
+    pub fn describe_other_waits(&self) -> Vec<String> {
+        self.describe_lock_total().into_iter().chain(self.describe_pool_waits()).collect()
+    }
+
+    fn describe_pool_waits(&self) -> Vec<String> {
+        borrowers::list_waits(self).iter().take(MAX_DESCRIBED).map(|it| it.describe()).collect()
+    }
+
+    fn count_borrowers(&self) -> usize {
+        borrowers::list_waits(self).iter().map(|it| it.waiters).sum()
+    }
+
+    /// The locks for which mainly the threads of `pool` wait, worst first.
+    fn list_locks_of(&self, pool: &str) -> Vec<&ContendedLock> {
+        self.contended_locks.iter().filter(|lock| lock.pool == pool).collect()
+    }
+
+    /// `None` unless the thread pool of the worst lock waits for several locks.
+    fn describe_lock_total(&self) -> Option<String> {
+        let worst = self.contended_locks.first()?;
+        let locks = self.list_locks_of(&worst.pool);
+        let waiters: usize = locks.iter().map(|lock| lock.pool_waiters).sum();
+        let (size, members, count) = (worst.pool_size, worst.name_waiters(), locks.len());
+        (count > 1).then(|| format!("{waiters} of {size} {members} wait for {count} locks."))
+    }
+
+    /// The worst lock, and the next one if the same thread pool or several threads wait for it.
+    fn describe_locks(&self, worst: &ContendedLock) -> String {
+        let mut others = self.contended_locks.iter().skip(1);
+        let next = others.find(|lock| lock.pool == worst.pool || lock.waiters > 1);
+        let sentences = [
+            self.describe_lock_total(),
+            Some(worst.describe("one lock")),
+            next.map(|lock| lock.describe("another lock")),
+        ];
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+
+    /// States the deadlock and the waits for locks, pools and full queues, or that there are none.
     pub fn describe(&self) -> String {
         let deadlock = self
             .deadlocks
             .first()
             .map(|it| format!("Deadlock between {}.", it.threads.join(" and ")));
         let lock = match self.contended_locks.first() {
-            Some(lock) => lock.describe(),
+            Some(lock) => self.describe_locks(lock),
             None if !self.shows_locks => "This dump cannot show lock contention.".to_owned(),
             None if self.truncated => "No contended locks in the part that is present.".to_owned(),
             None => "No contended locks.".to_owned(),
         };
-        let queues = self.pools.iter().filter(|pool| pool.on_full_queue > 0).take(3);
+        let queues = self.pools.iter().filter(|pool| pool.on_full_queue > 0).take(MAX_DESCRIBED);
         let queues = queues.map(|it| {
             format!(
                 "Blocked on a full queue: {} of {} {}.",
@@ -124,7 +171,10 @@ impl Dump {
                 pools::name_members(&it.name)
             )
         });
-        deadlock.into_iter().chain([lock]).chain(queues).collect::<Vec<_>>().join(" ")
+        let mut waits = self.describe_pool_waits();
+        let is_lock_worse = self.severity().1 >= self.count_borrowers();
+        waits.insert(if is_lock_worse { 0 } else { waits.len() }, lock);
+        deadlock.into_iter().chain(waits).chain(queues).collect::<Vec<_>>().join(" ")
     }
 }
 

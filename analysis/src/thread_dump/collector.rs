@@ -22,6 +22,8 @@ pub(super) struct Draft {
     /// Whether the holders of `java.util.concurrent` locks are printed.
     pub lists_synchronizers: bool,
     pub cut_stacks: usize,
+    /// Whether the format never names the lock that a thread waits for.
+    pub omits_waits: bool,
     names_locks: bool,
     bytes: usize,
 }
@@ -138,6 +140,7 @@ impl Draft {
         let is_clear =
             |it: &Thread| it.state != ThreadState::Unknown && it.activity != Activity::Waiting;
         dump.shows_locks = self.names_locks || !dump.headers_only && threads.iter().all(is_clear);
+        dump.shows_locks &= !self.omits_waits;
         let doubtful = threads.iter().filter(|thread| thread.is_doubtful).count();
         let warnings = [
             dump.truncated.then(|| {

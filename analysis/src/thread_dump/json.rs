@@ -9,6 +9,7 @@ use super::thread::{HeldLock, Thread, Wait};
 use crate::text::{after, before, copy_field};
 use crate::time::TimeReader;
 use serde::Deserialize;
+use serde_json::Value;
 use std::borrow::Cow;
 
 const JDK_ROOT: &str = "\"threadDump\"";
@@ -48,6 +49,9 @@ impl<'a> Reader<'a> {
         self.collector.current.dump.taken_at =
             find("\"time\"").and_then(|time| Some(times.parse(time)?.0));
         self.collector.current.dump.jvm = find("\"runtimeVersion\"").map(copy_field);
+        let release = find("\"runtimeVersion\"")
+            .and_then(|version| version.split(['.', '+', '-']).next()?.parse::<u32>().ok());
+        self.collector.current.lists_synchronizers = release >= Some(26);
         let mut rest = Some(document);
         while let Some(list) = rest.and_then(|rest| after(rest, "\"threads\"")) {
             rest = self.read_list(list, JdkThread::convert);
@@ -99,6 +103,7 @@ impl<'a> Reader<'a> {
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 struct JdkThread {
+    tid: Value,
     name: String,
     state: String,
     stack: Vec<String>,
@@ -111,6 +116,14 @@ struct JdkThread {
 #[derive(Deserialize)]
 struct ParkBlocker {
     object: String,
+    /// The ID of the thread that holds it, from JDK 26.
+    #[serde(default)]
+    owner: Value,
+}
+
+/// A thread ID is written as a string or as a number.
+fn read_id(value: &Value) -> Option<u64> {
+    value.as_u64().or_else(|| value.as_str()?.parse().ok())
 }
 
 #[derive(Deserialize)]
@@ -122,11 +135,17 @@ struct OwnedMonitors {
 impl JdkThread {
     fn convert(self, frames: &mut String) -> Thread {
         self.stack.iter().for_each(|frame| push_frame(frames, frame));
-        let lock = self.blocked_on.or(self.waiting_on).or(self.park_blocker.map(|it| it.object));
+        let monitor = self.blocked_on.or(self.waiting_on).map(|id| Wait::new(&id, None, false));
+        let blocker = self.park_blocker.map(|it| {
+            let mut wait = Wait::new(&it.object, None, false);
+            wait.owner_id = read_id(&it.owner);
+            wait
+        });
         Thread {
             name: copy_field(&self.name),
             state: ThreadState::parse(&self.state).unwrap_or_default(),
-            wait: lock.map(|id| Wait::new(&id, None, false)),
+            id: read_id(&self.tid),
+            wait: monitor.or(blocker),
             held: self
                 .monitors_owned
                 .into_iter()

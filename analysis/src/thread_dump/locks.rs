@@ -56,7 +56,7 @@ impl ContendedLock {
         name_members(&self.pool)
     }
 
-    pub(super) fn describe(&self) -> String {
+    pub(super) fn describe(&self, lock: &str) -> String {
         let waiters = match (self.pool_size, self.waiters - self.pool_waiters) {
             (1, _) => format_count(self.waiters, "thread"),
             (size, 0) => format!("{} of {size} {}", self.pool_waiters, self.name_waiters()),
@@ -79,10 +79,12 @@ impl ContendedLock {
             .map(|frame| format!(" in {}", shorten_frame(frame)))
             .unwrap_or_default();
         let owner = self.owner.as_ref().map(|owner| format!(", held by {owner}{place}"));
+        let work = self.describe_holder().map(|work| format!(" The holder is {work}."));
         format!(
-            "{waiters} {verb} for one lock{}{}.",
+            "{waiters} {verb} for {lock}{}{}.{}",
             frame.unwrap_or_default(),
-            owner.unwrap_or_default()
+            owner.unwrap_or_default(),
+            work.unwrap_or_default()
         )
     }
 }
@@ -131,6 +133,7 @@ pub(super) fn analyze(
 #[derive(Default)]
 struct Holders<'a> {
     by_lock: HashMap<&'a str, Indexed<'a>>,
+    by_id: HashMap<u64, Indexed<'a>>,
     /// `None` for a name that several threads have.
     by_name: HashMap<&'a str, Option<Indexed<'a>>>,
 }
@@ -144,6 +147,7 @@ impl<'a> Holders<'a> {
                 .entry(&thread.name)
                 .and_modify(|it| *it = None)
                 .or_insert(Some((index, thread)));
+            holders.by_id.extend(thread.id.map(|id| (id, (index, thread))));
             for lock in &thread.held {
                 let holder = holders.by_lock.entry(&lock.id).or_insert((index, thread));
                 // HotSpot may list a monitor as locked by a thread that is still entering it.
@@ -159,6 +163,7 @@ impl<'a> Holders<'a> {
     fn find(&self, waiter: &Thread) -> Option<Indexed<'a>> {
         let wait = waiter.wait.as_ref()?;
         let named = wait.owner.as_deref().and_then(|name| *self.by_name.get(name)?);
+        let named = named.or_else(|| self.by_id.get(&wait.owner_id?).copied());
         named.or_else(|| self.by_lock.get(wait.id.as_str()).copied())
     }
 }

@@ -104,7 +104,7 @@ fn find_controller_handlers(threads: &[Thread]) -> HashSet<usize> {
     controllers.iter().map(|(position, _)| *position).collect()
 }
 
-fn name_pool(thread: &str) -> String {
+pub(super) fn name_pool(thread: &str) -> String {
     let is_digit = |ch: char| ch.is_ascii_digit();
     if is_handler(thread) {
         return if thread.starts_with("control") { CONTROLLER_HANDLERS } else { HANDLERS }
@@ -132,6 +132,8 @@ fn name_pool(thread: &str) -> String {
 pub(super) fn name_members(pool: &str) -> String {
     match (pool, pool.strip_prefix("Network: ")) {
         (HANDLERS | CONTROLLER_HANDLERS, _) => pool.to_lowercase(),
+        // `jstack -F` prints numbers instead of names.
+        ("Thread *", _) => "threads".to_owned(),
         (_, Some(listener)) => format!("{listener} network threads"),
         _ => format!("{} threads", pool.trim_end_matches(['*', '-', '#', ' '])),
     }

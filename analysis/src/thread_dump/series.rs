@@ -15,7 +15,7 @@ pub struct Series<'a>(pub Vec<&'a Dump>);
 impl Series<'_> {
     /// States what the dumps show for the pool with the worst lock.
     pub fn describe(&self) -> String {
-        let Some(worst) = self.0.iter().rev().max_by_key(|dump| dump.severity()) else {
+        let Some(worst) = self.0.iter().rev().max_by_key(|dump| rank(dump)) else {
             return "No thread dumps.".to_owned();
         };
         let origin = worst.broker_id.map(|id| format!(" of broker {id}")).unwrap_or_default();
@@ -23,6 +23,11 @@ impl Series<'_> {
         let is_complete = self.0.iter().all(|dump| dump.shows_locks && !dump.truncated);
         let result = match worst.contended_locks.first() {
             _ if self.0.len() == 1 => worst.describe(),
+            _ if worst.count_borrowers() > 0 => {
+                let count = self.0.iter().filter(|dump| dump.count_borrowers() > 0).count();
+                let waits = format!("{subject}, {count} with threads that wait for a pool");
+                return format!("{waits}. In the worst: {}", worst.describe());
+            }
             Some(lock) if is_complete && worst.deadlocks.is_empty() && lock.pool_size > 1 => {
                 self.describe_waiters(lock)
             }
@@ -33,18 +38,15 @@ impl Series<'_> {
     }
 
     fn describe_waiters(&self, worst: &ContendedLock) -> String {
-        let locks: Vec<_> = self
-            .0
-            .iter()
-            .map(|dump| dump.contended_locks.iter().find(|it| it.pool == worst.pool))
-            .collect();
-        let counts: Vec<_> =
-            locks.iter().map(|lock| lock.map_or(0, |it| it.pool_waiters).to_string()).collect();
+        let locks: Vec<_> = self.0.iter().map(|dump| dump.list_locks_of(&worst.pool)).collect();
+        let totals =
+            locks.iter().map(|locks| locks.iter().map(|it| it.pool_waiters).sum::<usize>());
+        let counts: Vec<_> = totals.clone().map(|total| total.to_string()).collect();
         let counts = match counts.split_last() {
             Some((last, others)) if counts.len() <= MAX_LISTED_COUNTS => {
                 format!("{} and {last}", others.join(", "))
             }
-            _ => format!("up to {}", worst.pool_waiters),
+            _ => format!("up to {}", totals.max().unwrap_or_default()),
         };
         // A frame is named only if it applies to every dump.
         let found = || locks.iter().flatten();
@@ -55,11 +57,17 @@ impl Series<'_> {
         } else {
             None
         };
+        let target = match locks.iter().map(Vec::len).max() {
+            Some(most @ 2..) => format!("up to {most} locks"),
+            _ => "one lock".to_owned(),
+        };
+        let work = worst.describe_holder().map(|it| format!(" In the worst, the holder is {it}."));
         format!(
-            "{counts} of {} {} wait for one lock{}.",
+            "{counts} of {} {} wait for {target}{}.{}",
             worst.pool_size,
             worst.name_waiters(),
-            frame.unwrap_or_default()
+            frame.unwrap_or_default(),
+            work.unwrap_or_default()
         )
     }
 
@@ -134,6 +142,12 @@ impl Series<'_> {
         });
         build_table(["Frame", "State", "Threads", "Example"], rows.take(MAX_ROWS))
     }
+}
+
+/// Like [`Dump::severity`], but threads that wait for a pool count too.
+fn rank(dump: &Dump) -> (usize, usize) {
+    let (deadlocks, waiters) = dump.severity();
+    (deadlocks, waiters.max(dump.count_borrowers()))
 }
 
 fn list_busy(dump: &Dump) -> impl Iterator<Item = &StackGroup> {

@@ -40,7 +40,13 @@ impl Serialize for Stack {
     }
 }
 
-fn is_library_frame(frame: &str) -> bool {
+/// Whether a thread with this innermost frame has suspended itself.
+pub(super) fn is_wait_frame(frame: &str) -> bool {
+    is_library_frame(frame)
+        && contains_any(frame, &[".park", "Object.wait", "Thread.sleep", "Continuation.yield"])
+}
+
+pub(super) fn is_library_frame(frame: &str) -> bool {
     starts_with_any(frame, &["java.", "jdk.", "sun.", "scala.", "kotlin."])
 }
 

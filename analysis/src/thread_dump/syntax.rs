@@ -1,8 +1,11 @@
-//! Parses single lines of the text formats: HotSpot, `Thread.dump_to_file`, JMX, IDEs and OpenJ9.
+//! Parses single lines of the text formats: HotSpot, its debugger (`jstack -F` and `jhsdb`),
+//! `Thread.dump_to_file`, JMX, IDEs and OpenJ9.
 
 use super::ThreadState;
 use super::thread::Wait;
 use crate::text::{after, before, copy_field, starts_with_any};
+
+const FORCED_STATE: &str = "(state = ";
 
 pub(super) struct Header<'a> {
     pub name: &'a str,
@@ -19,12 +22,34 @@ impl<'a> Header<'a> {
             let (name, details) = rest.rsplit_once('"')?;
             return Some(Self { name, id: Some(id.parse().ok()?), details });
         }
+        // `jstack -F` writes `Thread 5120: (state = BLOCKED)`.
+        if let Some(rest) = line.strip_prefix("Thread ") {
+            let (id, details) = rest.split_once(": ")?;
+            let id = id.trim_start_matches("t@").parse().ok()?;
+            let header = Self { name: before(line, ":"), id: Some(id), details };
+            return header.is_forced().then_some(header);
+        }
         // A name may contain quotes, so it ends at the first one that known details follow.
         let rest = line.strip_prefix('"')?;
         memchr::memchr_iter(b'"', rest.as_bytes()).find_map(|end| {
             let (name, details) = (rest.get(..end)?, rest.get(end + 1..)?);
             starts_details(details).then(|| Self { name, id: find_id(details), details })
         })
+    }
+
+    /// Whether `jstack -F` printed it. There, `BLOCKED` means only that the thread is not running.
+    pub fn is_forced(&self) -> bool {
+        self.details.starts_with(FORCED_STATE)
+    }
+
+    /// Whether it cannot be a row of a log or table that starts with a quoted column.
+    pub fn is_unmistakable(&self) -> bool {
+        let has = |key| self.details.contains(key);
+        self.is_forced()
+            || has("tid=0x") && (has("prio=") || has("nid="))
+            || has("- Thread t@")
+            || has("J9VMThread")
+            || has(" Id=") && self.find_state() != ThreadState::Unknown
     }
 
     /// JVM-internal threads have no Java priority.
@@ -45,6 +70,13 @@ impl<'a> Header<'a> {
             ("waiting for monitor entry", ThreadState::Blocked),
             ("in Object.wait()", ThreadState::Waiting),
         ];
+        if let Some(state) = self.details.strip_prefix(FORCED_STATE) {
+            return if state.starts_with("IN_") {
+                ThreadState::Runnable
+            } else {
+                ThreadState::Unknown
+            };
+        }
         let own = before(self.details, "\"");
         let described = PHRASES.iter().find(|(phrase, _)| own.contains(phrase)).map(|it| it.1);
         described
@@ -112,6 +144,7 @@ impl<'a> Detail<'a> {
             "blocks ",
             "owned by",
             "CPU time:",
+            "JavaThread state:",
         ];
         if let Some(frame) = line.strip_prefix("at ") {
             return Some(Self::Frame(frame));
@@ -128,6 +161,8 @@ impl<'a> Detail<'a> {
             Some(Self::Other)
         } else if line == "..." {
             Some(Self::Ellipsis)
+        } else if is_debugger_frame(item) {
+            Some(Self::Frame(item))
         } else if is_bare_frame(line) {
             Some(Self::Frame(line))
         } else {
@@ -168,6 +203,11 @@ impl<'a> Detail<'a> {
         let held = held.or((has_bullet || item.starts_with("<0x")).then_some(item))?;
         parse_lock(held).map(|(id, _)| Self::Holds(id))
     }
+}
+
+/// A frame such as `a.B.run() @bci=11, line=7 (Compiled frame)`.
+pub(super) fn is_debugger_frame(text: &str) -> bool {
+    text.contains(") @bci=")
 }
 
 /// JDK 21's `Thread.dump_to_file` prints frames without `at`.

@@ -1,10 +1,10 @@
 //! Splits text into dumps and threads, passing over log lines in between.
 
 use super::collector::Collector;
-use super::stack::push_frame;
-use super::syntax::{Detail, Header, split_javacore_tag};
+use super::stack::{is_wait_frame, push_frame};
+use super::syntax::{Detail, Header, is_debugger_frame, split_javacore_tag};
 use super::thread::{HeldLock, Thread};
-use super::{Deadlock, OUTSIDE_DUMP, TITLE};
+use super::{Deadlock, OUTSIDE_DUMP, TITLE, ThreadState};
 use crate::input::{Line, LineResult};
 use crate::text::{after, before, contains_any, copy_field, starts_with_any};
 use evidence::time::Micros;
@@ -16,11 +16,18 @@ const MAX_LIST_LENGTH: usize = 200;
 /// How many lines a dump's time may be above its first line.
 const MAX_TIME_DISTANCE: u32 = 5;
 
-/// Whether a line occurs only in thread dumps, or in a failed attempt to take one.
-pub(super) fn starts_dump(line: &str) -> bool {
-    starts_with_any(line, &[TITLE, DEADLOCK_TITLE, "3XMTHREADINFO", "1TISIGINFO"])
-        || line.ends_with("Exception: Unknown diagnostic command")
-        || Header::parse(line).is_some()
+/// Whether the lines contain a thread dump, or a failed attempt to take one.
+pub(super) fn detect<'a>(mut lines: impl Iterator<Item = &'a str>) -> bool {
+    let mut is_below_header = false;
+    lines.any(|line| {
+        let header = Header::parse(line);
+        let starts_stack = std::mem::replace(&mut is_below_header, header.is_some())
+            && Detail::parse(line).is_some();
+        starts_stack
+            || starts_with_any(line, &[TITLE, DEADLOCK_TITLE, "3XMTHREADINFO", "1TISIGINFO"])
+            || line.ends_with("Exception: Unknown diagnostic command")
+            || header.is_some_and(|header| header.is_unmistakable())
+    })
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -43,6 +50,8 @@ struct Progress {
     has_trailer: bool,
     /// HotSpot's own dumps always have a title and a trailer.
     is_native: bool,
+    /// Its debugger prints neither.
+    is_from_debugger: bool,
     ends_mid_frame: bool,
     ids: HashSet<u64>,
 }
@@ -129,7 +138,20 @@ impl<'a> Parser<'a> {
     /// Reads the lines around the threads. Returns `false` for any other line.
     fn read_structure(&mut self, line: &Line<'_>, text: &str) -> bool {
         const HEAP: &[&str] = &["Heap", " used", "region size", "size classes", "Cache  "];
-        if let Some(jvm) = text.strip_prefix(TITLE) {
+        const DEBUGGER: &[&str] = &[
+            "Debugger attached",
+            "Server compiler detected",
+            "Client compiler detected",
+            "Deadlock Detection:",
+            "No deadlocks found",
+        ];
+        if starts_with_any(text, &["Attaching to process ID ", "Attaching to core "]) {
+            self.start_dump(line);
+        } else if let Some(jvm) = text.strip_prefix("JVM version is ") {
+            self.collector.current.dump.jvm = Some(copy_field(jvm));
+        } else if starts_with_any(text, DEBUGGER) {
+            return true;
+        } else if let Some(jvm) = text.strip_prefix(TITLE) {
             self.start_dump(line);
             self.progress.has_title = true;
             self.collector.current.dump.jvm =
@@ -170,6 +192,9 @@ impl<'a> Parser<'a> {
             return false;
         } else if text.starts_with("Java stack information") {
             self.progress.part = Part::DeadlockStacks;
+        } else if text.starts_with("Found a total of ") {
+            // The debugger reports deadlocks before the threads.
+            self.progress.part = Part::Threads;
         } else if text.starts_with("Found ") {
             self.progress.part = Part::Trailer;
         } else if let Some(name) = after(text, "which is held by \"")
@@ -216,6 +241,7 @@ impl<'a> Parser<'a> {
             self.progress.ids.extend(header.id);
         }
         self.progress.is_native = self.progress.is_native || header.is_native();
+        self.collector.current.omits_waits |= header.is_forced();
         if header.is_vm_thread() {
             self.collector.current.dump.vm_threads += 1;
             return;
@@ -241,7 +267,14 @@ impl<'a> Parser<'a> {
             Detail::Frame(frame) => {
                 thread.is_doubtful |= is_complete && !frame.contains("run");
                 self.progress.ends_mid_frame = !frame.ends_with([')', ']']);
+                let is_top = self.frames.is_empty();
                 push_frame(&mut self.frames, frame);
+                if is_top && is_debugger_frame(frame) {
+                    self.progress.is_from_debugger = true;
+                    if thread.state == ThreadState::Unknown && is_wait_frame(&self.frames) {
+                        thread.state = ThreadState::Waiting;
+                    }
+                }
             }
             Detail::State(state) => {
                 thread.is_doubtful |= std::mem::replace(&mut self.has_state_line, true);
@@ -295,10 +328,11 @@ impl<'a> Parser<'a> {
 
     pub fn finish_dump(&mut self) {
         self.finish_thread();
-        let Progress { has_title, has_trailer, is_native, ends_mid_frame, .. } =
-            std::mem::take(&mut self.progress);
+        let Progress {
+            has_title, has_trailer, is_native, is_from_debugger, ends_mid_frame, ..
+        } = std::mem::take(&mut self.progress);
         let current = &mut self.collector.current;
-        current.dump.truncated |= match is_native {
+        current.dump.truncated |= match is_native && !is_from_debugger {
             true => !(has_title && has_trailer),
             false => ends_mid_frame && !has_trailer || has_title && current.threads.is_empty(),
         };

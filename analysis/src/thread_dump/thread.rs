@@ -1,6 +1,7 @@
 //! One thread, independent of the dump's format, and what it is doing.
 
 use super::Stack;
+use super::borrowers::find_borrow_frame;
 use crate::text::{contains_any, copy_field};
 use serde::Serialize;
 
@@ -37,7 +38,7 @@ impl ThreadState {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Activity {
-    /// Held up by a lock or a full queue.
+    /// Held up by a lock, a full queue, or a connection or object pool.
     Waiting,
     Running,
     /// Sleeping, or waiting for work or a signal.
@@ -76,6 +77,8 @@ pub(super) struct Wait {
     pub class: String,
     /// Only the JMX forms name the holder beside the waiter.
     pub owner: Option<String>,
+    /// The JSON of JDK 26 gives the holder's thread ID instead.
+    pub owner_id: Option<u64>,
     /// The dump says that the thread is trying to lock the object.
     pub is_acquiring: bool,
 }
@@ -84,13 +87,22 @@ impl Wait {
     /// `id` may have the form `class@hash`.
     pub fn new(id: &str, class: Option<&str>, is_acquiring: bool) -> Box<Self> {
         let class = class.or_else(|| Some(id.split_once('@')?.0)).unwrap_or_default();
-        Box::new(Self { id: copy_field(id), class: copy_field(class), owner: None, is_acquiring })
+        Box::new(Self {
+            id: copy_field(id),
+            class: copy_field(class),
+            owner: None,
+            owner_id: None,
+            is_acquiring,
+        })
     }
 
     /// Conditions, latches and futures also park threads, but nobody holds them.
     fn is_lock(&self) -> bool {
         !self.class.contains("Condition")
-            && (self.is_acquiring || self.owner.is_some() || self.class.contains("Lock"))
+            && (self.is_acquiring
+                || self.owner.is_some()
+                || self.owner_id.is_some()
+                || self.class.contains("Lock"))
     }
 }
 
@@ -99,6 +111,10 @@ impl Wait {
 pub(super) enum Call {
     AwaitWork,
     PutIntoFullQueue,
+    /// Waits for a connection or object pool.
+    Borrow {
+        is_object_wait: bool,
+    },
     ObjectWait,
     Lock,
     Other,
@@ -127,9 +143,12 @@ impl Call {
         ];
         let top = stack.frames().next().unwrap_or_default();
         let is_in = |names: &[&str]| stack.library_frames().any(|frame| contains_any(frame, names));
-        if contains_any(top, POLLS) || is_in(AWAITS) {
+        let is_object_wait = top.starts_with("java.lang.Object.wait");
+        if find_borrow_frame(stack.frames()).is_some() {
+            Self::Borrow { is_object_wait }
+        } else if contains_any(top, POLLS) || is_in(AWAITS) {
             Self::AwaitWork
-        } else if top.starts_with("java.lang.Object.wait") {
+        } else if is_object_wait {
             Self::ObjectWait
         } else if is_in(&["Queue.put", "Queue.offer", "Deque.put"])
             && is_in(&["ConditionObject.await"])
@@ -147,21 +166,24 @@ impl Thread {
     /// Sets the activity, and keeps `wait` only if the thread is contending for a lock.
     pub fn classify(&mut self, call: Call) {
         let is_blocked = self.state == ThreadState::Blocked;
+        let is_object_wait =
+            matches!(call, Call::ObjectWait | Call::Borrow { is_object_wait: true });
         if let Some(wait) = &self.wait {
             // `Object.wait` releases its monitor, but dumps still list it as locked.
             self.held.retain(|lock| lock.id != wait.id);
-        } else if call == Call::ObjectWait && !self.held.is_empty() {
+        } else if is_object_wait && !self.held.is_empty() {
             // Compiled code may not name the monitor. It is the one that was locked last.
             self.wait = Some(Wait::new(&self.held.remove(0).id, None, false));
         }
         self.wait = self.wait.take().filter(|wait| match call {
             Call::AwaitWork => false,
-            Call::ObjectWait => is_blocked,
+            _ if is_object_wait => is_blocked,
             _ => is_blocked || wait.is_lock(),
         });
         self.is_on_full_queue = call == Call::PutIntoFullQueue;
         self.activity = match (call, self.state) {
             _ if self.wait.is_some() => Activity::Waiting,
+            (Call::Borrow { .. }, _) => Activity::Waiting,
             // It has just got its monitor, and the JVM has not updated the state yet.
             (_, ThreadState::Blocked) if !self.held.is_empty() => Activity::Running,
             (Call::AwaitWork, _) => Activity::Idle,

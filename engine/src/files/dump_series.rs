@@ -48,7 +48,7 @@ impl<'a> StoredDump<'a> {
             shows_locks: self.dump.shows_locks,
             lock: self.dump.contended_locks.first().map(summarize_lock),
             deadlocks: self.dump.deadlocks.iter().map(|it| it.threads.clone()).collect(),
-            warnings: self.dump.warnings.clone(),
+            warnings: [self.dump.describe_other_waits(), self.dump.warnings.clone()].concat(),
         }
     }
 }
