@@ -3,18 +3,22 @@
 //! A check compares a measurement with a threshold. A playbook can be suggested, but it never
 //! concludes anything.
 
+mod assess;
 mod definition;
 mod evaluate;
 mod files;
 mod library;
 mod query;
 mod rules;
+mod subject;
+mod version;
 
+pub use assess::{Assessment, UploadedFile, assess};
 pub use definition::{
     Check, FileMeasure, Hypothesis, InvalidPlaybook, Playbook, Question, StreamRole, Test,
     Threshold,
 };
-pub use evaluate::{Evaluation, Status, evaluate_query};
+pub use evaluate::{Evaluation, Measurement, Status, evaluate_query, measure_query};
 pub use files::{AnalyzedFile, evaluate_files};
 pub use library::{built_in, load_file, load_folder};
 pub use query::{CheckQuery, metric_pattern};

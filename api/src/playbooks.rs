@@ -56,7 +56,8 @@ pub struct PlaybookResult {
     pub id: String,
     pub title: String,
     pub description: String,
-    /// Whether a key check matched. This is a reason to test the hypothesis, not a conclusion.
+    /// Whether a key check matched, and the matches share a subject and a time. This is a reason to
+    /// test the hypothesis, not a conclusion.
     pub suggested: bool,
     pub checks: Vec<CheckResult>,
     pub hypotheses: Vec<String>,

@@ -1,6 +1,7 @@
 //! The playbook file format and its validation.
 
 use super::query::expand_variables;
+use super::version::{Version, parse_version};
 use evidence::promql;
 use serde::Deserialize;
 use std::collections::BTreeSet;
@@ -54,6 +55,17 @@ pub struct Check {
     #[serde(default)]
     pub zero_is_unverified: bool,
     pub file: Option<FileMeasure>,
+    /// A match counts only if one of these checks matches too, or if none of them has data.
+    #[serde(default)]
+    pub(super) requires: Vec<String>,
+    /// A match does not count while one of these checks matches.
+    #[serde(default)]
+    pub(super) unless: Vec<String>,
+    /// The broker that reports the value is not what the value is about.
+    #[serde(default)]
+    pub(super) cluster_wide: bool,
+    /// Measures 1 if uploaded files show this Kafka version or a later one.
+    min_kafka_version: Option<String>,
 }
 
 /// A measurement taken from uploaded files.
@@ -150,6 +162,7 @@ impl Playbook {
         for check in &self.checks {
             require(ids.insert(&check.id), "its ID is used twice")
                 .and_then(|()| check.validate())
+                .and_then(|()| self.validate_references(check))
                 .map_err(|problem| format!("check \"{}\": {problem}", check.id))?;
         }
         require(self.checks.iter().any(|check| check.key), "no check has `key = true`")?;
@@ -166,6 +179,13 @@ impl Playbook {
         self.mitigations.iter().try_for_each(|text| validate_text("mitigations", text))?;
         self.follow_ups.iter().try_for_each(|text| validate_text("follow_ups", text))
     }
+
+    fn validate_references(&self, check: &Check) -> Result<(), String> {
+        check.requires.iter().chain(&check.unless).try_for_each(|id| {
+            let exists = *id != check.id && self.checks.iter().any(|other| other.id == *id);
+            require(exists, &format!("there is no other check with the ID \"{id}\""))
+        })
+    }
 }
 
 impl Check {
@@ -177,16 +197,28 @@ impl Check {
         }
     }
 
+    pub(super) fn min_kafka_version(&self) -> Option<Version> {
+        parse_version(self.min_kafka_version.as_deref()?)
+    }
+
     fn validate(&self) -> Result<(), String> {
         validate_id(&self.id)?;
         validate_text("title", &self.title)?;
+        let has_version = self.min_kafka_version().is_some();
+        require(
+            self.min_kafka_version.is_none() || has_version && self.file.is_none(),
+            "`min_kafka_version` must look like \"2.7\" and cannot be used with `file`",
+        )?;
         let limits: Vec<f64> =
             [self.above, self.at_least, self.below].into_iter().flatten().collect();
         require(
             matches!(limits[..], [limit] if limit.is_finite()),
             "set exactly one of `above`, `at_least` and `below` to a number",
         )?;
-        require(!self.queries.is_empty() || self.file.is_some(), "set `queries` or `file`")?;
+        require(
+            !self.queries.is_empty() || self.file.is_some() || has_version,
+            "set `queries` or `file`",
+        )?;
         require(
             self.below.is_none() || (!self.counter && self.file.is_none()),
             "`counter` and `file` measure peaks, so they cannot be used with `below`",

@@ -1,12 +1,15 @@
 //! Compares the result of a query with the threshold of a check.
 
 use super::query::BROKER_LABELS;
+use super::subject::Subject;
+use super::version::assume_period;
 use super::{Check, Threshold};
 use evidence::number::format_rounded;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Reading, Series};
-use evidence::time::{Micros, duration_text};
+use evidence::time::{Micros, Window, duration_text};
 use serde::Serialize;
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The period over which counters and log events are counted.
@@ -41,10 +44,101 @@ impl Evaluation {
     }
 }
 
+/// A value from a file, a period in which a series met the threshold, or the rest of a series.
+#[derive(Clone, Debug, Serialize)]
 pub(super) struct Observation {
     pub value: f64,
-    pub subject: String,
+    /// Where it was measured, for display.
+    pub name: String,
+    pub subject: Subject,
     pub at: Option<Micros>,
+    /// The period for which it holds.
+    pub span: Option<Window>,
+    /// The position of its file among those that were checked.
+    pub file: Option<usize>,
+}
+
+impl Observation {
+    pub fn new(value: f64, name: String, at: Option<Micros>) -> Self {
+        let span = at.map(|at| Window { start: at, end: at });
+        Self { value, name, subject: Subject::default(), at, span, file: None }
+    }
+
+    pub fn describe(&self) -> String {
+        let at = self.at.map(|at| format!("{} UTC", at.short()));
+        join_parts(&[&self.name, &at.unwrap_or_default()])
+    }
+}
+
+fn join_parts(parts: &[&str]) -> String {
+    parts.iter().copied().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
+}
+
+/// What a check found in one query result or in the files, by subject and time.
+#[derive(Clone, Debug, Serialize)]
+pub struct Measurement {
+    pub(super) observations: Vec<Observation>,
+    coverage: Coverage,
+    /// Why there are no observations, if there are none.
+    absence: String,
+}
+
+#[derive(Clone, Debug, Serialize)]
+enum Coverage {
+    Complete(String),
+    /// The data could hide a match.
+    Partial(String),
+    /// Each observation is one of these items, such as dumps.
+    Items(&'static str),
+}
+
+impl Measurement {
+    pub fn without_data(reason: impl Into<String>) -> Self {
+        Self::from_files(Vec::new(), None, reason.into())
+    }
+
+    pub(super) fn from_files(
+        observations: Vec<Observation>,
+        items: Option<&'static str>,
+        absence: String,
+    ) -> Self {
+        let coverage = items.map_or(Coverage::Complete(String::new()), Coverage::Items);
+        Self { observations, coverage, absence }
+    }
+
+    /// Judges some of the observations. One sample proves a match, but only complete data proves
+    /// that there is none.
+    pub(super) fn evaluate(&self, check: &Check, observations: &[&Observation]) -> Evaluation {
+        let Some(worst) = check.find_worst(observations.iter(), |seen| seen.value) else {
+            return Evaluation::without_data(self.absence.as_str());
+        };
+        let status = match self.coverage {
+            _ if check.is_met_by(worst) => Status::Matched,
+            Coverage::Partial(_) => Status::NotEnoughData,
+            _ => Status::NotMatched,
+        };
+        let coverage = match &self.coverage {
+            Coverage::Complete(text) | Coverage::Partial(text) => text.clone(),
+            Coverage::Items(items) => count_matches(check, observations, items),
+        };
+        let detail = join_parts(&[&worst.describe(), &coverage]);
+        Evaluation { status, value: Some(worst.value), detail }
+    }
+}
+
+/// Counts separately for each broker.
+fn count_matches(check: &Check, observations: &[&Observation], items: &str) -> String {
+    let mut counts: BTreeMap<Option<u32>, (usize, usize)> = BTreeMap::new();
+    for seen in observations {
+        let (matches, all) = counts.entry(seen.subject.find_broker_id()).or_default();
+        *matches += usize::from(check.is_met_by(seen));
+        *all += 1;
+    }
+    let parts = counts.into_iter().map(|(broker, (matches, all))| {
+        let origin = broker.map(|id| format!(" of broker {id}")).unwrap_or_default();
+        format!("{matches} of {all} {items}{origin}")
+    });
+    format!("matched in {}", parts.collect::<Vec<_>>().join(", "))
 }
 
 impl Check {
@@ -68,42 +162,58 @@ impl Check {
         items: impl Iterator<Item = T>,
         value: impl Fn(&T) -> f64,
     ) -> Option<T> {
-        let sign = if matches!(self.threshold(), Threshold::Below(_)) { 1.0 } else { -1.0 };
-        items.min_by(|left, right| (sign * value(left)).total_cmp(&(sign * value(right))))
+        items.min_by(|left, right| self.order_values(value(left), value(right)))
     }
 
-    /// One sample proves a match, but only complete data proves that there is none.
-    pub(super) fn judge(
+    /// The value that is further in the direction of the threshold comes first.
+    pub(super) fn order_values(&self, left: f64, right: f64) -> Ordering {
+        let sign = if matches!(self.threshold(), Threshold::Below(_)) { 1.0 } else { -1.0 };
+        (sign * left).total_cmp(&(sign * right))
+    }
+
+    pub(super) fn is_met_by(&self, observation: &Observation) -> bool {
+        self.threshold().is_met_by(observation.value)
+    }
+
+    /// Reduces a series to each period in which it meets the threshold, and its worst other sample.
+    fn observe_series(
         &self,
-        worst: &Observation,
-        is_complete: bool,
-        coverage: &str,
-    ) -> Evaluation {
-        let status = match (self.threshold().is_met_by(worst.value), is_complete) {
-            (true, _) => Status::Matched,
-            (false, true) => Status::NotMatched,
-            (false, false) => Status::NotEnoughData,
+        series: &Series,
+        values: &[(Micros, f64)],
+        step_secs: i64,
+    ) -> Vec<Observation> {
+        let is_met = |(_, value): &(Micros, f64)| self.threshold().is_met_by(*value);
+        let max_gap = PERIOD_SECS.max(2 * step_secs);
+        let runs =
+            values.chunk_by(|a, b| is_met(a) && is_met(b) && b.0.secs() - a.0.secs() <= max_gap);
+        let periods = runs.filter(|run| run.iter().all(is_met));
+        let rest: Vec<_> = values.iter().copied().filter(|sample| !is_met(sample)).collect();
+        let subject = Subject::from_labels(&series.labels);
+        let subject = if self.cluster_wide { subject.into_cluster() } else { subject };
+        let observe = |run: &[(Micros, f64)]| {
+            let &(at, value) = self.find_worst(run.iter(), |(_, value)| *value)?;
+            let (start, end) = (run.first()?.0, run.last()?.0);
+            let is_version = self.min_kafka_version().is_some();
+            Some(Observation {
+                subject: subject.clone(),
+                span: Some(if is_version { assume_period(start) } else { Window { start, end } }),
+                ..Observation::new(value, name_series(series), Some(at))
+            })
         };
-        let at = worst.at.map(|at| format!("{} UTC", at.short())).unwrap_or_default();
-        let mut parts = vec![worst.subject.as_str(), &at, coverage];
-        parts.retain(|part| !part.is_empty());
-        Evaluation { status, value: Some(worst.value), detail: parts.join(" · ") }
+        periods.chain([rest.as_slice()]).filter_map(observe).collect()
     }
 }
 
+/// Evaluates one check on its own. [`assess`](super::assess()) also relates it to the others.
 pub fn evaluate_query(check: &Check, query: &Query, reading: &Reading) -> Evaluation {
+    let measurement = measure_query(check, query, reading);
+    measurement.evaluate(check, &Vec::from_iter(measurement.observations.iter()))
+}
+
+pub fn measure_query(check: &Check, query: &Query, reading: &Reading) -> Measurement {
     let series = if let Data::Series { series } = &reading.data { &series[..] } else { &[] };
     let is_percent =
         check.unit == RATIO && series.iter().flat_map(samples).any(|(_, value)| value > MAX_RATIO);
-    let observations = series.iter().filter_map(|series| {
-        let values = if check.counter { increases(&samples(series)) } else { samples(series) };
-        let (at, value) = check.find_worst(values.into_iter(), |(_, value)| *value)?;
-        let value = if is_percent { value / 100.0 } else { value };
-        Some(Observation { value, subject: name_series(series), at: Some(at) })
-    });
-    let Some(worst) = check.find_worst(observations, |observation| observation.value) else {
-        return Evaluation::without_data("No samples in this time range");
-    };
     let step_secs = match query.ask {
         Ask::PromqlRange { step_secs, .. } => step_secs.max(1),
         _ => 1,
@@ -114,7 +224,18 @@ pub fn evaluate_query(check: &Check, query: &Query, reading: &Reading) -> Evalua
         Some("partial result".to_owned())
     };
     let complete = format!("{} series, every {}", series.len(), duration_text(step_secs));
-    check.judge(&worst, gap.is_none(), gap.as_deref().unwrap_or(&complete))
+    let observations = series.iter().flat_map(|series| {
+        let mut values = if check.counter { increases(&samples(series)) } else { samples(series) };
+        if is_percent {
+            values.iter_mut().for_each(|(_, value)| *value /= 100.0);
+        }
+        check.observe_series(series, &values, i64::from(step_secs))
+    });
+    Measurement {
+        observations: observations.collect(),
+        coverage: gap.map_or(Coverage::Complete(complete), Coverage::Partial),
+        absence: "No samples in this time range".to_owned(),
+    }
 }
 
 fn samples(series: &Series) -> Vec<(Micros, f64)> {
@@ -149,9 +270,13 @@ fn find_gap(check: &Check, series: &[Series], expected: i64) -> Option<String> {
             .or_default()
             .extend(samples(series).iter().map(|(at, _)| *at));
     }
-    let fewest = i64::try_from(times.values().map(BTreeSet::len).min()?).ok()?;
-    if fewest * 100 < expected * MIN_COVERAGE_PERCENT {
-        return Some(format!("a series has only {fewest} of {expected} samples"));
+    let (name, fewest) = times.iter().min_by_key(|(_, times)| times.len())?;
+    let name = if name.is_empty() { "a series" } else { name.as_str() };
+    let fewest = i64::try_from(fewest.len()).ok()?;
+    if fewest == 0 {
+        return Some(format!("{name} could not be measured"));
+    } else if fewest * 100 < expected * MIN_COVERAGE_PERCENT {
+        return Some(format!("{name} has only {fewest} of {expected} samples"));
     }
     let is_zero = |series: &&Series| samples(series).iter().all(|(_, value)| *value == 0.0);
     let zeros = series.iter().filter(is_zero).count();

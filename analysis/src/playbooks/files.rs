@@ -1,7 +1,8 @@
 //! Evaluates checks on thread dumps, logs and command output.
 
-use super::evaluate::{Observation, PERIOD_SECS};
-use super::{Check, Evaluation, FileMeasure, Status};
+use super::evaluate::{Measurement, Observation, PERIOD_SECS};
+use super::subject::Subject;
+use super::{Check, Evaluation, FileMeasure};
 use crate::Report;
 use crate::groups::Group;
 use crate::log::Log;
@@ -23,6 +24,29 @@ pub fn evaluate_files<Id: Copy + PartialEq>(
     files: &[AnalyzedFile<'_, Id>],
     window: Option<Window>,
 ) -> Option<(Evaluation, Vec<Id>)> {
+    let measurement = measure_files(check, files, window)?;
+    let all = Vec::from_iter(measurement.observations.iter());
+    Some((measurement.evaluate(check, &all), list_files(check, &all, files)))
+}
+
+/// The files with a match, or all that were used if there is none.
+pub(super) fn list_files<Id: Copy + PartialEq>(
+    check: &Check,
+    observations: &[&Observation],
+    files: &[AnalyzedFile<'_, Id>],
+) -> Vec<Id> {
+    let has_match = observations.iter().any(|seen| check.is_met_by(seen));
+    let used = observations.iter().filter(|seen| !has_match || check.is_met_by(seen));
+    let mut ids: Vec<Id> = used.filter_map(|seen| Some(files.get(seen.file?)?.id)).collect();
+    ids.dedup();
+    ids
+}
+
+pub(super) fn measure_files<Id>(
+    check: &Check,
+    files: &[AnalyzedFile<'_, Id>],
+    window: Option<Window>,
+) -> Option<Measurement> {
     let measure = check.file.as_ref()?;
     let (input, items) = match measure {
         FileMeasure::LockWaiters { .. } => ("a thread dump", "dumps"),
@@ -31,23 +55,13 @@ pub fn evaluate_files<Id: Copy + PartialEq>(
         FileMeasure::PartitionsPerMember => ("kafka-consumer-groups output", "groups"),
     };
     let mut observed = Vec::new();
-    for file in files {
+    for (index, file) in files.iter().enumerate() {
         let inside =
             observe(measure, file, window).into_iter().filter(|seen| is_within(window, seen.at));
-        observed.extend(inside.map(|seen| (file.id, seen)));
+        observed.extend(inside.map(|seen| Observation { file: Some(index), ..seen }));
     }
-    let Some((_, worst)) = check.find_worst(observed.iter(), |(_, seen)| seen.value) else {
-        let range = if window.is_some() { " from this time range" } else { "" };
-        return Some((Evaluation::without_data(format!("Needs {input}{range}")), Vec::new()));
-    };
-    let is_match = |seen: &Observation| check.threshold().is_met_by(seen.value);
-    let matches = observed.iter().filter(|(_, seen)| is_match(seen)).count();
-    let evaluation =
-        check.judge(worst, true, &format!("matched in {matches} of {} {items}", observed.len()));
-    observed.retain(|(_, seen)| evaluation.status != Status::Matched || is_match(seen));
-    let mut ids: Vec<Id> = observed.iter().map(|(id, _)| *id).collect();
-    ids.dedup();
-    Some((evaluation, ids))
+    let range = if window.is_some() { " from this time range" } else { "" };
+    Some(Measurement::from_files(observed, Some(items), format!("Needs {input}{range}")))
 }
 
 fn is_within(window: Option<Window>, at: Option<Micros>) -> bool {
@@ -87,21 +101,18 @@ fn count_waiters(dump: &Dump, frame: &str, corrected: Option<Micros>) -> Option<
         .iter()
         .filter(|lock| lock.stack.iter().any(|line| line.contains(frame)));
     let lock = locks.max_by_key(|lock| lock.waiters);
-    let owner = lock.and_then(|lock| lock.owner.as_ref());
+    let owner = lock.and_then(|lock| lock.owner.as_ref()).map(|owner| format!("Held by {owner}"));
+    let waiters = lock.map_or(0, |lock| lock.waiters) as f64;
     ((dump.shows_locks && !dump.truncated) || lock.is_some()).then(|| Observation {
-        value: lock.map_or(0, |lock| lock.waiters) as f64,
-        subject: owner.map(|owner| format!("Held by {owner}")).unwrap_or_default(),
-        at: corrected.or(dump.taken_at),
+        subject: Subject::from_broker(dump.broker_id),
+        ..Observation::new(waiters, owner.unwrap_or_default(), corrected.or(dump.taken_at))
     })
 }
 
 fn read_remote_time(request: &Request, api: &str) -> Option<Observation> {
     let is_wanted = request.api.replace('_', "").eq_ignore_ascii_case(&api.replace('_', ""));
-    Some(Observation {
-        value: request.remote_ms.filter(|_| is_wanted)?,
-        subject: format!("Line {}, {} ms in total", request.line, request.total_ms),
-        at: request.at,
-    })
+    let name = format!("Line {}, {} ms in total", request.line, request.total_ms);
+    Some(Observation::new(request.remote_ms.filter(|_| is_wanted)?, name, request.at))
 }
 
 /// Finds the group with the most rebalances in one period. A log without any coordinator message
@@ -111,7 +122,7 @@ fn count_rebalances(log: &Log, window: Option<Window>) -> Option<Observation> {
     if log.groups.is_empty() || window.is_some_and(|window| !window.overlaps(logged)) {
         return None;
     }
-    let mut peak = Observation { value: 0.0, subject: String::new(), at: None };
+    let mut peak = Observation::new(0.0, String::new(), None);
     for group in &log.groups {
         let mut times: Vec<Micros> = group.events.iter().filter_map(|event| event.at).collect();
         times.retain(|at| is_within(window, Some(*at)));
@@ -120,7 +131,11 @@ fn count_rebalances(log: &Log, window: Option<Window>) -> Option<Observation> {
             let count =
                 (times.partition_point(|at| *at <= start.plus_secs(PERIOD_SECS)) - index) as f64;
             if count > peak.value {
-                peak = Observation { value: count, subject: group.group.clone(), at: Some(*start) };
+                peak = Observation {
+                    subject: Subject::from_group(&group.group),
+                    span: Window::new(*start, start.plus_secs(PERIOD_SECS)),
+                    ..Observation::new(count, group.group.clone(), Some(*start))
+                };
             }
         }
     }
@@ -131,8 +146,7 @@ fn count_rebalances(log: &Log, window: Option<Window>) -> Option<Observation> {
 
 fn count_partitions(group: &Group, at: Option<Micros>) -> Option<Observation> {
     Some(Observation {
-        value: group.max_partitions_per_member()? as f64,
-        subject: group.name.clone(),
-        at,
+        subject: Subject::from_group(&group.name),
+        ..Observation::new(group.max_partitions_per_member()? as f64, group.name.clone(), at)
     })
 }

@@ -10,9 +10,29 @@ use std::sync::LazyLock;
 /// In order of preference for display.
 pub(super) const BROKER_LABELS: [&str; 5] =
     ["pod", "kubernetes_pod_name", "broker", "broker_id", "instance"];
-const CLUSTER_LABELS: &str = "cluster, namespace, strimzi_io_cluster";
+pub(super) const CLUSTER_LABELS: &str = "cluster, namespace, strimzi_io_cluster";
 /// Endings that exporters append to a metric name.
 const SUFFIXES: [&str; 3] = ["", "_total", "_value"];
+/// Monitoring systems export generic names such as `http_requests_total` about themselves.
+const MONITORING_PREFIXES: [&str; 17] = [
+    "alertmanager_",
+    "alloy_",
+    "cortex_",
+    "grafana_",
+    "loki_",
+    "mimir_",
+    "otelcol_",
+    "prometheus_",
+    "promhttp_",
+    "pushgateway_",
+    "tempo_",
+    "thanos_",
+    "vm_",
+    "vmagent_",
+    "vmalert_",
+    "vminsert_",
+    "vmselect_",
+];
 const MARKER: &str = "\n# Playbook check ";
 
 /// A string literal, or an identifier and the brace that may follow it.
@@ -118,6 +138,9 @@ fn find_prefix(wanted: &str, actual: &str) -> Option<String> {
     let [wanted, actual] =
         [wanted, actual].map(|name| name.to_ascii_lowercase().replace("_total_", "_"));
     let prefix = SUFFIXES.iter().find_map(|end| actual.strip_suffix(end)?.strip_suffix(&wanted))?;
+    if MONITORING_PREFIXES.iter().any(|own| prefix.starts_with(own)) {
+        return None;
+    }
     // With a prefix, a one-word name such as `up` is a different metric.
     (prefix.is_empty() || (prefix.ends_with('_') && wanted.contains('_')))
         .then(|| prefix.to_owned())

@@ -9,7 +9,9 @@ pub fn alerting_rules(playbooks: &[Playbook], executed: &[CheckQuery<'_>]) -> St
     let mut out = "groups:\n".to_owned();
     for playbook in playbooks {
         out.push_str(&format!("  - name: inquest-{}\n    rules:\n", playbook.id));
-        for check in &playbook.checks {
+        // A condition such as a version is no reason to alert.
+        let conditions: Vec<_> = playbook.checks.iter().flat_map(|check| &check.unless).collect();
+        for check in playbook.checks.iter().filter(|check| !conditions.contains(&&check.id)) {
             let query = executed
                 .iter()
                 .find(|query| query.playbook == playbook.id && query.check == check.id);

@@ -7,7 +7,7 @@ use crate::charts::parse_evidence;
 use crate::files::captured_at;
 use crate::results::parse_response;
 use analysis::playbooks::{
-    AnalyzedFile, Check, Evaluation, Playbook, Status, evaluate_files, evaluate_query,
+    Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
 use api::backend::Session;
 use api::error::ApiError;
@@ -19,6 +19,7 @@ use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::state::{Progress, State};
 use ledger::view::chip::{Chips, chip};
+use std::collections::BTreeMap;
 
 impl Engine {
     /// Reports each check as matched, not matched or lacking data. `as_of` is an earlier state of
@@ -38,7 +39,7 @@ impl Engine {
         let mut files = Vec::new();
         for (id, analysis) in &analyses {
             let captured_at = state.evidence.get(id).and_then(|record| captured_at(state, record));
-            files.push(AnalyzedFile { id: *id, report: &analysis.report, captured_at });
+            files.push((*id, &**analysis, captured_at));
         }
         let evaluator = Evaluator { engine: self, ledger: &ledger, state, run, files };
         let mut playbooks = Vec::new();
@@ -75,15 +76,28 @@ struct Evaluator<'a> {
     ledger: &'a LedgerId,
     state: &'a State,
     run: Option<&'a RecordedRun<'a>>,
-    files: Vec<AnalyzedFile<'a, EvidenceId>>,
+    files: Vec<UploadedFile<'a, EvidenceId>>,
 }
 
 impl Evaluator<'_> {
     async fn evaluate_playbook(&self, playbook: &Playbook) -> Result<PlaybookResult, ApiError> {
-        let mut checks = Vec::new();
+        let mut measured = BTreeMap::new();
         for check in &playbook.checks {
-            checks.push(self.evaluate_check(playbook, check).await?);
+            if let Some(query) = self.find_query(playbook, check) {
+                let measurement = self.measure_recorded(check, query).await?;
+                measured.insert(check.id.as_str(), (measurement, Some(query.id)));
+            }
         }
+        let reason = if measured.is_empty() { "Not queried" } else { "Metric not found" };
+        let find = |check: &Check| {
+            let found = measured.get(check.id.as_str()).cloned();
+            found.unwrap_or_else(|| (Measurement::without_data(reason), None))
+        };
+        let assessment =
+            assess(playbook, find, &self.files, self.run.map(|run| run.summary.window));
+        let checks = playbook.checks.iter().zip(assessment.checks);
+        let checks =
+            checks.map(|(check, result)| self.report_check(playbook, check, result)).collect();
         let hypotheses: Vec<String> =
             playbook.hypotheses.iter().map(|entry| entry.text.trim().to_owned()).collect();
         let filed = self
@@ -96,7 +110,7 @@ impl Evaluator<'_> {
             id: playbook.id.clone(),
             title: playbook.title.clone(),
             description: playbook.description.clone(),
-            suggested: checks.iter().any(|check| check.key && check.status == CheckStatus::Matched),
+            suggested: assessment.is_suggested,
             checks,
             filed: filed.map(|known| known.id).collect(),
             hypotheses,
@@ -113,27 +127,15 @@ impl Evaluator<'_> {
         })
     }
 
-    /// A check with both a query and files takes the more conclusive result.
-    async fn evaluate_check(
+    fn report_check(
         &self,
         playbook: &Playbook,
         check: &Check,
-    ) -> Result<CheckResult, ApiError> {
+        (evaluation, evidence): (Evaluation, Vec<EvidenceId>),
+    ) -> CheckResult {
         let query = self.find_query(playbook, check);
-        let from_query = match query {
-            Some(query) => Some((self.evaluate_recorded(check, query).await?, vec![query.id])),
-            None => None,
-        };
-        let from_files = evaluate_files(check, &self.files, self.run.map(|run| run.summary.window));
-        let best = from_files.into_iter().chain(from_query).max_by_key(|(result, _)| result.status);
-        let (evaluation, evidence) = best.unwrap_or_else(|| {
-            let was_run =
-                playbook.checks.iter().any(|other| self.find_query(playbook, other).is_some());
-            let reason = if was_run { "Metric not found" } else { "Not queried" };
-            (Evaluation::without_data(reason), Vec::new())
-        });
         let is_running = query.is_some_and(|query| *query.progress == Progress::Pending);
-        Ok(CheckResult {
+        CheckResult {
             id: check.id.clone(),
             title: check.title.clone(),
             key: check.key,
@@ -149,14 +151,14 @@ impl Evaluator<'_> {
             detail: evaluation.detail,
             note: check.note.clone(),
             evidence,
-        })
+        }
     }
 
-    async fn evaluate_recorded(
+    async fn measure_recorded(
         &self,
         check: &Check,
         query: &RecordedQuery<'_>,
-    ) -> Result<Evaluation, ApiError> {
+    ) -> Result<Measurement, ApiError> {
         let Self { engine, ledger, state, .. } = *self;
         let obstacle = match query.progress {
             _ if state.retraction_of(query.id).is_some() => {
@@ -171,7 +173,7 @@ impl Evaluator<'_> {
                 .map(|reason| format!("Query failed: {}", reason.what)),
         };
         if let Some(reason) = obstacle {
-            return Ok(Evaluation::without_data(reason));
+            return Ok(Measurement::without_data(reason));
         }
         let check = check.clone();
         let parse = parse_evidence(
@@ -181,12 +183,12 @@ impl Evaluator<'_> {
             query.id,
             move |record, bytes| {
                 parse_response(record, bytes)
-                    .map(|(query, reading)| evaluate_query(&check, query, &reading))
+                    .map(|(query, reading)| measure_query(&check, query, &reading))
             },
         );
         match engine.0.checks.get_or_parse(ledger, state, query.id, (), parse).await {
             Err(ApiError::Missing) => {
-                Ok(Evaluation::without_data("The response is no longer stored"))
+                Ok(Measurement::without_data("The response is no longer stored"))
             }
             result => result,
         }
