@@ -29,7 +29,8 @@ pub(super) fn split_blocks(text: &str, starts_entry: impl Fn(&str) -> bool) -> V
         .zip(text.trim_start_matches('\u{feff}').lines())
         .filter(|(_, line)| !line.trim().is_empty() && !line.trim_start().starts_with("```"))
         .collect();
-    let may_be_chat = lines.first().is_some_and(|(_, line)| !starts_entry(line));
+    let may_be_chat =
+        lines.first().is_some_and(|(_, line)| !starts_entry(line) && !line.starts_with('#'));
     let chat = may_be_chat.then(|| split_chat(&lines)).flatten();
     chat.unwrap_or_else(|| split_markdown(&lines, starts_entry))
 }
@@ -37,10 +38,29 @@ pub(super) fn split_blocks(text: &str, starts_entry: impl Fn(&str) -> bool) -> V
 fn split_markdown(lines: &[(usize, &str)], starts_entry: impl Fn(&str) -> bool) -> Vec<Block> {
     let mut blocks: Vec<Block> = Vec::new();
     let mut block_indent = 0;
+    // The number of `#` marks, while the last block is a heading with a time.
+    let mut section_depth: Option<usize> = None;
+    let mut has_body = false;
     for (index, &(line, raw)) in lines.iter().enumerate().filter(|(_, (_, raw))| !is_rule(raw)) {
         let indent = raw.len() - raw.trim_start().len();
         let text = strip_markup(raw, &starts_entry);
         let is_entry = starts_entry(&text);
+        let depth = raw.trim_start().bytes().take_while(|byte| *byte == b'#').count();
+        let is_body = section_depth.is_some_and(|section| match section {
+            0 => !is_heading(raw.trim()),
+            _ => depth == 0 || depth > section,
+        });
+        if let Some(block) = blocks.last_mut()
+            && !is_entry
+            && is_body
+        {
+            if !has_body && !block.text.ends_with(['.', ':', '!', '?']) {
+                block.text.push(':');
+            }
+            has_body = true;
+            block.append(&text);
+            continue;
+        }
         if let Some(block) = blocks.last_mut().filter(|block| !block.is_heading)
             && indent > block_indent
             && !is_entry
@@ -49,7 +69,10 @@ fn split_markdown(lines: &[(usize, &str)], starts_entry: impl Fn(&str) -> bool) 
             continue;
         }
         let is_underlined = lines.get(index + 1).is_some_and(|(_, next)| is_rule(next));
-        let is_heading = !is_entry && (is_underlined || is_heading(raw.trim()));
+        let has_heading_marks = is_underlined || is_heading(raw.trim());
+        section_depth = (is_entry && has_heading_marks && text.contains(':')).then_some(depth);
+        has_body = false;
+        let is_heading = !is_entry && has_heading_marks;
         blocks.push(Block { line, text, author: String::new(), is_heading });
         block_indent = indent;
     }
@@ -71,6 +94,7 @@ fn is_heading(line: &str) -> bool {
 
 fn strip_markup(line: &str, starts_entry: impl Fn(&str) -> bool) -> String {
     let line = collapse_spaces(&line.replace("**", ""));
+    let line = if line.starts_with('#') { line.trim_end_matches(['#', ' ']) } else { &line };
     let line = line.trim_start_matches(['#', '>', ' ']);
     let Some(row) = line.strip_prefix('|') else { return strip_leading_marks(line) };
     let cells = row.split('|').map(|cell| strip_leading_marks(cell.trim()));
