@@ -28,6 +28,9 @@ pub struct Entries {
 }
 
 pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+    if sample.times.parser.is_json_log(sample.text) {
+        return false;
+    }
     find_json(sample.text).is_some()
         || match scan_entries(sample.text, sample.options.recorded_at, drop) {
             Ok(overview) => overview.unit == "row",
@@ -71,6 +74,15 @@ fn find_syntax_error(json: &str) -> Option<serde_json::Error> {
 
 /// The first entries of a file that is about to be read line by line.
 pub(crate) fn preview(input: &Input<'_>) -> Vec<Line> {
+    if input.times.parser.is_json_log(input.peek()) {
+        let records = (1..).zip(input.peek().lines()).flat_map(|(index, line)| {
+            input.times.parser.parse_json(line).into_iter().map(move |record| Line {
+                at: Some(input.times.resolve(record.timestamp)),
+                ..record.to_line(index)
+            })
+        });
+        return records.take(MAX_PREVIEW_ENTRIES).collect();
+    }
     let found = evidence::entries::entries(input.peek(), input.options.recorded_at);
     let entries = found.into_iter().flat_map(|found| found.entries).take(MAX_PREVIEW_ENTRIES);
     entries.map(|entry| convert_to_utc(entry, input).to_line()).collect()

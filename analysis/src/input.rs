@@ -3,11 +3,12 @@
 mod decode;
 mod framing;
 
-pub use decode::Decoder;
+pub use decode::{Decoder, gunzip};
 pub use framing::find_json;
 
 use crate::Options;
 use crate::time::TimeReader;
+use evidence::entries::LogRecord;
 use evidence::skipped::Skipped;
 use evidence::time::Micros;
 use framing::{Prefix, is_framing, unwrap_docker};
@@ -83,6 +84,11 @@ impl<'a> Line<'a> {
     pub fn parse_time(&self) -> Option<Micros> {
         self.times.parse(self.text).map(|(at, _)| at)
     }
+
+    /// The records of a JSON log line; empty for other lines.
+    pub fn parse_json(&self) -> Vec<LogRecord<'a>> {
+        self.times.parser.parse_json(self.text)
+    }
 }
 
 /// `Err` holds the reason for skipping the line.
@@ -98,6 +104,12 @@ pub(crate) struct Sample<'a> {
 }
 
 impl Sample<'_> {
+    /// The lines that are not blank, numbered among themselves.
+    pub fn lines(&self) -> impl Iterator<Item = Line<'_>> {
+        let (times, prefix) = (self.times, self.prefix);
+        (1..).zip(&self.lines).map(move |(number, text)| Line { number, text, times, prefix })
+    }
+
     /// The lines without prefixes or indentation.
     pub fn contents(&self) -> impl Iterator<Item = &str> {
         self.lines.iter().map(|line| self.prefix.strip(line).trim())

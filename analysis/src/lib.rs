@@ -8,6 +8,7 @@ pub mod comparison;
 pub mod diagnosis;
 pub mod election;
 pub mod entries;
+mod failure;
 pub mod gc_log;
 pub mod groups;
 mod histogram;

@@ -1,8 +1,10 @@
 //! Any log with timestamps: entries by level and, for Kafka brokers, rebalances and restarts.
 
+mod detect;
 mod level;
 mod rebalances;
 
+pub(crate) use detect::{detect, has_time_and_level};
 pub use level::Level;
 pub use rebalances::{GroupRebalances, Rebalance};
 
@@ -19,6 +21,10 @@ use std::io;
 
 const MAX_STARTS: usize = 1_000;
 const CHARTED_GROUPS: usize = 3;
+/// A few entries without a level, such as a banner, need no warning.
+const MAX_PERCENT_WITHOUT_LEVEL: u64 = 5;
+/// Dates without a year are at most this far apart.
+const YEAR_SECS: i64 = 364 * 86_400;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Log {
@@ -43,10 +49,6 @@ pub struct BrokerStart {
     #[serde(serialize_with = "crate::time::serialize")]
     pub at: Option<Micros>,
     pub line: u32,
-}
-
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
-    sample.has_share(10, |line| sample.times.has_time(line))
 }
 
 pub(crate) fn detect_broker(sample: &Sample<'_>) -> bool {
@@ -74,8 +76,19 @@ fn is_from_broker(line: &str) -> bool {
 
 pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     let mut log = Log { preview: entries::preview(input), ..Log::default() };
-    let mut rebalances = Tracker::default();
-    input.read_lines(|line| log.read_line(line, &mut rebalances))?;
+    let parser = input.times.parser;
+    let lacks_year = input.peek().lines().any(|line| parser.lacks_year(line));
+    let mut state = State { is_json: parser.is_json_log(input.peek()), ..State::default() };
+    input.read_lines(|line| log.read_line(line, &mut state))?;
+    input.warnings.extend(log.describe_missing_levels());
+    input.warnings.extend(parser.describe_ambiguous_date());
+    let span = log.first.zip(log.last).map(|(first, last)| last.secs() - first.secs());
+    if lacks_year && span > Some(YEAR_SECS) {
+        input.warn(
+            "Some lines state no year, and the assumed year differs from that of the others.",
+        );
+    }
+    let rebalances = state.rebalances;
     if rebalances.total > MAX_EVENTS {
         input.warn(&format!(
             "All rebalances are counted, but only the first {MAX_EVENTS} are listed."
@@ -90,25 +103,92 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     Ok((log.entries > 0 || !log.groups.is_empty()).then_some(Report::Log(log)))
 }
 
+#[derive(Default)]
+struct State {
+    rebalances: Tracker,
+    is_json: bool,
+    /// The time of the previous entry, if it has no level yet.
+    awaiting_level: Option<Micros>,
+}
+
 impl Log {
-    fn read_line(&mut self, line: &Line<'_>, rebalances: &mut Tracker) -> LineResult {
+    fn read_line(&mut self, line: &Line<'_>, state: &mut State) -> LineResult {
         if self.entries > 0 && line.text.starts_with("\tat ") {
             return Ok(());
         }
-        let at = line.parse_time();
-        if let Some(at) = at {
-            self.entries += 1;
-            extend_span(&mut self.first, &mut self.last, at);
-            self.count_level(Level::find(line.text), at);
-        } else if let Some((last, (name, _))) = self.last.zip(line.text.split_once(':')) {
-            // java.util.logging puts the level on the second line.
-            self.count_level(Level::parse(name), last);
-        }
+        let at = self.count_entries(line, state);
         if is_broker_start(line.text) && self.broker_starts.len() < MAX_STARTS {
             self.broker_starts.push(BrokerStart { at, line: line.number });
         }
-        let otherwise = if self.entries > 0 { Ok(()) } else { Err("before the first timestamp") };
-        rebalances.read_line(line.text, line.number, at).unwrap_or(otherwise)
+        let otherwise = match at {
+            None if state.is_json && line.content().starts_with('{') => {
+                Err("without a readable time")
+            }
+            None if self.entries == 0 => Err("before the first timestamp"),
+            _ => Ok(()),
+        };
+        state.rebalances.read_line(line.text, line.number, at).unwrap_or(otherwise)
+    }
+
+    /// Returns the time of the line, if it has one.
+    fn count_entries(&mut self, line: &Line<'_>, state: &mut State) -> Option<Micros> {
+        let mut last = None;
+        for record in line.parse_json() {
+            let at = line.times.resolve(record.timestamp);
+            self.count_entry(Level::of_record(&record), at);
+            last = Some(at);
+        }
+        if last.is_some() {
+            return last;
+        }
+        let Some(at) = line.parse_time() else {
+            // java.util.logging puts the level on the second line.
+            let at = state.awaiting_level.take()?;
+            self.count_level(Level::parse(line.content().split_once(':')?.0), at);
+            return None;
+        };
+        let level = Level::find(line.text);
+        self.count_entry(level, at);
+        state.awaiting_level = level.is_none().then_some(at);
+        Some(at)
+    }
+
+    fn count_entry(&mut self, level: Option<Level>, at: Micros) {
+        self.entries += 1;
+        extend_span(&mut self.first, &mut self.last, at);
+        self.count_level(level, at);
+    }
+
+    fn describe_missing_levels(&self) -> Option<String> {
+        let missing = self.entries.saturating_sub(self.levels.values().sum());
+        if 100 * missing <= MAX_PERCENT_WITHOUT_LEVEL * self.entries {
+            None
+        } else if missing == self.entries {
+            Some("No levels were recognized, so errors and warnings are not counted.".to_owned())
+        } else {
+            Some(format!(
+                "No level was recognized in {missing} of {} entries, so there may be more errors and warnings.",
+                self.entries
+            ))
+        }
+    }
+
+    /// Lists the first records of a JSON log, whose text is hard to read.
+    fn build_record_section(&self) -> Section<'_> {
+        let has_fields =
+            self.preview.iter().flat_map(|line| &line.fields).any(|(name, _)| name != "who");
+        let rows = self.preview.iter().filter(|_| has_fields).map(|line| {
+            let (level, others) = match line.fields.split_first() {
+                Some(((name, level), others)) if name == "level" => (level.as_str(), others),
+                _ => ("", line.fields.as_slice()),
+            };
+            let fields: Vec<_> =
+                others.iter().map(|(name, value)| format!("{name}={value}")).collect();
+            row![line.at, level, line.message, fields.join(" "), line.index]
+        });
+        let is_complete = self.preview.len() as u64 == self.entries;
+        let title = if is_complete { "Entries" } else { "First entries" };
+        Section::table(title, ["Time", "Level", "Message", "Fields", "Line"], rows)
     }
 
     fn count_level(&mut self, level: Option<Level>, at: Micros) {
@@ -174,6 +254,7 @@ impl Present for Log {
             Section::chart("Warnings and errors", &self.warnings_and_errors),
             Section::table("Rebalances", ["Time", "Group", "Reason", "Member", "Line"], events),
             Section::table("Broker starts", ["Time", "Line"], starts),
+            self.build_record_section(),
         ]);
         sections
     }

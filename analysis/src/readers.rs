@@ -2,7 +2,7 @@
 
 use crate::input::{Input, Sample};
 use crate::{Analysis, FileKind, Report};
-use crate::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
+use crate::{election, entries, failure, gc_log, groups, log, request_log, thread_dump, topics};
 use evidence::time::{Micros, Zone};
 use std::io::{self, Read};
 
@@ -45,6 +45,10 @@ pub fn analyze(mut source: impl Read, options: &Options) -> io::Result<Analysis>
 
 fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis> {
     let mut kind = options.kind.unwrap_or_else(|| detect(&input.sample()));
+    let failure = find_failure(kind, &input.sample());
+    if failure.is_some() && matches!(kind, FileKind::Log | FileKind::BrokerLog) {
+        kind = FileKind::Text;
+    }
     // SIGQUIT writes a thread dump into the log, possibly far below the sample.
     if options.kind.is_none() && kind != FileKind::ThreadDump {
         input.pause_at(thread_dump::TITLE);
@@ -56,6 +60,25 @@ fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis
         (kind, report) = (FileKind::ThreadDump, Some(dumps));
     }
     let (input, mut warnings) = input.finish();
+    if let Some(cause) = failure {
+        match report {
+            None => {
+                warnings.insert(0, "The command failed, so the file shows no result.".to_owned());
+                let analysis = Analysis::new(FileKind::Text, Report::Text {}, input, warnings);
+                return Ok(Analysis {
+                    summary: format!("The command failed: {cause}"),
+                    ..analysis
+                });
+            }
+            Some(Report::Topics(_)) => {
+                warnings.insert(
+                    0,
+                    format!("The command failed, so the result may be incomplete: {cause}"),
+                );
+            }
+            Some(_) => {}
+        }
+    }
     if report.is_none() {
         if options.kind.is_some_and(|kind| kind != FileKind::Text) {
             warnings.insert(0, format!("The file could not be read as \"{}\".", kind.label()));
@@ -63,6 +86,12 @@ fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis
         kind = if input.is_binary() { FileKind::Binary } else { FileKind::Text };
     }
     Ok(Analysis::new(kind, report.unwrap_or(Report::Text {}), input, warnings))
+}
+
+/// A user who names the kind of a log or text overrides this.
+fn find_failure(kind: FileKind, sample: &Sample<'_>) -> Option<String> {
+    let is_general = matches!(kind, FileKind::Log | FileKind::BrokerLog | FileKind::Text);
+    if is_general && sample.options.kind.is_some() { None } else { failure::find(sample) }
 }
 
 fn detect(sample: &Sample<'_>) -> FileKind {

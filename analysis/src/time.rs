@@ -1,13 +1,13 @@
 //! Reads the times of a file in its zone.
 
 use crate::Options;
-use evidence::entries::LogTimeParser;
+use evidence::entries::{LogTimeParser, Timestamp};
 use evidence::time::{Micros, Window, Zone};
 use serde::{Serialize, Serializer};
 use std::cell::Cell;
 
 pub(crate) struct TimeReader {
-    parser: LogTimeParser,
+    pub parser: LogTimeParser,
     zone: Option<Zone>,
     assumed_utc: Cell<bool>,
     ambiguous_zone: Cell<Option<&'static str>>,
@@ -30,8 +30,13 @@ impl TimeReader {
     /// Returns the time of a line in UTC, and the text after it.
     pub fn parse<'a>(&self, line: &'a str) -> Option<(Micros, &'a str)> {
         let (timestamp, rest) = self.parser.parse(line)?;
+        Some((self.resolve(timestamp), rest))
+    }
+
+    /// Converts a timestamp to UTC, and notes what had to be assumed.
+    pub fn resolve(&self, timestamp: Timestamp) -> Micros {
         self.note_ambiguous_zone(timestamp.ambiguous_zone);
-        Some((if timestamp.zoned { timestamp.at } else { self.to_utc(timestamp.at) }, rest))
+        if timestamp.zoned { timestamp.at } else { self.to_utc(timestamp.at) }
     }
 
     pub fn note_ambiguous_zone(&self, name: Option<&'static str>) {

@@ -80,8 +80,15 @@ impl Matcher<'_> {
     fn matches(&mut self, line: &Line<'_>) -> bool {
         let Filter { min_level, from, to, .. } = *self.filter;
         if min_level.is_some() || from.is_some() || to.is_some() {
-            let level = Level::find(line.text);
-            match line.parse_time() {
+            let records = line.parse_json();
+            let (at, level) = match records.first() {
+                Some(first) => (
+                    Some(line.times.resolve(first.timestamp)),
+                    records.iter().filter_map(Level::of_record).max(),
+                ),
+                None => (line.parse_time(), Level::find(line.text)),
+            };
+            match at {
                 Some(at) => (self.at, self.level) = (Some(at), level),
                 None => self.level = level.or(self.level),
             }
@@ -115,7 +122,7 @@ impl PageBuilder {
             self.page.lines.push(PageLine {
                 number: line.number,
                 text: text.replace('\r', " "),
-                level: Level::find(text),
+                level: Level::of_line(line),
                 is_truncated: text.len() < line.text.len(),
             });
         } else {

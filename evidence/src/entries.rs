@@ -8,12 +8,15 @@ mod links;
 mod log;
 mod messages;
 mod overview;
+mod record;
+mod short_date;
 mod table;
 mod timestamp;
 
 pub use links::slack_channel;
 pub use log::LogTimeParser;
 pub use overview::Overview;
+pub use record::LogRecord;
 pub use timestamp::Timestamp;
 
 use crate::number::Number;
@@ -164,7 +167,8 @@ impl Entry {
 type Reader = fn(&str, TimestampParser, &mut Collector<'_>) -> Option<()>;
 
 /// The formats with their units, in the order in which they are tried.
-const READERS: [(&str, &str, Reader); 3] = [
+const READERS: [(&str, &str, Reader); 4] = [
+    ("log", "line", log::read_json),
     ("chat export or list", "message", json::read),
     ("CSV", "row", table::read),
     ("log", "line", log::read),
@@ -192,10 +196,12 @@ pub fn scan_entries(
     mut visit: impl FnMut(Entry),
 ) -> Result<Overview, Unread> {
     let text = text.trim_start_matches('\u{feff}');
-    let parser = TimestampParser::new(text, recorded);
+    let LogTimeParser(parser) = LogTimeParser::new(text, recorded);
     let read = READERS.into_iter().find_map(|(form, unit, read)| {
         let mut out = Collector { overview: Overview::new(form, unit), visit: &mut visit };
-        read(text, parser, &mut out).map(|()| out.overview)
+        read(text, parser, &mut out)?;
+        out.overview.warnings.extend(parser.describe_ambiguous_date());
+        Some(out.overview)
     });
     read.filter(|overview| overview.count > 0 || !overview.warnings.is_empty()).ok_or_else(|| {
         parser
@@ -210,7 +216,8 @@ pub fn of_sentence(text: &str, recorded: Micros) -> Option<Entries> {
     let text = text.trim();
     let parser = TimestampParser::new(text, recorded);
     let is_json = text.starts_with('{') || text.starts_with("[{") || text == "[]";
-    if is_json || text.len() > MAX_TEXT_CHARS || text.lines().count() != 1 {
+    let is_ambiguous = parser.describe_ambiguous_date().is_some();
+    if is_json || is_ambiguous || text.len() > MAX_TEXT_CHARS || text.lines().count() != 1 {
         return None;
     }
     let has_partial_time =

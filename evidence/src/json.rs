@@ -112,7 +112,7 @@ impl<'de> Deserialize<'de> for Entries<'de> {
 
 /// An object key, borrowed unless it contains escapes.
 #[derive(serde::Deserialize)]
-struct Key<'a>(#[serde(borrow)] Cow<'a, str>);
+pub(crate) struct Key<'a>(#[serde(borrow)] pub Cow<'a, str>);
 
 impl Json {
     /// The value of a key, if this is an object that has it.

@@ -176,6 +176,23 @@ impl<'a> Decoder<'a> {
     }
 }
 
+/// Unpacks up to 1 GiB of gzip data without decoding it. Other data is returned unchanged, and
+/// truncated data yields its start.
+///
+/// # Errors
+/// Fails if the gzip data is damaged.
+pub fn gunzip(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
+    if !bytes.starts_with(&GZIP_MAGIC) {
+        return Ok(bytes);
+    }
+    let mut unpacked = Vec::new();
+    let mut decoder = MultiGzDecoder::new(bytes.as_slice()).take(MAX_UNPACKED_BYTES);
+    match decoder.read_to_end(&mut unpacked) {
+        Err(error) if error.kind() != ErrorKind::UnexpectedEof => Err(error),
+        _ => Ok(unpacked),
+    }
+}
+
 /// Returns `None` for binary data.
 fn detect_encoding(head: &[u8]) -> Option<&'static Encoding> {
     if let Some((encoding, _)) = Encoding::for_bom(head) {

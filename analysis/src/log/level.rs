@@ -1,10 +1,15 @@
 //! Finds the severity of a log line.
 
-use crate::text::truncate;
+use crate::input::Line;
+use crate::text::{starts_with_any, truncate};
+use evidence::entries::LogRecord;
 use serde::Serialize;
 
-/// A level further into the line is part of the message.
+/// A level further into the line is part of the message, unless it is a logfmt field.
 const MAX_OFFSET_BYTES: usize = 160;
+const LOGFMT_KEYS: [&str; 5] = ["level", "lvl", "severity", "loglevel", "log_level"];
+/// The syslog facilities in `daemon.err`.
+const FACILITIES: [&str; 7] = ["auth", "authpriv", "cron", "daemon", "kern", "local", "user"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -20,42 +25,175 @@ impl Level {
     /// Accepts the names that common logging libraries use, in upper or lower case.
     pub fn parse(name: &str) -> Option<Self> {
         Some(match name {
-            "TRACE" | "trace" | "FINER" | "FINEST" => Self::Trace,
-            "DEBUG" | "debug" | "FINE" => Self::Debug,
-            "INFO" | "info" | "NOTICE" | "notice" => Self::Info,
-            "WARN" | "warn" | "WARNING" | "warning" => Self::Warn,
-            "ERROR" | "error" | "SEVERE" | "FATAL" | "fatal" | "CRITICAL" | "crit" => Self::Error,
+            "TRACE" | "trace" | "FINER" | "FINEST" | "TRC" | "VRB" => Self::Trace,
+            "DEBUG" | "debug" | "FINE" | "DBG" | "DEBU" => Self::Debug,
+            "INFO" | "info" | "NOTICE" | "notice" | "INF" => Self::Info,
+            "WARN" | "warn" | "WARNING" | "warning" | "WRN" => Self::Warn,
+            "ERROR" | "error" | "SEVERE" | "FATAL" | "fatal" | "CRITICAL" | "crit" | "CRIT"
+            | "ERR" | "ERRO" | "FATA" | "FTL" | "PANIC" | "EMERGENCY" => Self::Error,
             _ => return None,
         })
     }
 
-    pub(crate) fn find(line: &str) -> Option<Self> {
-        match line.as_bytes() {
-            // klog: `E0910 13:18:05.123`.
-            [b'I', b'0' | b'1', _, _, _, b' ', ..] => Some(Self::Info),
-            [b'W', b'0' | b'1', _, _, _, b' ', ..] => Some(Self::Warn),
-            [b'E' | b'F', b'0' | b'1', _, _, _, b' ', ..] => Some(Self::Error),
-            _ => Self::find_name(truncate(line, MAX_OFFSET_BYTES)),
+    /// Parses a word that its position marks as a level. Any case and more names are accepted.
+    fn parse_marked(name: &str) -> Option<Self> {
+        let mut buffer = [0_u8; 13];
+        let upper = buffer.get_mut(..name.len())?;
+        upper.copy_from_slice(name.as_bytes());
+        upper.make_ascii_uppercase();
+        Some(match std::str::from_utf8(upper).ok()? {
+            "VERBOSE" | "SILLY" | "TRCE" => Self::Trace,
+            "D" | "DBUG" => Self::Debug,
+            "I" | "INFORMATION" | "INFORMATIONAL" | "NOTE" | "SYSTEM" | "LOG" => Self::Info,
+            "W" => Self::Warn,
+            "E" | "F" | "EROR" | "FAIL" | "ALERT" | "EMERG" | "DPANIC" => Self::Error,
+            name => return Self::parse(name),
+        })
+    }
+
+    /// Parses the value of a level field, such as `"warn"`, `ERROR+2` or `SEVERITY_NUMBER_INFO2`.
+    fn parse_value(value: &str) -> Option<Self> {
+        let value = value.trim_start_matches(['"', ' ']).trim_start_matches("SEVERITY_NUMBER_");
+        Self::parse_marked(value.split(|ch: char| !ch.is_ascii_alphabetic()).next()?)
+    }
+
+    pub(crate) fn of_record(record: &LogRecord<'_>) -> Option<Self> {
+        match &record.level {
+            Some(level) => Self::parse_value(level),
+            // A shipper may have wrapped a line of text.
+            None => Self::find(&record.message()),
         }
     }
 
-    fn find_name(mut text: &str) -> Option<Self> {
-        loop {
-            let (gap, rest) =
-                text.split_at(text.bytes().position(|byte| byte.is_ascii_alphabetic())?);
-            let length =
-                rest.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'_').count();
-            let (word, rest) = rest.split_at(length);
-            // In lower case, a level must be marked as a field.
-            let is_field = || {
-                word.starts_with(char::is_uppercase)
-                    || gap.ends_with(['=', '[', '\t'])
-                    || gap.ends_with('"') && gap.contains(':')
-            };
-            if let Some(level) = Self::parse(word).filter(|_| is_field()) {
+    /// The highest level, if the line holds several records.
+    pub(crate) fn of_line(line: &Line<'_>) -> Option<Self> {
+        match line.parse_json().as_slice() {
+            [] => Self::find(line.text),
+            records => records.iter().filter_map(Self::of_record).max(),
+        }
+    }
+
+    pub(crate) fn find(line: &str) -> Option<Self> {
+        let mut word = Word { rest: truncate(line, MAX_OFFSET_BYTES), ..Word::default() };
+        let mut has_fields = false;
+        while let Some(next) = word.find_next() {
+            word = next;
+            if !has_fields && (word.gap.contains('=') || word.rest.starts_with('=')) {
+                has_fields = true;
+                if let Some(level) = Self::find_field(line) {
+                    return Some(level);
+                }
+            }
+            if let Some(level) = word.to_level() {
                 return Some(level);
             }
-            text = rest;
+        }
+        None
+    }
+
+    fn find_field(line: &str) -> Option<Self> {
+        memchr::memchr_iter(b'=', line.as_bytes()).find_map(|offset| {
+            let (before, value) = line.split_at_checked(offset)?;
+            let key = before.rsplit(|ch: char| !ch.is_ascii_alphabetic() && ch != '_').next()?;
+            let is_level = LOGFMT_KEYS.iter().any(|known| known.eq_ignore_ascii_case(key));
+            Self::parse_value(value.get(1..).filter(|_| is_level)?)
+        })
+    }
+}
+
+/// A run of letters in a line, with its surroundings.
+#[derive(Clone, Copy, Default)]
+struct Word<'a> {
+    previous: &'a str,
+    /// The text between `previous` and this word.
+    gap: &'a str,
+    text: &'a str,
+    rest: &'a str,
+}
+
+impl Word<'_> {
+    fn find_next(self) -> Option<Self> {
+        let start = self.rest.bytes().position(|byte| byte.is_ascii_alphabetic())?;
+        let (gap, rest) = self.rest.split_at(start);
+        let length =
+            rest.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'_').count();
+        let (text, rest) = rest.split_at(length);
+        Some(Self { previous: self.text, gap, text, rest })
+    }
+
+    fn to_level(self) -> Option<Level> {
+        let Self { text, rest, .. } = self;
+        if text.len() == 1 {
+            return Level::parse_marked(text).filter(|_| self.is_level_letter());
+        }
+        let is_capitalized = text.starts_with(char::is_uppercase);
+        if is_capitalized && let Some(level) = Level::parse(text) {
+            return Some(level);
+        }
+        // PostgreSQL.
+        if rest.starts_with(":  ")
+            && matches!(text, "LOG" | "DETAIL" | "HINT" | "STATEMENT" | "CONTEXT")
+        {
+            return Some(Level::Info);
+        }
+        if self.is_marked() {
+            // `[system]` and `[log]` are more often the names of threads or loggers.
+            let is_name = matches!(text, "system" | "log");
+            return Level::parse_marked(text).filter(|_| !is_name);
+        }
+        (is_capitalized && text.len() == 3).then(|| self.find_redis_mark()).flatten()
+    }
+
+    fn follows_time(self) -> bool {
+        let is_clock = |part: &[u8]| matches!(part, [b'0'..=b'9', b':', _, _, b':']);
+        self.gap.ends_with([' ', '\t'])
+            && (matches!(self.previous, "Z" | "UTC")
+                || self.gap.as_bytes().windows(5).any(is_clock))
+    }
+
+    /// Whether punctuation sets the word apart, as in `[Warning]`, `[core:error]` or `daemon.err`.
+    fn is_marked(self) -> bool {
+        let Self { previous, gap, rest, .. } = self;
+        let is_closed = || rest.trim_start_matches(' ').starts_with([']', '>', '|', '\t']);
+        let opening = gap.trim_end_matches(' ');
+        opening.ends_with(['[', '<', '|', '\t']) && is_closed()
+            || gap == ":" && rest.starts_with(']')
+            || gap.ends_with('.') && FACILITIES.contains(&previous) && rest.starts_with([' ', ':'])
+            || gap.ends_with('"')
+                && gap.contains(':')
+                && LOGFMT_KEYS.iter().any(|key| key.eq_ignore_ascii_case(previous))
+            || gap.ends_with("]: ") && rest.starts_with(':')
+            || starts_with_any(rest, &[":", "  ", "\t", " [", " - ", " |"]) && self.follows_time()
+    }
+
+    fn is_level_letter(self) -> bool {
+        let Self { gap, text, rest, .. } = self;
+        match rest.as_bytes() {
+            _ if !matches!(text, "D" | "I" | "W" | "E" | "F") => false,
+            // klog: `E0910 13:18:05.123`.
+            [b'0' | b'1', _, _, _, b' ', _, _, b':', ..] => true,
+            [b']', ..] | [b' ', b'0'..=b'9', ..] => gap.ends_with('['),
+            // etcd, Telegraf and MongoDB.
+            [b' ', b'|' | b' ', ..] | [b'!', ..] | [b' ', b'A'..=b'Z', b'A'..=b'Z', ..] => {
+                self.follows_time()
+            }
+            _ => false,
+        }
+    }
+
+    /// Reads the mark in `17:S 08 Apr 2026 09:10:31.480 # text`, if this word is the month.
+    fn find_redis_mark(self) -> Option<Level> {
+        // `17:S 08 `, or `[17] 08 ` in old versions.
+        if !matches!(self.previous, "M" | "S" | "C" | "X") && !self.gap.contains("] ") {
+            return None;
+        }
+        let mut parts = self.rest.split(' ').take(4);
+        parts.find(|part| part.len() == "09:10:31.480".len() && part.contains(':'))?;
+        match parts.next()? {
+            "." | "-" => Some(Level::Debug),
+            "*" => Some(Level::Info),
+            "#" => Some(Level::Warn),
+            _ => None,
         }
     }
 }

@@ -1,7 +1,8 @@
 //! Parses logs. Lines without a timestamp, such as stack traces, belong to the preceding entry.
 
 use super::overview::Collector;
-use super::timestamp::{Timestamp, TimestampParser};
+use super::record::{self, LogRecord};
+use super::timestamp::{Timestamp, TimestampParser, take_sample};
 use super::{Entry, shorten};
 use crate::time::Micros;
 
@@ -15,14 +16,68 @@ const PREPOSITIONS: [&str; 10] =
 /// Bullets, emphasis and separators around a timestamp.
 const PUNCTUATION: &str = " \t:,;|*`>#-\u{2013}\u{2014}\u{2022}";
 
+/// How many lines decide whether JSON lines are a log.
+const JSON_SAMPLE_LINES: usize = 200;
+/// A collector's prefix has at most a namespace, a pod and a container.
+const MAX_ORIGIN_WORDS: usize = 3;
+const DAY_SECS: i64 = 86_400;
+/// The average length of a year.
+const YEAR_SECS: i64 = 31_556_952;
+
 /// Finds the timestamps in the lines of one log.
 #[derive(Clone, Copy, Debug)]
-pub struct LogTimeParser(TimestampParser);
+pub struct LogTimeParser(pub(super) TimestampParser);
 
 impl LogTimeParser {
-    /// `sample` decides the order of day and month. A date without a year precedes `recorded`.
+    /// `sample` decides the order of day and month. A date without a year precedes `recorded`,
+    /// unless a line from the same days states the year.
     pub fn new(sample: &str, recorded: Micros) -> Self {
-        Self(TimestampParser::new(sample, recorded))
+        let parser = TimestampParser::new(sample, recorded);
+        let stated = find_stated_year(take_sample(sample), parser);
+        Self(stated.map_or(parser, |at| parser.with_latest(at.plus_secs(YEAR_SECS / 2))))
+    }
+
+    /// Whether the line's time has no year, so that one is assumed.
+    pub fn lacks_year(self, line: &str) -> bool {
+        LogLine::find_first(line, self.0).is_some_and(|first| first.lacks_year(line, self.0))
+    }
+
+    /// Says how dates with a two-digit year are read, if there is another way.
+    pub fn describe_ambiguous_date(self) -> Option<String> {
+        self.0.describe_ambiguous_date()
+    }
+
+    /// Returns the records of a JSON line: one, or several for OTLP. Empty for any other line.
+    pub fn parse_json(self, line: &str) -> Vec<LogRecord<'_>> {
+        let Some((prefix, object)) = split_json(line) else { return Vec::new() };
+        let Some((origin, collected)) = parse_collector_prefix(prefix, self.0) else {
+            return Vec::new();
+        };
+        let mut records = record::parse(object, self.0, collected);
+        // Otherwise the object may be data that a line of text quotes.
+        records.retain(|record| prefix.is_empty() || record.is_log);
+        records.iter_mut().for_each(|record| record.origin = origin);
+        records
+    }
+
+    /// Whether the text has a log record per line, as opposed to chat messages or one document.
+    pub fn is_json_log(self, text: &str) -> bool {
+        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let (mut objects, mut records) = (0, 0);
+        for line in lines.take(JSON_SAMPLE_LINES) {
+            let is_object = line.starts_with('{');
+            let opens_document = line == "["
+                || line == "{"
+                || line.starts_with("[{")
+                || is_object && line.ends_with(['[', ',']);
+            if opens_document && records == 0 {
+                return false;
+            }
+            let is_record = self.parse_json(line).first().is_some_and(|record| record.is_log);
+            objects += usize::from(is_object || is_record);
+            records += usize::from(is_record);
+        }
+        records > 0 && 2 * records >= objects
     }
 
     /// Returns the time at which a line was logged, and the text after it.
@@ -32,13 +87,91 @@ impl LogTimeParser {
     }
 }
 
+/// Returns the time of a line that states its year, if nearby lines without one would otherwise
+/// fall on the same days of another year.
+fn find_stated_year(sample: &str, parser: TimestampParser) -> Option<Micros> {
+    let (mut assumed, mut stated) = (None, None);
+    sample.lines().find_map(|line| {
+        let first = LogLine::find_first(line, parser).filter(|first| !first.is_sentence())?;
+        if first.lacks_year(line, parser) {
+            assumed = Some(first.timestamp.at);
+            let own = LogLine::parse(line, parser)?.timestamp.at;
+            stated = Some(own).filter(|own| Some(*own) != assumed).or(stated);
+        } else {
+            stated = Some(first.timestamp.at);
+        }
+        let gap = (assumed?.secs() - stated?.secs()).abs();
+        // Zones and leap days shift the same date by up to two days.
+        let is_same_date = (gap + 2 * DAY_SECS) % YEAR_SECS < 4 * DAY_SECS;
+        stated.filter(|_| is_same_date && gap > YEAR_SECS / 2)
+    })
+}
+
+/// Splits a line that ends with a JSON object.
+fn split_json(line: &str) -> Option<(&str, &str)> {
+    let line = Some(line.trim()).filter(|line| line.ends_with('}'))?;
+    line.split_at_checked(line.bytes().take(MAX_PREFIX_BYTES).position(|byte| byte == b'{')?)
+}
+
+/// Returns the origin and time that kubectl, Compose, a container runtime or syslog has added.
+/// `None` if the text is the start of a message.
+fn parse_collector_prefix(
+    prefix: &str,
+    parser: TimestampParser,
+) -> Option<(&str, Option<Timestamp>)> {
+    let timed = LogLine::find_first(prefix, parser);
+    let (before, after) = timed.as_ref().map_or((prefix, ""), |it| (it.before, it.after.trim()));
+    let is_syslog = after.ends_with(':')
+        && after.split(' ').count() == 2
+        && !after.split(' ').any(is_upper_case_word);
+    let is_runtime = matches!(after, "" | "stdout F" | "stderr F");
+    let origin = if is_syslog { after } else { before };
+    let origin = origin.trim_matches(|ch| PUNCTUATION.contains(ch));
+    let origin = origin.strip_prefix('[').map_or(origin, |inside| inside.trim_end_matches(']'));
+    let is_origin =
+        origin.split(' ').count() <= MAX_ORIGIN_WORDS && !origin.split(' ').any(is_upper_case_word);
+    ((is_syslog || is_runtime) && is_origin).then(|| (origin, timed.map(|it| it.timestamp)))
+}
+
+/// Whether the word may be a level, such as `INFO` or `[WARN]`.
+fn is_upper_case_word(word: &str) -> bool {
+    let word = word.trim_matches(['[', ']', ':']);
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_uppercase())
+}
+
+pub(super) fn read_json(
+    text: &str,
+    parser: TimestampParser,
+    out: &mut Collector<'_>,
+) -> Option<()> {
+    LogTimeParser(parser).is_json_log(text).then(|| read(text, parser, out))?
+}
+
 pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>) -> Option<()> {
     // Stored citations count from the first line that is not blank.
     let lines = text.trim_start().lines();
-    for (index, line) in (1..).zip(lines).filter(|(_, line)| !line.trim().is_empty()) {
+    let mut lines = (1..).zip(lines).filter(|(_, line)| !line.trim().is_empty()).peekable();
+    while let Some((index, line)) = lines.next() {
+        let records = LogTimeParser(parser).parse_json(line);
+        for record in &records {
+            match record.to_entry(index) {
+                entry if entry.text.is_empty() => out.skip(index, "without text"),
+                entry => out.add(record.timestamp, entry),
+            }
+        }
+        if !records.is_empty() {
+            continue;
+        }
+        // In notes, the text may be below a heading with the time.
+        let below = lines.peek().map(|(_, next)| *next).filter(|next| {
+            line.starts_with(['#', '*'])
+                && !next.starts_with('#')
+                && LogLine::parse(next, parser).is_none()
+        });
+        let is_object = line.starts_with("{\"");
         match LogLine::parse(line, parser) {
             Some(line) if line.is_sentence() => out.skip(index, "with a time inside a sentence"),
-            Some(line) => match line.split_origin() {
+            Some(line) => match line.split_origin(below) {
                 (_, text) if text.is_empty() => out.skip(index, "without text"),
                 (who, text) => {
                     out.add(line.timestamp, Entry { index, text, who, ..line.timestamp.to_entry() })
@@ -47,6 +180,7 @@ pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>)
             None if parser.starts_like_time(trim_punctuation(line)) => {
                 out.skip(index, "with an incomplete or invalid time");
             }
+            None if is_object => out.skip(index, "without a readable time"),
             None if out.overview.count == 0 => out.skip(index, "before the first timestamp"),
             None => {}
         }
@@ -88,6 +222,12 @@ impl<'a> LogLine<'a> {
         })
     }
 
+    /// `line` is the text in which [`Self::find_first`] found this time.
+    fn lacks_year(&self, line: &str, parser: TimestampParser) -> bool {
+        let earlier = parser.with_latest(self.timestamp.at.plus_secs(-2 * DAY_SECS));
+        LogLine::find_first(line, earlier).is_none_or(|it| it.timestamp.at != self.timestamp.at)
+    }
+
     fn is_sentence(&self) -> bool {
         let last = self.before.split_whitespace().next_back();
         last.is_some_and(|last| PREPOSITIONS.iter().any(|word| word.eq_ignore_ascii_case(last)))
@@ -100,13 +240,16 @@ impl<'a> LogLine<'a> {
         stripped.find(|rest| rest.is_empty() || rest.ends_with(' '))
     }
 
-    /// Returns the pod or host that precedes the timestamp, and the message.
-    fn split_origin(&self) -> (String, String) {
+    /// Returns the pod or host that precedes the timestamp, and the message, or else `below`.
+    fn split_origin(&self, below: Option<&str>) -> (String, String) {
         let after = match self.before.ends_with('"') {
             true => self.after.trim_start_matches('"'),
             false => self.after,
         };
-        let message = trim_punctuation(after);
+        let message = match trim_punctuation(after) {
+            "" => trim_punctuation(below.unwrap_or_default()),
+            message => message,
+        };
         let prefix = (self.strip_key().unwrap_or(self.before))
             .trim_matches(|ch| PUNCTUATION.contains(ch) || ch == '"');
         let prefix = prefix.strip_prefix('[').map_or(prefix, |inside| inside.trim_end_matches(']'));

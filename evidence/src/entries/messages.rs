@@ -1,7 +1,7 @@
 //! Finds the messages in a JSON file and hands them out one at a time. Parsed as a whole, a file
 //! takes up to 40 times its size.
 
-use crate::json::{Json, parse};
+use crate::json::{Json, Key, parse};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -77,7 +77,9 @@ impl<'a> Messages<'a> {
             }
         };
         match self.layout {
-            Layout::Children(text) => visit_children(text, |_, child| visit_object(child)),
+            Layout::Children(text) => {
+                visit_children(text, |_, child| visit_object(child));
+            }
             Layout::Lines(text) => split_lines(text).for_each(visit_object),
             Layout::Single(text) => visit_object(text),
         }
@@ -97,11 +99,10 @@ fn split_lines(text: &str) -> impl Iterator<Item = &str> {
         .filter(|line| !line.is_empty())
 }
 
-/// Passes the key and text of each child of a valid JSON value to `visit`. Array items have an
-/// empty key.
-fn visit_children<'a>(text: &'a str, visit: impl FnMut(&str, &'a str)) {
-    // Fails only for a scalar, which has no children.
-    let _ = serde_json::Deserializer::from_str(text).deserialize_any(ChildVisitor(visit));
+/// Passes the key and text of each child of a JSON value to `visit`. Array items have an empty key.
+/// Returns `false` for a scalar or invalid JSON.
+pub(super) fn visit_children<'a>(text: &'a str, visit: impl FnMut(&str, &'a str)) -> bool {
+    serde_json::Deserializer::from_str(text).deserialize_any(ChildVisitor(visit)).is_ok()
 }
 
 struct ChildVisitor<F>(F);
@@ -121,8 +122,8 @@ impl<'de, F: FnMut(&str, &'de str)> Visitor<'de> for ChildVisitor<F> {
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut members: A) -> Result<(), A::Error> {
-        while let Some((key, value)) = members.next_entry::<String, &RawValue>()? {
-            self.0(&key, value.get());
+        while let Some((key, value)) = members.next_entry::<Key<'de>, &RawValue>()? {
+            self.0(&key.0, value.get());
         }
         Ok(())
     }

@@ -1,12 +1,22 @@
 //! Parses zoned, local and Unix timestamps.
 
 use super::Entry;
+use super::short_date::ShortDates;
 use crate::time::written::{self, Clock, DateOrder};
 use crate::time::{Micros, parse_timestamp};
 use chrono::{DateTime, Datelike, NaiveDate, NaiveTime, Weekday};
 
 /// The largest UTC offset. A local timestamp can be this far ahead of the recording time.
 const MAX_OFFSET_SECS: i64 = 14 * 3_600;
+/// The start of a text that decides how its years are read.
+const SAMPLE_BYTES: usize = 256 * 1024;
+/// Zone abbreviations that are other words too, such as Amazon's MSK. They count only after a time
+/// with seconds, and the user supplies the offset. Sorted for binary search.
+const POSSIBLE_ZONES: &[&str] = &[
+    "AFT", "ALMT", "AMT", "AZT", "BDT", "BRST", "ChST", "ECT", "FJT", "HDT", "IRDT", "IRKT",
+    "IRST", "KRAT", "MEST", "MET", "MMT", "MSD", "MSK", "NOVT", "OMST", "PET", "PYT", "SAMT",
+    "SST", "UYT", "UZT", "VET", "VLAT", "WIT", "WITA", "YEKT",
+];
 
 /// A parsed timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,6 +32,10 @@ pub struct Timestamp {
 }
 
 impl Timestamp {
+    pub(super) fn from_unix(at: Micros) -> Self {
+        Self { at, zoned: true, within_secs: 1, ambiguous_zone: None }
+    }
+
     fn local(day: NaiveDate, time: NaiveTime, within_secs: u32) -> Self {
         let at = Micros(day.and_time(time).and_utc().timestamp_micros());
         Self { at, zoned: false, within_secs, ambiguous_zone: None }
@@ -29,11 +43,15 @@ impl Timestamp {
 
     /// Applies a zone at the start of `text`, if there is one, and returns the remaining text.
     pub(super) fn apply_zone(self, text: &str) -> (Self, &str) {
+        let has_seconds = self.within_secs == 1;
+        let parse_hours = || parse_hour_offset(text).filter(|_| has_seconds);
         if self.zoned {
             (self, text)
-        } else if let Some((mins, rest)) = written::zone(text) {
+        } else if let Some((mins, rest)) = written::zone(text).or_else(parse_hours) {
             (Self { at: self.at.plus_secs(-60 * i64::from(mins)), zoned: true, ..self }, rest)
-        } else if let Some((name, rest)) = written::ambiguous_zone(text) {
+        } else if let Some((name, rest)) = written::ambiguous_zone(text)
+            .or_else(|| parse_possible_zone(text).filter(|_| has_seconds))
+        {
             (Self { ambiguous_zone: Some(name), ..self }, rest)
         } else {
             (self, text)
@@ -51,13 +69,24 @@ impl Timestamp {
 pub(super) struct TimestampParser {
     latest: NaiveDate,
     order: Option<DateOrder>,
+    short_dates: Option<ShortDates>,
 }
 
 impl TimestampParser {
     pub fn new(text: &str, recorded: Micros) -> Self {
-        let latest = DateTime::from_timestamp_micros(recorded.plus_secs(MAX_OFFSET_SECS).0)
-            .map(|latest| latest.date_naive());
-        Self { latest: latest.unwrap_or_default(), order: DateOrder::of(text) }
+        let latest = to_latest_day(recorded);
+        let short_dates = ShortDates::infer(take_sample(text), latest);
+        Self { latest, order: DateOrder::of(text), short_dates }
+    }
+
+    /// Makes dates without a year precede `latest` instead of the recording time.
+    pub fn with_latest(self, latest: Micros) -> Self {
+        Self { latest: to_latest_day(latest), ..self }
+    }
+
+    /// Says how dates with a two-digit year were read, if there is another way.
+    pub fn describe_ambiguous_date(self) -> Option<String> {
+        self.short_dates?.describe_ambiguity()
     }
 
     /// Finds an ambiguous date, such as `09/10/2026`.
@@ -72,7 +101,7 @@ impl TimestampParser {
         if text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
             && let Ok(at) = parse_timestamp(text, Micros(0))
         {
-            return Some(Timestamp { at, zoned: true, within_secs: 1, ambiguous_zone: None });
+            return Some(Timestamp::from_unix(at));
         }
         if let Some((timestamp, rest)) = self.parse_prefix(text) {
             return rest.trim().is_empty().then_some(timestamp);
@@ -109,7 +138,8 @@ impl TimestampParser {
         let line = bracketed.unwrap_or(line);
         let weekday = written::name::<Weekday>(line);
         let line = weekday.map_or(line, |(_, rest)| rest.trim_start_matches([',', ' ']));
-        let (day, rest) = written::day(line, self.latest, self.order)?;
+        let (day, rest) = written::day(line, self.latest, self.order)
+            .or_else(|| self.short_dates?.parse(line))?;
         // Access logs put a colon between the date and the time.
         let time = written::after_day(rest).or_else(|| rest.strip_prefix(':'))?;
         let (clock, zone) = written::clock(time).or_else(|| parse_dotted_clock(time))?;
@@ -127,6 +157,43 @@ impl TimestampParser {
             None => Some((timestamp, rest)),
         }
     }
+}
+
+pub(super) fn take_sample(text: &str) -> &str {
+    text.get(..text.floor_char_boundary(SAMPLE_BYTES)).unwrap_or(text)
+}
+
+fn to_latest_day(at: Micros) -> NaiveDate {
+    let latest = DateTime::from_timestamp_micros(at.plus_secs(MAX_OFFSET_SECS).0);
+    latest.map(|latest| latest.date_naive()).unwrap_or_default()
+}
+
+/// Whether a sentence continues, as after the first word of `+10 requests` or `MSK restarts`.
+fn continues_sentence(rest: &str) -> bool {
+    rest.strip_prefix(' ').is_some_and(|rest| rest.starts_with(char::is_lowercase))
+}
+
+/// Parses an offset without minutes, such as PostgreSQL's `+03`, into minutes.
+fn parse_hour_offset(text: &str) -> Option<(i32, &str)> {
+    let offset = text.strip_prefix(' ').unwrap_or(text);
+    let (hours, rest) = written::number::<u8>(offset.strip_prefix(['+', '-'])?, 2..=2)?;
+    let is_whole = match rest.as_bytes() {
+        [b':' | b',', next, ..] => !next.is_ascii_digit() || offset.starts_with('+'),
+        [next, ..] => b" \t]\"|".contains(next),
+        [] => true,
+    };
+    let is_count = hours >= 10 && offset.len() < text.len() && continues_sentence(rest);
+    let mins = written::read_offset(offset.get(..3)?)?;
+    (is_whole && !is_count).then_some((mins, rest))
+}
+
+/// The name stays in the remaining text if it may be the first word of the message.
+fn parse_possible_zone(text: &str) -> Option<(&'static str, &str)> {
+    let word = text.trim_start();
+    let (word, rest) =
+        word.split_at_checked(word.bytes().take_while(u8::is_ascii_alphanumeric).count())?;
+    let name = POSSIBLE_ZONES.get(POSSIBLE_ZONES.binary_search(&word).ok()?)?;
+    Some((*name, if continues_sentence(rest) { text } else { rest }))
 }
 
 /// Parses `13.18`, which is a time only after a date.

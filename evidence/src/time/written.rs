@@ -71,9 +71,9 @@ pub(crate) fn slashed(text: &str) -> impl Iterator<Item = (&str, u32, u32)> {
     })
 }
 
-/// Parses a date: `2026-09-10`, `2026/09/10`, `10.09.2026`, `10 Sep 2026`, `Sep 10, 2026`, or
-/// `09/10/2026` if `order` is known. `10 Sep` and `Sep 10` resolve to their last occurrence up to
-/// `latest`.
+/// Parses a date: `2026-09-10`, `2026/09/10`, `10.09.2026`, `10 Sep 2026`, `Sep 10, 2026`,
+/// `2026 Sep 10`, or `09/10/2026` if `order` is known. `10 Sep` and `Sep 10` resolve to their last
+/// occurrence up to `latest`.
 pub(crate) fn day(
     text: &str,
     latest: NaiveDate,
@@ -84,9 +84,17 @@ pub(crate) fn day(
         return resolve_year(month, day, rest, latest);
     }
     if let Some((year, rest)) = number(text, 4..=4) {
-        let sign = if rest.starts_with('/') { '/' } else { '-' };
-        let (month, rest) = number(rest.strip_prefix(sign)?, 1..=2)?;
-        let (day, rest) = number(rest.strip_prefix(sign)?, 1..=2)?;
+        let sign = rest.chars().next().filter(|sign| matches!(sign, '-' | '/' | '.' | ' '))?;
+        let rest = rest.strip_prefix(sign)?;
+        // Other numbers, such as process IDs and versions, also precede a space or a period.
+        let is_year = (1970..2100).contains(&year);
+        let (month, rest) = match (name::<Month>(rest), sign) {
+            (Some((month, rest)), _) if is_year => (month.number_from_month(), rest),
+            (None, '-' | '/') => number(rest, 1..=2)?,
+            (None, '.') if is_year => number(rest, 2..=2)?,
+            _ => return None,
+        };
+        let (day, rest) = number(rest.strip_prefix(sign)?.trim_start_matches(' '), 1..=2)?;
         return Some((NaiveDate::from_ymd_opt(year, month, day)?, rest));
     }
     let (first, rest) = number(text, 1..=2)?;

@@ -2,6 +2,7 @@
 
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
+use analysis::input::gunzip;
 use analysis::{FileKind, Options, analyze};
 use clap::Args;
 use evidence::kind::{Kind, read_any};
@@ -31,7 +32,7 @@ const PARSE_FAILURE_CODES: [&str; 8] = [
 ///
 /// For a response, prints `outcome` (value, zero, no_data or could_not_ask), `proven`, `reason`,
 /// `headline`, `partial`, `truncated`, `warnings` and the data. A zero is never `proven` here,
-/// because that requires a control query.
+/// because that requires a control query. The response may be gzipped.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
@@ -103,7 +104,9 @@ fn print_json(value: &impl Serialize) -> Result<(), CliError> {
 }
 
 fn read_response(arguments: &Arguments, kind: Kind) -> Result<u8, CliError> {
-    let body = read_input(&arguments.file)?;
+    let body = gunzip(read_input(&arguments.file)?).map_err(|error| {
+        CliError::new("could not unpack the gzipped response", &error, "Save the response again.")
+    })?;
     let reading = read_any(kind, arguments.status, arguments.content_type.as_deref(), &body);
     print_json(&reading.to_json())?;
     let parsed =

@@ -1,0 +1,384 @@
+//! Reads the lines of JSON logs, whose libraries differ mainly in the names of their fields.
+
+use super::messages::visit_children;
+use super::timestamp::{Timestamp, TimestampParser};
+use super::{Entry, ORIGINS, shorten};
+use crate::reading::Line;
+use crate::time::Micros;
+use std::borrow::Cow;
+
+const MAX_FIELDS: usize = 50;
+/// Objects below this depth are shown as JSON.
+const MAX_FIELD_DEPTH: usize = 4;
+/// An OTLP resource is repeated in each of its records.
+const MAX_RESOURCE_BYTES: usize = 4_096;
+/// Fields that describe the log format or its shipper, not the event.
+const OMITTED_FIELDS: [&str; 9] =
+    ["@version", "v", "ecs", "ecs.version", "agent", "input", "log.offset", "level_value", "@i"];
+const SERVICES: [&str; 2] = ["service.name", "service"];
+
+/// One event of a JSON log.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct LogRecord<'a> {
+    pub timestamp: Timestamp,
+    /// The level as written, or the name of a numeric level.
+    pub level: Option<Cow<'a, str>>,
+    /// Whether the fields are those of a log, as opposed to a chat message or an alert.
+    pub(super) is_log: bool,
+    /// The pod or container that a collector has put before the line.
+    pub(super) origin: &'a str,
+    members: Members<'a>,
+    object: &'a str,
+    resource: &'a str,
+}
+
+/// Reads a JSON object: one record, or an OTLP batch. `collected` is the time that a collector
+/// added.
+pub(super) fn parse(
+    object: &str,
+    parser: TimestampParser,
+    collected: Option<Timestamp>,
+) -> Vec<LogRecord<'_>> {
+    let Some(members) = Members::scan(object, parser) else { return Vec::new() };
+    let Some(batch) = members.batch else {
+        return LogRecord::new(object, members, collected).into_iter().collect();
+    };
+    let mut records = Vec::new();
+    visit_children(batch, |_, group| {
+        let resource = find_member(group, "resource").filter(|it| it.len() <= MAX_RESOURCE_BYTES);
+        visit_children(find_member(group, "scopeLogs").unwrap_or_default(), |_, scope| {
+            visit_children(find_member(scope, "logRecords").unwrap_or_default(), |_, object| {
+                let record = Members::scan(object, parser)
+                    .and_then(|members| LogRecord::new(object, members, collected));
+                let resource = resource.unwrap_or_default();
+                records.extend(record.map(|it| LogRecord { resource, is_log: true, ..it }));
+            });
+        });
+    });
+    records
+}
+
+impl<'a> LogRecord<'a> {
+    fn new(object: &'a str, members: Members<'a>, collected: Option<Timestamp>) -> Option<Self> {
+        let own = members.timestamp;
+        let timestamp = [own, collected].into_iter().flatten().find(|timestamp| timestamp.zoned);
+        let level = members.name_level();
+        let has_message = members.message.is_some();
+        let is_log = match level {
+            Some(_) => has_message || !members.has_list_text,
+            None if has_message => members.has_log_field && !members.has_author,
+            None => !members.has_list_text,
+        };
+        let timestamp = timestamp.or(own).or(collected)?;
+        Some(Self { timestamp, level, is_log, origin: "", members, object, resource: "" })
+    }
+
+    /// Empty if the record has only fields.
+    pub fn message(&self) -> Cow<'a, str> {
+        self.members.message.map(|message| to_text(message.value)).unwrap_or_default()
+    }
+
+    /// Converts the record to a line whose first field is the level.
+    pub fn to_line(&self, index: u32) -> Line {
+        let level = self.level.as_deref().map(|level| ("level".to_owned(), shorten(level)));
+        Line {
+            index,
+            at: Some(self.timestamp.at),
+            message: shorten(&self.message()),
+            fields: level.into_iter().chain(self.list_fields()).collect(),
+            origin: (String::new(), String::new()),
+        }
+    }
+
+    /// The text is `LEVEL message key=value`, and the author is the pod, host or service.
+    pub(super) fn to_entry(&self, index: u32) -> Entry {
+        let mut fields = self.list_fields();
+        let mut names = ORIGINS.iter().chain(&SERVICES);
+        let position = names.find_map(|known| fields.iter().position(|(name, _)| name == known));
+        let who = match position {
+            Some(position) if self.origin.is_empty() => fields.remove(position).1,
+            _ => shorten(self.origin),
+        };
+        let level = self.level.as_deref().unwrap_or_default().to_uppercase();
+        let mut text = format!("{level} {}", self.message());
+        for (name, value) in &fields {
+            text.extend([" ", name.as_str(), "=", value.as_str()]);
+        }
+        Entry { index, text: shorten(&text), who, ..self.timestamp.to_entry() }
+    }
+
+    /// The fields other than time, level and message, flattened with dots.
+    fn list_fields(&self) -> Vec<(String, String)> {
+        let mut fields = Vec::new();
+        for object in [self.object, self.resource] {
+            visit_children(object, |key, value| self.flatten(key, value, 1, &mut fields));
+        }
+        fields
+    }
+
+    fn flatten(&self, name: &str, value: &str, depth: usize, fields: &mut Vec<(String, String)>) {
+        let Members { time, level, message, .. } = self.members;
+        let is_shown =
+            [time, level, message].iter().flatten().any(|it| std::ptr::eq(it.value, value));
+        if is_shown
+            || fields.len() >= MAX_FIELDS
+            || OMITTED_FIELDS.contains(&name)
+            || matches!(value, "null" | "\"\"")
+        {
+            return;
+        }
+        if name == "attributes" && value.starts_with('[') {
+            // OTLP: `[{"key": "a", "value": {"stringValue": "b"}}]`.
+            visit_children(value, |_, pair| {
+                if let Some((key, value)) = find_member(pair, "key").zip(find_member(pair, "value"))
+                    && fields.len() < MAX_FIELDS
+                {
+                    fields.push((shorten(&to_text(key)), shorten(&to_text(value))));
+                }
+            });
+        } else if value.starts_with('{') && depth < MAX_FIELD_DEPTH {
+            let name = shorten(name);
+            visit_children(value, |key, value| {
+                self.flatten(&format!("{name}.{key}"), value, depth + 1, fields);
+            });
+        } else {
+            fields.push((shorten(name), shorten(&to_text(value))));
+        }
+    }
+}
+
+/// What a field holds. Among fields with the same role, the lowest rank wins.
+#[derive(Clone, Copy)]
+enum Role {
+    Time(u8),
+    Level(u8, Scale),
+    Message(u8),
+    /// An object that may hold the other roles. As a string, `log` is the message.
+    Wrapper,
+    Batch,
+    /// Typical of logs.
+    LogField,
+    /// Typical of chats.
+    Author,
+    /// The text of a chat message, annotation or alert, or a list of them.
+    ListText,
+}
+
+/// The meaning of a numeric level.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Scale {
+    /// 10 to 60 in pino and Bunyan, 100 to 600 in Monolog, and syslog's in GELF.
+    Library,
+    Syslog,
+    OpenTelemetry,
+}
+
+impl Role {
+    /// Ignores case and underscores, so that `severity_text` equals `SeverityText`.
+    fn of(key: &str) -> Option<Self> {
+        let mut buffer = [0_u8; 20];
+        let mut length = 0_usize;
+        for byte in key.bytes().filter(|byte| *byte != b'_') {
+            *buffer.get_mut(length)? = byte.to_ascii_lowercase();
+            length += 1;
+        }
+        Some(match buffer.get(..length)? {
+            b"@timestamp" | b"@t" | b"timeunixnano" | b"realtimetimestamp" => Self::Time(0),
+            b"timestamp" | b"time" | b"ts" | b"instant" | b"timemillis" => Self::Time(1),
+            b"asctime" | b"datetime" | b"eventtime" | b"timeiso8601" | b"t" => Self::Time(2),
+            b"date" | b"timelocal" | b"starttime" | b"created" => Self::Time(3),
+            b"observedtimeunixnano" | b"observedtimestamp" => Self::Time(4),
+            b"level" | b"log.level" | b"@l" | b"@level" | b"levelname" | b"loglevel" | b"lvl"
+            | b"severitytext" => Self::Level(0, Scale::Library),
+            b"severity" | b"errorseverity" => Self::Level(1, Scale::Syslog),
+            b"severitynumber" => Self::Level(1, Scale::OpenTelemetry),
+            _ if key == "PRIORITY" => Self::Level(2, Scale::Syslog),
+            // The development encoder of zap, and MongoDB.
+            _ if key == "L" || key == "s" => Self::Level(2, Scale::Library),
+            b"message" | b"msg" | b"@m" | b"@message" | b"renderedmessage" | b"shortmessage" => {
+                Self::Message(0)
+            }
+            b"@mt" | b"messagetemplate" | b"textpayload" | b"m" => Self::Message(1),
+            b"body" | b"event" => Self::Message(2),
+            b"log" | b"fields" | b"record" | b"jsonpayload" => Self::Wrapper,
+            b"resourcelogs" => Self::Batch,
+            b"logger" | b"loggername" | b"caller" | b"stream" | b"host" | b"hostname" | b"pid"
+            | b"service" | b"thread" | b"traceid" | b"requestid" | b"@version" | b"ecs"
+            | b"ecs.version" | b"kubernetes" => Self::LogField,
+            b"user" | b"u" | b"username" | b"author" | b"from" | b"sender" => Self::Author,
+            b"text" | b"content" | b"summary" | b"title" | b"description" | b"annotations"
+            | b"attachments" | b"blocks" | b"messages" | b"posts" | b"events" | b"items"
+            | b"alerts" | b"incidents" | b"value" | b"data" => Self::ListText,
+            _ => return None,
+        })
+    }
+}
+
+/// The JSON text of a field.
+#[derive(Clone, Copy, Debug)]
+struct Member<'a> {
+    rank: u8,
+    value: &'a str,
+}
+
+impl Member<'_> {
+    fn beats(self, other: Option<Self>) -> bool {
+        other.is_none_or(|other| self.rank < other.rank)
+    }
+}
+
+/// The best field for each role.
+#[derive(Clone, Copy, Debug, Default)]
+struct Members<'a> {
+    time: Option<Member<'a>>,
+    timestamp: Option<Timestamp>,
+    level: Option<Member<'a>>,
+    scale: Option<Scale>,
+    message: Option<Member<'a>>,
+    batch: Option<&'a str>,
+    is_serilog: bool,
+    is_gelf: bool,
+    has_log_field: bool,
+    has_author: bool,
+    has_list_text: bool,
+}
+
+impl<'a> Members<'a> {
+    /// Added to the rank of a numeric level, since a name needs no scale.
+    const NUMERIC: u8 = 5;
+    /// Added to the rank of a field inside a wrapper.
+    const NESTED: u8 = 10;
+
+    /// Returns `None` for invalid JSON.
+    fn scan(object: &'a str, parser: TimestampParser) -> Option<Self> {
+        let mut members = Self::default();
+        visit_children(object, |key, value| members.add(key, value, 0, parser)).then_some(members)
+    }
+
+    fn add(&mut self, key: &str, value: &'a str, penalty: u8, parser: TimestampParser) {
+        let Some(role) = Role::of(key).filter(|_| !matches!(value, "null" | "\"\"")) else {
+            return;
+        };
+        let member = |rank: u8| Member { rank: rank + penalty, value };
+        self.is_serilog |= key == "@t";
+        self.is_gelf |= key == "short_message";
+        match role {
+            Role::Time(rank) if member(rank).beats(self.time) => {
+                if let Some(timestamp) = parse_time(value, parser) {
+                    (self.time, self.timestamp) = (Some(member(rank)), Some(timestamp));
+                }
+            }
+            Role::Level(rank, scale) => {
+                let is_number = value.trim_matches('"').parse::<u32>().is_ok();
+                let level = member(if is_number { rank + Self::NUMERIC } else { rank });
+                if level.beats(self.level) {
+                    (self.level, self.scale) = (Some(level), Some(scale));
+                }
+            }
+            // In ECS, `event` is an object with other fields.
+            Role::Message(_) if key == "event" && value.starts_with('{') => {}
+            Role::Message(rank) if member(rank).beats(self.message) => {
+                self.message = Some(member(rank));
+            }
+            Role::Wrapper if value.starts_with('{') && penalty == 0 => {
+                visit_children(value, |key, value| self.add(key, value, Self::NESTED, parser));
+            }
+            Role::Wrapper if key == "log" && value.starts_with('"') => {
+                self.message = self.message.or(Some(member(3)));
+                self.has_log_field = true;
+            }
+            Role::Batch => self.batch = Some(value),
+            Role::LogField => self.has_log_field = true,
+            Role::Author => self.has_author = true,
+            Role::ListText => self.has_list_text = true,
+            Role::Time(_) | Role::Message(_) | Role::Wrapper => {}
+        }
+    }
+
+    fn name_level(&self) -> Option<Cow<'a, str>> {
+        let Some((level, scale)) = self.level.zip(self.scale) else {
+            // Serilog's compact format omits its default level.
+            return self.is_serilog.then_some(Cow::Borrowed("Information"));
+        };
+        let text = to_text(level.value);
+        let scale = if self.is_gelf { Scale::Syslog } else { scale };
+        let name = match (scale, text.parse::<u32>()) {
+            (Scale::Library, Ok(10..=19)) | (Scale::OpenTelemetry, Ok(1..=4)) => "TRACE",
+            (Scale::Library, Ok(20..=29 | 100))
+            | (Scale::OpenTelemetry, Ok(5..=8))
+            | (Scale::Syslog, Ok(7)) => "DEBUG",
+            (Scale::Library, Ok(30..=39 | 200 | 250))
+            | (Scale::OpenTelemetry, Ok(9..=12))
+            | (Scale::Syslog, Ok(5 | 6)) => "INFO",
+            (Scale::Library, Ok(40..=49 | 300))
+            | (Scale::OpenTelemetry, Ok(13..=16))
+            | (Scale::Syslog, Ok(4)) => "WARN",
+            (Scale::Library, Ok(50..=59 | 400))
+            | (Scale::OpenTelemetry, Ok(17..=20))
+            | (Scale::Syslog, Ok(3)) => "ERROR",
+            (Scale::Library, Ok(60 | 500 | 550 | 600))
+            | (Scale::OpenTelemetry, Ok(21..=24))
+            | (Scale::Syslog, Ok(0..=2)) => "FATAL",
+            _ => return Some(text),
+        };
+        Some(Cow::Borrowed(name))
+    }
+}
+
+fn parse_time(value: &str, parser: TimestampParser) -> Option<Timestamp> {
+    if !value.starts_with('{') {
+        return parse_scalar_time(value, parser);
+    }
+    // Log4j, Protobuf, MongoDB and Loguru write an object.
+    let (mut timestamp, mut nanos) = (None, 0);
+    visit_children(value, |key, value| match key {
+        "epochSecond" | "seconds" | "$date" | "timestamp" => {
+            timestamp = parse_scalar_time(value, parser);
+        }
+        "nanoOfSecond" | "nanos" => nanos = value.parse::<u32>().unwrap_or(0),
+        _ => {}
+    });
+    let micros = i64::from(nanos / 1_000);
+    timestamp.map(|it| Timestamp { at: Micros(it.at.0.saturating_add(micros)), ..it })
+}
+
+fn parse_scalar_time(value: &str, parser: TimestampParser) -> Option<Timestamp> {
+    let text = to_text(value);
+    let parse_float = || {
+        let number = text.parse::<f64>().ok().filter(|number| (1e9..1e13).contains(number))?;
+        let secs = if number < 1e11 { number } else { number / 1e3 };
+        Micros::from_secs_f64(secs).map(Timestamp::from_unix)
+    };
+    let written = parser.parse_prefix(&text).map(|(timestamp, _)| timestamp);
+    // A date alone is not the time of an event.
+    written.or_else(|| parser.parse(&text).filter(|it| it.within_secs == 1)).or_else(parse_float)
+}
+
+/// Unquotes a string, also inside an OTLP value or a named level. Other values stay JSON.
+fn to_text(value: &str) -> Cow<'_, str> {
+    const WRAPPERS: [&str; 5] = ["stringValue", "intValue", "doubleValue", "boolValue", "name"];
+    let mut scalar = value;
+    if value.starts_with('{') {
+        visit_children(value, |key, inner| {
+            if WRAPPERS.contains(&key) {
+                scalar = inner;
+            }
+        });
+    }
+    match scalar.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
+        Some(text) if !text.contains('\\') => Cow::Borrowed(text),
+        Some(text) => serde_json::from_str::<String>(scalar).map_or(text.into(), Cow::Owned),
+        None => Cow::Borrowed(scalar),
+    }
+}
+
+fn find_member<'a>(object: &'a str, name: &str) -> Option<&'a str> {
+    let mut found = None;
+    visit_children(object, |key, value| {
+        if key == name {
+            found = Some(value);
+        }
+    });
+    found
+}
