@@ -6,6 +6,8 @@ mod decoding;
 mod fuzz;
 mod groups;
 mod inputs;
+mod json_logs;
+mod log_formats;
 mod logs;
 mod thread_dumps;
 
