@@ -9,6 +9,7 @@ mod details;
 pub mod diagnosis;
 pub mod election;
 pub mod entries;
+mod failure;
 pub mod gc_log;
 pub mod groups;
 mod histogram;

@@ -7,6 +7,8 @@ mod fuzz;
 mod groups;
 mod inputs;
 mod jvm;
+mod json_logs;
+mod log_formats;
 mod logs;
 mod playbooks;
 mod thread_dumps;
