@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 
 /// Even with markup, this is more text than an entry keeps.
 const MAX_INPUT_CHARS: usize = 8_000;
+/// A name is repeated in every message and mention of its user.
+const MAX_NAME_CHARS: usize = 100;
 const TIMES: &[&str] = &[
     "ts",
     "createdDateTime",
@@ -397,7 +399,7 @@ fn collect_names(messages: &Messages<'_>) -> BTreeMap<String, String> {
             find_first(object, &["user_profile.real_name", "user_profile.display_name"], |json| {
                 json.text().filter(|name| !name.is_empty()).map(str::to_owned)
             })?;
-        Some((id.to_owned(), name))
+        Some((id.to_owned(), name.chars().take(MAX_NAME_CHARS).collect::<String>()))
     };
     let mut names = BTreeMap::new();
     messages.for_each(|text| {

@@ -6,8 +6,9 @@ use crate::json::Json;
 /// The channel URL of a Discord export. For direct messages, the server is 0 in exports and `@me`
 /// in URLs.
 pub(super) fn build_discord_url(export: &Json) -> Option<String> {
-    let server = export.at(&["guild", "id"])?.text()?;
-    let channel = export.at(&["channel", "id"])?.text()?;
+    // An ID is a 64-bit number, and every message's link repeats both.
+    let find_id = |key| export.at(&[key, "id"])?.text().filter(|id| id.len() <= 20);
+    let (server, channel) = (find_id("guild")?, find_id("channel")?);
     Some(format!(
         "https://discord.com/channels/{}/{channel}",
         if server == "0" { "@me" } else { server }
