@@ -177,6 +177,9 @@ impl Engine {
             }
             EvidenceKind::Material { .. } => None,
         };
+        let is_allowed = |correction: &MomentCommand| {
+            may(&state, actor, Act::Write(&Command::Moment(correction.clone()))).is_ok()
+        };
         let (mut moments, mut ended, mut edited, mut known) =
             (Vec::new(), Vec::new(), Vec::new(), 0);
         for entry in found.entries.iter().filter(is_wanted) {
@@ -194,11 +197,9 @@ impl Engine {
                             text,
                             ..with_line(&state, moment, (form.evidence, entry.index))
                         };
-                        let edit = Command::Moment(MomentCommand::Correct {
-                            moment: moment.id,
-                            anew: Box::new(revised),
-                        });
-                        if may(&state, actor, Act::Write(&edit)).is_ok() {
+                        let edit =
+                            MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) };
+                        if is_allowed(&edit) {
                             edited.push((moment.id, edit));
                         }
                     }
@@ -235,12 +236,9 @@ impl Engine {
                     occurred,
                     ..with_line(&state, moment, (form.evidence, entry.index))
                 };
-                let end = Command::Moment(MomentCommand::Correct {
-                    moment: moment.id,
-                    anew: Box::new(revised),
-                });
+                let end = MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) };
                 // An upload token may update only the entries of its own stream.
-                if may(&state, actor, Act::Write(&end)).is_ok() {
+                if is_allowed(&end) {
                     ended.push((moment.id, end));
                 }
             }
@@ -274,14 +272,15 @@ impl Engine {
         if form.all {
             summary = [vec![summary], overview.describe_omissions()].concat().join(" ");
         }
-        for (moment, revised) in ended.into_iter().chain(edited) {
-            self.execute(
-                actor,
-                ledger,
-                &ids::derive_command(command_id, &moment.to_string()),
-                &revised,
-            )
-            .await?;
+        let mut corrections: Vec<_> = ended.into_iter().chain(edited).collect();
+        corrections.sort_by_key(|(moment, _)| *moment);
+        corrections.dedup_by_key(|(moment, _)| *moment);
+        let mut corrections = corrections.into_iter().peekable();
+        while let Some((first, _)) = corrections.peek() {
+            let batch_id = ids::derive_command(command_id, &first.to_string());
+            let batch =
+                corrections.by_ref().take(MAX_MOMENTS).map(|(_, command)| command).collect();
+            self.correct_moments(actor, ledger, &batch_id, batch).await?;
         }
         if moments.is_empty() {
             return Ok(CommandResult {

@@ -1,5 +1,7 @@
 //! The write path that all commands share.
 
+mod batch;
+
 use super::incident_cache::{CachedIncident, FoldedState};
 use super::refusal::refuse;
 use super::{Engine, failed};
