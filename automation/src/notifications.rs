@@ -7,15 +7,18 @@ use ledger::text::one_line;
 use ledger::view::chip::chip;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::redirect::Policy;
-use reqwest::{Client, Response, StatusCode};
+use reqwest::{Client, Proxy, StatusCode};
 use serde_json::json;
 use sources::config::Secret;
+use std::error::Error;
 use std::time::Duration;
 use tokio::sync::watch;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const TIMEOUT: Duration = Duration::from_secs(10);
 const RETRY_DELAYS_SECS: [u64; 3] = [1, 5, 30];
+/// The limit on `Retry-After`, because later messages wait too.
+const MAX_RETRY_DELAY_SECS: u64 = 600;
 /// Outlasts a database failover, but not a damaged incident.
 const STORE_ATTEMPTS: u32 = 300;
 const MAX_REASON_CHARS: usize = 500;
@@ -31,7 +34,19 @@ pub struct Notifier {
 impl Notifier {
     /// Of several servers, one posts at a time.
     pub async fn new(engine: Engine, url: Secret) -> Result<Self, ApiError> {
-        let client = Client::builder().no_proxy().redirect(Policy::none()).timeout(TIMEOUT);
+        Self::with_proxy(engine, url, None).await
+    }
+
+    /// Like [`new`](Self::new), but posts through `proxy` if there is one.
+    pub async fn with_proxy(
+        engine: Engine,
+        url: Secret,
+        proxy: Option<Proxy>,
+    ) -> Result<Self, ApiError> {
+        let mut client = Client::builder().no_proxy().redirect(Policy::none()).timeout(TIMEOUT);
+        if let Some(proxy) = proxy {
+            client = client.proxy(proxy);
+        }
         let client = client.build().map_err(engine::failed)?;
         Ok(Self { feed: engine.follow_changes().await?, engine, client, url })
     }
@@ -52,8 +67,8 @@ impl Notifier {
 
     /// A crash between the two steps makes another server post the change again.
     async fn deliver(&self, change: &Change) {
-        if let Err(error) = self.post(change).await {
-            tracing::warn!(error = %error.without_url(), "could not post to the webhook");
+        if let Err(failure) = self.post(change).await {
+            tracing::warn!(error = %failure.cause, "could not post to the webhook");
         }
         wait_for_store(|| self.feed.acknowledge(change)).await;
     }
@@ -79,21 +94,51 @@ impl Notifier {
     }
 
     /// Formats the message for each attempt, because text can be redacted between them.
-    async fn post(&self, change: &Change) -> reqwest::Result<()> {
+    async fn post(&self, change: &Change) -> Result<(), Failure> {
         let mut delays = RETRY_DELAYS_SECS.into_iter();
         loop {
             let Some(text) = self.format_message(change).await else { return Ok(()) };
-            let request =
-                self.client.post(self.url.reveal()).header(CONTENT_TYPE, "application/json");
-            let result = request.body(json!({ "text": text }).to_string()).send().await;
-            match (result.and_then(Response::error_for_status), delays.next()) {
-                (Err(error), Some(secs)) if is_transient(&error) => {
-                    tokio::time::sleep(Duration::from_secs(secs)).await
+            match (self.send(&text).await, delays.next()) {
+                (Err(Failure { retry_after_secs: Some(requested), .. }), Some(secs)) => {
+                    let secs = secs.max(requested).min(MAX_RETRY_DELAY_SECS);
+                    tokio::time::sleep(Duration::from_secs(secs)).await;
                 }
-                (result, _) => return result.map(drop),
+                (result, _) => return result,
             }
         }
     }
+
+    async fn send(&self, text: &str) -> Result<(), Failure> {
+        let request = self.client.post(self.url.reveal()).header(CONTENT_TYPE, "application/json");
+        let response = request.body(json!({ "text": text }).to_string()).send().await;
+        let response = response.map_err(|error| Failure {
+            cause: describe_error(&error.without_url()),
+            retry_after_secs: Some(0),
+        })?;
+        let status = response.status();
+        if status.is_success() {
+            return Ok(());
+        }
+        // Slack redirects an unknown webhook URL.
+        let advice = if status.is_redirection() { "; check the webhook's URL" } else { "" };
+        let is_transient = status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS;
+        let requested = sources::parse_retry_after(response.headers()).map_or(0, u64::from);
+        Err(Failure {
+            cause: format!("the receiver answered {status}{advice}"),
+            retry_after_secs: is_transient.then_some(requested),
+        })
+    }
+}
+
+struct Failure {
+    cause: String,
+    /// The shortest wait before a retry, or `None` if a retry would fail too.
+    retry_after_secs: Option<u64>,
+}
+
+fn describe_error(error: &(dyn Error + 'static)) -> String {
+    let causes = std::iter::successors(Some(error), |&error| error.source());
+    causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }
 
 async fn wait_for_store<T, F>(attempt: impl Fn() -> F) -> Option<T>
@@ -131,13 +176,20 @@ fn describe(event: &Event) -> Option<(String, &str)> {
     })
 }
 
-fn is_transient(error: &reqwest::Error) -> bool {
-    error
-        .status()
-        .is_none_or(|status| status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS)
-}
-
-/// Keeps user text from becoming a link or a mention such as `<!channel>`.
+/// Keeps user text from becoming a link or a mention: `<!channel>` in Slack, or `@channel` in
+/// Mattermost, which a zero-width space breaks. Email addresses stay intact.
 fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    let mut escaped = String::new();
+    for letter in text.chars() {
+        match letter {
+            '&' => escaped.push_str("&amp;"),
+            '<' => escaped.push_str("&lt;"),
+            '>' => escaped.push_str("&gt;"),
+            '@' if !escaped.ends_with(|last: char| last.is_ascii_alphanumeric()) => {
+                escaped.push_str("@\u{200b}");
+            }
+            _ => escaped.push(letter),
+        }
+    }
+    escaped
 }

@@ -11,6 +11,8 @@ mod msearch;
 mod prepare;
 mod verifier;
 
+pub use annotations::parse_retry_after;
+
 use crate::clock::Clock;
 use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Live, SourceConfig};

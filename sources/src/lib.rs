@@ -29,6 +29,7 @@ mod time_field;
 pub use admission::Admission;
 pub use completion::{CompletionItem, CompletionRequest};
 pub use execute::{Answer, QueryOutcome, QueryRequest};
+pub use fetch::parse_retry_after;
 pub use health::{Health, HealthState};
 pub use lookup::LookupScope;
 pub use policy::{Offer, QueryRejection};

@@ -1,5 +1,6 @@
 //! The `[api]` and `[webhook]` tables.
 
+use super::options::ProxyConfig;
 use super::{ConfigError, Secret, read_environment};
 use serde::Deserialize;
 use std::num::NonZeroU32;
@@ -15,6 +16,7 @@ pub struct AutomationConfig {
     pub requests_per_minute: NonZeroU32,
     /// Where to post notifications. Chat services put the credential in this URL.
     pub webhook_url: Option<Secret>,
+    webhook_proxy: Option<ProxyConfig>,
 }
 
 #[derive(Deserialize)]
@@ -31,15 +33,34 @@ struct ApiTable {
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum WebhookTable {
-    Url(String),
-    UrlEnv(String),
+#[serde(deny_unknown_fields)]
+struct WebhookTable {
+    url: Option<String>,
+    url_env: Option<String>,
+    proxy: Option<ProxyTable>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ProxyTable {
+    url: String,
+    basic: Option<LoginTable>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct LoginTable {
+    user: String,
+    password_env: String,
 }
 
 impl Default for AutomationConfig {
     fn default() -> Self {
-        Self { requests_per_minute: DEFAULT_REQUESTS_PER_MINUTE, webhook_url: None }
+        Self {
+            requests_per_minute: DEFAULT_REQUESTS_PER_MINUTE,
+            webhook_url: None,
+            webhook_proxy: None,
+        }
     }
 }
 
@@ -55,22 +76,48 @@ impl AutomationConfig {
             .map_err(|message| ConfigError::Syntax { file: path.display().to_string(), message })
     }
 
+    /// Returns the proxy that notifications go through, if one is set.
+    ///
+    /// # Errors
+    /// If the HTTP client cannot use the proxy's URL.
+    pub fn build_webhook_proxy(&self) -> reqwest::Result<Option<reqwest::Proxy>> {
+        self.webhook_proxy.as_ref().map(ProxyConfig::build).transpose()
+    }
+
     fn parse(text: &str) -> Result<Self, String> {
         let FileTable { api, webhook } = toml::from_str(text).map_err(|error| error.to_string())?;
         Ok(Self {
             requests_per_minute: api.requests_per_minute.unwrap_or(DEFAULT_REQUESTS_PER_MINUTE),
-            webhook_url: webhook.map(read_webhook_url).transpose()?,
+            webhook_url: webhook.as_ref().map(read_webhook_url).transpose()?,
+            webhook_proxy: webhook.and_then(|table| table.proxy).map(read_proxy).transpose()?,
         })
     }
 }
 
-fn read_webhook_url(table: WebhookTable) -> Result<Secret, String> {
-    let url = match table {
-        WebhookTable::Url(url) => Secret::new("url", url),
-        WebhookTable::UrlEnv(variable) => match read_environment(&variable) {
-            Some(url) => Secret::new(variable, url),
-            None => return Err(format!("[webhook] url_env names ${variable}, which is not set")),
-        },
+fn read_proxy(table: ProxyTable) -> Result<ProxyConfig, String> {
+    if table.url.contains('@') {
+        return Err("[webhook] proxy.url must not contain credentials; use proxy.basic".to_owned());
+    }
+    let url = Url::parse(&table.url).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+    let read_login = |login: LoginTable| {
+        read_variable("proxy.basic", &login.password_env).map(|password| (login.user, password))
+    };
+    Ok(ProxyConfig {
+        url: url.ok_or("[webhook] proxy.url is not an http or https URL")?,
+        login: table.basic.map(read_login).transpose()?,
+    })
+}
+
+fn read_variable(key: &str, variable: &str) -> Result<Secret, String> {
+    let secret = read_environment(variable).map(|value| Secret::new(variable, value));
+    secret.ok_or_else(|| format!("[webhook] {key} names ${variable}, which is not set"))
+}
+
+fn read_webhook_url(table: &WebhookTable) -> Result<Secret, String> {
+    let url = match (&table.url, &table.url_env) {
+        (Some(url), None) => Secret::new("url", url.clone()),
+        (None, Some(variable)) => read_variable("url_env", variable)?,
+        _ => return Err("[webhook] needs exactly one of url and url_env".to_owned()),
     };
     match Url::parse(url.reveal()) {
         Ok(parsed) if matches!(parsed.scheme(), "http" | "https") => Ok(url),
@@ -87,7 +134,9 @@ mod tests {
         for (text, cause) in [
             ("[webhook]\nurl = 'chat'", "url is not an http or https URL"),
             ("[webhook]\nurl_env = 'INQUEST_UNSET'", "$INQUEST_UNSET, which is not set"),
-            ("[webhook]\naddress = ''", "expected `url` or `url_env`"),
+            ("[webhook]\naddress = ''", "unknown field `address`"),
+            ("[webhook]\nurl = 'http://a'\nurl_env = 'B'", "exactly one of url and url_env"),
+            ("[webhook]\nurl = 'http://a'\nproxy.url = 'http://u:p@b'", "use proxy.basic"),
             ("[api]\nrequests_per_minute = 0", "nonzero"),
         ] {
             let error = AutomationConfig::parse(text).unwrap_err();

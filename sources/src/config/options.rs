@@ -65,6 +65,16 @@ pub(crate) struct ProxyConfig {
     pub login: Option<(String, Secret)>,
 }
 
+impl ProxyConfig {
+    pub fn build(&self) -> reqwest::Result<reqwest::Proxy> {
+        let proxy = reqwest::Proxy::all(self.url.clone())?;
+        Ok(match &self.login {
+            Some((user, password)) => proxy.basic_auth(user, password.reveal()),
+            None => proxy,
+        })
+    }
+}
+
 /// A PEM certificate chain and its private key.
 #[derive(Clone)]
 pub(crate) struct ClientIdentity {

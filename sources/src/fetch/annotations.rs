@@ -4,7 +4,7 @@ use super::credentials::SentSecrets;
 use super::header_text;
 use evidence::reading::{Reading, Remark};
 use evidence::time::duration_text;
-use reqwest::header::{HeaderMap, RETRY_AFTER, WARNING};
+use reqwest::header::{DATE, HeaderMap, RETRY_AFTER, WARNING};
 use std::time::SystemTime;
 
 const DEFAULT_LIMIT_WARNING: &str = "No limit defined, adding default limit of [";
@@ -54,6 +54,12 @@ impl Annotations {
             (None, _) => reading.missing.extend(self.missing.clone()),
         }
     }
+}
+
+/// Returns the delay in seconds that a response's `Retry-After` header asks for.
+pub fn parse_retry_after(headers: &HeaderMap) -> Option<u32> {
+    let date = httpdate::parse_http_date(&header_text(headers, DATE.as_str())).ok();
+    parse_delay(&header_text(headers, RETRY_AFTER.as_str()), date)
 }
 
 /// `Retry-After` is a number of seconds or a date.

@@ -2,9 +2,9 @@
 
 use super::CONNECT_TIMEOUT;
 use super::verifier::CaFileVerifier;
-use crate::config::options::{ClientIdentity, ProxyConfig, SourceOptions};
+use crate::config::options::{ClientIdentity, SourceOptions};
 use crate::config::{ConfigError, Live};
-use reqwest::{Client, Proxy, redirect};
+use reqwest::{Client, redirect};
 use rustls::ClientConfig;
 use rustls::client::danger::ServerCertVerifier;
 use rustls::pki_types::pem::PemObject;
@@ -24,7 +24,7 @@ pub(super) fn build(
         .redirect(redirect::Policy::none())
         .connect_timeout(CONNECT_TIMEOUT);
     if let Some(proxy) = &options.proxy {
-        builder = builder.proxy(build_proxy(proxy).map_err(client_error)?);
+        builder = builder.proxy(proxy.build().map_err(client_error)?);
     }
     let mut urls = options.proxy.iter().map(|proxy| &proxy.url).chain([&live.url]);
     builder = if urls.any(|url| url.scheme() == "https") {
@@ -37,14 +37,6 @@ pub(super) fn build(
         builder.tls_certs_only([])
     };
     builder.build().map_err(client_error)
-}
-
-fn build_proxy(config: &ProxyConfig) -> reqwest::Result<Proxy> {
-    let proxy = Proxy::all(config.url.clone())?;
-    Ok(match &config.login {
-        Some((user, password)) => proxy.basic_auth(user, password.reveal()),
-        None => proxy,
-    })
 }
 
 fn configure_tls(
