@@ -60,7 +60,9 @@ async fn start_notifier(
     stopped: watch::Receiver<bool>,
 ) -> Result<Option<JoinHandle<()>>, ServeError> {
     let Some(url) = config.webhook_url.clone() else { return Ok(None) };
-    let notifier = Notifier::new(engine.clone(), url).await;
+    let proxy = config.build_webhook_proxy();
+    let proxy = proxy.map_err(|error| ServeError::Ended(io::Error::other(error)))?;
+    let notifier = Notifier::with_proxy(engine.clone(), url, proxy).await;
     let notifier = notifier.map_err(|error| ServeError::Ended(io::Error::other(error)))?;
     Ok(Some(tokio::spawn(notifier.run(stopped))))
 }
