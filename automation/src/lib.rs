@@ -6,6 +6,7 @@
 
 mod auth;
 mod context;
+mod json_text;
 mod mcp;
 mod notifications;
 mod operation;

@@ -1,60 +1,40 @@
 //! Keeps one incident for each episode of an Alertmanager alert group.
 
-use super::extract::JsonBody;
-use super::idempotency::digest;
+mod group;
+
+use super::extract::Query;
 use super::incidents::{DEFAULT_SEVERITY, plan_streams};
 use crate::auth::Client;
 use crate::operation::Access;
-use crate::problem::Problem;
-use crate::schema::decode;
+use crate::problem::{Problem, ProblemCode};
 use api::backend::Backend;
-use api::records::ParsedPaste;
+use axum::body::Bytes;
+use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
 use engine::{Caller, NewUpload, UploadReceipt};
-use evidence::time::{Micros, parse_timestamp};
+use evidence::time::Micros;
 use futures::{StreamExt, stream};
+use group::{AlertGroup, clip_label};
 use ledger::command::{Command, NewIncident, NewStream};
 use ledger::event::{IncidentState, MomentKind};
-use ledger::id::{Slug, StreamKey, slug_of};
-use ledger::text::printable;
+use ledger::id::{AnyId, EvidenceId, Slug, StreamKey, slug_of};
+use ledger::state::{LifecycleChange, State};
+use ledger::text::one_line;
 use ledger::view::row::IncidentRow;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
-/// The incident label that holds a digest of the group key.
+/// The incident label that holds a digest of the group key and the sender.
 const GROUP_LABEL: &str = "alertmanager_group";
+const SENDER_LABEL: &str = "alertmanager_sender";
 const STREAM_NAME: &str = "Alertmanager alerts";
-// An oversized alert must still open an incident. The complete payload is kept as evidence.
-const MAX_LABELS: usize = 32;
-const MAX_TITLE_CHARS: usize = 200;
-const MAX_DESCRIPTION_CHARS: usize = 2_000;
+const MAX_LOGGED_CHARS: usize = 300;
 
-/// Alertmanager's webhook payload, version 4.
-#[derive(Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct AlertGroup {
-    group_key: String,
-    #[schema(min_items = 1)]
-    alerts: Vec<Alert>,
-    common_annotations: Option<BTreeMap<String, String>>,
-}
-
-#[derive(Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-struct Alert {
-    status: AlertStatus,
-    labels: BTreeMap<String, String>,
-    #[schema(format = DateTime)]
-    starts_at: String,
-}
-
-#[derive(PartialEq, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-enum AlertStatus {
-    Firing,
-    Resolved,
+#[derive(Deserialize)]
+pub(super) struct Parameters {
+    #[serde(default)]
+    sender: String,
 }
 
 #[derive(Default, Serialize, ToSchema)]
@@ -73,75 +53,76 @@ pub(super) struct AlertReceipt {
     post,
     path = "/api/v1/webhooks/alertmanager",
     tag = "Webhooks",
+    params((
+        "sender" = Option<String>,
+        Query,
+        description = "Names the Alertmanager cluster. Different senders get separate incidents.",
+    )),
     request_body = AlertGroup,
     responses((status = 200, description = "Processed", body = AlertReceipt))
 )]
 pub(super) async fn receive_alerts(
     Extension(client): Extension<Client>,
-    JsonBody(body): JsonBody,
+    Query(Parameters { sender }): Query<Parameters>,
+    body: Result<Bytes, BytesRejection>,
 ) -> Result<Json<AlertReceipt>, Problem> {
+    // Alertmanager does not retry a 4xx, so a refusal may be a lost alert.
+    process_notification(&client, &sender, body).await.map(Json).inspect_err(|problem| {
+        let (sender, cause) = (clip_label(&sender), one_line(&problem.detail, MAX_LOGGED_CHARS));
+        tracing::warn!(?sender, ?cause, "refused an Alertmanager notification");
+    })
+}
+
+async fn process_notification(
+    client: &Client,
+    sender: &str,
+    body: Result<Bytes, BytesRejection>,
+) -> Result<AlertReceipt, Problem> {
     Access::PeopleOnly.check(client.agent_role())?;
     let caller = &client.caller;
-    let group: AlertGroup = decode(body.clone())?;
-    if group.alerts.is_empty() {
-        return Err(Problem::invalid("`alerts` is empty"));
-    }
-    let payload = Value::Object(body).to_string();
+    let body = body.map_err(refuse_body)?;
+    let parsing = tokio::task::spawn_blocking(move || AlertGroup::parse(&body));
+    let (group, payload) = parsing.await.map_err(Problem::internal)??;
+    let id = group.id(sender);
     // The members of an Alertmanager cluster may send the same notification at once.
-    let lock_name = format!("alerts/{}", group.id());
+    let lock_name = format!("alerts/{id}");
     let _lock = caller.engine.coordination().lock(&lock_name).await.map_err(engine::failed)?;
-    let latest = find_latest_incident(caller, &group.id()).await?;
-    let opened = group.needs_new_incident(latest.as_ref());
-    let slug = match latest {
-        _ if opened => open_incident(caller, &group, &payload).await?,
-        Some((row, _)) if row.closed.is_none() => row.slug,
-        _ => return Ok(Json(AlertReceipt::default())),
+    let latest = find_latest_incident(caller, &id).await?;
+    // Alertmanager repeats notifications, so only an alert that began after the end of the latest
+    // incident starts another.
+    let opened = match &latest {
+        None => group.is_firing(),
+        Some(episode) => episode.ended.is_some_and(|ended| group.has_alert_since(ended)),
     };
-    let timeline = record_alerts(caller, &slug, payload).await?.import_summary;
-    Ok(Json(AlertReceipt { incident: Some(slug.0), opened, timeline }))
-}
-
-/// An incident, and when it was resolved or closed.
-type Episode = (IncidentRow, Option<Micros>);
-
-impl AlertGroup {
-    fn id(&self) -> String {
-        digest(&[self.group_key.as_bytes()])
-    }
-
-    fn firing(&self) -> impl Iterator<Item = &Alert> {
-        self.alerts.iter().filter(|alert| alert.status == AlertStatus::Firing)
-    }
-
-    /// Alertmanager repeats notifications, so only an alert that began after the end of the latest
-    /// incident starts another.
-    fn needs_new_incident(&self, latest: Option<&Episode>) -> bool {
-        self.firing().any(|alert| match latest {
-            None => true,
-            Some((_, None)) => false,
-            Some((_, Some(ended))) => {
-                parse_timestamp(&alert.starts_at, *ended).is_ok_and(|start| start > *ended)
-            }
-        })
-    }
-
-    fn severity(&self) -> u8 {
-        let labels = self.firing().filter_map(|alert| alert.labels.get("severity"));
-        labels.filter_map(|label| parse_severity(label)).min().unwrap_or(DEFAULT_SEVERITY)
-    }
-}
-
-fn parse_severity(label: &str) -> Option<u8> {
-    match label.to_lowercase().as_str() {
-        "critical" | "page" => Some(1),
-        "error" | "high" | "major" => Some(2),
-        "warning" => Some(3),
-        "info" | "low" | "minor" => Some(4),
-        numbered => {
-            let digits = numbered.trim_start_matches(|letter: char| !letter.is_ascii_digit());
-            digits.parse::<u8>().ok().map(|number| number.clamp(1, 5))
+    let (slug, ongoing_at_seq) = match latest {
+        _ if opened => (open_incident(caller, &group, sender).await?, None),
+        Some(Episode { row, ended, seq }) if row.closed.is_none() => {
+            (row.slug, ended.is_none().then_some(seq))
         }
+        _ => return Ok(AlertReceipt::default()),
+    };
+    let receipt = record_alerts(caller, &slug, payload).await?;
+    if let Some(seq) = ongoing_at_seq {
+        raise_severity(caller, &slug, &group, receipt.evidence, seq).await?;
     }
+    Ok(AlertReceipt { incident: Some(slug.0), opened, timeline: receipt.import_summary })
+}
+
+fn refuse_body(rejection: BytesRejection) -> Problem {
+    match Problem::from(rejection) {
+        Problem { code: code @ ProblemCode::TooLarge, detail, .. } => {
+            Problem::new(code, detail, "Set `max_alerts` in Alertmanager's receiver.")
+        }
+        other => other,
+    }
+}
+
+/// An incident as it was before the current notification.
+struct Episode {
+    row: IncidentRow,
+    /// When it was resolved or closed.
+    ended: Option<Micros>,
+    seq: u64,
 }
 
 async fn find_latest_incident(caller: &Caller, group: &str) -> Result<Option<Episode>, Problem> {
@@ -153,37 +134,68 @@ async fn find_latest_incident(caller: &Caller, group: &str) -> Result<Option<Epi
     let resolved =
         state.incident.as_ref().filter(|incident| incident.state == IncidentState::Resolved);
     let ended = resolved.map(|incident| incident.state_since).or(row.closed);
-    Ok(Some((row, ended)))
+    Ok(Some(Episode { row, ended, seq: state.seq }))
 }
 
-async fn open_incident(
-    caller: &Caller,
-    group: &AlertGroup,
-    payload: &str,
-) -> Result<Slug, Problem> {
+async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Result<Slug, Problem> {
     let Caller { engine, session, .. } = caller;
-    let ParsedPaste::Alert { title, onset, labels, .. } =
-        engine.read_paste(session, None, payload).await?
-    else {
-        return Err(Problem::invalid("the body is not an Alertmanager notification"));
-    };
-    let clip = |text: &str, chars| printable(text).take(chars).collect::<String>();
-    let labels = labels.iter().take(MAX_LABELS);
-    let labels =
-        labels.map(|(name, value)| (clip(name, MAX_TITLE_CHARS), clip(value, MAX_TITLE_CHARS)));
-    let description = group.common_annotations.as_ref().and_then(|all| all.get("description"));
+    let mut labels = group.common_labels();
+    labels.insert(GROUP_LABEL.to_owned(), group.id(sender));
+    if !sender.is_empty() {
+        labels.insert(SENDER_LABEL.to_owned(), clip_label(sender));
+    }
     let mut streams = plan_streams(engine, None)?;
     streams.push(NewStream { name: STREAM_NAME.to_owned(), source: None, owner: None });
     let command = Command::OpenIncident(NewIncident {
-        title: clip(&title, MAX_TITLE_CHARS),
-        severity: group.severity(),
-        onset: onset.map(|onset| onset.min(engine.now())),
-        description: description.map(|text| clip(text, MAX_DESCRIPTION_CHARS)).unwrap_or_default(),
-        labels: labels.chain([(GROUP_LABEL.to_owned(), group.id())]).collect(),
+        title: group.title(),
+        severity: group.find_severity(|_| true).unwrap_or(DEFAULT_SEVERITY),
+        onset: group.onset(engine.now()),
+        description: group.description(),
+        labels,
         streams,
         solo: false,
     });
     Ok(engine.open(session, engine::ids::command(), command).await?)
+}
+
+/// Once the severity has been changed, only alerts added after `seq` count, so that a repeated
+/// notification does not undo a person's decision.
+async fn raise_severity(
+    caller: &Caller,
+    slug: &Slug,
+    group: &AlertGroup,
+    evidence: EvidenceId,
+    seq: u64,
+) -> Result<(), Problem> {
+    let Caller { engine, session, .. } = caller;
+    let (_, state, _) = engine.authorize_read(session, slug).await?;
+    let was_changed =
+        state.lifecycle.iter().any(|entry| matches!(entry.change, LifecycleChange::Severity(_)));
+    let added = list_added_lines(&state, evidence, seq);
+    let current = state.incident.as_ref().map(|incident| incident.severity);
+    drop(state);
+    let severity = group.find_severity(|position| !was_changed || added.contains(&position));
+    let Some(severity) = severity.filter(|severity| Some(*severity) < current) else {
+        return Ok(());
+    };
+    let why = format!("A more severe alert is firing: see {evidence}.");
+    let command = Command::ChangeSeverity { severity, why };
+    let result = Backend::execute(engine, session, slug, engine::ids::command(), command).await;
+    match result.map_err(Problem::from) {
+        // Someone else is in command. The alert is on their timeline.
+        Err(Problem { code: ProblemCode::Forbidden, detail, .. }) => {
+            tracing::warn!(cause = %detail, "an alert could not raise an incident's severity");
+            Ok(())
+        }
+        result => result.map(drop),
+    }
+}
+
+/// The lines of `evidence` that became timeline entries after `seq`.
+fn list_added_lines(state: &State, evidence: EvidenceId, seq: u64) -> BTreeSet<u32> {
+    let added = state.moments.values().filter(|moment| moment.recorded.seq > seq);
+    let cites = added.flat_map(|moment| &moment.cites);
+    cites.filter(|cite| cite.id == AnyId::from(evidence)).filter_map(|cite| cite.line).collect()
 }
 
 async fn record_alerts(

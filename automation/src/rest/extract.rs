@@ -1,5 +1,6 @@
 //! Extractors that fail with problem details.
 
+use crate::json_text::{check_value_count, refuse_syntax};
 use crate::problem::{Problem, ProblemCode};
 use crate::schema::Object;
 use axum::body::Bytes;
@@ -27,9 +28,8 @@ impl<S: Send + Sync> FromRequest<S> for JsonBody {
         if bytes.is_empty() {
             return Ok(Self(Object::new()));
         }
-        serde_json::from_slice(&bytes).map(Self).map_err(|error| {
-            Problem::new(ProblemCode::MalformedRequest, error.to_string(), "Send a JSON object.")
-        })
+        check_value_count(&bytes)?;
+        serde_json::from_slice(&bytes).map(Self).map_err(refuse_syntax)
     }
 }
 
