@@ -16,11 +16,13 @@ use ledger::state::{State, Stream};
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::time::Instant;
 use utoipa::ToSchema;
 
-/// Below the usual 60 s timeout of MCP clients and proxies.
+/// The limit on all waiting in one call. Below the usual 60 s timeout of MCP clients and proxies.
 pub(crate) const MAX_WAIT_SECS: u64 = 50;
 
+#[derive(Clone)]
 pub(crate) struct Context {
     pub client: Client,
     pub slug: Slug,
@@ -30,6 +32,7 @@ pub(crate) struct Context {
     pub command_id: CommandId,
     pub pager: Pager,
     names: Names,
+    deadline: Instant,
 }
 
 /// Confirms that a write is on disk.
@@ -53,9 +56,19 @@ impl From<CommandResult> for Receipt {
 impl Context {
     /// Fails unless the client may read the incident.
     pub async fn load(client: Client, slug: Slug, command_id: CommandId) -> Result<Self, Problem> {
+        let deadline = Instant::now() + Duration::from_secs(MAX_WAIT_SECS);
         let caller = &client.caller;
         let (ledger, state, names) = caller.engine.authorize_read(&caller.session, &slug).await?;
-        Ok(Self { client, slug, ledger, state, command_id, pager: Pager::default(), names })
+        Ok(Self {
+            client,
+            slug,
+            ledger,
+            state,
+            command_id,
+            pager: Pager::default(),
+            names,
+            deadline,
+        })
     }
 
     pub fn engine(&self) -> &Engine {
@@ -91,13 +104,26 @@ impl Context {
         Ok(())
     }
 
-    /// Advances the state until it satisfies `is_ready`, for at most `secs`.
+    /// Returns `None` if `work` outlasts the call's deadline, or the server shuts down.
+    pub async fn limit_to_deadline<T>(&self, work: impl Future<Output = T>) -> Option<T> {
+        tokio::select! {
+            biased;
+            result = work => Some(result),
+            () = self.client.sleep(self.time_left()) => None,
+        }
+    }
+
+    fn time_left(&self) -> Duration {
+        self.deadline.saturating_duration_since(Instant::now())
+    }
+
+    /// Advances the state until it satisfies `is_ready`, for at most `secs` and within the deadline.
     pub async fn wait_until(
         &mut self,
         secs: u64,
         is_ready: &(dyn Fn(&State) -> bool + Sync),
     ) -> Result<(), Problem> {
-        let deadline = self.client.sleep(Duration::from_secs(secs));
+        let deadline = self.client.sleep(Duration::from_secs(secs).min(self.time_left()));
         self.state = self.engine().wait_until(&self.ledger, is_ready, deadline).await?;
         if !self.engine().is_visible(self.session(), &self.slug, &Audience::of(&self.state)) {
             return Err(ApiError::Missing.into());

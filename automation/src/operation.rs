@@ -40,6 +40,8 @@ pub(crate) struct Operation {
     pub route: Route,
     pub access: Access,
     pub is_tool: bool,
+    /// Whether it replaces or withdraws something, instead of only adding.
+    pub is_destructive: bool,
     pub input: InputSchema,
     pub output: NamedSchema,
     handler: Box<Handler>,
@@ -86,6 +88,7 @@ impl Operation {
             route,
             access,
             is_tool: true,
+            is_destructive: false,
             input: NamedSchema::of::<Input>().into_input(),
             output: NamedSchema::of::<Output>(),
             handler: Box::new(move |context, arguments| {
@@ -103,6 +106,10 @@ impl Operation {
 
     pub fn rest_only(self) -> Self {
         Self { is_tool: false, ..self }
+    }
+
+    pub fn destructive(self) -> Self {
+        Self { is_destructive: true, ..self }
     }
 
     pub fn paged(self) -> Self {

@@ -11,6 +11,7 @@ mod diagnosis;
 mod findings;
 mod hypotheses;
 pub(crate) mod incidents;
+mod instructions;
 mod items;
 mod note;
 mod queries;
@@ -28,6 +29,7 @@ use utoipa::ToSchema;
 /// Each group with its OpenAPI tag.
 pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(|| {
     vec![
+        ("Incidents", instructions::operations()),
         ("Incidents", briefing::operations()),
         ("Incidents", incidents::operations()),
         ("Questions", questions::operations()),

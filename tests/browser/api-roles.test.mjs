@@ -29,6 +29,7 @@ const collections = ["questions", "evidence", "findings", "hypotheses", "predict
 
 // The status for each of ROLES, and the arguments. A function creates fresh items for each call.
 const TOOLS = {
+  get_instructions: [READERS],
   get_briefing: [READERS],
   wait_for_questions: [READERS, { wait_secs: 0 }],
   list_items: [READERS, { kind: "evidence" }],

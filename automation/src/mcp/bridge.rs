@@ -4,11 +4,13 @@
 //! forwarded unchanged.
 
 use futures::StreamExt;
+use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
 use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use reqwest::{Client, RequestBuilder, Url};
 use rmcp::ErrorData;
 use serde_json::{Value, json};
+use std::collections::HashMap;
 use std::io;
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -25,7 +27,8 @@ struct Bridge {
     protocol_version: OnceLock<String>,
 }
 
-/// Forwards messages concurrently until standard input closes and all replies are written.
+/// Forwards messages concurrently until standard input closes and all replies are written. A
+/// cancelled request is abandoned and gets no reply.
 ///
 /// # Errors
 /// If `server` is not a base URL, or standard input or output fails.
@@ -40,15 +43,32 @@ pub async fn run_stdio_bridge(server: &Url, token: &str) -> io::Result<()> {
     let mut input = BufReader::new(tokio::io::stdin()).lines();
     let mut output = tokio::io::stdout();
     let mut pending = FuturesUnordered::new();
+    // By request ID, as JSON text.
+    let mut cancellers: HashMap<String, AbortHandle> = HashMap::new();
     let mut is_open = true;
     loop {
         tokio::select! {
             line = input.next_line(), if is_open => match line? {
                 Some(line) if line.trim().is_empty() => {}
-                Some(line) => pending.push(bridge.forward(line)),
+                Some(line) => {
+                    let message = serde_json::from_str::<Value>(&line);
+                    if let Some(id) = message.as_ref().ok().and_then(find_cancelled_id) {
+                        if let Some(canceller) = cancellers.remove(&id) {
+                            canceller.abort();
+                        }
+                        continue;
+                    }
+                    let id = message.as_ref().ok().and_then(find_id);
+                    let (forwarding, canceller) = abortable(bridge.forward(message));
+                    cancellers.extend(id.clone().map(|id| (id, canceller)));
+                    pending.push(async move { Some((id, forwarding.await.ok()??)) });
+                }
                 None => is_open = false,
             },
-            Some(reply) = pending.next() => if let Some(reply) = reply {
+            Some(reply) = pending.next() => if let Some((id, reply)) = reply {
+                if let Some(id) = id {
+                    cancellers.remove(&id);
+                }
                 output.write_all(format!("{reply}\n").as_bytes()).await?;
                 output.flush().await?;
             },
@@ -59,10 +79,10 @@ pub async fn run_stdio_bridge(server: &Url, token: &str) -> io::Result<()> {
 
 impl Bridge {
     /// Returns `None` for a notification.
-    async fn forward(&self, line: String) -> Option<Value> {
+    async fn forward(&self, message: serde_json::Result<Value>) -> Option<Value> {
         let fail =
             |id: &Value, error: ErrorData| json!({ "jsonrpc": "2.0", "id": id, "error": error });
-        let message: Value = match serde_json::from_str(&line) {
+        let message = match message {
             Ok(message) => message,
             Err(error) => {
                 return Some(fail(&Value::Null, ErrorData::parse_error(error.to_string(), None)));
@@ -109,6 +129,15 @@ impl Bridge {
         let present = headers.into_iter().filter_map(|(name, value)| Some((name, value?)));
         present.fold(request, |request, (name, value)| request.header(name, value))
     }
+}
+
+fn find_id(message: &Value) -> Option<String> {
+    message.get("id").map(Value::to_string)
+}
+
+fn find_cancelled_id(message: &Value) -> Option<String> {
+    let is_cancellation = find_text(message, "/method") == Some("notifications/cancelled");
+    message.pointer("/params/requestId").filter(|_| is_cancellation).map(Value::to_string)
 }
 
 fn find_text<'a>(message: &'a Value, pointer: &str) -> Option<&'a str> {

@@ -34,10 +34,23 @@ pub(super) fn list(client: &Client) -> Vec<Prompt> {
     offered.map(|prompt| Prompt::new(prompt.name, Some(prompt.description), None)).collect()
 }
 
+/// The prompt of the client's role. Readers and people have no workflow, and get only the rules.
+pub(crate) fn build_instructions(client: &Client) -> String {
+    let role = client.agent_role();
+    let own = PROMPTS.iter().find(|prompt| role.is_some() && prompt.access.check(role).is_ok());
+    own.map_or_else(|| RULES.to_owned(), RolePrompt::render)
+}
+
+impl RolePrompt {
+    fn render(&self) -> String {
+        format!("{}\n{RULES}", self.text)
+    }
+}
+
 pub(super) fn get(name: &str) -> Result<GetPromptResult, Problem> {
     let prompt = PROMPTS.iter().find(|prompt| prompt.name == name);
     let prompt =
         prompt.ok_or_else(|| Problem::invalid(format!("there is no prompt \"{name}\"")))?;
-    let message = PromptMessage::new_text(Role::User, format!("{}\n{RULES}", prompt.text));
+    let message = PromptMessage::new_text(Role::User, prompt.render());
     Ok(GetPromptResult::new(vec![message]).with_description(prompt.description))
 }

@@ -1,5 +1,6 @@
 //! Operations as MCP tools.
 
+use super::schema::{describe_input, remove_placeholders};
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::operations;
@@ -24,9 +25,9 @@ pub(super) fn list(context: &Context) -> Vec<Tool> {
 fn describe(operation: &Operation) -> Tool {
     let annotations = ToolAnnotations::new()
         .read_only(matches!(operation.route, Route::Get(_)))
-        .destructive(false)
+        .destructive(operation.is_destructive)
         .open_world(operation.access == Access::Query);
-    Tool::new(operation.name, operation.description, operation.input.without_nulls().to_object())
+    Tool::new(operation.name, operation.description, describe_input(&operation.input))
         .with_annotations(annotations)
 }
 
@@ -40,8 +41,7 @@ pub(super) async fn call(
         .find(|operation| operation.is_tool && operation.name == name)
         .ok_or_else(|| Problem::invalid(format!("there is no tool \"{name}\"")))?;
     context.pager.max_bytes = DEFAULT_MAX_BYTES;
-    // Some models fill in every field, and mark the unused ones like this.
-    arguments.retain(|_, value| !value.is_null() && value != "");
+    remove_placeholders(&operation.input, &mut arguments);
     Ok(match operation.call(context, arguments).await {
         Ok(result) => CallToolResult::structured(result),
         Err(problem) => {

@@ -56,7 +56,9 @@ pub(super) struct CodeReference {
     pub repository: String,
     pub commit: String,
     pub path: String,
+    #[schema(minimum = 1)]
     pub first_line: Option<u32>,
+    #[schema(minimum = 1)]
     pub last_line: Option<u32>,
 }
 

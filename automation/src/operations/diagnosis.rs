@@ -1,12 +1,11 @@
 //! Explains an empty result.
 
 use super::results::QuerySpec;
-use crate::context::{Context, MAX_WAIT_SECS, to_strings};
+use crate::context::{Context, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
-use std::time::Duration;
 use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
@@ -52,12 +51,12 @@ impl From<&ledger::linked_runs::Diagnosis> for Diagnosis {
 }
 
 async fn diagnose_empty(context: Context, input: DiagnoseEmpty) -> Result<Diagnosis, Problem> {
-    let Context { slug, command_id, state, client, .. } = &context;
+    let Context { slug, command_id, state, .. } = &context;
     state.evidence.get(&input.id).ok_or_else(|| Problem::missing_item(input.id))?;
     let diagnosing = context.engine().diagnose(context.session(), slug, command_id, input.id);
-    tokio::select! {
-        diagnosis = diagnosing => Ok(Diagnosis::from(&diagnosis?)),
-        () = client.sleep(Duration::from_secs(MAX_WAIT_SECS)) => Ok(Diagnosis {
+    match context.limit_to_deadline(diagnosing).await {
+        Some(diagnosis) => Ok(Diagnosis::from(&diagnosis?)),
+        None => Ok(Diagnosis {
             cause: "pending".to_owned(),
             explanation: "The source is slow. get_evidence will include the diagnosis.".to_owned(),
             ..Diagnosis::default()

@@ -28,6 +28,7 @@ pub(super) fn operations() -> Vec<Operation> {
             Access::Contribute,
             retract_claim,
         )
+        .destructive()
         .describe(
             "Retract a finding, hypothesis, timeline entry or piece of evidence that other \
                  evidence refutes. It stays visible, and everything that depends on it is \

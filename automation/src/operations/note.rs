@@ -12,6 +12,7 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("write_note", Route::Post("/note"), Access::Coordinate, write_note)
+            .destructive()
             .describe(
                 "Add or revise a paragraph of the running note, or replace the summary, impact \
                  or next step that the war room sees first.",

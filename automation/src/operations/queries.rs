@@ -93,6 +93,10 @@ impl Language {
         }
     }
 
+    fn has_size(self) -> bool {
+        matches!(self, Self::Lucene | Self::Kql)
+    }
+
     fn as_str(self) -> &'static str {
         match self {
             Self::Promql => "promql",
@@ -108,7 +112,8 @@ impl RunQuery {
     fn check_options(&self, language: Language) -> Result<(), Problem> {
         let unused = [
             ("step", self.step.is_some() && language != Language::Promql),
-            ("size", self.size.is_some() && !matches!(language, Language::Lucene | Language::Kql)),
+            // Models that must fill in every field send 0.
+            ("size", self.size.is_some_and(|size| size > 0) && !language.has_size()),
             (
                 "index",
                 !self.index.is_empty() && matches!(language, Language::Promql | Language::Esql),
@@ -138,7 +143,11 @@ async fn run_query(context: Context, input: RunQuery) -> Result<Evidence, Proble
         step: input.step.unwrap_or_else(|| default_step.to_owned()),
         time_field: input.time_field,
         index: input.index,
-        size: input.size.map(|size| size.to_string()).unwrap_or_default(),
+        size: input
+            .size
+            .filter(|_| language.has_size())
+            .map(|size| size.to_string())
+            .unwrap_or_default(),
         question: input.question,
         rerun_of: None,
         control_of: None,

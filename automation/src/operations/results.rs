@@ -96,7 +96,8 @@ async fn get_evidence(mut context: Context, input: GetEvidence) -> Result<Eviden
             context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
             describe_run(&context, id, series).await
         }
-        (false, None, filter) => describe_attachment(&context, id, filter).await,
+        // Models that must fill in every field send 0.
+        (false, None | Some(0), filter) => describe_attachment(&context, id, filter).await,
         _ => {
             Err(Problem::invalid("`series` applies only to queries, and `contains` only to files"))
         }

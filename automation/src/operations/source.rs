@@ -78,8 +78,11 @@ pub(super) fn find_source(
 async fn describe_source(context: Context, input: DescribeSource) -> Result<Source, Problem> {
     let (stream, card) = find_source(&context, input.stream)?;
     let (listing, request) = choose_listing(card.kind, input.metric, input.label)?;
-    let found =
-        context.engine().look_up_names(context.session(), &context.slug, &stream, request).await?;
+    let lookup = context.engine().look_up_names(context.session(), &context.slug, &stream, request);
+    let found = match context.limit_to_deadline(lookup).await {
+        Some(found) => found?.map_err(|reason| reason.what),
+        None => Err("the source has not answered yet".to_owned()),
+    };
     let mut source = Source::new(card, Restriction::load(&context, &stream).await?, listing);
     match found {
         Ok(mut items) => {
@@ -94,7 +97,7 @@ async fn describe_source(context: Context, input: DescribeSource) -> Result<Sour
                 Pager { limit: context.pager.limit.or(Some(NAMES_PER_PAGE)), ..context.pager };
             (source.names, source.next_cursor) = pager.reserve(&source).page(names);
         }
-        Err(reason) => source.warnings.push(format!("No names are listed: {}.", reason.what)),
+        Err(cause) => source.warnings.push(format!("No names are listed: {cause}.")),
     }
     Ok(source)
 }

@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
     let route = Route::Post("/source/mode");
-    vec![Operation::new("set_source_mode", route, Access::Coordinate, set_source_mode).describe(
+    vec![Operation::new("set_source_mode", route, Access::Coordinate, set_source_mode).destructive().describe(
         "Protect an overloaded source, for all incidents. `stressed` allows one aggregation at a \
          time over at most an hour, without retries. `paused` allows no queries. `normal` lifts \
          this incident's restriction, as does resolving it.",

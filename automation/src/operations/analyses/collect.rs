@@ -15,6 +15,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
+const SLOW_LOOKUP_HINT: &str = "\
+    The source is slow to list its metrics, and the queries will be queued when it has. Do not \
+    repeat this call: look for new evidence with list_items, then call the analyze_ tool.";
+
 #[derive(Deserialize, ToSchema)]
 pub(super) struct RunAnalysisQueries {
     analysis: Analysis,
@@ -60,6 +64,17 @@ struct CollectedRun {
     outcome: Outcome,
 }
 
+impl Analysis {
+    fn hint(self) -> &'static str {
+        match self {
+            Self::Leadership => "Call analyze_leadership.",
+            Self::RequestPath => "Call analyze_request_path.",
+            Self::ConsumerGroups => "Call analyze_consumer_groups.",
+            Self::Playbooks => "Call analyze_playbooks.",
+        }
+    }
+}
+
 impl RunAnalysisQueries {
     fn check_options(&self) -> Result<(), Problem> {
         let has_baseline = !self.healthy_from.is_empty() || !self.healthy_to.is_empty();
@@ -87,21 +102,21 @@ pub(super) async fn run(
     // The lookups of metric names wait in the source's queue too.
     let admission = context.engine().admit_query(&actor, &source.name)?;
     let start_seq = context.state.seq;
-    let (ids, hint) = match input.analysis {
-        Analysis::Leadership => {
-            (query_leadership(&context, stream, input).await?, "Call analyze_leadership.")
+    let (ready_hint, background) = (input.analysis.hint(), context.clone());
+    // In its own task, so that the queries are still queued if the lookups outlast this call.
+    let queueing = tokio::spawn(async move {
+        let _admission = admission;
+        match input.analysis {
+            Analysis::Leadership => query_leadership(&background, stream, input).await,
+            Analysis::Playbooks => query_playbooks(&background, stream, input).await,
+            Analysis::ConsumerGroups => query_groups(&background, stream, input).await,
+            Analysis::RequestPath => query_request_path(&background, stream, input).await,
         }
-        Analysis::Playbooks => {
-            (query_playbooks(&context, stream, input).await?, "Call analyze_playbooks.")
-        }
-        Analysis::ConsumerGroups => {
-            (query_groups(&context, stream, input).await?, "Call analyze_consumer_groups.")
-        }
-        Analysis::RequestPath => {
-            (query_request_path(&context, stream, input).await?, "Call analyze_request_path.")
-        }
+    });
+    let (ids, hint) = match context.limit_to_deadline(queueing).await {
+        Some(queued) => (queued.map_err(Problem::internal)??, ready_hint),
+        None => (Vec::new(), SLOW_LOOKUP_HINT),
     };
-    drop(admission);
     // An analysis may queue supporting queries besides the ones that it names.
     let is_done = |state: &State| {
         !state
