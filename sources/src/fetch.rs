@@ -10,6 +10,8 @@ mod decode;
 mod msearch;
 mod prepare;
 
+pub use annotations::parse_retry_after;
+
 use crate::clock::Clock;
 use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Live, SourceConfig};
