@@ -7,10 +7,10 @@ mod operators;
 mod selector;
 mod tree;
 
-use super::prober::{Prober, give_up};
+use super::prober::{Prober, TOO_LARGE, give_up};
 use super::{Planned, Verdict};
 use checks::{Checks, Counts};
-use evidence::query::{Ask, Query};
+use evidence::query::{Ask, MAX_QUERY_CHARS, Query};
 use evidence::time::Window;
 use promql_parser::parser::Expr;
 use std::collections::BTreeSet;
@@ -84,17 +84,24 @@ impl Metrics<'_> {
         if nodes.is_empty() {
             return Ok(None);
         }
-        let list_parts =
-            |node: &Node<'_>| [vec![node.in_context(node.expr)], node.unions.clone()].concat();
-        let parts: BTreeSet<String> = nodes.iter().flat_map(|node| list_parts(node)).collect();
+        let (mut parts, mut length) = (BTreeSet::new(), 0);
+        for part in nodes.iter().flat_map(|node| node.list_parts()) {
+            let part_length = part.len();
+            if parts.insert(part) {
+                length += part_length;
+            }
+            if length > MAX_QUERY_CHARS {
+                return Err(give_up(TOO_LARGE));
+            }
+        }
         let named = || (1..).map(|number| format!("part {number}")).zip(&parts);
         let mut checks = Checks::default();
         for (name, part) in named() {
             checks.count(&name, part);
         }
         let counts = self.evaluate(&checks)?;
-        let is_empty =
-            |wanted: &String| named().any(|(name, part)| part == wanted && !counts.has(&name));
-        Ok(nodes.iter().copied().find(|node| list_parts(node).iter().all(is_empty)))
+        let empty: BTreeSet<_> =
+            named().filter(|(name, _)| !counts.has(name)).map(|(_, part)| part).collect();
+        Ok(nodes.iter().copied().find(|node| node.list_parts().all(|part| empty.contains(&part))))
     }
 }

@@ -4,6 +4,9 @@ use super::{Case, Cause, MAX_PROBES, Planned, ProbeResult, Response, Step, Verdi
 use evidence::query::{MAX_QUERY_CHARS, Query, SourceKind};
 use evidence::reading::RemarkLevel;
 
+pub(super) const TOO_LARGE: &str =
+    "The query has too many parts to check. Run a part of it, and diagnose that.";
+
 #[derive(Clone, Copy)]
 pub(super) struct Prober<'a> {
     pub case: Case<'a>,
@@ -29,6 +32,7 @@ impl<'a> Prober<'a> {
         let why = match self.results.iter().find(|result| result.query == query) {
             Some(result) => return Ok(require_complete(result)),
             None if self.results.len() >= MAX_PROBES => "More checks would be needed.",
+            None if query.ask.text().len() > MAX_QUERY_CHARS => TOO_LARGE,
             None if !self.permits(&query) => "A check would exceed the source's limits.",
             None => return Err(Box::new(Step::Probe(query))),
         };

@@ -1,6 +1,7 @@
 //! Combines several aggregations into one PromQL query, and separates their results.
 
 use crate::diagnosis::Response;
+use evidence::query::MAX_QUERY_CHARS;
 use evidence::reading::{Data, Point, Series};
 use promql_parser::util::escape_string;
 
@@ -24,6 +25,10 @@ impl Checks {
         let group = if is_plain { label } else { &quoted };
         let counts = format!("topk({MAX_LABEL_VALUES}, count by ({group}) ({series}))");
         self.add(name, &format!(r#"label_replace({counts}, "value", "$1", {quoted}, "(.*)")"#));
+    }
+
+    pub fn is_too_long(&self) -> bool {
+        self.0.iter().map(String::len).sum::<usize>() > MAX_QUERY_CHARS
     }
 
     pub fn to_promql(&self) -> String {

@@ -98,6 +98,10 @@ impl<'a> EmptySelector<'a> {
         let mut checks = Checks::default();
         checks.count(SELECTOR, &within(&self.selector()));
         for (position, matcher) in self.labels.iter().enumerate() {
+            // Each check repeats the earlier matchers, and the probe will be refused anyway.
+            if checks.is_too_long() {
+                break;
+            }
             let series = within(&self.with_labels(position));
             checks.list_values(&name_matcher_check(position), &matcher.name, &series);
         }

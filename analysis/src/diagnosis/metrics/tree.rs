@@ -6,6 +6,7 @@ use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{AtModifier, Expr, Offset, ParenExpr, SubqueryExpr, VectorSelector};
 use promql_parser::util::visitor::{ExprVisitorMut, walk_expr_mut};
 use std::convert::Infallible;
+use std::rc::Rc;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// How far back Prometheus looks for the current sample by default.
@@ -16,10 +17,12 @@ pub(super) struct Node<'a> {
     pub expr: &'a Expr,
     /// When it is evaluated. For a selector, the times of the samples that it reads.
     pub span: Window,
-    /// The enclosing subqueries, outermost first.
-    subqueries: Vec<&'a SubqueryExpr>,
+    /// The range and modifiers of each enclosing subquery, outermost first.
+    subqueries: Vec<Rc<str>>,
     /// The enclosing `or` expressions. An empty node matters only if they are all empty too.
-    pub unions: Vec<String>,
+    pub unions: Vec<Rc<str>>,
+    /// Whether it is an operand of `or`, ignoring parentheses.
+    is_alternative: bool,
 }
 
 impl<'a> Node<'a> {
@@ -29,6 +32,11 @@ impl<'a> Node<'a> {
             Expr::MatrixSelector(matrix) => Some(&matrix.vs),
             _ => None,
         }
+    }
+
+    /// The expressions that are all empty if this node explains an empty result.
+    pub fn list_parts(&self) -> impl Iterator<Item = Rc<str>> {
+        std::iter::once(self.in_context(self.expr).into()).chain(self.unions.clone())
     }
 
     pub fn is_in_subquery(&self) -> bool {
@@ -41,17 +49,21 @@ impl<'a> Node<'a> {
             ValueType::Matrix => format!("last_over_time({expr})"),
             _ => expr.to_string(),
         };
-        self.subqueries.iter().rev().fold(inner, |inner, subquery| {
-            let (whole, operand) = (subquery.to_string(), subquery.expr.to_string());
-            format!("last_over_time(({inner}){})", whole.strip_prefix(&operand).unwrap_or_default())
-        })
+        (self.subqueries.iter().rev())
+            .fold(inner, |inner, range| format!("last_over_time(({inner}){range})"))
     }
 }
 
 /// Lists the parts whose emptiness would explain an empty result, operands before their operator.
 pub(super) fn list_required(root: &Expr, window: Window) -> Vec<Node<'_>> {
     let mut nodes = Vec::new();
-    let root = Node { expr: root, span: window, subqueries: Vec::new(), unions: Vec::new() };
+    let root = Node {
+        expr: root,
+        span: window,
+        subqueries: Vec::new(),
+        unions: Vec::new(),
+        is_alternative: false,
+    };
     collect(root, window, &mut nodes);
     nodes
 }
@@ -59,14 +71,19 @@ pub(super) fn list_required(root: &Expr, window: Window) -> Vec<Node<'_>> {
 fn collect<'a>(mut node: Node<'a>, window: Window, nodes: &mut Vec<Node<'a>>) {
     node.span = find_span(&node, window);
     if let Expr::Subquery(subquery) = node.expr {
-        node.subqueries.push(subquery);
+        let (whole, operand) = (subquery.to_string(), subquery.expr.to_string());
+        node.subqueries.push(whole.strip_prefix(&operand).unwrap_or_default().into());
     }
-    if matches!(node.expr, Expr::Binary(binary) if binary.op.id() == T_LOR) {
-        node.unions.push(node.in_context(node.expr));
+    let is_union = matches!(node.expr, Expr::Binary(binary) if binary.op.id() == T_LOR);
+    // If `a or b or c` is empty, so is `a or b`, which therefore needs no check of its own.
+    let is_inner_union = is_union && node.is_alternative;
+    if is_union && !is_inner_union {
+        node.unions.push(node.in_context(node.expr).into());
     }
+    let is_alternative = is_union || node.is_alternative && matches!(node.expr, Expr::Paren(_));
     for expr in list_operands(node.expr) {
         if matches!(expr.value_type(), ValueType::Vector | ValueType::Matrix) {
-            collect(Node { expr, ..node.clone() }, window, nodes);
+            collect(Node { expr, is_alternative, ..node.clone() }, window, nodes);
         }
     }
     let keeps_series = match node.expr {
@@ -74,7 +91,7 @@ fn collect<'a>(mut node: Node<'a>, window: Window, nodes: &mut Vec<Node<'a>>) {
         Expr::Aggregate(aggregate) => aggregate.param.is_none(),
         _ => false,
     };
-    if !keeps_series {
+    if !keeps_series && !is_inner_union {
         nodes.push(node);
     }
 }

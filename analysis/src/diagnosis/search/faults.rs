@@ -7,6 +7,8 @@ use super::filter::Leaf;
 use super::{Search, fields, time};
 use crate::diagnosis::{Cause, Planned, Verdict};
 use serde_json::Value;
+use std::collections::HashSet;
+use std::rc::Rc;
 
 /// Bounds the size of a probe.
 const MAX_SUSPECTS: usize = 6;
@@ -14,10 +16,9 @@ const MAX_SUSPECTS: usize = 6;
 pub(super) type Faults<'a> = Vec<(&'a Leaf, Fault)>;
 
 pub(super) fn explain(search: &Search<'_>) -> Planned<Verdict> {
-    let leaves = search.filter.list_leaves();
+    let leaves = search.filter.list_leaves()?;
     let whole = search.filter.to_clause();
-    let clauses =
-        [match_all(), whole.clone()].into_iter().chain(leaves.iter().flat_map(list_checks));
+    let clauses = [match_all(), whole.clone()].into_iter().chain(list_checks(&leaves));
     let counts = search.count(&Checks::of(clauses))?;
     if !counts.has(&match_all()) {
         return time::explain_empty_window(search);
@@ -44,9 +45,16 @@ fn list_suspects<'a>(leaves: &'a [Leaf], counts: &Counts) -> Vec<&'a Leaf> {
     suspects
 }
 
-fn list_checks(leaf: &Leaf) -> Vec<Value> {
-    let field = Vec::from_iter(leaf.condition.field.as_deref().map(exists));
-    [vec![leaf.clause.clone()], field, list_unindexed(leaf), leaf.groups.clone()].concat()
+fn list_checks(leaves: &[Leaf]) -> Vec<Value> {
+    let (mut checks, mut seen) = (Vec::new(), HashSet::new());
+    for leaf in leaves {
+        checks.push(leaf.clause.clone());
+        checks.extend(leaf.condition.field.as_deref().map(exists));
+        checks.extend(list_unindexed(leaf));
+        let groups = leaf.groups.iter().filter(|group| seen.insert(Rc::as_ptr(group)));
+        checks.extend(groups.map(|group| Value::clone(group)));
+    }
+    checks
 }
 
 /// Clauses for documents that have a value which the condition cannot see. Some versions do not

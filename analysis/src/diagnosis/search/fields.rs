@@ -103,9 +103,13 @@ pub(super) fn find_omitted_value(
     let (_, value) = values
         .iter()
         .find(|(name, value)| name == source_field && value.as_str().is_some_and(is_wanted))?;
-    if !is_marked_ignored && value.as_str()?.chars().count() <= DEFAULT_IGNORE_ABOVE {
-        let explanation =
-            format!("A document has this value, but `{field}` omits it. Check `ignore_above`.");
+    // `_ignored` also lists malformed values, but any text is a valid keyword.
+    let is_ignored_keyword = is_marked_ignored && condition.parent_field().is_some();
+    if !is_ignored_keyword && value.as_str()?.chars().count() <= DEFAULT_IGNORE_ABOVE {
+        let explanation = format!(
+            "A document has this value, but `{field}` omits it. Check `ignore_above`, \
+             `ignore_malformed` and the index's limit on fields."
+        );
         return Some(Fault { cause: Cause::NotIndexed, explanation, replacement: None });
     }
     let explanation = format!(

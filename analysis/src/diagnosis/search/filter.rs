@@ -3,15 +3,35 @@
 use super::checks::match_all;
 use super::condition::{Condition, Dialect, Operator, escape_word};
 use super::scanner::{Span, scan};
+use crate::diagnosis::Planned;
+use crate::diagnosis::prober::{TOO_LARGE, give_up};
 use evidence::kql::Kql;
 use evidence::paste::{build_kql_search, translate_kql};
-use evidence::query::{Ask, Query};
+use evidence::query::{Ask, MAX_QUERY_CHARS, Query};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
+use std::fmt::Display;
 use std::ops::Range;
+use std::rc::Rc;
 
 /// Where a query string or KQL is kept in [`Filter::body`].
 const TEXT_POINTER: &str = "/query/query_string/query";
+
+/// More than fits in a probe, because a repeated clause is sent only once.
+const MAX_CLAUSE_BYTES: usize = 2 * MAX_QUERY_CHARS;
+/// What a probe adds to each clause.
+const CHECK_BYTES: usize = r#""check_1":{"filter":},"#.len();
+
+/// The size of the clauses that a search has been split into so far.
+#[derive(Default)]
+struct Budget(usize);
+
+impl Budget {
+    fn charge(&mut self, clause: Value) -> Planned<Value> {
+        self.0 += clause.to_string().len() + CHECK_BYTES;
+        if self.0 > MAX_CLAUSE_BYTES { Err(give_up(TOO_LARGE)) } else { Ok(clause) }
+    }
+}
 
 #[derive(Clone)]
 pub(super) struct Filter<'a> {
@@ -27,7 +47,7 @@ pub(super) struct Leaf {
     /// The condition as a search of its own.
     pub clause: Value,
     /// The enclosing groups as searches of their own. If one matches, it does not need this leaf.
-    pub groups: Vec<Value>,
+    pub groups: Vec<Rc<Value>>,
     /// As the user wrote it.
     pub text: String,
     /// The JSON pointer to its clause.
@@ -80,59 +100,91 @@ impl<'a> Filter<'a> {
         Some(Query { ask, window: self.original.window })
     }
 
-    pub fn list_leaves(&self) -> Vec<Leaf> {
-        ["/query", "/post_filter"].iter().flat_map(|root| self.collect(root)).collect()
+    pub fn list_leaves(&self) -> Planned<Vec<Leaf>> {
+        self.collect_all("", ["query", "post_filter"], &mut Budget::default())
     }
 
-    fn collect(&self, pointer: &str) -> Vec<Leaf> {
-        let Some(clause) = self.body.pointer(pointer) else { return Vec::new() };
-        let descend = |path: &str| self.collect(&format!("{pointer}/{path}"));
+    fn collect_all(
+        &self,
+        parent: &str,
+        paths: impl IntoIterator<Item = impl Display>,
+        budget: &mut Budget,
+    ) -> Planned<Vec<Leaf>> {
+        let mut leaves = Vec::new();
+        for path in paths {
+            leaves.extend(self.collect(&format!("{parent}/{path}"), budget)?);
+        }
+        Ok(leaves)
+    }
+
+    fn collect(&self, pointer: &str, budget: &mut Budget) -> Planned<Vec<Leaf>> {
+        let Some(clause) = self.body.pointer(pointer) else { return Ok(Vec::new()) };
         if let Value::Array(items) = clause {
-            return (0..items.len()).flat_map(|position| descend(&position.to_string())).collect();
+            return self.collect_all(pointer, 0..items.len(), budget);
         }
         let parts = match first_entry(clause).map(|(kind, _)| kind) {
             Some("bool") => {
-                let mut alternatives =
-                    if is_should_optional(clause) { Vec::new() } else { descend("bool/should") };
-                alternatives.iter_mut().for_each(|leaf| leaf.groups.push(clause.clone()));
-                let required = ["bool/must", "bool/filter"].into_iter().flat_map(descend);
-                Some(required.chain(alternatives).collect())
+                let should = (!is_should_optional(clause)).then_some("bool/should");
+                let mut alternatives = self.collect_all(pointer, should, budget)?;
+                add_group(&mut alternatives, || budget.charge(clause.clone()))?;
+                let mut leaves = self.collect_all(pointer, ["bool/must", "bool/filter"], budget)?;
+                leaves.extend(alternatives);
+                Some(leaves)
             }
-            Some("constant_score") => Some(descend("constant_score/filter")),
-            Some("query_string") => self.split_text(pointer, clause),
+            Some("constant_score") => {
+                Some(self.collect_all(pointer, ["constant_score/filter"], budget)?)
+            }
+            Some("query_string") => self.split_text(pointer, clause, budget)?,
             _ => None,
         };
-        parts.unwrap_or_else(|| {
-            let opaque =
-                Condition { field: None, operator: Operator::Opaque, value: String::new() };
-            let (condition, clause) =
-                (read_clause(clause).unwrap_or(opaque), self.translate(clause));
-            let (text, pointer) = (clause.to_string(), pointer.to_owned());
-            vec![Leaf { condition, clause, groups: Vec::new(), text, pointer, span: None }]
-        })
+        if let Some(parts) = parts {
+            return Ok(parts);
+        }
+        let opaque = Condition { field: None, operator: Operator::Opaque, value: String::new() };
+        let condition = read_clause(clause).unwrap_or(opaque);
+        let clause = budget.charge(self.translate(clause))?;
+        let (text, pointer) = (clause.to_string(), pointer.to_owned());
+        Ok(vec![Leaf { condition, clause, groups: Vec::new(), text, pointer, span: None }])
     }
 
-    fn split_text(&self, pointer: &str, clause: &Value) -> Option<Vec<Leaf>> {
-        let whole = clause.pointer("/query_string/query")?.as_str()?;
+    /// Returns `None` if the text has to be treated as one condition.
+    fn split_text(
+        &self,
+        pointer: &str,
+        clause: &Value,
+        budget: &mut Budget,
+    ) -> Planned<Option<Vec<Leaf>>> {
+        let whole = clause.pointer("/query_string/query").and_then(Value::as_str);
+        let Some((whole, spans)) = whole.and_then(|text| Some((text, scan(text, self.dialect)?)))
+        else {
+            return Ok(None);
+        };
         let default_field = match clause.pointer("/query_string/fields").and_then(Value::as_array) {
-            Some(fields) if fields.len() > 1 => return None,
+            Some(fields) if fields.len() > 1 => return Ok(None),
             Some(fields) => fields.first(),
             None => clause.pointer("/query_string/default_field"),
         };
         let default_field = default_field.and_then(|field| field.as_str()?.split('^').next());
-        let isolate = |span: &Span| {
+        let mut isolate = |span: &Span| {
             let mut alone = clause.clone();
-            *alone.pointer_mut("/query_string/query")? = json!(span.isolate(whole));
-            Some(self.translate(&alone))
+            if let Some(text) = alone.pointer_mut("/query_string/query") {
+                *text = json!(span.isolate(whole));
+            }
+            budget.charge(self.translate(&alone))
         };
-        let to_leaf = |span: Span| {
+        let mut leaves = Vec::new();
+        for span in &spans.conditions {
             let (text, mut condition) = (span.isolate(whole), span.read(whole, self.dialect));
             condition.field = condition.field.or(default_field.map(str::to_owned));
-            let groups = span.groups.iter().map(isolate).collect::<Option<_>>()?;
-            let (clause, pointer) = (isolate(&span)?, pointer.to_owned());
-            Some(Leaf { condition, clause, groups, text, pointer, span: Some(span) })
-        };
-        scan(whole, self.dialect)?.into_iter().map(to_leaf).collect()
+            let (clause, pointer, span) = (isolate(span)?, pointer.to_owned(), Some(span.clone()));
+            leaves.push(Leaf { condition, clause, groups: Vec::new(), text, pointer, span });
+        }
+        let count_before = |at| spans.conditions.partition_point(|span| span.value.start < at);
+        for group in &spans.groups {
+            let members = count_before(group.value.start)..count_before(group.value.end);
+            add_group(leaves.get_mut(members).unwrap_or_default(), || isolate(group))?;
+        }
+        Ok(Some(leaves))
     }
 
     pub fn replace(&self, replacements: &[(&Leaf, &Condition)]) -> Self {
@@ -179,6 +231,17 @@ impl<'a> Filter<'a> {
         }
         edits
     }
+}
+
+/// Builds a group once for all of its members, if it has any.
+fn add_group(members: &mut [Leaf], build: impl FnOnce() -> Planned<Value>) -> Planned<()> {
+    if !members.is_empty() {
+        let group = Rc::new(build()?);
+        for leaf in members {
+            leaf.groups.push(Rc::clone(&group));
+        }
+    }
+    Ok(())
 }
 
 /// Beside `must` or `filter`, the `should` clauses only affect the ranking by default.

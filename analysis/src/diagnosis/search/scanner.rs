@@ -27,17 +27,22 @@ pub(super) struct Span {
     pub value: Range<usize>,
     comparison: Option<String>,
     is_negated: bool,
-    /// The parentheses around it, each with the field that applies to them.
+}
+
+pub(super) struct Spans {
+    /// In the order of the text.
+    pub conditions: Vec<Span>,
+    /// Parentheses, innermost first, each with the field that applies to it.
     pub groups: Vec<Span>,
 }
 
 /// Omits negated conditions, which cannot empty a result by matching nothing. Returns `None` for
 /// KQL with a nested query.
-pub(super) fn scan(text: &str, dialect: Dialect) -> Option<Vec<Span>> {
+pub(super) fn scan(text: &str, dialect: Dialect) -> Option<Spans> {
     let [lucene, kql] = &*TOKENS;
     let is_kql = dialect == Dialect::Kql;
     let (mut spans, mut groups) = (Vec::<Span>::new(), Vec::<Span>::new());
-    let mut next = Span::default();
+    let (mut next, mut closed) = (Span::default(), Vec::new());
     for token in (if is_kql { kql } else { lucene }).captures_iter(text) {
         let (whole, is) = (token.get(0)?, |kind| token.name(kind).is_some());
         let word = if is_kql { whole.as_str().to_uppercase() } else { whole.as_str().to_owned() };
@@ -50,9 +55,7 @@ pub(super) fn scan(text: &str, dialect: Dialect) -> Option<Vec<Span>> {
         } else if is("close") {
             if let Some(mut group) = groups.pop().filter(|group| !group.is_negated) {
                 group.value.end = whole.end();
-                for span in spans.iter_mut().filter(|span| span.value.start > group.value.start) {
-                    span.groups.push(group.clone());
-                }
+                closed.push(group);
             }
             next = groups.last().cloned().unwrap_or_default();
         } else if let Some(field) = token.name("field") {
@@ -73,7 +76,7 @@ pub(super) fn scan(text: &str, dialect: Dialect) -> Option<Vec<Span>> {
         }
     }
     spans.retain(|span| !span.is_negated);
-    Some(spans)
+    Some(Spans { conditions: spans, groups: closed })
 }
 
 impl Span {
@@ -129,7 +132,7 @@ mod tests {
     use super::*;
 
     fn isolate(text: &str, dialect: Dialect) -> Vec<String> {
-        scan(text, dialect).unwrap().iter().map(|span| span.isolate(text)).collect()
+        scan(text, dialect).unwrap().conditions.iter().map(|span| span.isolate(text)).collect()
     }
 
     #[test]
