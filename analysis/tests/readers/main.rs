@@ -3,6 +3,7 @@
 #![expect(clippy::expect_used, clippy::indexing_slicing, reason = "helpers fail by panicking")]
 
 mod decoding;
+mod diagnosis;
 mod fuzz;
 mod groups;
 mod inputs;
