@@ -8,6 +8,11 @@ use std::collections::BTreeMap;
 /// The named groups that a condition's patterns matched.
 pub(crate) type Captures = Vec<(String, String)>;
 
+/// For each condition on a relative, the nodes of one tree that are known to fail it. Without this,
+/// every level of `contains` or `inside` would multiply the work by the size of the tree.
+#[derive(Default)]
+pub(crate) struct Failures(BTreeMap<*const Condition, Vec<bool>>);
+
 /// Matches the whole value of an attribute.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "String")]
@@ -68,13 +73,19 @@ impl Condition {
     }
 
     /// Adds to `captures` only on success.
-    pub fn matches(&self, node: Node<'_>, captures: &mut Captures) -> bool {
+    pub fn matches(
+        &self,
+        node: Node<'_>,
+        captures: &mut Captures,
+        failures: &mut Failures,
+    ) -> bool {
         let length = captures.len();
         let is_match = self.matches_attributes(node, captures)
-            && (self.any.is_empty() || self.any.iter().any(|part| part.matches(node, captures)))
-            && self.all.iter().all(|part| part.matches(node, captures))
-            && self.matches_relatives(node, captures)
-            && !self.none.iter().any(|part| part.matches(node, captures));
+            && (self.any.is_empty()
+                || self.any.iter().any(|part| part.matches(node, captures, failures)))
+            && self.all.iter().all(|part| part.matches(node, captures, failures))
+            && self.matches_relatives(node, captures, failures)
+            && !self.none.iter().any(|part| part.matches(node, captures, failures));
         if !is_match {
             captures.truncate(length);
         }
@@ -87,14 +98,24 @@ impl Condition {
         }) && self.drops.as_ref().is_none_or(|labels| drops_labels(node, labels))
     }
 
-    fn matches_relatives(&self, node: Node<'_>, captures: &mut Captures) -> bool {
-        matches_some(self.parent.as_deref(), || node.parent(), captures)
-            && matches_some(self.child.as_deref(), || node.children(), captures)
-            && matches_some(self.previous.as_deref(), || node.previous(), captures)
-            && matches_some(self.next.as_deref(), || node.next(), captures)
-            && matches_some(self.inside.as_deref(), || node.ancestors(), captures)
-            && matches_some(self.contains.as_deref(), || node.descendants(), captures)
-            && matches_some(self.aggregated_by.as_deref(), || find_aggregation(node), captures)
+    fn matches_relatives(
+        &self,
+        node: Node<'_>,
+        captures: &mut Captures,
+        failures: &mut Failures,
+    ) -> bool {
+        matches_some(self.parent.as_deref(), || node.parent(), captures, failures)
+            && matches_some(self.child.as_deref(), || node.children(), captures, failures)
+            && matches_some(self.previous.as_deref(), || node.previous(), captures, failures)
+            && matches_some(self.next.as_deref(), || node.next(), captures, failures)
+            && matches_some(self.inside.as_deref(), || node.ancestors(), captures, failures)
+            && matches_some(self.contains.as_deref(), || node.descendants(), captures, failures)
+            && matches_some(
+                self.aggregated_by.as_deref(),
+                || find_aggregation(node),
+                captures,
+                failures,
+            )
     }
 }
 
@@ -102,10 +123,20 @@ fn matches_some<'a, Nodes: IntoIterator<Item = Node<'a>>>(
     condition: Option<&Condition>,
     relatives: impl FnOnce() -> Nodes,
     captures: &mut Captures,
+    failures: &mut Failures,
 ) -> bool {
-    condition.is_none_or(|condition| {
-        relatives().into_iter().any(|relative| condition.matches(relative, captures))
-    })
+    let Some(condition) = condition else { return true };
+    let key = std::ptr::from_ref(condition);
+    let mut failed = failures.0.remove(&key).unwrap_or_default();
+    let is_match = relatives().into_iter().any(|relative| {
+        failed.resize(relative.tree.nodes.len(), false);
+        failed.get_mut(relative.index).is_some_and(|has_failed| {
+            *has_failed = *has_failed || !condition.matches(relative, captures, failures);
+            !*has_failed
+        })
+    });
+    failures.0.insert(key, failed);
+    is_match
 }
 
 /// The aggregation that receives all of a node's series. A join or comparison may remove some.

@@ -1,6 +1,6 @@
 //! Builds a trap from a fragment of a query, so that saving one needs no TOML.
 
-use crate::condition::{Condition, Pattern};
+use crate::condition::{Condition, Failures, Pattern};
 use crate::result::ResultCondition;
 use crate::trap::{InvalidTrap, Rule, Trap};
 use crate::tree::{Attribute, Language, Node, Tree};
@@ -64,7 +64,7 @@ fn build_metric_rule(pattern: &str, replacement: &str) -> Result<Rule, &'static 
         .ok_or("the replacement must be a metric name, with or without label matchers")?;
     // If the replacement only adds matchers, queries that have them are correct.
     let corrected = require_same_path(new);
-    if !corrected.matches(selector, &mut Vec::new()) {
+    if !corrected.matches(selector, &mut Vec::new(), &mut Failures::default()) {
         rule.condition.none.push(corrected);
     }
     let matchers = selector.children().chain(new.children());

@@ -1,6 +1,6 @@
 //! A trap, and how it is matched and corrected.
 
-use crate::condition::{Captures, Condition};
+use crate::condition::{Captures, Condition, Failures};
 use crate::result::{QueryResult, ResultCondition};
 use crate::syntax::escape;
 use crate::tree::{Attribute, Language, Node, Tree};
@@ -92,15 +92,13 @@ impl Trap {
     /// In the order of the text.
     fn find_matches<'a>(&'a self, tree: &'a Tree) -> impl Iterator<Item = Match<'a>> {
         let applies = (self.language == Language::Promql) == (tree.language == Language::Promql);
-        tree.nodes().take_while(move |_| applies).flat_map(move |node| {
-            self.rules.iter().filter_map(move |rule| {
-                let mut captures = Captures::new();
-                rule.condition.matches(node, &mut captures).then_some(Match {
-                    rule,
-                    node,
-                    captures,
-                })
-            })
+        let nodes = tree.nodes().take_while(move |_| applies);
+        let pairs = nodes.flat_map(move |node| self.rules.iter().map(move |rule| (node, rule)));
+        let mut failures = Failures::default();
+        pairs.filter_map(move |(node, rule)| {
+            let mut captures = Captures::new();
+            let is_match = rule.condition.matches(node, &mut captures, &mut failures);
+            is_match.then_some(Match { rule, node, captures })
         })
     }
 }

@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::str::FromStr;
 
 /// Larger queries are not checked, because matching can take quadratic time.
-const MAX_NODES: usize = 1_000;
+pub(crate) const MAX_NODES: usize = 1_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -178,7 +178,7 @@ impl Tree {
 pub(crate) struct Node<'a> {
     pub tree: &'a Tree,
     pub data: &'a NodeData,
-    index: usize,
+    pub index: usize,
 }
 
 impl<'a> Node<'a> {

@@ -3,7 +3,7 @@
 //! Operators are siblings of their terms, because Lucene has no operator precedence.
 
 use super::{compile, escape};
-use crate::tree::{Attribute, Language, Tree};
+use crate::tree::{Attribute, Language, MAX_NODES, Tree};
 use regex::Regex;
 use std::sync::LazyLock;
 
@@ -85,6 +85,9 @@ impl<'a> Parser<'a> {
             self.take_match(&SPACE);
             if self.rest.is_empty() || self.rest.starts_with(')') {
                 return Some(());
+            }
+            if self.tree.nodes.len() >= MAX_NODES {
+                return None;
             }
             let node = self.tree.open(Some(group.node));
             if let Some((name, length)) = self.find_operator(self.rest) {

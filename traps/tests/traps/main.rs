@@ -3,6 +3,7 @@
 #![expect(clippy::expect_used, reason = "test helpers")]
 
 mod catalog;
+mod nesting;
 mod patterns;
 mod precision;
 
