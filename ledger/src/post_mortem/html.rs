@@ -6,10 +6,13 @@ use super::{
 };
 use crate::id::{AnyId, EvidenceId};
 use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, to_html, to_inline_html};
-use std::collections::BTreeSet;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Cells of up to this many characters, such as dates and names, do not wrap.
 const MAX_NOWRAP_CHARS: usize = 22;
+/// Each use of a `data:` URL is a copy of the image. Further uses show its description.
+const MAX_IMAGE_COPIES: usize = 3;
 
 /// Renders a self-contained, printable file with the CSS in `style` embedded.
 pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
@@ -55,8 +58,13 @@ pub struct Article<'a> {
 impl Article<'_> {
     pub fn render(&self, document: &Document) -> String {
         let listed = list_row_ids(&document.sections);
-        let mut writer =
-            Writer { article: self, listed, anchored: BTreeSet::new(), retracted: &[] };
+        let mut writer = Writer {
+            article: self,
+            listed,
+            anchored: BTreeSet::new(),
+            retracted: &[],
+            image_uses: RefCell::default(),
+        };
         let mut out = self.render_header(document);
         for section in &document.sections {
             writer.retracted = document.retracted_in(section);
@@ -108,6 +116,7 @@ struct Writer<'a> {
     /// IDs whose first row has been written.
     anchored: BTreeSet<AnyId>,
     retracted: &'a [AnyId],
+    image_uses: RefCell<BTreeMap<EvidenceId, usize>>,
 }
 
 impl Writer<'_> {
@@ -210,7 +219,11 @@ impl Resolver for Writer<'_> {
     }
 
     fn image_url(&self, id: EvidenceId) -> Option<String> {
-        self.article.attachments.images.get(&id).cloned()
+        let url = self.article.attachments.images.get(&id)?;
+        let mut uses = self.image_uses.borrow_mut();
+        let count = uses.entry(id).or_default();
+        *count += 1;
+        (*count <= MAX_IMAGE_COPIES || !url.starts_with("data:")).then(|| url.clone())
     }
 
     fn render_image_source(&self, id: EvidenceId) -> String {

@@ -63,6 +63,15 @@ impl Element {
 /// A noncharacter that is inserted to disable syntax, and removed after parsing.
 const GUARD: char = '\u{ffff}';
 
+/// The deepest nesting of quotes and lists. An export repeats their indentation on every line.
+const MAX_BLOCK_DEPTH: usize = 8;
+/// The deepest nesting of all elements at which emphasis still applies.
+const MAX_DEPTH: usize = 32;
+/// Any text may have this many table cells, and one more for every two bytes.
+const BASE_TABLE_CELLS: usize = 200;
+/// Bounds the total size of link destinations, which references repeat.
+const LINK_BYTES_PER_BYTE: usize = 4;
+
 /// Whether `source` has no Markdown syntax. Most texts have none, and the timeline processes
 /// thousands per update.
 pub(crate) fn is_plain(source: &str) -> bool {
@@ -77,8 +86,11 @@ pub(crate) fn tokenize(source: &str) -> Vec<Token> {
         tokens.push(Token::End(Element::Paragraph));
         return tokens;
     }
+    let mut options = Options::ENABLE_STRIKETHROUGH;
+    if count_table_cells(source) <= BASE_TABLE_CELLS + source.len() / 2 {
+        options |= Options::ENABLE_TABLES;
+    }
     let source = guard(source);
-    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
     let mut events = Parser::new_ext(&source, options).into_offset_iter();
     let mut builder = Builder { source: &source, ..Builder::default() };
     while let Some((event, range)) = events.next() {
@@ -93,6 +105,26 @@ pub(crate) fn tokenize(source: &str) -> Vec<Token> {
         }
     }
     builder.tokens
+}
+
+/// An upper bound, needed before parsing because the parser pads every row to the header's width.
+fn count_table_cells(source: &str) -> usize {
+    let (mut cells, mut columns) = (0_usize, 0);
+    for line in source.split('\n') {
+        if line.bytes().all(|byte| b" \t\r".contains(&byte)) {
+            columns = 0;
+        }
+        for row in line.split('\r').filter(|row| !row.is_empty()) {
+            if row.contains('-') && row.bytes().all(|byte| byte <= b' ' || b"|-:>".contains(&byte))
+            {
+                let inner = row.trim_matches([' ', '>']).as_bytes();
+                let inner = inner.get(1..inner.len() - 1).unwrap_or_default();
+                columns = columns.max(inner.split(|byte| *byte == b'|').count());
+            }
+            cells = cells.saturating_add(columns);
+        }
+    }
+    cells
 }
 
 /// Disables raw HTML, and link definitions that would hide a line such as `[ERROR]: timeout`. The
@@ -139,6 +171,8 @@ struct Builder<'a> {
     alignments: Vec<Alignment>,
     /// Cells seen in the current table.
     cells: usize,
+    /// The total size of the link destinations so far.
+    link_bytes: usize,
 }
 
 impl<'a> Builder<'a> {
@@ -156,7 +190,39 @@ impl<'a> Builder<'a> {
         self.text.push_str(self.source.get(range).unwrap_or_default());
     }
 
+    /// Shows a block as it was written, in one paragraph.
+    fn push_source_block(&mut self, range: Range<usize>) {
+        self.push(Token::Start(Element::Paragraph));
+        let lines = self.source.get(range).unwrap_or_default().lines();
+        for (index, line) in lines.map(str::trim).filter(|line| !line.is_empty()).enumerate() {
+            if index > 0 {
+                self.push(Token::LineBreak);
+            }
+            self.text.push_str(line);
+        }
+        self.push(Token::End(Element::Paragraph));
+    }
+
+    fn is_too_deep(&self, tag: &Tag<'_>) -> bool {
+        let indents =
+            |open: &&Open<'_>| matches!(open, Open::Element(Element::Quote | Element::Item(_)));
+        match tag {
+            Tag::BlockQuote(_) | Tag::List(_) => {
+                self.open.iter().filter(indents).count() >= MAX_BLOCK_DEPTH
+            }
+            Tag::Emphasis | Tag::Strong | Tag::Strikethrough => self.open.len() >= MAX_DEPTH,
+            _ => false,
+        }
+    }
+
     fn start(&mut self, tag: Tag<'_>, range: Range<usize>, events: &mut OffsetIter<'_>) {
+        if self.is_too_deep(&tag) {
+            take_content(events);
+            return match tag {
+                Tag::BlockQuote(_) | Tag::List(_) => self.push_source_block(range),
+                _ => self.push_source(range),
+            };
+        }
         if let Some(delimiter) = self.literal_delimiter(&tag, range.start) {
             self.text.push_str(delimiter);
             return self.open.push(Open::Literal(delimiter));
@@ -244,6 +310,10 @@ impl<'a> Builder<'a> {
             Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }
                 if is_web_url(dest_url) && !self.is_in_link =>
             {
+                self.link_bytes += dest_url.len();
+                if self.link_bytes / LINK_BYTES_PER_BYTE > self.source.len() {
+                    return None;
+                }
                 Element::Link(unguard(dest_url))
             }
             _ => return None,

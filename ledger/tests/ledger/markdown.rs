@@ -128,3 +128,42 @@ proptest! {
         prop_assert_eq!(one_line(&escape_markdown(&text), 1_000), words.join(" "));
     }
 }
+
+#[test]
+fn nesting_beyond_eight_levels_is_shown_as_written() {
+    let (open, close) = ("<blockquote>".repeat(8), "</blockquote>".repeat(8));
+    assert_renders(&format!("{} *a*", ">".repeat(8)), &format!("{open}<p><em>a</em></p>{close}"));
+    let source = format!("{} *a*\nE-1", ">".repeat(10));
+    assert_renders(&source, &format!("{open}<p>&gt;&gt; *a*<br>\nE-1</p>{close}"));
+    assert_eq!(citations(&source).len(), 1);
+}
+
+#[test]
+fn a_table_stays_text_only_if_its_cells_are_mostly_padding() {
+    let count_cells = |columns: usize, row: &str, rows: usize| {
+        let source =
+            format!("{}\n{}\n{}", "|a".repeat(columns), "|-".repeat(columns), row.repeat(rows));
+        to_html(&source, &Unchanged).matches("<td").count()
+    };
+    assert_eq!(count_cells(50, &format!("{}\n", "|x".repeat(50)), 150), 7_500);
+    assert_eq!(count_cells(12, "|x|\n", 10), 120);
+    for row in ["x\n", "x\r\n", "|x\r"] {
+        assert_eq!(count_cells(500, row, 520), 0, "{row:?}");
+    }
+}
+
+#[test]
+fn output_is_proportional_to_the_source() {
+    let lazy_lines = "y\n".repeat(500);
+    for source in [
+        format!("{} x\n{lazy_lines}", ">".repeat(1_000)),
+        format!("{}x\n{lazy_lines}", "- ".repeat(500)),
+        format!("{}x\n{lazy_lines}", "> 1. ".repeat(200)),
+        format!("> {}\n> {}\n{}", "|a".repeat(300), "|-".repeat(300), "> x\n".repeat(300)),
+        format!("[a]: http://example.org/{}\n\n{}", "x".repeat(600), "[a] ".repeat(200)),
+    ] {
+        for output in [to_html(&source, &Unchanged), to_markdown(&source, &Unchanged)] {
+            assert!(output.len() < 20 * source.len(), "{} bytes for {source:.40}", output.len());
+        }
+    }
+}
