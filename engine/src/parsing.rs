@@ -1,42 +1,50 @@
 //! Bounds the memory spent on stored bodies: few are parsed at a time, and the small results are
 //! cached.
 
+mod queue;
+
 use super::failed;
 use crate::refusal::refuse;
 use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;
-use futures::TryStreamExt;
+use futures::stream::{self, BoxStream};
+use futures::{StreamExt, TryStreamExt};
 use ledger::event::BodyRef;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
+use queue::FairQueue;
 use serde::Serialize;
 use std::hash::Hash;
 use std::io::{self, Cursor, Read, Write};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use store::blobs::BlobStore;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::SemaphorePermit;
 use tokio_util::io::{StreamReader, SyncIoBridge};
 
-/// Larger bodies have their own queue, so that they do not delay ordinary query results.
+/// Larger bodies have their own queues, so that they do not delay ordinary ones.
 const SMALL_BODY_BYTES: u64 = 1024 * 1024;
 /// The capacity of each cache, measured as JSON.
 const CACHE_BYTES: u64 = 16 * 1024 * 1024;
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 // Static because they protect the memory of the whole process.
-static SMALL_BODIES: Semaphore = Semaphore::const_new(4);
-static LARGE_BODIES: Semaphore = Semaphore::const_new(1);
+static SMALL_RESULTS: FairQueue = FairQueue::new(4);
+static LARGE_RESULTS: FairQueue = FairQueue::new(1);
+static SMALL_FILES: FairQueue = FairQueue::new(4);
+static LARGE_FILES: FairQueue = FairQueue::new(1);
 
-/// Waits for a turn, loads a body and runs `parse` on a blocking thread.
+/// Waits for a turn, loads a query result and runs `parse` on a blocking thread.
 pub(super) async fn parse_body<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     raw: &BodyRef,
     parse: impl FnOnce(&[u8]) -> T + Send + 'static,
 ) -> Result<T, ApiError> {
-    let permit = wait_for_turn(raw).await?;
+    let queue = if raw.size_bytes > SMALL_BODY_BYTES { &LARGE_RESULTS } else { &SMALL_RESULTS };
+    let permit = queue.wait(ledger).await?;
     let bytes = bodies.read(ledger, &raw.body).await.map_err(failed)?;
     let parsing = tokio::task::spawn_blocking(move || {
         let parsed = parse(&bytes);
@@ -47,15 +55,14 @@ pub(super) async fn parse_body<T: Send + 'static>(
     parsing.await.map_err(failed)
 }
 
-/// Like [`parse_body`], but streams the body instead of loading it.
+/// Like [`parse_body`], but streams the body, and waits with the files instead of the results.
 pub(super) async fn scan_body<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     raw: &BodyRef,
     scan: impl FnOnce(&mut dyn Read) -> io::Result<T> + Send + 'static,
 ) -> Result<T, ApiError> {
-    let permit = wait_for_turn(raw).await?;
-    let chunks = bodies.stream(ledger, &raw.body).await.map_err(failed)?;
+    let (permit, chunks) = open_in_turn(bodies, ledger, raw).await?;
     let mut reader = SyncIoBridge::new(StreamReader::new(chunks.map_ok(Cursor::new)));
     let scanning = tokio::task::spawn_blocking(move || {
         let _permit = permit;
@@ -64,7 +71,7 @@ pub(super) async fn scan_body<T: Send + 'static>(
     scanning.await.map_err(failed)?.map_err(failed)
 }
 
-/// Like [`parse_body`], for the decoded text of a file.
+/// Like [`scan_body`], for the decoded text of a file.
 pub(super) async fn parse_text<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
@@ -87,9 +94,21 @@ pub(super) async fn parse_text<T: Send + 'static>(
     parsed.await?.ok_or_else(too_large)
 }
 
-async fn wait_for_turn(raw: &BodyRef) -> Result<SemaphorePermit<'static>, ApiError> {
-    let queue = if raw.size_bytes > SMALL_BODY_BYTES { &LARGE_BODIES } else { &SMALL_BODIES };
-    queue.acquire().await.map_err(failed)
+/// A gzip file counts as large, because it can unpack to a thousand times its size.
+async fn open_in_turn(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    raw: &BodyRef,
+) -> Result<(SemaphorePermit<'static>, BoxStream<'static, io::Result<Vec<u8>>>), ApiError> {
+    if raw.size_bytes <= SMALL_BODY_BYTES {
+        let permit = SMALL_FILES.wait(ledger).await?;
+        let bytes = bodies.read(ledger, &raw.body).await.map_err(failed)?;
+        if !bytes.starts_with(&GZIP_MAGIC) {
+            return Ok((permit, stream::iter([Ok(bytes)]).boxed()));
+        }
+    }
+    let permit = LARGE_FILES.wait(ledger).await?;
+    Ok((permit, bodies.stream(ledger, &raw.body).await.map_err(failed)?))
 }
 
 /// The size of a value as JSON, but at most half a cache, so that any value can be cached.

@@ -1,0 +1,36 @@
+//! A queue in which incidents take turns, so that one incident cannot fill it.
+
+use crate::failed;
+use api::error::ApiError;
+use ledger::id::LedgerId;
+use std::sync::{Arc, Weak};
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
+
+pub(super) struct FairQueue {
+    permits: Semaphore,
+    /// Only the task that holds its incident's lock waits for a permit.
+    locks: Mutex<Vec<(LedgerId, Weak<Mutex<()>>)>>,
+}
+
+impl FairQueue {
+    pub const fn new(permits: usize) -> Self {
+        Self { permits: Semaphore::const_new(permits), locks: Mutex::const_new(Vec::new()) }
+    }
+
+    pub async fn wait(&self, ledger: &LedgerId) -> Result<SemaphorePermit<'_>, ApiError> {
+        let lock = self.find_lock(ledger).await;
+        let _first_in_incident = lock.lock().await;
+        self.permits.acquire().await.map_err(failed)
+    }
+
+    async fn find_lock(&self, ledger: &LedgerId) -> Arc<Mutex<()>> {
+        let mut locks = self.locks.lock().await;
+        locks.retain(|(_, lock)| lock.strong_count() > 0);
+        let known = locks.iter().find(|(owner, _)| owner == ledger);
+        known.and_then(|(_, lock)| lock.upgrade()).unwrap_or_else(|| {
+            let lock = Arc::new(Mutex::new(()));
+            locks.push((ledger.clone(), Arc::downgrade(&lock)));
+            lock
+        })
+    }
+}

@@ -1,0 +1,41 @@
+// Files that are slow to read do not hold up query results.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { open, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { test } from "node:test";
+import { createToken, restClient } from "./agents.mjs";
+import { buildFile, download, upload } from "./load.mjs";
+import { startPrometheusRoom } from "./stub.mjs";
+
+for (const [size, files, bytes] of [["small", 4, 1_000], ["large", 1, 1_200_000]]) {
+  test(`a ${size} result is read while ${size} files occupy their queue`, { timeout: 120_000 }, async (context) => {
+    const result = [{ metric: { padding: "x".repeat(bytes) }, value: [1_789_045_200, "7"] }];
+    const room = await startPrometheusRoom((_, response) => {
+      response.writeHead(200, { "content-type": "application/json" });
+      response.end(JSON.stringify({ status: "success", data: { resultType: "vector", result } }));
+    });
+    const pipes = [];
+    context.after(async () => {
+      await Promise.all(pipes.map((pipe) => pipe.close()));
+      process.kill(room.pid, "SIGKILL");
+      await room.stop();
+    });
+    const ids = [];
+    for (let index = 0; index < files; index += 1) ids.push(await upload(room, `${index}.log`, buildFile("log", bytes + 100 * index).text));
+
+    // The server blocks on a named pipe. Opening the other end returns once it has begun to read.
+    const entries = await readdir(join(room.data, "bodies"), { recursive: true, withFileTypes: true });
+    const paths = entries.filter((entry) => entry.isFile() && !entry.name.endsWith(".json")).map((entry) => join(entry.parentPath, entry.name));
+    assert.equal(paths.length, files);
+    for (const path of paths) await rm(path);
+    execFileSync("mkfifo", paths);
+    for (const id of ids) download(room, `/i/${room.slug}/${id}`).catch(() => {});
+    for (const path of paths) pipes.push(await open(path, "w"));
+
+    const slug = await room.ada.send("open-incident", { title: "Other", severity: "3", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" });
+    const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+    assert.equal((await rest.call("/queries", { stream: "prometheus", query: "up" })).outcome, "value");
+  });
+}
