@@ -91,7 +91,10 @@ impl Reader {
         }
         self.table.fill(index, row);
         for (aggregation, path, kind) in nested {
-            self.read_buckets(aggregation, &path, kind, keys);
+            match find_top_documents(aggregation) {
+                Some(documents) => self.read_top_documents(documents, &path, keys),
+                None => self.read_buckets(aggregation, &path, kind, keys),
+            }
         }
     }
 
@@ -104,7 +107,11 @@ impl Reader {
         row: &mut Row,
         nested: &mut Vec<(&'a Json, String, &'a str)>,
     ) {
-        if aggregation.get("buckets").is_some() {
+        let documents = find_top_documents(aggregation);
+        if let Some([only]) = documents {
+            return self.read_top_metrics(only, path, row);
+        }
+        if documents.is_some() || aggregation.get("buckets").is_some() {
             nested.push((aggregation, path.to_owned(), kind));
             return;
         }
@@ -145,6 +152,29 @@ impl Reader {
                     to_value_cell(value, formatted),
                 ),
             }
+        }
+    }
+
+    /// Writes one row for each document of a `top_metrics` aggregation.
+    fn read_top_documents(&mut self, documents: &[Json], path: &str, keys: &[Key]) {
+        for (rank, document) in (1_usize..).zip(documents) {
+            let (index, mut row) = (self.table.reserve(), Row::new());
+            let rank = (join(path, "rank"), Cell::Text(rank.to_string()));
+            for (column, cell) in keys.iter().chain([&rank]) {
+                self.table.put(&mut row, column, ColumnRole::Key, cell.clone());
+            }
+            self.read_top_metrics(document, path, &mut row);
+            self.table.fill(index, row);
+        }
+    }
+
+    /// Omits the sort value, which would keep a metric of zero from being recognized as zero.
+    fn read_top_metrics(&mut self, document: &Json, path: &str, row: &mut Row) {
+        for (field, value) in document.get("metrics").map_or(&[] as &[_], Json::entries) {
+            let time =
+                value.text().filter(|text| text.contains('-')).and_then(timestamp::from_text);
+            let cell = time.map_or_else(|| to_value_cell(value, None), Cell::Time);
+            self.table.put(row, &join(path, field), ColumnRole::Value, cell);
         }
     }
 
@@ -232,6 +262,14 @@ impl Reader {
             }
             self.read_row(bucket, path, &keys, row);
         }
+    }
+}
+
+/// Returns `None` unless the aggregation is `top_metrics`.
+fn find_top_documents(aggregation: &Json) -> Option<&[Json]> {
+    match aggregation.get("top")? {
+        Json::List(documents) => Some(documents),
+        _ => None,
     }
 }
 

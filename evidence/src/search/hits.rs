@@ -4,6 +4,7 @@ use super::timestamp;
 use crate::json::Json;
 use crate::reading::{Line, Remark, Total};
 use crate::time::Micros;
+use std::collections::BTreeMap;
 
 const TIME_FIELDS: [&str; 2] = ["@timestamp", "timestamp"];
 
@@ -24,23 +25,19 @@ pub(super) fn lines(hits: &[Json], time_field: &str) -> Vec<Line> {
     (1..).zip(hits).map(|(index, hit)| read_hit(index, hit, time_field)).collect()
 }
 
-/// Warns about each field whose value was too long to index. Filters on such a field miss the
+/// Warns about each field whose value was left out of the index. Filters on such a field miss the
 /// document, and negated filters match it.
 pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
-    let mut fields: Vec<(String, usize)> = Vec::new();
+    let mut fields: BTreeMap<String, usize> = BTreeMap::new();
     for hit in hits.get("hits").map_or(&[] as &[_], Json::items) {
         for field in hit.get("_ignored").map_or(&[] as &[_], Json::items) {
-            let name = field.plain();
-            match fields.iter_mut().find(|(known, _)| *known == name) {
-                Some((_, count)) => *count += 1,
-                None => fields.push((name, 1)),
-            }
+            *fields.entry(field.plain()).or_default() += 1;
         }
     }
     let remark = |(field, count)| {
         let lines = if count == 1 { "1 line".to_owned() } else { format!("{count} lines") };
         Remark::warning(format!(
-            "{field} was too long for the index in {lines}: a filter on it misses them, and NOT lets them through"
+            "{field} was not indexed in {lines} (the value is too long or malformed, or the index has too many fields): a filter on it misses them, and NOT lets them through"
         ))
     };
     fields.into_iter().map(remark).collect()

@@ -343,7 +343,7 @@ fn ignored_fields_produce_a_warning() {
         r#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":1,"relation":"eq"},"hits":[{"_index":"a","_id":"1","_ignored":["error.keyword"],"_source":{"error":"x"}}]}}"#,
     );
     assert!(
-        reading.remarks[0].text.starts_with("error.keyword was too long for the index in 1 line"),
+        reading.remarks[0].text.starts_with("error.keyword was not indexed in 1 line"),
         "{:?}",
         reading.remarks
     );
