@@ -200,9 +200,17 @@ fn translate_or_link(
     }
 }
 
+/// Grafana, Kibana and OpenSearch Dashboards use `/goto/ID`, and newer Kibana versions `/r/s/ID`.
+fn is_short_link(url: &Url) -> bool {
+    let parent = url.path().trim_end_matches('/').rsplit_once('/').map_or("", |(parent, _)| parent);
+    parent.ends_with("/goto") || parent.ends_with("/r/s")
+}
+
 fn translate_url(url: &Url, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Translation> {
     let path = url.path().trim_end_matches('/');
-    if let Some(params) = prometheus::find_graph_params(url) {
+    if is_short_link(url) {
+        Err("a short link does not contain its query; open it and copy the full URL from the browser".into())
+    } else if let Some(params) = prometheus::find_graph_params(url) {
         prometheus::translate_graph(url, params, context, notes)
     } else if prometheus::is_api(url) {
         prometheus::translate_api(url, Params::from_query(url), context, notes)

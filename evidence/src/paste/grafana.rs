@@ -1,5 +1,6 @@
 //! Grafana URLs. An Explore URL contains its queries; a dashboard URL does not.
 
+mod logql;
 mod variables;
 
 use super::documents::DocumentSearch;
@@ -26,7 +27,13 @@ pub(super) fn translate_explore(
         .or(get_text(datasource, "uid"))
         .or(get_text(&pane, "datasource"))
         .unwrap_or_default();
-    let kind = find_kind(get_text(datasource, "type"), name, query)?;
+    let plugin = get_text(datasource, "type");
+    let kind = find_kind(plugin, name, query, &pane)?;
+    if plugin.is_none() && logql::could_be_logql(query) {
+        notes.push(
+            "The URL does not name the query language; it is read as PromQL, not LogQL.".to_owned(),
+        );
+    }
     let (from, to) =
         (times::to_text(pane.pointer("/range/from")), times::to_text(pane.pointer("/range/to")));
     let window = times::resolve_window(&from, &to, context, notes)?;
@@ -111,11 +118,11 @@ fn find_visible_query<'a>(pane: &'a Value, notes: &mut Vec<String>) -> Result<&'
 }
 
 /// Older URLs omit the plugin type, which is then inferred from the data source's name and the query's fields.
-fn find_kind(plugin: Option<&str>, name: &str, query: &Value) -> Result<SourceKind> {
+fn find_kind(plugin: Option<&str>, name: &str, query: &Value, pane: &Value) -> Result<SourceKind> {
     let has_any = |keys: &[&str]| keys.iter().any(|key| query.get(key).is_some());
     let plugin = match plugin {
         Some(plugin) => plugin,
-        None if name.to_lowercase().contains("loki") => "loki",
+        None if name.to_lowercase().contains("loki") || logql::is_logql(query, pane) => "loki",
         None if has_any(&["expr"]) => "prometheus",
         None if has_any(&["timeField", "metrics", "bucketAggs"]) => "elasticsearch",
         None => name,
@@ -125,6 +132,8 @@ fn find_kind(plugin: Option<&str>, name: &str, query: &Value) -> Result<SourceKi
         Ok(SourceKind::Prometheus)
     } else if is("elasticsearch") || is("opensearch") {
         Ok(SourceKind::Search)
+    } else if is("loki") {
+        Err("the query is LogQL, and the data source \"loki\" is not supported".into())
     } else {
         Err(format!("the data source \"{plugin}\" is not supported").into())
     }

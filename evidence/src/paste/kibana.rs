@@ -21,6 +21,7 @@ enum QueryText<'a> {
     Kql(&'a str),
     Lucene(&'a str),
     Esql(&'a str),
+    Dsl(&'a Value),
 }
 
 pub(super) fn translate(
@@ -66,6 +67,10 @@ pub(super) fn translate(
             String::new()
         }
         QueryText::Lucene(text) => text.to_owned(),
+        QueryText::Dsl(clause) => {
+            clauses.insert(0, clause.clone());
+            String::new()
+        }
     };
     let ask =
         DocumentSearch { index, time_field, lucene, clauses, sort: translate_sort(&state.sort)? }
@@ -74,6 +79,9 @@ pub(super) fn translate(
 }
 
 fn parse_query_text(state: &State) -> Result<QueryText<'_>> {
+    if let Some(query) = parse_legacy_query(&state.query) {
+        return Ok(query);
+    }
     let get = |key: &str| state.query.get(key).and_then(Value::as_str);
     match (get("esql"), get("language").unwrap_or("kuery"), get("query")) {
         (Some(text), ..) => Ok(QueryText::Esql(text)),
@@ -86,6 +94,30 @@ fn parse_query_text(state: &State) -> Result<QueryText<'_>> {
         _ if state.filters.is_empty() => Err("the URL does not contain a query".into()),
         _ => Ok(QueryText::Lucene("")),
     }
+}
+
+/// Before version 6, the query was Lucene text or a Query DSL clause, without a language. Later
+/// versions keep such a clause under the language `lucene`.
+fn parse_legacy_query(query: &Value) -> Option<QueryText<'_>> {
+    let clause = match query.get("language") {
+        None => query,
+        Some(language) if language == "lucene" => query.get("query")?,
+        Some(_) => return None,
+    };
+    if let Some(text) = clause.as_str() {
+        return Some(QueryText::Lucene(text));
+    }
+    let (kind, options) = clause.as_object().filter(|clause| clause.len() == 1)?.iter().next()?;
+    let options = options.as_object()?;
+    let is_plain = options.iter().all(|(key, value)| {
+        key == "query" || (key == "analyze_wildcard" && value.as_bool() == Some(true))
+    });
+    Some(match (kind.as_str(), options.get("query").and_then(Value::as_str)) {
+        ("query", _) => return None,
+        ("match_all", _) => QueryText::Lucene(""),
+        ("query_string", Some(text)) if is_plain => QueryText::Lucene(text),
+        _ => QueryText::Dsl(clause),
+    })
 }
 
 /// Returns the index pattern, or an empty string if only Kibana can resolve the data view.

@@ -5,8 +5,8 @@ mod parser;
 use super::documents::{all_of, any_of, negate, sort_by};
 use super::{Result, Untranslatable, times};
 use crate::kql::{Kql, TEXT_KEY};
-use crate::query::Ask;
-use parser::{Expr, Literal};
+use crate::query::{Ask, MAX_QUERY_CHARS};
+use parser::{Expr, Literal, MAX_FIELD_BYTES};
 use serde_json::{Map, Value, json};
 
 /// The settings that an expression is translated with.
@@ -32,7 +32,7 @@ pub fn translate_kql(text: &str, time_field: &str) -> std::result::Result<Value,
 /// The inverse of [`Ask::kql`].
 ///
 /// # Errors
-/// See [`translate_kql`].
+/// Why the text cannot be translated, or that the translation is too long.
 pub fn build_kql_search(
     kql: &Kql,
     index: &str,
@@ -43,8 +43,15 @@ pub fn build_kql_search(
     if let Some(body) = body.as_object_mut().filter(|_| kql.size > 0 && !time_field.is_empty()) {
         body.insert("sort".to_owned(), json!([sort_by(time_field, "asc")]));
     }
-    let (index, time_field) = (index.to_owned(), time_field.to_owned());
-    Ok(Ask::QueryDsl { index, text: body.to_string(), time_field })
+    let text = body.to_string();
+    let length = text.chars().count();
+    if length > MAX_QUERY_CHARS {
+        return Err(format!(
+            "it has {length} characters after translation to Query DSL, and at most \
+             {MAX_QUERY_CHARS} are allowed"
+        ));
+    }
+    Ok(Ask::QueryDsl { index: index.to_owned(), text, time_field: time_field.to_owned() })
 }
 
 pub(super) fn translate(text: &str, scope: Scope<'_>) -> Result<Value> {
@@ -73,6 +80,11 @@ impl Scope<'_> {
             }
             Expr::Nested { path, query } => {
                 let path = self.qualify(path);
+                if path.len() > MAX_FIELD_BYTES {
+                    return Err(
+                        format!("a nested path is longer than {MAX_FIELD_BYTES} bytes").into()
+                    );
+                }
                 let query = Scope { parent: Some(&path), ..self }.emit(query)?;
                 Ok(json!({ "nested": { "path": path, "query": query, "score_mode": "none" } }))
             }

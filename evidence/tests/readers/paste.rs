@@ -3,6 +3,7 @@
 mod curl;
 mod discover;
 mod grafana;
+mod layouts;
 
 use evidence::paste::{Context, KnownSource, Pasted, SearchDefaults, read, read_with};
 use evidence::query::{Ask, Query, SourceKind};

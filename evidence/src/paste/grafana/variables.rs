@@ -1,6 +1,7 @@
 //! Grafana's template variables: `$name` and `${name}`.
 
 use crate::paste::Result;
+use crate::query::MAX_QUERY_CHARS;
 use crate::time::duration_text;
 
 /// Replaces the built-in variables, given as names and seconds. Any other variable is an error.
@@ -9,6 +10,9 @@ pub(super) fn substitute(
     durations: &[(&str, u32)],
     notes: &mut Vec<String>,
 ) -> Result<String> {
+    if text.chars().count() > MAX_QUERY_CHARS {
+        return Err(format!("the query is longer than {MAX_QUERY_CHARS} characters").into());
+    }
     let mut parts = text.split('$');
     let mut result = parts.next().unwrap_or_default().to_owned();
     for part in parts {

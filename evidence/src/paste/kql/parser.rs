@@ -15,7 +15,7 @@ const DELIMITERS: [char; 8] = ['(', ')', '{', '}', ':', '<', '>', '"'];
 const COMPARISONS: [(&str, &str); 4] = [("<=", "lte"), (">=", "gte"), ("<", "lt"), (">", "gt")];
 
 /// Bounds the size of the tree, in which a value list repeats its field name for every value.
-const MAX_FIELD_BYTES: usize = 512;
+pub(super) const MAX_FIELD_BYTES: usize = 512;
 
 pub(super) enum Expr {
     Or(Vec<Expr>),

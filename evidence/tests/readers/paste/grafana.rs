@@ -70,3 +70,9 @@ fn the_data_source_type_selects_the_language() {
         }
     );
 }
+
+#[test]
+fn an_overlong_query_is_refused_before_its_variables_are_read() {
+    let expr = format!("{}<a>", "$a".repeat(8_000));
+    assert_refused(&build_url("now-1h", json!([{ "expr": expr }])), "longer than 16000");
+}
