@@ -34,3 +34,23 @@ impl FairQueue {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    #[tokio::test]
+    async fn another_incident_waits_for_one_task_of_a_busy_incident() {
+        let (queue, busy, other) = (FairQueue::new(1), "busy".into(), "other".into());
+        let running = queue.wait(&busy).await.unwrap();
+        let mut waiting = [&busy, &busy, &other].map(|ledger| Box::pin(queue.wait(ledger)));
+        assert!(waiting.iter_mut().all(|task| task.now_or_never().is_none()));
+        drop(running);
+        let [first, mut second, last] = waiting;
+        drop(first.await);
+        assert!((&mut second).now_or_never().is_none());
+        assert!(last.now_or_never().is_some());
+        assert!(second.now_or_never().is_some());
+    }
+}
