@@ -37,7 +37,7 @@ mod trap;
 mod visibility;
 mod watch;
 
-pub(crate) use action::windows as effect_windows;
+pub(crate) use action::is_metric;
 
 #[doc(hidden)]
 pub use crate::compat::decide::*;

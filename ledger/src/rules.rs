@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 mod absence;
 mod corroboration;
 mod effect;
+mod effect_windows;
 mod feed;
 mod kafka;
 mod leading;
@@ -24,10 +25,14 @@ mod team;
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
 pub use effect::{
-    SeriesChange, Unmeasured, Verdict, compare_series, describe_change, describe_effect,
-    effect_title, format_measured, verdict_of,
+    SeriesChange, Unmeasured, Verdict, compare_series, current_verdict, describe_change,
+    describe_effect, effect_title, format_measured, verdict_of,
 };
-pub(crate) use effect::{latest_possible_time, measured_verdict, stated_afterwards};
+pub(crate) use effect::{early_verdict, latest_possible_time, measured_verdict, stated_afterwards};
+pub(crate) use effect_windows::requested_windows;
+pub use effect_windows::{
+    MeasurementStage, effect_windows, lookback_secs, measured_windows, measurement_stage,
+};
 pub use feed::{Feed, feeds};
 pub use kafka::{shows_kafka_views, uses_kafka};
 pub use leading::{leading_hypothesis, passed_tests, root_cause};

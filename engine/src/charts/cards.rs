@@ -10,7 +10,7 @@ use evidence::reading::{Outcome, Summary};
 use evidence::time::Window;
 use ledger::event::{Material, Pin};
 use ledger::id::{ActionId, AnyId, LedgerId, Slug};
-use ledger::rules::{Verdict, absence_of, verdict_of};
+use ledger::rules::{Verdict, absence_of, current_verdict};
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::text::{escape_html, one_line};
 use ledger::view::chip::chip;
@@ -201,7 +201,7 @@ fn list_actions(
     });
     let latest = shown.rev().take(MAX_ACTIONS).map(|action| {
         let title = state.title(action.id).unwrap_or(&action.text);
-        (action.id, one_line(title, MAX_ACTION_CHARS), verdict_of(action))
+        (action.id, one_line(title, MAX_ACTION_CHARS), current_verdict(state, action))
     });
     let mut actions: Vec<_> = latest.collect();
     actions.reverse();

@@ -11,9 +11,10 @@ use api::error::ApiError;
 use charts::{as_small, with_time_range};
 use evidence::time::{Micros, Window};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
-use ledger::rules::{describe_effect, effect_title};
+use ledger::rules::effect_title;
 use ledger::state::{EvidenceKind, State};
 use ledger::text::one_line;
+use ledger::view::action_list::describe_outcome;
 use serde_json::Value;
 use std::sync::Arc;
 
@@ -187,7 +188,10 @@ fn find_title(state: &State, id: AnyId) -> Option<String> {
         AnyId::EvidenceId(id) => Some(title_of(state, state.evidence.get(&id)?)),
         AnyId::ActionId(id) => {
             let action = state.actions.get(&id)?;
-            Some(one_line(&effect_title(&action.text, &describe_effect(action)), MAX_TITLE_CHARS))
+            Some(one_line(
+                &effect_title(&action.text, &describe_outcome(state, action)),
+                MAX_TITLE_CHARS,
+            ))
         }
         _ => None,
     }

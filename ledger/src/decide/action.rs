@@ -6,8 +6,9 @@ use crate::command::ActionCommand;
 use crate::event::{Effect, Event, Measurement};
 use crate::id::{ActionId, EvidenceId};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{Action, Done, EvidenceKind, Progress};
-use evidence::query::Query;
+use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
+use crate::state::{Action, Done, EvidenceKind, Progress, State};
+use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 
 /// Upper limit for an effect's comparison windows and settling time.
@@ -195,7 +196,7 @@ fn measure(
     after: &Measurement,
 ) -> Result<Decision, Refusal> {
     let existing = context.action(action)?;
-    let Some((window_before, window_after)) = windows(existing) else {
+    let Some(planned) = windows(context.state, existing) else {
         let why = format!("{action} is not done, or has no expected effect");
         return Err(context.refuse(
             RefusalKind::Invalid,
@@ -203,12 +204,31 @@ fn measure(
             "Describe its effect in a finding, with evidence.",
         ));
     };
+    let window_of = |side: &Measurement| Some(context.state.find_run(side.evidence)?.query.window);
+    let (window_before, window_after) = window_of(before)
+        .zip(window_of(after))
+        .filter(|given| is_accepted_instead(context.state, existing, *given, planned))
+        .unwrap_or(planned);
     for (measured, window, name) in
         [(before, window_before, "before"), (after, window_after, "after")]
     {
         check_window(context, existing, measured.evidence, window, name)?;
     }
     Ok(Event::EffectMeasured { action, before: before.clone(), after: after.clone() }.into())
+}
+
+/// Until an action has a final measurement, it also accepts an early reading, or the windows at
+/// their full length. [`measurement_stage`] tells these apart.
+fn is_accepted_instead(
+    state: &State,
+    action: &Action,
+    (before, after): (Window, Window),
+    planned: (Window, Window),
+) -> bool {
+    let is_early =
+        before == planned.0 && after.start == planned.1.start && after.end < planned.1.end;
+    (is_early || requested_windows(action) == Some((before, after)))
+        && measurement_stage(state, action) != Some(MeasurementStage::Final)
 }
 
 fn check_window(
@@ -264,8 +284,8 @@ pub(super) fn check_has_ended(
         return Ok(());
     }
     let is_after = |action: &Action| {
-        windows(action).is_some_and(|(_, after)| after == window)
-            && queries_metric(action, source, query)
+        queries_metric(action, source, query)
+            && windows(context.state, action).is_some_and(|(_, after)| after == window)
     };
     let Some(action) = context.state.actions.values().find(|action| is_after(action)) else {
         return Ok(());
@@ -278,18 +298,23 @@ fn queries_metric(action: &Action, source: &str, query: &Query) -> bool {
     action
         .expects
         .as_ref()
-        .is_some_and(|(_, effect)| effect.source == source && effect.ask == query.ask)
+        .is_some_and(|(_, effect)| effect.source == source && is_metric(effect, &query.ask))
 }
 
-/// Returns the comparison windows before and after an action.
-pub(crate) fn windows(action: &Action) -> Option<(Window, Window)> {
-    let (at, (_, effect)) = (action.done.as_ref()?.at, action.expects.as_ref()?);
-    let secs = |secs: u32| i64::from(secs);
-    let after = at.plus_secs(secs(effect.settle_secs));
-    Some((
-        Window::new(at.plus_secs(-secs(effect.before_secs)), at)?,
-        Window::new(after, after.plus_secs(secs(effect.after_secs)))?,
-    ))
+/// Short windows need a finer step than the one recorded with the metric.
+pub(crate) fn is_metric(effect: &Effect, ask: &Ask) -> bool {
+    match (&effect.ask, ask) {
+        (
+            Ask::PromqlRange { text, step_secs: coarsest, .. },
+            Ask::PromqlRange { text: asked, step_secs, .. },
+        ) => text == asked && step_secs <= coarsest,
+        (metric, _) => metric == ask,
+    }
+}
+
+/// `None` unless the action is done and has a metric.
+fn windows(state: &State, action: &Action) -> Option<(Window, Window)> {
+    action.expects.as_ref().and_then(|_| effect_windows(state, action))
 }
 
 fn proposal_event(

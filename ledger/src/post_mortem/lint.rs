@@ -6,8 +6,8 @@ use crate::id::{
 };
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
-    Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, missing_milestones,
-    state_of, verdict_of,
+    Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
+    missing_milestones, state_of,
 };
 use crate::state::State;
 use crate::text::tokens::{Element, Token, tokenize};
@@ -94,7 +94,7 @@ impl Lint {
                 format!("{action} has no recorded outcome")
             }
             Self::Unmeasured { action, why: Unmeasured::TooFewPoints } => {
-                format!("{action} was measured over too few points to tell")
+                format!("{action} has no conclusive measurement")
             }
             Self::Unmeasured { action, .. } => format!("{action} has not been measured"),
             Self::Conflict(paragraph) => format!("{paragraph} has conflicting edits"),
@@ -277,7 +277,7 @@ fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Li
 
 fn check_tasks(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
     for action in state.actions.values() {
-        if let Some(Verdict::Unmeasured(why)) = verdict_of(action)
+        if let Some(Verdict::Unmeasured(why)) = current_verdict(state, action)
             && state.stated_outcome(action.id).is_none()
         {
             lints.push(Lint::Unmeasured { action: action.id, why });

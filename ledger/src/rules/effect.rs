@@ -1,7 +1,8 @@
 //! Evaluates the effect of an action.
 
+use super::{MeasurementStage, measurement_stage};
 use crate::event::{Direction, Measurement};
-use crate::state::Action;
+use crate::state::{Action, State};
 use evidence::number::format_rounded;
 use evidence::reduce::MIN_POINTS;
 use evidence::time::Micros;
@@ -96,6 +97,34 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
     Some(if is_late { Verdict::StatedAfterwards } else { verdict })
 }
 
+/// Like [`verdict_of`], but gives no verdict for an early reading or an outdated measurement.
+pub fn current_verdict(state: &State, action: &Action) -> Option<Verdict> {
+    match measurement_stage(state, action) {
+        None | Some(MeasurementStage::Final) => verdict_of(action),
+        Some(_) => Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)),
+    }
+}
+
+/// Where the metric stands so far, however few points follow the action. `None` if no series has
+/// enough earlier points to tell its noise.
+pub(crate) fn early_verdict(action: &Action) -> Option<Verdict> {
+    let ((_, effect), (_, before, after)) =
+        action.expects.as_ref().zip(action.measured.as_ref())?;
+    let moves: Vec<Option<Direction>> = compare_series(before, after)
+        .iter()
+        .filter(|item| has_enough_points(item.before))
+        .map(|item| departure(item.before, item.after))
+        .collect();
+    let as_expected = moves.contains(&Some(effect.direction));
+    let opposite = moves.iter().flatten().any(|direction| *direction != effect.direction);
+    (!moves.is_empty()).then_some(match (as_expected, opposite) {
+        (true, true) => Verdict::Mixed,
+        (true, false) => Verdict::Improved,
+        (false, true) => Verdict::Worse,
+        (false, false) => Verdict::None,
+    })
+}
+
 /// Like [`verdict_of`], regardless of when the metric was chosen.
 pub(crate) fn measured_verdict(action: &Action) -> Option<Verdict> {
     action.done.as_ref()?;
@@ -147,16 +176,14 @@ pub struct SeriesChange<'a> {
     pub name: &'a str,
     pub before: &'a Measurement,
     pub after: &'a Measurement,
-    /// The direction in which the median left the range of the "before" window. `None` if it did
-    /// not, or if there are too few points.
+    /// The direction in which the median moved beyond the noise. `None` if it did not, or if there
+    /// are too few points.
     pub beyond: Option<Direction>,
 }
 
 impl SeriesChange<'_> {
     fn has_enough_points(&self) -> bool {
-        [self.before, self.after]
-            .iter()
-            .all(|item| usize::try_from(item.points).is_ok_and(|points| points >= MIN_POINTS))
+        has_enough_points(self.before) && has_enough_points(self.after)
     }
 
     /// Formats the difference of the medians with its 95% interval. Adds the ratio unless the
@@ -167,13 +194,7 @@ impl SeriesChange<'_> {
         else {
             return String::new();
         };
-        let range = |measured: &Measurement| {
-            measured
-                .median_range
-                .as_ref()
-                .and_then(|[low, high]| Some((parse_finite(low)?, parse_finite(high)?)))
-        };
-        let within = match (range(self.before), range(self.after)) {
+        let within = match (median_range(self.before), median_range(self.after)) {
             (Some((low, high)), Some((after_low, after_high))) => {
                 format!(
                     " (95% CI {} to {})",
@@ -208,7 +229,7 @@ impl SeriesChange<'_> {
         let verb = match self.beyond {
             Some(Direction::Up) => "rose",
             Some(Direction::Down) => "fell",
-            None if self.has_enough_points() => "stayed in its normal range,",
+            None if self.has_enough_points() => "did not change beyond its earlier variation,",
             None => "went",
         };
         format!(
@@ -237,20 +258,44 @@ pub fn compare_series<'a>(
                 .collect()
         };
     let compared = pairs.into_iter().filter_map(|(name, before, after)| {
-        let ((low, high), median) = (value_range(before)?, parse_finite(&after.median)?);
-        let beyond = if median > high {
-            Some(Direction::Up)
-        } else if median < low {
-            Some(Direction::Down)
-        } else {
-            None
-        };
+        value_range(before).zip(parse_finite(&after.median))?;
+        let beyond = departure(before, after);
         let item = SeriesChange { name, before, after, beyond };
         Some(SeriesChange { beyond: beyond.filter(|_| item.has_enough_points()), ..item })
     });
     let mut changes: Vec<SeriesChange<'_>> = compared.collect();
     changes.sort_by_key(|item| item.beyond.is_none());
     changes
+}
+
+/// The direction in which the median left the earlier range, or else made a large and certain move.
+fn departure(before: &Measurement, after: &Measurement) -> Option<Direction> {
+    let ((low, high), median) = (value_range(before)?, parse_finite(&after.median)?);
+    if median > high {
+        return Some(Direction::Up);
+    }
+    if median < low {
+        return Some(Direction::Down);
+    }
+    // A few stray points, such as the rise at the start of an outage, can stretch the range over
+    // any later value. A median that has certainly halved or doubled has changed all the same.
+    let ((low, high), (after_low, after_high)) = median_range(before).zip(median_range(after))?;
+    if low > 0.0 && after_high < low / 2.0 {
+        Some(Direction::Down)
+    } else if high > 0.0 && after_low > high * 2.0 {
+        Some(Direction::Up)
+    } else {
+        None
+    }
+}
+
+fn has_enough_points(measured: &Measurement) -> bool {
+    usize::try_from(measured.points).is_ok_and(|points| points >= MIN_POINTS)
+}
+
+fn median_range(measured: &Measurement) -> Option<(f64, f64)> {
+    let [low, high] = measured.median_range.as_ref()?;
+    parse_finite(low).zip(parse_finite(high))
 }
 
 /// Lists the series that have values in `item` but not in `other`.
@@ -435,7 +480,7 @@ mod tests {
         let after = measured(["11565", "11750", "11920"], Some(["11650", "11850"]));
         assert_eq!(
             describe_change(&before, &after),
-            "the median stayed in its normal range, from 11,700 to 11,750, +50 (95% CI -150 to +250)"
+            "the median did not change beyond its earlier variation, from 11,700 to 11,750, +50 (95% CI -150 to +250)"
         );
     }
 

@@ -1,15 +1,16 @@
 //! Views of actions and their measured effects.
 
 use crate::actor::Names;
-use crate::decide::effect_windows;
+use crate::decide::is_metric;
 use crate::event::{Effect, Measurement, Score};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
 use crate::rules::{
-    Verdict, describe_effect, latest_possible_time, score_of, stated_afterwards, verdict_of,
+    Verdict, current_verdict, effect_windows, latest_possible_time, measured_windows, score_of,
+    stated_afterwards,
 };
 use crate::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
-use crate::view::action_list::{OutcomeCaveat, action_status, describe_status};
+use crate::view::action_list::describe_outcome;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradiction_row};
@@ -61,9 +62,9 @@ pub struct EffectRow {
     pub effect: Effect,
     /// Set if the expectation was stated after the action, which disqualifies it as a prediction.
     pub stated_afterwards: Option<Micros>,
-    /// The comparison windows before and after the action; `None` until it is done.
+    /// The windows that were measured, or else those that will be; `None` until the action is done.
     pub windows: Option<(Window, Window)>,
-    /// The latest complete run of the metric over each window.
+    /// The latest complete run of the metric over each window that is to be measured.
     pub runs: (Option<EvidenceLine>, Option<EvidenceLine>),
     /// Measurements before and after the action.
     pub measured: Option<(Measurement, Measurement)>,
@@ -95,7 +96,7 @@ pub fn action_page(
     let context = ViewContext::new(state, names, viewer);
     let action = state.actions.get(&id)?;
     let row = action_row(&context, action);
-    let (cited_by, windows) = (context.cited_by(id.into()), windows_of(action));
+    let (cited_by, windows) = (context.cited_by(id.into()), windows_of(state, action));
     let mut related =
         windows.map_or_else(Vec::new, |windows| find_related_results(state, action, windows));
     let further = count(related.len().saturating_sub(MAX_RELATED_RESULTS));
@@ -143,14 +144,8 @@ fn predictions_of(state: &State, done: Micros, shown: &[AnyId]) -> Vec<(Predicti
     by_these.map(|(id, scored)| (id, scored.score)).collect()
 }
 
-/// The effect's windows, or ten minutes on each side by default.
-fn windows_of(action: &Action) -> Option<(Window, Window)> {
-    let at = action.done.as_ref()?.at;
-    let around = (
-        Window { start: at.plus_secs(-600), end: at },
-        Window { start: at, end: at.plus_secs(600) },
-    );
-    Some(effect_windows(action).unwrap_or(around))
+fn windows_of(state: &State, action: &Action) -> Option<(Window, Window)> {
+    measured_windows(state, action).or_else(|| effect_windows(state, action))
 }
 
 /// Finds one result per query that covers both windows. The action's own metric comes first, then
@@ -243,13 +238,13 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         confirmed: action.confirmed.as_ref().map(|stamp| context.attribution(stamp)),
     });
     let effect = action.expects.as_ref().map(|(stated, effect)| {
-        let windows = effect_windows(action);
+        let planned = effect_windows(context.state, action);
         let run = |window: Window| latest_run(context, effect, window);
         EffectRow {
             effect: effect.clone(),
             stated_afterwards: stated_afterwards(action).then_some(stated.at),
-            windows,
-            runs: windows.map_or((None, None), |(before, after)| (run(before), run(after))),
+            windows: windows_of(context.state, action),
+            runs: planned.map_or((None, None), |(before, after)| (run(before), run(after))),
             measured: action
                 .measured
                 .as_ref()
@@ -266,11 +261,8 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         }),
         done,
         effect,
-        verdict: verdict_of(action),
-        did: match action_status(context.state, action) {
-            (_, Some(OutcomeCaveat::Reported)) => describe_status(context.state, action),
-            _ => describe_effect(action),
-        },
+        verdict: current_verdict(context.state, action),
+        did: describe_outcome(context.state, action),
         marked: context.impact.for_item(action.id.into()),
     }
 }
@@ -280,7 +272,7 @@ fn latest_run(context: &ViewContext<'_>, effect: &Effect, window: Window) -> Opt
     let matches = |what: &EvidenceKind| match what {
         EvidenceKind::Run(run) => {
             run.source == effect.source
-                && run.query.ask == effect.ask
+                && is_metric(effect, &run.query.ask)
                 && run.query.window == window
                 && matches!(&run.progress, Progress::Answered(answered) if answered.executed_at >= window.end && answered.summary.missing.is_empty())
         }

@@ -3,7 +3,10 @@
 use crate::actor::Names;
 use crate::event::{Attribute, StatedOutcome};
 use crate::id::{ActionId, ActorId};
-use crate::rules::{Verdict, measured_verdict, stated_afterwards};
+use crate::rules::{
+    MeasurementStage, Verdict, describe_effect, early_verdict, measured_verdict, measurement_stage,
+    stated_afterwards,
+};
 use crate::state::{Action, State};
 use crate::text::Prose;
 use crate::view::hypothesis_board::{earlier_texts, short_title};
@@ -23,7 +26,7 @@ pub enum ActionStatus {
     NoEffect,
     Worse,
     Mixed,
-    /// Measured, but some or all series had too little data.
+    /// Measured without a verdict: too little data, an early reading, or outdated windows.
     Inconclusive,
 }
 
@@ -99,10 +102,13 @@ pub fn action_summaries(state: &State, names: &Names) -> Vec<ActionSummary> {
     summaries
 }
 
-/// A conclusive measurement takes precedence over a reported outcome.
+/// A measurement takes precedence over a reported outcome.
 pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<OutcomeCaveat>) {
     let late = stated_afterwards(action).then_some(OutcomeCaveat::MetricChosenAfterwards);
     let reported = Some(OutcomeCaveat::Reported);
+    if measurement_stage(state, action).is_some_and(|stage| stage != MeasurementStage::Final) {
+        return (ActionStatus::Inconclusive, None);
+    }
     match (measured_verdict(action), state.stated_outcome(action.id)) {
         (None, _) => match action.decided {
             None => (ActionStatus::Proposed, None),
@@ -113,10 +119,10 @@ pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<Ou
         (Some(Verdict::None), _) => (ActionStatus::NoEffect, late),
         (Some(Verdict::Worse), _) => (ActionStatus::Worse, late),
         (Some(Verdict::Mixed), _) => (ActionStatus::Mixed, late),
+        _ if action.measured.is_some() => (ActionStatus::Inconclusive, None),
         (_, Some(StatedOutcome::Improved)) => (ActionStatus::Improved, reported),
         (_, Some(StatedOutcome::NoEffect)) => (ActionStatus::NoEffect, reported),
         (_, Some(StatedOutcome::Worse)) => (ActionStatus::Worse, reported),
-        (_, None) if action.measured.is_some() => (ActionStatus::Inconclusive, None),
         (_, None) => (ActionStatus::NotMeasured, None),
     }
 }
@@ -124,8 +130,43 @@ pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<Ou
 /// For example, `Improved (reported, not measured)`.
 pub fn describe_status(state: &State, action: &Action) -> String {
     match action_status(state, action) {
+        (ActionStatus::Inconclusive, _) => {
+            let mut text = describe_inconclusive(state, action);
+            if let Some(outcome) = state.stated_outcome(action.id) {
+                text.push_str(&format!(" (reported: {})", outcome.label()));
+            }
+            text
+        }
         (status, Some(caveat)) => format!("{} ({})", status.label(), caveat.label()),
         (status, None) => status.label().to_owned(),
+    }
+}
+
+fn describe_inconclusive(state: &State, action: &Action) -> String {
+    match measurement_stage(state, action) {
+        Some(MeasurementStage::Early) => {
+            let reading = match early_verdict(action) {
+                Some(Verdict::None) => "unchanged",
+                Some(verdict) => verdict.label(),
+                None => "too few samples",
+            };
+            format!("Early reading: {reading} so far")
+        }
+        Some(MeasurementStage::IncludesAction(other)) => {
+            format!("Needs measuring again: the windows include {other}")
+        }
+        Some(MeasurementStage::IncludesHealthyTime) => {
+            "Needs measuring again: the windows include time before the incident".to_owned()
+        }
+        Some(MeasurementStage::Final) | None => ActionStatus::Inconclusive.label().to_owned(),
+    }
+}
+
+/// The outcome for a title: like [`describe_effect`], but never at odds with [`describe_status`].
+pub fn describe_outcome(state: &State, action: &Action) -> String {
+    match (measurement_stage(state, action), state.stated_outcome(action.id)) {
+        (Some(MeasurementStage::Final), _) | (None, None) => describe_effect(action),
+        _ => describe_status(state, action),
     }
 }
 

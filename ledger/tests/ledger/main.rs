@@ -8,6 +8,7 @@
 )]
 
 mod absences;
+mod action_windows;
 mod actions;
 mod attributes;
 mod audiences;
