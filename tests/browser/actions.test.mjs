@@ -29,7 +29,7 @@ after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
 const open = (path) => room.open(browser, room.ada, `/i/${room.slug}${path}`);
 const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
 
-test("an action is proposed, approved, done and measured once its window has ended", async () => {
+test("an action is proposed, approved, done and measured", async () => {
   const { context, page, complaints } = await open("");
   await page.keyboard.press("a");
   await dialog(page).getByLabel("What should be done?").fill("Stop the consumers");
@@ -48,7 +48,7 @@ test("an action is proposed, approved, done and measured once its window has end
   await dialog(page).getByLabel("Done by").fill("Ops");
   await submitDialog(dialog(page), "Log action");
   await list.getByText("Effect not measured").waitFor();
-  await assert.rejects(send("measure-action", { action: "A-1" }), /the window after A-1 ends at/);
+  await assert.rejects(send("measure-action", { action: "A-1" }), /the first reading of A-1 is possible at|no data in either window/);
 
   await choose("Correct the time");
   await dialog(page).getByLabel("Time (UTC)").fill(DONE);
@@ -99,7 +99,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   await submitDialog(form, "Measure");
   await drawer.getByText("Improved (metric chosen afterwards)", { exact: true }).waitFor();
 
-  // Only the series that changed gets its own chart, with its own normal range.
+  // Only the series that changed gets its own chart, with its own earlier range.
   assert.deepEqual(await drawer.locator(".effect-charts figcaption code").allInnerTexts(), ['{pod="kafka-d"}']);
   const spec = await drawer.locator(".effect-charts [data-spec]").first().getAttribute("data-spec");
   const { series } = await (await room.ada.get(spec)).json();

@@ -17,11 +17,11 @@ use super::request::{
     execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context,
 };
 #[cfg(feature = "ssr")]
-use api::records::EffectForm;
+use api::{actions::MeasurementSteps, records::EffectForm};
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
-use ledger::event::Attribute;
+use ledger::{event::Attribute, id::AnyId};
 
 /// Proposes an action, with an expected effect if `metric` is given.
 #[server(prefix = "/rpc", endpoint = "propose-action")]
@@ -140,7 +140,12 @@ pub async fn correct_action(
 ) -> Result<CommandResult, ApiError> {
     let missing_time = || invalid("correct the time", "no time was given");
     let at = parse_event_time(&at, now()?)?.ok_or_else(missing_time)?;
-    execute(slug, command_id, Command::Action(ActionCommand::Correct { action, at })).await
+    let (backend, session) = request_context().await?;
+    let command = Command::Action(ActionCommand::Correct { action, at });
+    let mut saved = backend.execute(&session, &slug, command_id.clone(), command).await?;
+    let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
+    steps.update_neighbours(action, at, &mut saved).await;
+    Ok(saved)
 }
 
 /// Confirms that an action was carried out as recorded.
@@ -195,6 +200,53 @@ pub async fn log_action(
     let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
     let values = vec![(Attribute::Outcome, outcome)];
     execute_with_attributes(slug, command_id, command, action.map(Into::into), values).await
+}
+
+/// Like [`log_action`], and measures the action on `metric`, or with `measure` on the metric that
+/// it already has. Also updates the measurements whose windows it cuts short.
+#[server(prefix = "/rpc", endpoint = "record-action")]
+pub async fn record_action(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] action: String,
+    #[server(default)] text: String,
+    #[server(default)] by: String,
+    #[server(default)] at: String,
+    #[server(default)] how: String,
+    #[server(default)] outcome: String,
+    #[server(default)] measure: bool,
+    #[server(default)] metric: String,
+    #[server(default)] stream: String,
+    #[server(default)] direction: String,
+    #[server(default)] before_mins: String,
+    #[server(default)] settle_mins: String,
+    #[server(default)] after_mins: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let (now, action) = (now()?, parse_id::<ActionId>(&action)?);
+    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    let effect = match non_blank(metric) {
+        None => None,
+        Some(metric) => {
+            let (stream, direction) = (stream.as_str().into(), parse_direction(&direction)?);
+            let form =
+                EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
+            Some(backend.effect(&session, &slug, form).await?)
+        }
+    };
+    let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
+    let (existing, values) = (action.map(Into::into), vec![(Attribute::Outcome, outcome)]);
+    let mut saved =
+        execute_with_attributes(slug.clone(), command_id.clone(), command, existing, values)
+            .await?;
+    if let Some(AnyId::ActionId(action)) = existing.or(saved.ids.first().copied()) {
+        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
+        if measure || effect.is_some() {
+            steps.measure(action, effect, &mut saved).await;
+        }
+        steps.update_neighbours(action, at, &mut saved).await;
+    }
+    Ok(saved)
 }
 
 /// Records an outcome that was not measured. An empty `outcome` removes it.

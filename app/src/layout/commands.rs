@@ -14,7 +14,7 @@ pub(super) fn add_items() -> Vec<MenuItem> {
     vec![
         MenuItem::dialog("Ask a question", "ask", &[]),
         MenuItem::dialog("Add hypothesis", "new-hypothesis", &[]),
-        MenuItem::dialog("Add action", "new-action", &[]),
+        MenuItem::dialog("Add action", "log-action", &[]),
         MenuItem::dialog("Add timeline entry", "new-entry", &[]),
         MenuItem::dialog("Flag contradiction", "new-contradiction", &[]),
     ]

@@ -1,7 +1,7 @@
 //! Dialogs that propose, log and measure actions.
 
 use crate::api::actions::{
-    ChooseMetric, CorrectAction, DecideAction, LogAction, MeasureAction, ProposeAction,
+    ChooseMetric, CorrectAction, DecideAction, MeasureAction, ProposeAction, RecordAction,
     ReportOutcome,
 };
 use crate::api::write::RunQuery;
@@ -27,7 +27,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let item: Option<&Action> = item.map(AsRef::as_ref);
     Some(match request.name {
         "new-action" => propose(request),
-        "log-action" => log(item),
+        "log-action" => log(request, item),
         "edit-action" => edit_text(state, item?.id.into(), "Action", item?.text.clone()),
         "decide-action" => decide(item?),
         "action-time" => correct_time(item?.id, item?.done.as_ref()?.at),
@@ -55,14 +55,24 @@ fn propose(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("Propose action", form)
 }
 
-fn log(proposal: Option<&Action>) -> Dialog {
+fn log(request: &DialogRequest<'_>, proposal: Option<&Action>) -> Dialog {
     let id = proposal.map(|proposal| proposal.id.to_string()).unwrap_or_default();
     let command = proposal.map(|proposal| proposal.command.clone()).unwrap_or_default();
     let description = match proposal {
         Some(proposal) => view! { <p class="prose">{one_line(&proposal.text, 400)}</p> }.into_any(),
-        None => view! { <TextField name="text" label="What was done?" required=true/> }.into_any(),
+        None => view! {
+            <TextField name="text" label="What was done?" required=true/>
+            <p class="meta">
+                "Not done yet? " {dialog_button("Propose an action", "link", "new-action", &[])}
+            </p>
+        }
+        .into_any(),
     };
-    let (action, name) = (Submission::to::<LogAction>(), format!("log{id}"));
+    let metric = match proposal.and_then(|proposal| proposal.expects.as_ref()) {
+        Some(_) => Some(hidden("measure", true)),
+        None => metric_fields(request, None, false),
+    };
+    let (action, name) = (Submission::to::<RecordAction>(), format!("log{id}"));
     let form = view! {
         <DialogForm action name submit="Log action">
             {hidden("action", id)} {description}
@@ -71,6 +81,7 @@ fn log(proposal: Option<&Action>) -> Dialog {
                 <TextField name="by" label="Done by" placeholder="You"/>
             </div>
             <TextAreaField name="how" label="Command or change (optional)" value=command rows=1/>
+            {metric}
             <SelectField name="outcome" label="Outcome" options=outcome_choices()/>
         </DialogForm>
     };
@@ -146,7 +157,8 @@ fn measure(id: ActionId, effect: &Effect) -> Dialog {
     let form = view! {
         <DialogForm action name=format!("measure-{id}") submit="Measure">
             {hidden("action", id)} <pre class="code">{metric}</pre>
-            <p>{format!("Compares {before} minutes before the action with {after} after it.")}</p>
+            <p>{format!("Compares up to {before} minutes before the action with up to {after} after it.")}</p>
+            <p class="meta">"The windows stop at other actions. Until they end, this gives an early reading."</p>
             {dialog_button("Change metric", "link", "choose-metric", &[("item", &id.to_string())])}
         </DialogForm>
     };
@@ -233,7 +245,9 @@ fn recent_metrics(state: &State) -> Vec<String> {
 fn compare_metric(request: &DialogRequest<'_>, id: ActionId) -> Option<Dialog> {
     let row = action_page(request.state, request.names, &request.page.me(), id)?.row.effect?;
     let ((before, after), stream) = (row.windows?, row.effect.stream.0);
-    let Ask::PromqlRange { step_secs, .. } = row.effect.ask else { return None };
+    let measured = row.measured.and_then(|(before, _)| request.state.find_run(before.evidence));
+    let ask = measured.map_or(&row.effect.ask, |run| &run.query.ask);
+    let Ask::PromqlRange { step_secs, .. } = *ask else { return None };
     let action = Submission::to::<RunQuery>();
     let response = move || Some(action.value.get()?.ok()?.message());
     let form = view! {

@@ -75,7 +75,7 @@ fn render_measurement(
     .into_any()
 }
 
-/// Charts each changed series against its own normal range.
+/// Charts each changed series against its own earlier range.
 fn render_series_charts(url: &str, changes: &[SeriesChange<'_>]) -> Option<AnyView> {
     let changed =
         changes.iter().filter(|change| change.beyond.is_some() && !change.name.is_empty());

@@ -40,6 +40,12 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
     };
     let history = render_history(&row, chips, can_write);
     let add_metric = row.effect.as_ref().and_then(|effect| add_metric_button(effect, id, context));
+    // The action's own metric has one answer: its measurement.
+    let mut others = page.beside;
+    if let Some(own) = &row.effect {
+        let compact = |text: &str| text.split_whitespace().collect::<String>();
+        others.retain(|line| compact(&line.reads) != compact(own.effect.ask.text()));
+    }
     view! {
         <div class="cluster action-toolbar">{toolbar}</div>
         <div class="claim"><Prose text=row.text chips/></div>
@@ -50,7 +56,7 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
             {history} {move || summary.get().map(|summary| render_notes(summary, chips))}
         </dl>
         {render_predictions(page.predictions, chips)}
-        {page.windows.map(|windows| render_related(page.beside, page.further, windows, chips))}
+        {page.windows.map(|windows| render_related(others, page.further, windows, chips))}
         {add_metric}
         {render_contradictions(page.contradictions, chips)}
         {render_cited_by(page.cited_by, chips)}

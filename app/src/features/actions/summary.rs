@@ -1,5 +1,6 @@
 //! Action rows and their menus.
 
+use crate::live::live_view;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -8,7 +9,7 @@ use crate::ui::page::PageContext;
 use crate::ui::status::{self, Tone, empty_state};
 use crate::ui::time::short_time;
 use ledger::text::one_line;
-use ledger::view::action_list::{ActionStatus, ActionSummary, OutcomeCaveat};
+use ledger::view::action_list::{ActionStatus, ActionSummary, OutcomeCaveat, describe_status};
 use leptos::prelude::*;
 
 #[component]
@@ -66,6 +67,15 @@ pub(crate) fn ActionBadge(status: ActionStatus) -> impl IntoView {
 }
 
 pub(super) fn render_outcome(action: &ActionSummary) -> AnyView {
+    if action.status == ActionStatus::Inconclusive {
+        // The summary does not say why, for example that it is an early reading.
+        let id = action.id;
+        let text = live_view(action.status.label().to_owned(), move |live| {
+            Some(describe_status(&live.state, live.state.actions.get(&id)?))
+        });
+        let badge = move || status::status(Tone::Unknown, Icon::Ask, &text.get());
+        return view! { <span class="meta">{badge}</span> }.into_any();
+    }
     let (status, caveat) =
         (action.status, action.caveat.map(|caveat| format!(" ({})", caveat.label())));
     view! { <span class="meta"><ActionBadge status/> {caveat}</span> }.into_any()

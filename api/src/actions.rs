@@ -1,0 +1,92 @@
+//! Measures actions as part of recording one. The pages and the REST API share these steps.
+
+use crate::backend::{Backend, Session};
+use crate::error::ApiError;
+use evidence::time::Micros;
+use ledger::command::{ActionCommand, Command, CommandResult};
+use ledger::event::Effect;
+use ledger::id::{ActionId, CommandId, Slug};
+use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
+use ledger::state::{Action, State};
+
+/// The steps that follow a saved action. A step that fails adds a hint and does not fail the save.
+#[derive(Clone, Copy)]
+pub struct MeasurementSteps<'a> {
+    backend: &'a dyn Backend,
+    session: &'a Session,
+    slug: &'a Slug,
+    command_id: &'a CommandId,
+}
+
+impl<'a> MeasurementSteps<'a> {
+    /// Each step derives its own ID from `command_id`.
+    pub fn new(
+        backend: &'a dyn Backend,
+        session: &'a Session,
+        slug: &'a Slug,
+        command_id: &'a CommandId,
+    ) -> Self {
+        Self { backend, session, slug, command_id }
+    }
+
+    /// Measures `action`, after setting its metric if `effect` is given.
+    pub async fn measure(
+        self,
+        action: ActionId,
+        effect: Option<Effect>,
+        saved: &mut CommandResult,
+    ) {
+        let Self { backend, session, slug, .. } = self;
+        let steps = async {
+            if let Some(effect) = effect {
+                let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
+                saved.seq =
+                    backend.execute(session, slug, self.step_id("metric"), command).await?.seq;
+            }
+            backend.measure_action(session, slug, self.step_id(&action.to_string()), action).await
+        };
+        let hint = match steps.await {
+            Ok(measured) => {
+                saved.seq = saved.seq.max(measured.seq);
+                measured.hint
+            }
+            Err(ApiError::Refused { refusal }) => {
+                Some(format!("{action} was not measured: {}. {}", refusal.why, refusal.todo))
+            }
+            Err(error) => Some(format!("{action} was not measured: {error}.")),
+        };
+        if let Some(hint) = hint.filter(|hint| saved.hint.as_ref() != Some(hint)) {
+            saved.hint =
+                Some(saved.hint.iter().chain([&hint]).cloned().collect::<Vec<_>>().join(" "));
+        }
+    }
+
+    /// Measures again the actions whose windows changed because `action` was done at `at`.
+    pub async fn update_neighbours(self, action: ActionId, at: Micros, saved: &mut CommandResult) {
+        let Ok(snapshot) = self.backend.enter(self.session, self.slug, None).await else { return };
+        let state = &snapshot.state;
+        let affected: Vec<ActionId> = state
+            .actions
+            .values()
+            .filter(|other| is_affected(state, other, action, at))
+            .map(|other| other.id)
+            .collect();
+        for other in affected {
+            self.measure(other, None, saved).await;
+        }
+    }
+
+    fn step_id(self, step: &str) -> CommandId {
+        CommandId(format!("{:.64}-{step}", self.command_id.0))
+    }
+}
+
+fn is_affected(state: &State, other: &Action, action: ActionId, at: Micros) -> bool {
+    match measurement_stage(state, other) {
+        Some(MeasurementStage::IncludesAction(included)) => included == action,
+        Some(MeasurementStage::Early) => {
+            effect_windows(state, other).is_some_and(|(_, after)| after.end == at)
+        }
+        _ => false,
+    }
+}

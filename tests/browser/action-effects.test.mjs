@@ -1,0 +1,102 @@
+// Recording and measuring actions that are minutes apart, against a real Prometheus.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { connectHttp, createToken, restClient } from "./agents.mjs";
+import { serveSamples } from "./prometheus.mjs";
+import { startRoom } from "./stub.mjs";
+import { launchBrowser, openPage } from "./support.mjs";
+
+const now = Math.floor(Date.now() / 10_000) * 10;
+const iso = (secs) => new Date(secs * 1000).toISOString().replace(".000", "");
+const [ONSET, RESTART, ROLLBACK] = [now - 3000, now - 2700, now - 2610];
+// A second outage, which is still going on.
+const RELAPSE = now - 600;
+const QUERY = "rate(errors_total[1m])";
+
+// During an outage, the counter grows by 9 to 11 a second.
+const samples = [];
+for (let at = now - 4000, total = 0; at <= now + 1200; at += 10) {
+  if ((at > ONSET && at <= ROLLBACK) || at > RELAPSE) total += [90, 110, 110, 90, 100, 100, 110][(at / 10) % 7];
+  samples.push(`errors_total ${total} ${at}`);
+}
+
+let browser, prometheus, room, token;
+before(async () => {
+  browser = await launchBrowser();
+  prometheus = await serveSamples(`${samples.join("\n")}\n# EOF\n`);
+  room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+  token = createToken(room.data, "Script", { user: "Ada" });
+});
+after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
+
+async function openIncident(title, onset) {
+  const { slug } = await restClient(room.address, token).call("/incidents", { title, solo: true, onset: onset && iso(onset) });
+  const { call, send } = restClient(room.address, token, `/incidents/${slug}`);
+  const expected_effect = { stream: "prometheus", query: QUERY, direction: "down" };
+  const record = (text, at) => call("/actions", { text, done_at: iso(at), expected_effect });
+  const effect = async (id) => (await call(`/items/${id}`)).effect;
+  const postMortem = () => call("/exports/post-mortem?audience=internal&format=html");
+  return { slug, call, send, record, effect, postMortem };
+}
+
+test("a restart gets no credit for the rollback after it, and every surface agrees", async () => {
+  const { slug, record, effect, postMortem } = await openIncident("Two actions", ONSET);
+  await record("Restart", RESTART);
+  assert.deepEqual((await record("Roll back", ROLLBACK)).warnings, []);
+  const [restart, rollback] = [await effect("A-1"), await effect("A-2")];
+  assert.deepEqual([restart.outcome, restart.basis, rollback.outcome], ["no_effect", "measured", "improved"]);
+  assert.deepEqual(restart.before.window, { from: iso(ONSET + 60), to: iso(RESTART) });
+  assert.deepEqual(restart.after.window, { from: iso(RESTART), to: iso(ROLLBACK) });
+  assert.ok(Math.abs(restart.after.median - 10) < 1 && rollback.after.median === 0);
+
+  const agent = await connectHttp(room.address, createToken(room.data, "Agent", { incident: slug, role: "coordinator" }));
+  assert.deepEqual((await agent.call("get_item", { id: "A-1" })).effect, restart);
+  assert.equal((await agent.refuse("propose_action", { text: "Restart", done_at: iso(RESTART) })).status, 403);
+  await agent.client.close();
+  const document = await postMortem();
+  for (const { summary, change } of [restart, rollback]) assert.ok(document.includes(summary) && document.includes(change), summary);
+});
+
+test("healthy time before the onset does not hide a recovery", async () => {
+  const { record, effect } = await openIncident("One action", ONSET);
+  await record("Roll back", ROLLBACK);
+  assert.equal((await effect("A-1")).outcome, "improved");
+  const undated = await openIncident("No start");
+  assert.match((await undated.record("Roll back", ROLLBACK)).warnings[0], /no start time/);
+});
+
+test("an action that was just taken gets an early reading, which can be repeated", async () => {
+  const { slug, call, record, effect, postMortem } = await openIncident("Early", RELAPSE);
+  await record("Restart", now - 40);
+  await call("/actions/A-1/measurement", {});
+  const { outcome, basis, summary } = await effect("A-1");
+  assert.deepEqual([outcome, basis, summary], ["inconclusive", "early_reading", "Early reading: unchanged so far"]);
+  await room.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
+  const document = await postMortem();
+  assert.ok(document.includes("Early reading: unchanged so far (reported: No effect)"));
+  assert.doesNotMatch(document, /not measured/);
+});
+
+test("one dialog records and measures an action, whose metric then has one answer", async () => {
+  const { slug, call, record, effect } = await openIncident("Dialog", ONSET);
+  await record("Roll back", ROLLBACK);
+  for (const query of [QUERY, `sum(${QUERY})`]) await call("/queries", { stream: "prometheus", query, from: iso(ONSET - 600), to: iso(ROLLBACK + 600) });
+  const { context, page } = await openPage(browser, { javaScriptEnabled: false });
+  await room.enter(context, room.ada);
+  await page.goto(`${room.address}/i/${slug}`);
+  await page.goto(await page.locator("a", { hasText: "Add action" }).first().evaluate((link) => link.href));
+  await page.getByLabel("What was done?").fill("Restart");
+  await page.getByLabel("Time (UTC)").fill(iso(RESTART));
+  await page.getByLabel("Metric to watch").fill(QUERY);
+  await page.getByLabel("It should").selectOption("down");
+  await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Log action" }).click()]);
+  const { outcome, change } = await effect("A-2");
+  assert.equal(outcome, "no_effect");
+  assert.match(change, /^the median did not change/);
+
+  await page.goto(`${room.address}/i/${slug}/A-2`);
+  await page.getByText(change).waitFor();
+  assert.equal(await page.locator(".effect-charts figure").count(), 1, "only the sum is another metric");
+  await context.close();
+});
