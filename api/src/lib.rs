@@ -2,6 +2,8 @@
 //! `Backend` trait.
 
 #[cfg(feature = "backend")]
+pub mod actions;
+#[cfg(feature = "backend")]
 pub mod administration;
 pub mod audit;
 #[cfg(feature = "backend")]

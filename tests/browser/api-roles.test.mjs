@@ -75,6 +75,8 @@ const REST_ONLY = {
   set_visibility: [PEOPLE, { private: false }],
   open_stream: [PEOPLE, { name: "Code" }],
   claim_stream: [PEOPLE, { id: "people" }],
+  // Only those who may write learn that the action is not done.
+  measure_action: [WRITERS.map((status) => (status === 200 ? 422 : status)), async () => ({ id: await create("/actions", { text }) })],
   update_trap: [PEOPLE, { id: "sum-of-zeros", muted: true }],
   upload_file: [STREAM_WRITERS, { stream, name: "notes.json", text }],
   download_evidence: [READERS, { id: "E-1" }],

@@ -1,6 +1,7 @@
 //! One representation for every kind of item.
 
 use crate::context::{Context, non_empty, to_strings};
+use crate::operations::actions::ActionEffect;
 use crate::operations::results::{Outcome, TimeRange};
 use ledger::event::{Cite, QuestionEnd, Score};
 use ledger::id::AnyId;
@@ -78,6 +79,7 @@ pub(crate) struct Item {
     retracts: Option<String>,
     occurred_at: Option<String>,
     ended_at: Option<String>,
+    effect: Option<ActionEffect>,
     /// Needed to revise a paragraph.
     version: Option<u64>,
 }
@@ -268,6 +270,7 @@ fn describe_action(context: &Context, action: &state::Action) -> Item {
         details: non_empty(&action.command),
         cites: list_citations(&action.cites),
         occurred_at: action.done.as_ref().map(|done| done.at.rfc3339()),
+        effect: ActionEffect::of(&context.state, action),
         ..Item::new(context, Kind::Action, &action.proposed, &action.text)
     }
 }
