@@ -94,8 +94,22 @@ pub fn is_unavailable(error: &dyn Error) -> bool {
         Some(sqlx::Error::Database(error)) => error
             .try_downcast_ref::<sqlx::postgres::PgDatabaseError>()
             .is_some_and(|error| OUTAGE_CODES.iter().any(|code| error.code().starts_with(code))),
-        _ => matches!(cause.downcast_ref(), Some(object_store::Error::Generic { .. })),
+        _ => match cause.downcast_ref() {
+            Some(object_store::Error::Generic { source, .. }) => !is_rejection(&source.to_string()),
+            _ => false,
+        },
     })
+}
+
+/// Whether S3 has refused a request that it will refuse again, as for an expired token or the wrong
+/// region. The client reveals the status only in its message.
+fn is_rejection(message: &str) -> bool {
+    let Some((_, response)) = message.split_once("non-2xx status code: ") else {
+        return message.contains("Received redirect");
+    };
+    let is_temporary = ["408", "429"].iter().any(|status| response.starts_with(status))
+        || response.contains("<Code>RequestTimeout</Code>");
+    response.starts_with(['3', '4']) && !is_temporary
 }
 
 /// Includes the error inside an [`io::Error`], which `source` skips.

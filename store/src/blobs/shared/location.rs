@@ -5,6 +5,7 @@ use super::{ChunkStore, S3Config, SharedBlobStore};
 use crate::blobs::BlobError;
 use crate::sql::{Database, Statement, sql};
 use crate::{StoreError, is_unavailable};
+use std::error::Error;
 use std::sync::Arc;
 
 const ATTEMPTED: &str = "use the evidence store";
@@ -67,7 +68,8 @@ async fn check_marker(bucket: &S3Config, marker: &str) -> Result<(), StoreError>
         )),
         // The outage may be the very incident that this server is needed for.
         Err(error) if is_unavailable(&error) => {
-            tracing::warn!(%error, "evidence is unavailable until the bucket can be reached");
+            let cause = error.source().map(ToString::to_string).unwrap_or_default();
+            tracing::warn!(%error, cause, "evidence is unavailable until the bucket can be reached");
             Ok(())
         }
         Err(error) => Err(error.into_store_error()),
