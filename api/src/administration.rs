@@ -1,4 +1,4 @@
-//! The operations that manage members, accounts, tokens and sources.
+//! The operations that manage members, accounts, tokens, sources and stored incidents.
 
 use crate::audit::{AuditFilter, AuditPage};
 use crate::backend::Session;
@@ -9,6 +9,7 @@ use crate::records::{
 };
 use crate::restrictions::SourceRestriction;
 use crate::sign_in::{AccountAccess, SignInMethods};
+use crate::storage::StoredIncident;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
@@ -109,4 +110,21 @@ pub trait Administration: Send + Sync {
     async fn lift_restrictions(&self, session: &Session, source: &str) -> Result<(), ApiError>;
     /// Repeats the health check of every source that is not busy.
     async fn check_sources(&self, session: &Session) -> Result<(), ApiError>;
+
+    /// Lists the incidents that the administrator can see, newest first.
+    async fn list_stored_incidents(
+        &self,
+        _session: &Session,
+    ) -> Result<Vec<StoredIncident>, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Deletes an incident for good. `confirmation` must repeat its slug.
+    async fn delete_incident(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _confirmation: &str,
+    ) -> Result<(), ApiError> {
+        Err(ApiError::Missing)
+    }
 }

@@ -17,5 +17,6 @@ pub mod records;
 pub mod restrictions;
 pub mod results;
 pub mod sign_in;
+pub mod storage;
 pub mod thread_dumps;
 pub mod traps;

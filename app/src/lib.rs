@@ -57,6 +57,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/account") view={Lazy::<routes::Account>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/admin/users") view={Lazy::<routes::Users>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/admin/sources") view={Lazy::<routes::Sources>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/admin/storage") view={Lazy::<routes::Storage>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/admin/audit") view={Lazy::<routes::AuditLog>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/people") view={Lazy::<routes::People>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/sign-in") view={Lazy::<routes::SignIn>::new()} ssr=SsrMode::Async/>

@@ -8,6 +8,7 @@ use crate::features::accounts::setup::SetupPage;
 use crate::features::accounts::sign_in::SignInPage;
 use crate::features::admin::audit::AuditLogPage;
 use crate::features::admin::sources::SourcesPage;
+use crate::features::admin::storage::StoragePage;
 use crate::features::admin::users::UsersPage;
 use crate::features::hypotheses::page::HypothesesPage;
 use crate::features::incidents::create::NewIncidentPage;
@@ -90,6 +91,7 @@ lazy_routes! {
     AuditLog: AuditLogPage in site, audit_log_page, fetch_audit_log;
     SignIn: SignInPage in site, sign_in_page, fetch_sign_in;
     Sources: SourcesPage in site, sources_page, fetch_sources;
+    Storage: StoragePage in site, storage_page, fetch_storage;
 }
 
 /// Makes links load full pages, because the router cannot navigate before its first page.

@@ -15,6 +15,7 @@ use api::records::{
 };
 use api::restrictions::SourceRestriction;
 use api::sign_in::{AccountAccess, SignInMethods};
+use api::storage::StoredIncident;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use futures::future::join_all;
@@ -256,6 +257,24 @@ impl Administration for Engine {
         let cards = self.sources.cards();
         join_all(cards.iter().map(|card| self.sources.probe(&card.name))).await;
         Ok(())
+    }
+
+    async fn list_stored_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<StoredIncident>, ApiError> {
+        self.require_admin(session)?;
+        self.measure_incidents(session).await
+    }
+
+    async fn delete_incident(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        confirmation: &str,
+    ) -> Result<(), ApiError> {
+        self.require_admin(session)?;
+        self.delete_confirmed(session, slug, confirmation).await
     }
 }
 

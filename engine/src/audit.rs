@@ -74,7 +74,7 @@ impl Entry {
     }
 
     /// Identical entries within the action's merge interval get the same ID on every server.
-    fn to_row(&self, at: Micros) -> AuditRow {
+    pub(crate) fn to_row(&self, at: Micros) -> AuditRow {
         let id = match self.action.merge_interval_us() {
             Some(interval) => hex::encode(Sha256::digest(format!("{} {self:?}", at.0 / interval))),
             None => Uuid::now_v7().to_string(),

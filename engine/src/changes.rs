@@ -63,6 +63,12 @@ impl Engine {
         Ok(incident.lock().await.state.clone())
     }
 
+    /// Lets the feed start over if a deleted incident's ID is used again.
+    pub(crate) async fn reset_feed_position(&self, ledger: &LedgerId) -> Result<(), ApiError> {
+        let reset = |seq: &mut u64, _: &[ServerId]| *seq = 0;
+        self.coordination().update(&to_key(ledger), Retention::Durable, reset).await.map_err(failed)
+    }
+
     pub async fn follow_changes(&self) -> Result<ChangeFeed, ApiError> {
         let now = self.clock.now();
         let ledgers = self.store.list_ledgers().await.map_err(failed)?;
@@ -93,7 +99,9 @@ impl ChangeFeed {
         }
         let mut reached = Vec::new();
         for row in self.engine.store.list_ledgers().await.map_err(failed)? {
-            let after = self.positions.get(&row.ledger).copied().unwrap_or(0);
+            // A position beyond the end belongs to a deleted incident with the same ID.
+            let known = self.positions.get(&row.ledger).filter(|seq| **seq <= row.last_seq);
+            let after = known.copied().unwrap_or(0);
             if row.kind == LedgerKind::Incident && row.last_seq > after {
                 let seq = self.read_changes(&row, after, &mut changes).await?;
                 reached.push((row.ledger, seq));

@@ -48,10 +48,11 @@ impl Engine {
         tokio::join!(notified, polled);
     }
 
-    /// Updates the incidents that have subscribers or pending queries.
+    /// Drops deleted incidents, and updates those that have subscribers or pending queries.
     pub async fn refresh_live_incidents(&self) {
+        // A failure is logged, and the next poll tries again.
+        let _ = self.apply_deletions().await;
         for ledger in self.0.cache.list_active() {
-            // The failure is logged, and the next poll tries again.
             if let Ok(incident) = self.load_incident(&ledger).await {
                 self.end_orphans(&ledger, &incident.lock().await.pending_runs);
             }

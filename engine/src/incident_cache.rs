@@ -36,6 +36,10 @@ impl IncidentCache {
         self.lock().get(ledger).map(|entry| entry.incident.clone())
     }
 
+    pub fn remove(&self, ledger: &LedgerId) -> Option<Arc<CachedIncident>> {
+        self.lock().remove(ledger).map(|entry| entry.incident)
+    }
+
     pub fn list_active(&self) -> Vec<LedgerId> {
         let incidents = self.lock();
         let active = incidents.iter().filter(|(_, entry)| entry.incident.is_active());
@@ -137,7 +141,7 @@ impl CachedIncident {
             || !self.folded.try_lock().is_ok_and(|folded| folded.pending_runs.is_empty())
     }
 
-    /// Replaces the cached state and buffered events after a redaction.
+    /// Replaces the cached state and buffered events after a redaction or deletion.
     pub(super) fn rebuild(&self, folded: &mut FoldedState, records: &[Record]) {
         *folded = FoldedState::default();
         self.tail.lines.lock().unwrap_or_else(PoisonError::into_inner).clear();

@@ -22,6 +22,7 @@ mod completion;
 mod consumer_groups;
 mod coordination;
 pub mod csv;
+mod deletion;
 mod diagnosis;
 mod downloads;
 pub mod drawing;
@@ -127,6 +128,7 @@ struct Inner {
     cache: incident_cache::IncidentCache,
     purge: redact::PurgeStatus,
     redactions: redact::AppliedRedactions,
+    deletions: deletion::AppliedDeletions,
     runs: runs::Runs,
     watches: watch::Watches,
     /// Keeps this server's setup link valid.
@@ -173,6 +175,7 @@ impl Engine {
             cache: incident_cache::IncidentCache::default(),
             purge: redact::PurgeStatus::default(),
             redactions: redact::AppliedRedactions::default(),
+            deletions: deletion::AppliedDeletions::default(),
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
             setup_link: Default::default(),

@@ -31,12 +31,16 @@ pub struct Restriction {
 /// The restrictions in force.
 pub struct Restrictions {
     active: Vec<Restriction>,
-    /// The number of events read, which only grows.
-    version: usize,
+    version: Version,
 }
+
+/// The number of deleted incidents, then of events read. The pair only grows.
+type Version = (u64, usize);
 
 impl Restrictions {
     pub async fn load(store: &dyn Ledgers) -> Result<Self, StoreError> {
+        // First, so that the events are at least as recent.
+        let deletions = store.count_deletions().await?;
         let records = store.read_kind("source.mode_set").await?;
         let mut latest = BTreeMap::new();
         for record in &records {
@@ -48,7 +52,7 @@ impl Restrictions {
             }
         }
         let active = latest.into_values().filter(|one| one.mode != SourceMode::Normal).collect();
-        Ok(Self { active, version: records.len() })
+        Ok(Self { active, version: (deletions, records.len()) })
     }
 
     pub fn list(&self, source: &str) -> Vec<&Restriction> {
@@ -70,7 +74,7 @@ impl Restrictions {
 pub(crate) struct ModeCache {
     store: OnceLock<Arc<dyn Ledgers>>,
     /// The version keeps a slow read from overwriting a newer one.
-    latest: Mutex<(usize, SourceMode)>,
+    latest: Mutex<(Version, SourceMode)>,
 }
 
 impl ModeCache {
@@ -79,7 +83,7 @@ impl ModeCache {
         loaded.inspect_err(|error| tracing::warn!(%error, "could not read source modes")).ok()
     }
 
-    fn lock(&self) -> MutexGuard<'_, (usize, SourceMode)> {
+    fn lock(&self) -> MutexGuard<'_, (Version, SourceMode)> {
         self.latest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,6 +1,6 @@
 //! The audit log.
 
-use crate::sql::sql;
+use crate::sql::{Statement, sql};
 use crate::{People, StoreError};
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId};
@@ -39,26 +39,7 @@ type Columns =
 impl People {
     /// Adds the row, or adds its occurrences to the row with the same ID.
     pub async fn add_audit_row(&self, row: &AuditRow) -> Result<(), StoreError> {
-        sql(
-            "write to the audit log",
-            "insert into audit_log \
-             (entry_id, at_us, action, actor_id, target_id, ledger_id, token_id, detail, occurrences) \
-             values ($1, $2, $3, $4, $5, $6, $7, $8, $9) \
-             on conflict (entry_id) do update \
-             set at_us = excluded.at_us, occurrences = audit_log.occurrences + excluded.occurrences",
-        )
-        .bind(&row.id)
-        .bind(row.at)
-        .bind(&row.action)
-        .bind(row.actor.as_ref().map(|actor| &actor.0))
-        .bind(row.target.as_ref().map(|target| &target.0))
-        .bind(row.ledger.as_ref().map(|ledger| &ledger.0))
-        .bind(&row.token)
-        .bind(&row.detail)
-        .bind(row.occurrences)
-        .execute(&self.database)
-        .await
-        .map(drop)
+        insert(row).execute(&self.database).await.map(drop)
     }
 
     pub async fn remove_audit_rows(&self, action: &str, before: Micros) -> Result<(), StoreError> {
@@ -94,6 +75,26 @@ impl People {
         .await?;
         Ok(found.into_iter().map(to_row).collect())
     }
+}
+
+pub(crate) fn insert(row: &AuditRow) -> Statement {
+    sql(
+        "write to the audit log",
+        "insert into audit_log \
+         (entry_id, at_us, action, actor_id, target_id, ledger_id, token_id, detail, occurrences) \
+         values ($1, $2, $3, $4, $5, $6, $7, $8, $9) \
+         on conflict (entry_id) do update \
+         set at_us = excluded.at_us, occurrences = audit_log.occurrences + excluded.occurrences",
+    )
+    .bind(&row.id)
+    .bind(row.at)
+    .bind(&row.action)
+    .bind(row.actor.as_ref().map(|actor| &actor.0))
+    .bind(row.target.as_ref().map(|target| &target.0))
+    .bind(row.ledger.as_ref().map(|ledger| &ledger.0))
+    .bind(&row.token)
+    .bind(&row.detail)
+    .bind(row.occurrences)
 }
 
 fn to_row(columns: Columns) -> AuditRow {

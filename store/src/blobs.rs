@@ -24,7 +24,7 @@ use futures::stream::{self, BoxStream};
 use ledger::event::{BodyRef, Event};
 use ledger::id::{BodyId, LedgerId};
 use serde::{Deserialize, Serialize};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use uuid::Uuid;
@@ -69,6 +69,17 @@ pub trait BlobStore: Send + Sync {
 
     /// Deletes a blob and its salt. Succeeds if it does not exist.
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError>;
+
+    /// Deletes all blobs of a ledger, including unfinished ones. By default they are left to the
+    /// [`sweep`](BlobStore::sweep).
+    async fn remove_all(&self, _ledger: &LedgerId) -> Result<(), BlobError> {
+        Ok(())
+    }
+
+    /// The compressed size of each ledger's blobs, in bytes.
+    async fn measure(&self) -> Result<HashMap<LedgerId, u64>, BlobError> {
+        Ok(HashMap::new())
+    }
 
     /// Deletes the content that interrupted removals and redactions have left behind.
     async fn finish_removals(&self) -> Result<(), BlobError> {

@@ -1,16 +1,20 @@
 //! The event store's logic, shared by both databases.
 
-use crate::rows;
+use crate::audit::AuditRow;
+use crate::deletion::{self, Deletion};
 use crate::search::{self, Document, SearchScope};
 use crate::sql::{Database, Statement, Target, sql};
 use crate::summaries::SummaryStore;
 use crate::{
-    Appended, Created, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError, WriterLock,
+    Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError,
+    WriterLock, is_disk_full, rows, sizes,
 };
 use async_trait::async_trait;
 use evidence::time::Micros;
+use futures::future::BoxFuture;
 use ledger::id::{CommandId, LedgerId, Slug};
 use ledger::record::Record;
+use std::collections::HashMap;
 
 const SLUGS_LOCK: &str = "slugs";
 
@@ -61,6 +65,16 @@ pub(crate) trait Dialect: Send + Sync {
         Vec::new()
     }
 
+    /// The statements that run first in the transaction that deletes a ledger.
+    fn prepare_deletion(&self, _ledger: &LedgerId) -> Vec<Statement> {
+        Vec::new()
+    }
+
+    /// The folder whose disk holds the database, if it is local.
+    fn data_folder(&self) -> Option<&DataFolder> {
+        None
+    }
+
     async fn purge(&self) -> Result<bool, StoreError>;
 
     async fn check_writable(&self) -> Result<(), StoreError>;
@@ -98,18 +112,8 @@ impl<T: Dialect> Ledgers for T {
     }
 
     async fn rename_ledger(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, StoreError> {
-        let mut transaction = self.database().begin(SLUGS_LOCK).await?;
-        let updated = sql(
-            "rename a ledger",
-            "update ledgers set slug = $2 \
-             where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)",
-        )
-        .bind(&ledger.0)
-        .bind(&slug.0)
-        .execute(&mut transaction)
-        .await?;
-        transaction.commit_with(Vec::from_iter(self.announce_rename(ledger))).await?;
-        Ok(updated == 1)
+        // A redaction of the title starts with this.
+        with_reserve(self, &|| Box::pin(rename(self, ledger, slug))).await
     }
 
     fn can_rename(&self) -> bool {
@@ -181,9 +185,12 @@ impl<T: Dialect> Ledgers for T {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         let batch = Batch { ledger, expected_seq, command, records };
-        let mut statements = rewrite(self, ledger, rewritten)?;
-        statements.extend(self.schedule_purge(batch));
-        let appended = write(self, batch, statements).await?;
+        let attempt = move || async move {
+            let mut statements = rewrite(self, ledger, rewritten)?;
+            statements.extend(self.schedule_purge(batch));
+            write(self, batch, statements).await
+        };
+        let appended = with_reserve(self, &|| Box::pin(attempt())).await?;
         // The redaction is committed, so a failure from here on is not a failed write.
         if let Err(error) = self.purge().await {
             tracing::warn!(%error, "redacted content remains in the database files");
@@ -192,7 +199,34 @@ impl<T: Dialect> Ledgers for T {
     }
 
     async fn purge_redacted(&self) -> Result<bool, StoreError> {
-        self.purge().await
+        with_reserve(self, &|| self.purge()).await
+    }
+
+    async fn delete_incident(
+        &self,
+        deletion: &Deletion,
+        expected_seq: u64,
+        entry: &AuditRow,
+    ) -> Result<bool, StoreError> {
+        with_reserve(self, &|| Box::pin(deletion::delete(self, deletion, expected_seq, entry)))
+            .await
+    }
+
+    async fn count_deletions(&self) -> Result<u64, StoreError> {
+        deletion::count(self.database()).await
+    }
+
+    async fn list_deletions(&self) -> Result<Vec<Deletion>, StoreError> {
+        deletion::list(self.database()).await
+    }
+
+    async fn measure_events(&self) -> Result<HashMap<LedgerId, u64>, StoreError> {
+        sizes::measure_events(self.database()).await
+    }
+
+    async fn reserve_space(&self) -> Result<(), StoreError> {
+        let Some(folder) = self.data_folder() else { return Ok(()) };
+        folder.fill_reserve().await
     }
 
     async fn check_ready(&self) -> Result<(), StoreError> {
@@ -282,6 +316,38 @@ impl<T: Dialect> Ledgers for T {
     async fn close(&self) {
         self.disconnect().await;
     }
+}
+
+/// Runs `attempt`, and once more with the reserved space if the disk is full.
+async fn with_reserve<'a, T: Send>(
+    store: &dyn Dialect,
+    attempt: &(dyn Fn() -> BoxFuture<'a, Result<T, StoreError>> + Sync),
+) -> Result<T, StoreError> {
+    let first = attempt().await;
+    let is_full = first.as_ref().is_err_and(|error| is_disk_full(error));
+    let Some(folder) = store.data_folder().filter(|_| is_full) else { return first };
+    let _released = folder.release_reserve().await;
+    let second = attempt().await;
+    // Empties the write-ahead log, which returns the space.
+    if let Err(error) = store.purge().await {
+        tracing::warn!(%error, "could not empty the write-ahead log");
+    }
+    second
+}
+
+async fn rename(store: &dyn Dialect, ledger: &LedgerId, slug: &Slug) -> Result<bool, StoreError> {
+    let mut transaction = store.database().begin(SLUGS_LOCK).await?;
+    let updated = sql(
+        "rename a ledger",
+        "update ledgers set slug = $2 \
+         where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)",
+    )
+    .bind(&ledger.0)
+    .bind(&slug.0)
+    .execute(&mut transaction)
+    .await?;
+    transaction.commit_with(Vec::from_iter(store.announce_rename(ledger))).await?;
+    Ok(updated == 1)
 }
 
 /// Appends a batch and runs `statements` in the same transaction.

@@ -1,6 +1,7 @@
-//! The data folder: `inquest.db`, `bodies/` and `lock`. Only its owner can read it.
+//! The data folder: `inquest.db`, `bodies/`, `lock` and `reserve`. Only its owner can read it.
 
-use super::StoreError;
+use crate::reserve::{self, Released};
+use crate::{StoreError, is_disk_full};
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
@@ -74,6 +75,30 @@ impl DataFolder {
         let written = probe.await.unwrap_or_else(|error| Err(error.into()));
         written.map_err(|source| StoreError::Folder {
             attempted: "write to",
+            path: self.root.clone(),
+            source,
+        })
+    }
+
+    /// If the disk is full, frees the reserved space until the result is dropped, so that the
+    /// database can be opened.
+    pub async fn make_room(&self) -> impl Send + use<> {
+        let is_full = self.check_writable().await.is_err_and(|error| is_disk_full(&error));
+        if is_full { self.release_reserve().await } else { None }
+    }
+
+    /// Returns `None` if there is no reserve.
+    pub(super) async fn release_reserve(&self) -> Option<Released> {
+        let path = self.root.join(reserve::FILE_NAME);
+        tokio::task::spawn_blocking(move || reserve::release(&path)).await.ok()?.ok()
+    }
+
+    pub(super) async fn fill_reserve(&self) -> Result<(), StoreError> {
+        let (path, database) = (self.root.join(reserve::FILE_NAME), self.database());
+        let fill = tokio::task::spawn_blocking(move || reserve::fill(&path, &database));
+        let filled = fill.await.unwrap_or_else(|error| Err(error.into()));
+        filled.map_err(|source| StoreError::Folder {
+            attempted: "reserve space in",
             path: self.root.clone(),
             source,
         })

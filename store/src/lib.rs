@@ -11,6 +11,7 @@ pub mod bundle;
 pub mod chunks;
 mod compat;
 pub mod coordination;
+pub mod deletion;
 mod error;
 mod events;
 mod folder;
@@ -20,10 +21,12 @@ pub mod links;
 mod migrations;
 pub mod people;
 mod postgres;
+mod reserve;
 mod revocation;
 mod rows;
 mod search;
 pub mod sessions;
+mod sizes;
 mod sql;
 mod sqlite;
 mod storage;
@@ -47,6 +50,7 @@ use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{AnyId, CommandId, LedgerId, Slug};
 use ledger::record::Record;
+use std::collections::HashMap;
 
 /// The event store. Every implementation must pass the same contract tests.
 #[async_trait]
@@ -113,6 +117,40 @@ pub trait Ledgers: Send + Sync {
     /// reader keeps them in use.
     async fn purge_redacted(&self) -> Result<bool, StoreError> {
         Ok(true)
+    }
+
+    /// Deletes an incident with its search text, summaries and credentials, and adds `entry` to the
+    /// audit log, atomically. Returns `false` and does nothing unless the ledger ends at
+    /// `expected_seq`.
+    ///
+    /// The caller then removes the blobs, and calls [`purge_redacted`](Ledgers::purge_redacted).
+    async fn delete_incident(
+        &self,
+        _deletion: &deletion::Deletion,
+        _expected_seq: u64,
+        _entry: &audit::AuditRow,
+    ) -> Result<bool, StoreError> {
+        Err(StoreError::invalid("delete an incident", "this store does not support that"))
+    }
+
+    /// This number only grows.
+    async fn count_deletions(&self) -> Result<u64, StoreError> {
+        Ok(0)
+    }
+
+    /// Oldest first.
+    async fn list_deletions(&self) -> Result<Vec<deletion::Deletion>, StoreError> {
+        Ok(Vec::new())
+    }
+
+    /// The total size of each ledger's event bodies, in bytes.
+    async fn measure_events(&self) -> Result<HashMap<LedgerId, u64>, StoreError> {
+        Ok(HashMap::new())
+    }
+
+    /// Sets disk space aside, so that redactions and deletions work on a full disk.
+    async fn reserve_space(&self) -> Result<(), StoreError> {
+        Ok(())
     }
 
     /// Changes a ledger's slug. Returns `false` if the slug is taken or the store does not support

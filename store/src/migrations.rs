@@ -37,6 +37,7 @@ const SCRIPTS: &[Script] = &[
     script!(7, "0007", "coordination"),
     script!(8, "0008", "access"),
     script!(9, "0009", "summaries"),
+    script!(10, "0010", "deletions"),
 ];
 
 pub(super) fn sqlite() -> Migrator {

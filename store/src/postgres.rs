@@ -116,6 +116,10 @@ impl Dialect for PostgresStore {
         hidden.chain([purge::schedule()]).collect()
     }
 
+    fn prepare_deletion(&self, ledger: &LedgerId) -> Vec<Statement> {
+        vec![purge::hide_all_blobs(ledger), purge::schedule()]
+    }
+
     async fn purge(&self) -> Result<bool, StoreError> {
         purge::run(self).await
     }
@@ -128,10 +132,11 @@ impl Dialect for PostgresStore {
     }
 
     async fn read_version(&self) -> Result<i64, StoreError> {
-        // Events and ledgers are append-only, so their count works as a version.
+        // Between deletions, the number of events and ledgers only grows.
         let select = sql(
             "read the data version",
-            "select count(*) + coalesce(sum(last_seq), 0)::bigint from ledgers",
+            "select count(*) + coalesce(sum(last_seq), 0)::bigint \
+                 + ((select count(*) from deletions) << 40) from ledgers",
         );
         select.fetch_one(&self.database).await.map(|(version,)| version)
     }

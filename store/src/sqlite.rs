@@ -165,6 +165,10 @@ impl Dialect for SqliteStore {
         search::select(words, scope, limit)
     }
 
+    fn data_folder(&self) -> Option<&DataFolder> {
+        Some(&self.folder)
+    }
+
     async fn purge(&self) -> Result<bool, StoreError> {
         // A blocked checkpoint is not an error: SQLite reports it in the first column.
         let blocked: bool = sqlx::query_scalar("pragma wal_checkpoint(truncate)")

@@ -55,7 +55,7 @@ impl SummaryStore {
         Self { database, build: format!("{} {build}", env!("CARGO_PKG_VERSION")) }
     }
 
-    /// Does nothing if the ledger has a later event, which could be a redaction.
+    /// Does nothing if the ledger is deleted or has a later event, which could be a redaction.
     pub async fn save(&self, ledger: &LedgerId, new: &NewSummary) -> Result<(), StoreError> {
         let query = |text: &'static str| sql("save a summary", text).bind(&ledger.0);
         let seq = new.seq.cast_signed();
@@ -76,8 +76,8 @@ impl SummaryStore {
 
         // Appends and redactions take the same lock.
         let mut transaction = self.database.begin(&ledger.0).await?;
-        let (head,): (i64,) = query(SELECT_HEAD).fetch_one(&mut transaction).await?;
-        if head == seq {
+        let head: Option<(i64,)> = query(SELECT_HEAD).fetch_optional(&mut transaction).await?;
+        if head == Some((seq,)) {
             query(delete_other_previews).bind(&previews).execute(&mut transaction).await?;
             query(upsert_previews).bind(&previews).execute(&mut transaction).await?;
             query(UPSERT_SUMMARY)

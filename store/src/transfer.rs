@@ -48,7 +48,7 @@ pub enum TransferError {
     Damaged { slug: Slug, problem: String },
     #[error("the copied rows differ from the original")]
     Mismatch,
-    #[error("a redaction interrupted each of {0} attempts")]
+    #[error("a redaction or deletion interrupted each of {0} attempts")]
     Interrupted(usize),
 }
 

@@ -242,6 +242,7 @@ const writes = [
   ["change-account", { account: () => ownerId, change: "promote" }, ADMINS],
   ["reset-password", { account: () => ownerId, password: "a new password" }, ADMINS],
   ["check-sources", {}, ADMINS],
+  ["delete-incident", { confirmation: () => room.slug }, ADMINS],
   ["end-sessions", { id: "unknown" }, ACCOUNTS],
   ["create-incident", { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS],
   ["preview-invitation", { secret: addLink }, everyone(200)],
@@ -344,6 +345,7 @@ const queries = [
   ["account-access", "", ACCOUNTS],
   ["sign-in-methods", "", everyone(200)],
   ["source-statuses", "", ADMINS],
+  ["stored-incidents", "", ADMINS],
   ["incidents", "", SIGNED_IN],
   ["incident-page", "", SIGNED_IN],
   ["search", "text=disks", SIGNED_IN],
@@ -358,7 +360,7 @@ const siteRoutes = [
   ["/account", ACCOUNTS.with(0, 303)],
   // This server has no identity provider; sso.test.mjs has one.
   ...["/sign-in/sso", "/sign-in/sso/callback"].map((path) => [path, everyone(404)]),
-  ...["/admin/users", "/admin/audit", "/admin/sources"].map((path) => [path, ADMINS.with(0, 303)]),
+  ...["/admin/users", "/admin/audit", "/admin/sources", "/admin/storage"].map((path) => [path, ADMINS.with(0, 303)]),
   ...["/", "/new", "/search"].map((path) => [path, SIGNED_IN_PAGE]),
   ...["/sign-in", "/join/secret", "/setup/secret", "/healthz", "/readyz", "/metrics", "/pkg/BUILD/inquest.css"].map((path) => [path, everyone(200)]),
 ];

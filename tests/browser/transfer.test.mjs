@@ -66,6 +66,8 @@ test("released data keeps every row, hash and credential through migration, back
   await ada.send("upload-token", { slug, stream: "files" });
   const link = await ada.send("join-link", { slug, role: "reader", hours: "1" });
   const token = createToken(data, "Script", { user: "Ada" });
+  const deleted = await openIncident(ada, "False alarm");
+  succeed(["incident", "delete", deleted, "--confirm", deleted, "--data", data]);
   succeed(["user", "disable", "Bob", "--data", data]);
   runSql(data, "insert into identities select actor_id, 'https://id.example', 'bob', '[]', 1 from people where name = 'Bob'");
   runSql(data, "create table _replication_tool (id)");

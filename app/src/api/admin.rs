@@ -6,7 +6,8 @@ use super::request::request_context;
 use api::audit::{AuditFilter, AuditPage};
 use api::error::ApiError;
 use api::records::{Account, AccountChange, SourceStatus};
-use ledger::id::ActorId;
+use api::storage::StoredIncident;
+use ledger::id::{ActorId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -54,4 +55,16 @@ pub async fn check_sources() -> Result<(), ApiError> {
 pub async fn load_audit_log(#[server(default)] filter: AuditFilter) -> Result<AuditPage, ApiError> {
     let (backend, session) = request_context().await?;
     backend.administration()?.load_audit_log(&session, &filter).await
+}
+
+#[server(prefix = "/rpc", endpoint = "stored-incidents", input = GetUrl, output = Text)]
+pub async fn list_stored_incidents() -> Result<Vec<StoredIncident>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.list_stored_incidents(&session).await
+}
+
+#[server(prefix = "/rpc", endpoint = "delete-incident")]
+pub async fn delete_incident(slug: Slug, confirmation: String) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.delete_incident(&session, &slug, &confirmation).await
 }

@@ -2,4 +2,5 @@
 
 pub(crate) mod audit;
 pub(crate) mod sources;
+pub(crate) mod storage;
 pub(crate) mod users;

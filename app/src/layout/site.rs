@@ -31,6 +31,7 @@ pub(crate) fn SiteFrame(
             <div class="nav-heading">"Administration"</div>
             {link(Icon::People, "Users", "/admin/users")}
             {link(Icon::Bars, "Sources", "/admin/sources")}
+            {link(Icon::Doc, "Storage", "/admin/storage")}
             {link(Icon::Shield, "Audit log", "/admin/audit")}
         }
     });

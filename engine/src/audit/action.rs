@@ -46,6 +46,7 @@ actions! {
     VisibilityChanged: "incident.visibility_changed", "Visibility changed";
     Exported: "data.exported", "Exported";
     Redacted: "data.redacted", "Redacted";
+    IncidentDeleted: "incident.deleted", "Incident deleted";
 }
 
 impl AuditAction {

@@ -1,6 +1,7 @@
 //! Reads the audit log, without the entries of incidents that the reader cannot see.
 
 use super::AuditAction;
+use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::roster::display_name;
 use crate::{Engine, failed, ids};
@@ -58,6 +59,7 @@ impl Engine {
         let mut query =
             AuditQuery { action: &filter.action, user: &filter.user, ledger: &ledger, before };
         let slugs = self.list_visible_slugs(session).await?;
+        let deleted = self.list_visible_deletions(session).await?;
         let mut visible = Vec::new();
         while visible.len() <= PAGE_SIZE {
             let rows =
@@ -65,11 +67,27 @@ impl Engine {
             let Some(last) = rows.last() else { break };
             query.before = (last.at, last.id.clone());
             visible.extend(rows.into_iter().filter_map(|row| {
-                let slug = row.ledger.as_ref().and_then(|ledger| slugs.get(ledger)).cloned();
-                (row.ledger.is_none() || slug.is_some()).then_some((row, slug))
+                let Some(ledger) = &row.ledger else { return Some((row, None)) };
+                let slug = slugs.get(ledger).cloned();
+                (slug.is_some() || deleted.contains(ledger)).then_some((row, slug))
             }));
         }
         Ok(visible)
+    }
+
+    /// The deleted incidents that the session could see last, and that do not exist again.
+    async fn list_visible_deletions(
+        &self,
+        session: &Session,
+    ) -> Result<HashSet<LedgerId>, ApiError> {
+        let actor = &signed_in(session)?.actor;
+        let deletions = self.store.list_deletions().await.map_err(failed)?.into_iter();
+        let mut latest: HashMap<_, _> = deletions.map(|one| (one.ledger, one.audience)).collect();
+        for row in self.store.list_ledgers().await.map_err(failed)? {
+            latest.remove(&row.ledger);
+        }
+        latest.retain(|_, audience| self.is_in_audience(actor, audience));
+        Ok(latest.into_keys().collect())
     }
 
     async fn list_visible_slugs(
@@ -105,6 +123,9 @@ fn parse_position(filter: &AuditFilter) -> Result<(Micros, String), ApiError> {
 fn to_entry(row: AuditRow, incident: Option<Slug>, names: &Names) -> AuditEntry {
     let label = AuditAction::LABELS.iter().find(|(key, _)| *key == row.action);
     let describe = |actor: &ActorId| describe_actor(actor, names);
+    let deleted = row.ledger.filter(|_| incident.is_none());
+    let deleted = deleted.map(|ledger| format!("Deleted incident {ledger}"));
+    let details = [row.detail].into_iter().filter(|detail| !detail.is_empty()).chain(deleted);
     AuditEntry {
         at: row.at,
         action: label.map_or(row.action, |&(_, label)| label.to_owned()),
@@ -112,7 +133,7 @@ fn to_entry(row: AuditRow, incident: Option<Slug>, names: &Names) -> AuditEntry 
         token: row.token,
         target: row.target.as_ref().map(describe),
         incident,
-        detail: row.detail,
+        detail: details.collect::<Vec<_>>().join(" · "),
         occurrences: row.occurrences,
     }
 }

@@ -68,6 +68,13 @@ impl Engine {
         self.0.purge.request();
     }
 
+    /// Drops what this server has derived from a deleted incident.
+    pub(crate) fn forget_content(&self, ledger: &LedgerId) {
+        self.0.redactions.lock().remove(ledger);
+        self.clear_derived_caches(ledger);
+        self.0.purge.request();
+    }
+
     fn clear_derived_caches(&self, ledger: &LedgerId) {
         self.0.renderer.clear_cache();
         self.0.leadership.clear();

@@ -1,4 +1,4 @@
-//! Erases redacted content from the database files. Another program's read transaction or a full
+//! Erases redacted and deleted content from the database files. Another program's read transaction or a full
 //! disk can delay this.
 
 use crate::Engine;
@@ -36,9 +36,14 @@ impl PurgeStatus {
 
 impl Engine {
     /// Retries delayed purges forever, starting with any that the previous process left behind.
+    /// Also keeps disk space reserved for redactions and deletions.
     pub async fn keep_purging(self) {
         self.purge(ATTEMPTS).await;
         loop {
+            if let Err(error) = self.store.reserve_space().await {
+                // The readiness check already reports a disk that cannot be written.
+                tracing::debug!(%error, "the reserved space is incomplete");
+            }
             tokio::time::sleep(RETRY_INTERVAL).await;
             if self.0.purge.requested.load(Ordering::Relaxed) {
                 self.purge(ATTEMPTS).await;
@@ -71,6 +76,16 @@ impl Engine {
             REMEDY,
         )
         .into())
+    }
+
+    /// Like [`confirm_purged`](Self::confirm_purged), after a deletion.
+    pub(crate) async fn confirm_deleted(&self, is_evidence_removed: bool) -> Result<(), ApiError> {
+        if self.purge(ATTEMPTS).await && is_evidence_removed {
+            return Ok(());
+        }
+        let what = "the incident is deleted, but some of its content is still stored";
+        let remedy = "A running server erases the rest as soon as it can.";
+        Err(Refusal::new(RefusalKind::Conflict, what, CAUSE, remedy).into())
     }
 
     fn is_purge_pending(&self) -> bool {

@@ -33,6 +33,10 @@ pub(crate) struct Library {
 }
 
 impl Library {
+    pub(crate) fn forget(&self, ledger: &LedgerId) {
+        self.shared().remove(ledger);
+    }
+
     fn catalog(&self) -> &[KnownTrap] {
         self.catalog.get_or_init(|| {
             let custom = self.custom.get_or_init(Vec::new);

@@ -3,19 +3,25 @@
 use super::error::CliError;
 use super::storage::StorageOptions;
 use super::token::{explain, open_engine, print_result};
-use api::backend::Backend;
+use api::administration::Administration;
+use api::error::ApiError;
+use api::storage::format_size;
 use clap::{Args, Subcommand};
 use engine::{Engine, command_line_session};
 use ledger::id::Slug;
+use ledger::refusal::RefusalKind;
+use std::io;
+use store::DataFolder;
 
-/// List all incidents, or give one a new coordinator.
+/// List all incidents, delete one, or give one a new coordinator.
 ///
-/// Use this when no member can manage a private incident any more. The server may be running.
+/// These commands also reach private incidents. The server may be running.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
   inquest incident list --data ./inquest-data
   inquest incident recover p-3f9c01d2a47b --to Ada --data ./inquest-data
+  inquest incident delete false-alarm --data ./inquest-data
 
 Exit codes: 0 done; 1 failed, the reason is on standard error.")]
 pub(super) struct Arguments {
@@ -25,7 +31,7 @@ pub(super) struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// List the incidents, including private ones
+    /// List the incidents and their stored sizes, including private ones
     List {
         #[command(flatten)]
         storage: StorageOptions,
@@ -40,28 +46,47 @@ enum Command {
         #[command(flatten)]
         storage: StorageOptions,
     },
+    /// Delete an incident with its evidence, tokens and invite links. This cannot be undone
+    Delete {
+        /// Slug of the incident
+        slug: String,
+        /// The slug again; without this option, it is read from standard input
+        #[arg(long, value_name = "SLUG")]
+        confirm: Option<String>,
+        #[command(flatten)]
+        storage: StorageOptions,
+    },
 }
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
-    let (Command::List { storage } | Command::Recover { storage, .. }) = &arguments.command;
+    let (Command::List { storage }
+    | Command::Recover { storage, .. }
+    | Command::Delete { storage, .. }) = &arguments.command;
+    // These commands are how an operator frees a full disk, and opening SQLite needs some space.
+    let _room = match DataFolder::existing(storage.folder()) {
+        Ok(folder) => Some(folder.make_room().await),
+        Err(_) => None,
+    };
     let engine = open_engine(storage).await?;
     let output = match arguments.command {
         Command::List { .. } => list(&engine).await,
         Command::Recover { slug, to, .. } => recover(&engine, &Slug(slug), &to).await,
+        Command::Delete { slug, confirm, .. } => delete(&engine, &Slug(slug), confirm).await,
     };
     engine.store.close().await;
     print_result(&output?)
 }
 
 async fn list(engine: &Engine) -> Result<String, CliError> {
-    let incidents = engine.summarize_incidents(&command_line_session()).await;
+    let incidents = engine.list_stored_incidents(&command_line_session()).await;
     let incidents = incidents.map_err(|error| explain("could not list the incidents", error))?;
     let width = incidents.iter().map(|one| one.row.slug.0.len()).fold("SLUG".len(), usize::max);
-    let mut lines = vec![format!("{:<width$}  VISIBILITY  TITLE", "SLUG")];
+    let mut lines = vec![format!("{:<width$}  VISIBILITY  {:>8}  TITLE", "SLUG", "SIZE")];
     for incident in incidents {
         let visibility = if incident.private { "private" } else { "everyone" };
         let title = incident.row.title.replace(char::is_control, " ");
-        lines.push(format!("{:<width$}  {visibility:<10}  {title}", incident.row.slug.0));
+        let (slug, size) = (&incident.row.slug.0, format_size(incident.bytes));
+        lines.push(format!("{slug:<width$}  {visibility:<10}  {size:>8}  {title}"));
     }
     Ok(lines.join("\n"))
 }
@@ -70,4 +95,29 @@ async fn recover(engine: &Engine, slug: &Slug, account: &str) -> Result<String, 
     let recovered = engine.recover_incident(slug, account).await;
     recovered.map_err(|error| explain("could not recover the incident", error))?;
     Ok(format!("{account} coordinates {slug}"))
+}
+
+async fn delete(engine: &Engine, slug: &Slug, confirm: Option<String>) -> Result<String, CliError> {
+    let context = "could not delete the incident";
+    let ledger = engine.ledger_at(slug).await.map_err(|error| explain(context, error))?;
+    let confirmation = match confirm {
+        Some(confirmation) => confirmation,
+        None => ask_for_slug(slug)
+            .map_err(|error| CliError::new(context, &error, "Give the slug with --confirm."))?,
+    };
+    match engine.delete_incident(&command_line_session(), slug, &confirmation).await {
+        Ok(()) => Ok(format!("{slug} is deleted; the audit log calls it {ledger}")),
+        // The incident may be deleted already, which the refusal says.
+        Err(ApiError::Refused { refusal }) if refusal.kind == RefusalKind::Conflict => {
+            Err(CliError::with_cause(refusal.what, refusal.why, refusal.todo))
+        }
+        Err(error) => Err(explain(context, error)),
+    }
+}
+
+fn ask_for_slug(slug: &Slug) -> io::Result<String> {
+    eprintln!("This deletes {slug} and its evidence for good. Type the slug to confirm:");
+    let mut line = String::new();
+    io::stdin().read_line(&mut line)?;
+    Ok(line)
 }

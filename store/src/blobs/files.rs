@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use futures::stream::BoxStream;
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Read, Take};
 use std::path::{Path, PathBuf};
@@ -93,6 +93,20 @@ impl BlobStore for FileBlobStore {
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
         self.work(ledger, body, BlobLocation::remove).await
+    }
+
+    async fn remove_all(&self, ledger: &LedgerId) -> Result<(), BlobError> {
+        let path = self.ledger_path(ledger)?;
+        run_blocking(move || match fs::remove_dir_all(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed.map_err(io_error("remove", &path)),
+        })
+        .await
+    }
+
+    async fn measure(&self) -> Result<HashMap<LedgerId, u64>, BlobError> {
+        let folder = self.folder.clone();
+        run_blocking(move || measure_folder(&folder)).await
     }
 
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
@@ -185,6 +199,17 @@ impl BlobLocation {
             _ => io_error("read", path)(error),
         }
     }
+}
+
+fn measure_folder(folder: &Path) -> Result<HashMap<LedgerId, u64>, BlobError> {
+    let mut sizes = HashMap::new();
+    for entry in list_entries(folder)?.iter().filter(|entry| entry.path().is_dir()) {
+        let files = list_entries(&entry.path())?;
+        // A file may have been removed since it was listed.
+        let bytes = files.iter().filter_map(|file| Some(file.metadata().ok()?.len())).sum::<u64>();
+        sizes.insert(LedgerId(entry.file_name().to_string_lossy().into_owned()), bytes);
+    }
+    Ok(sizes)
 }
 
 fn sweep_folder(

@@ -24,7 +24,7 @@ use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::io;
 use std::sync::Arc;
 use upload::Upload;
@@ -128,6 +128,14 @@ impl BlobStore for SharedBlobStore {
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
         self.delete_selected(purge::hide_blob(ledger, body)).await
+    }
+
+    async fn remove_all(&self, ledger: &LedgerId) -> Result<(), BlobError> {
+        self.delete_selected(purge::hide_all_blobs(ledger)).await
+    }
+
+    async fn measure(&self) -> Result<HashMap<LedgerId, u64>, BlobError> {
+        crate::sizes::measure_shared_blobs(&self.database).await.map_err(database_error)
     }
 
     async fn finish_removals(&self) -> Result<(), BlobError> {

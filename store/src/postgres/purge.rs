@@ -1,4 +1,4 @@
-//! Removes the old row versions of redacted content. `docs/storage.md` lists what remains.
+//! Removes the old row versions of redacted and deleted content. `docs/storage.md` lists what remains.
 
 use super::{PostgresStore, connection};
 use crate::StoreError;
@@ -13,7 +13,8 @@ const VACUUM_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Truncation would block writers.
 const VACUUM: &str = "vacuum (index_cleanup true, truncate false) \
-    ledgers, events, docs, blobs, blob_chunks, summaries, previews";
+    ledgers, events, docs, blobs, blob_chunks, summaries, previews, \
+    commands, links, guests, sessions, uploads, tokens";
 
 /// Must not commit before the deletion that it refers to.
 pub(crate) fn schedule() -> Statement {
@@ -29,6 +30,16 @@ pub(crate) fn hide_blob(ledger: &LedgerId, body: &BodyId) -> Statement {
     )
     .bind(&ledger.0)
     .bind(&body.0)
+}
+
+/// Like [`hide_blob`], for all blobs of a ledger.
+pub(crate) fn hide_all_blobs(ledger: &LedgerId) -> Statement {
+    sql(
+        "remove the bodies of an incident",
+        "update blobs set metadata = null, started_at = '-infinity' \
+         where ledger_id = $1 returning upload_id",
+    )
+    .bind(&ledger.0)
 }
 
 /// Returns `false` while a transaction can still see the old rows.

@@ -148,7 +148,9 @@ fn is_expected(name: &Path) -> bool {
     let parts: Vec<_> = name.iter().map(|part| part.to_str().unwrap_or_default()).collect();
     matches!(
         parts.as_slice(),
-        [DATABASE | CHECKSUMS | "lock"] | [BODIES, _, _] | [PLAYBOOKS | TRAPS, _]
+        [DATABASE | CHECKSUMS | "lock" | crate::reserve::FILE_NAME]
+            | [BODIES, _, _]
+            | [PLAYBOOKS | TRAPS, _]
     )
 }
 

@@ -13,7 +13,7 @@ use std::fs::File;
 use std::path::Path;
 use tempfile::NamedTempFile;
 
-/// A concurrent redaction restarts the backup, up to this many attempts in total.
+/// A concurrent redaction or deletion restarts the backup, up to this many attempts in total.
 const ATTEMPTS: usize = 10;
 const VERIFYING: &str = "Verifying incidents";
 
@@ -36,26 +36,26 @@ pub async fn back_up(
     let parent =
         file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     for attempt in 1..=ATTEMPTS {
-        let redactions = count_redactions(storage).await?;
+        let removals = count_removals(storage).await?;
         let scratch = create_scratch_folder(parent)?;
         let archive = NamedTempFile::new_in(&scratch)?;
         let written =
             write_archive(storage, folder, scratch.path(), archive.as_file(), progress).await;
         // A snapshot from before a redaction contains the secret, and may name deleted blobs.
-        if count_redactions(storage).await? == redactions {
+        if count_removals(storage).await? == removals {
             let backup = written?;
             archive.as_file().sync_all()?;
             archive.persist_noclobber(file).map_err(|error| error.error)?;
             File::open(parent)?.sync_all()?;
             return Ok(backup);
         }
-        progress("Attempts interrupted by a redaction", attempt, ATTEMPTS);
+        progress("Attempts interrupted by a redaction or deletion", attempt, ATTEMPTS);
     }
     Err(TransferError::Interrupted(ATTEMPTS))
 }
 
-async fn count_redactions(storage: &Storage) -> Result<(i64,), StoreError> {
-    sql("count the redactions", "select count(*) from events where kind = 'text.redacted'")
+async fn count_removals(storage: &Storage) -> Result<(i64, i64), StoreError> {
+    sql("count the redactions and deletions", "select count(*), (select count(*) from deletions) from events where kind = 'text.redacted'")
         .fetch_one(storage.database())
         .await
 }

@@ -18,6 +18,7 @@ pub(super) struct Upload {
     identity: BlobIdentity,
     media_type: String,
     chunks_started: u32,
+    stored_bytes: usize,
 }
 
 impl Upload {
@@ -28,7 +29,7 @@ impl Upload {
         media_type: String,
     ) -> Self {
         let id = Uuid::now_v7().to_string();
-        Self { store, id, ledger, identity, media_type, chunks_started: 0 }
+        Self { store, id, ledger, identity, media_type, chunks_started: 0, stored_bytes: 0 }
     }
 
     /// Cleans up after a dropped writer. What a storage failure leaves behind is for the sweep.
@@ -79,18 +80,21 @@ impl Upload {
             zstd::bulk::compress(&chunk, ZSTD_LEVEL)
                 .map_err(io_error("compress", "a body".as_ref()))
         };
-        self.store.chunks.put(&self.id, index, run_blocking(compress).await?).await
+        let packed = run_blocking(compress).await?;
+        self.stored_bytes += packed.len();
+        self.store.chunks.put(&self.id, index, packed).await
     }
 
     /// Fails if the upload has been removed, or is so old that a sweep could be deleting it.
     async fn publish(&self, metadata: &BlobMetadata) -> Result<(), BlobError> {
         let updated = sql(
             "finish a body",
-            "update blobs set metadata = $2 \
+            "update blobs set metadata = $2, stored_bytes = $3 \
              where upload_id = $1 and started_at > now() - interval '12 hours'",
         )
         .bind(&self.id)
         .bind(metadata.to_json())
+        .bind(i64::try_from(self.stored_bytes).ok())
         .execute(&self.store.database)
         .await
         .map_err(database_error)?;

@@ -1,0 +1,121 @@
+//! Deletes incidents, and removes deleted ones from this server's memory.
+//!
+//! Every request looks up its slug in the store, so no server serves a deleted incident, even
+//! before it has dropped its caches.
+
+use crate::audit::{AuditAction, Entry};
+use crate::backend::signed_in;
+use crate::execute::{MAX_ATTEMPTS, write_conflict};
+use crate::incident_cache::FoldedState;
+use crate::refusal::refuse;
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::error::ApiError;
+use api::storage::StoredIncident;
+use ledger::id::{LedgerId, Slug};
+use ledger::may::Audience;
+use std::collections::HashSet;
+use store::deletion::Deletion;
+use tokio::sync::Mutex;
+
+/// The IDs of the deletions that this server has applied.
+#[derive(Default)]
+pub(crate) struct AppliedDeletions(Mutex<HashSet<String>>);
+
+impl Engine {
+    pub(crate) async fn measure_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<StoredIncident>, ApiError> {
+        let events = self.store.measure_events().await.map_err(failed)?;
+        let blobs = self.bodies.measure().await.map_err(failed)?;
+        let summaries = self.list_summaries(session).await?;
+        let incidents = summaries.iter().map(|summary| {
+            let bytes = events.get(&summary.ledger).into_iter().chain(blobs.get(&summary.ledger));
+            let is_private = summary.audience != Audience::Everyone;
+            StoredIncident::new(summary.row.clone(), is_private, bytes.sum())
+        });
+        Ok(incidents.collect())
+    }
+
+    /// The caller has checked that the session is an administrator's.
+    pub(crate) async fn delete_confirmed(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        confirmation: &str,
+    ) -> Result<(), ApiError> {
+        if confirmation.trim() != slug.0 {
+            return Err(refuse(
+                "delete the incident",
+                "the confirmation differs from its URL name",
+                "Type the name that follows /i/ in the incident's URL.",
+            ));
+        }
+        let (engine, session, slug) = (self.clone(), session.clone(), slug.clone());
+        // In a task, so that a client that disconnects does not leave the evidence behind.
+        let task = tokio::spawn(async move {
+            let deletion = engine.delete_rows(&session, &slug).await?;
+            engine.0.deletions.0.lock().await.insert(deletion.id);
+            engine.forget_incident(&deletion.ledger).await;
+            engine.sources.refresh_modes().await;
+            let is_removed = engine.remove_remains(&deletion.ledger).await.is_ok();
+            engine.confirm_deleted(is_removed).await
+        });
+        task.await.map_err(failed)?
+    }
+
+    async fn delete_rows(&self, session: &Session, slug: &Slug) -> Result<Deletion, ApiError> {
+        // A later event could have made the incident private, so it is authorized again.
+        for _ in 0..MAX_ATTEMPTS {
+            let (ledger, state) = self.authorize_incident(session, slug).await?;
+            let entry = Entry::new(AuditAction::IncidentDeleted, &signed_in(session)?.actor.id)
+                .incident(&ledger)
+                .detail(format!("Events: {}, evidence: {}", state.seq, state.evidence.len()))
+                .to_row(self.clock.now());
+            let deletion = Deletion::new(ledger, Audience::of(&state));
+            if self.store.delete_incident(&deletion, state.seq, &entry).await.map_err(failed)? {
+                return Ok(deletion);
+            }
+        }
+        Err(write_conflict().into())
+    }
+
+    /// Applies the deletions of other processes.
+    pub(crate) async fn apply_deletions(&self) -> Result<(), ApiError> {
+        let mut applied = self.0.deletions.0.lock().await;
+        if self.store.count_deletions().await.map_err(failed)? == applied.len() as u64 {
+            return Ok(());
+        }
+        for deletion in self.store.list_deletions().await.map_err(failed)? {
+            // Only a server that had the incident loaded can have been writing evidence for it.
+            if applied.insert(deletion.id) && self.forget_incident(&deletion.ledger).await {
+                // The failure is logged, and the sweep makes up for it.
+                let _ = self.remove_remains(&deletion.ledger).await;
+            }
+        }
+        Ok(())
+    }
+
+    /// Also stops the incident's watch and queries. Returns whether it was loaded.
+    async fn forget_incident(&self, ledger: &LedgerId) -> bool {
+        let cached = self.0.cache.remove(ledger);
+        if let Some(incident) = &cached {
+            // Subscribers still hold it.
+            incident.rebuild(&mut *incident.lock().await, &[]);
+        }
+        self.update_background_work(ledger, &FoldedState::default());
+        self.forget_content(ledger);
+        self.0.traps.forget(ledger);
+        cached.is_some()
+    }
+
+    /// Removes what is stored outside the incident's rows, unless it has been imported again.
+    async fn remove_remains(&self, ledger: &LedgerId) -> Result<(), ApiError> {
+        if self.store.find_slug(ledger).await.map_err(failed)?.is_some() {
+            return Ok(());
+        }
+        self.bodies.remove_all(ledger).await.map_err(failed)?;
+        self.reset_feed_position(ledger).await
+    }
+}
