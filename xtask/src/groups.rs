@@ -18,6 +18,7 @@ const POSTGRES_SUITES: &[&str] = &[
     "access",
     "api",
     "api-roles",
+    "deletion",
     "doors",
     "export-import",
     "mcp",
