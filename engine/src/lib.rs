@@ -23,6 +23,7 @@ mod consumer_groups;
 mod coordination;
 pub mod csv;
 mod deliveries;
+mod deletion;
 mod diagnosis;
 mod downloads;
 pub mod drawing;
@@ -128,6 +129,7 @@ struct Inner {
     cache: incident_cache::IncidentCache,
     purge: redact::PurgeStatus,
     redactions: redact::AppliedRedactions,
+    deletions: deletion::AppliedDeletions,
     runs: runs::Runs,
     watches: watch::Watches,
     deliveries: deliveries::DeliveryCounts,
@@ -175,6 +177,7 @@ impl Engine {
             cache: incident_cache::IncidentCache::default(),
             purge: redact::PurgeStatus::default(),
             redactions: redact::AppliedRedactions::default(),
+            deletions: deletion::AppliedDeletions::default(),
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
             deliveries: deliveries::DeliveryCounts::default(),
