@@ -252,11 +252,10 @@ fn contains_unescaped(body: &str, text: &str) -> bool {
     // Match runs of escapes, because a surrogate pair takes two.
     static ESCAPES: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r#"(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+"#).unwrap());
-    let lowercase = text.to_lowercase();
-    let has_text = |body: &str| body.contains(text) || body.to_lowercase().contains(&lowercase);
+    let secret = Secret::new(text, Vec::new());
     let mut body = Cow::Borrowed(body);
     for _ in 0..MAX_ESCAPE_DEPTH {
-        if has_text(&body) {
+        if secret.occurs_in_blob(&body) {
             return true;
         }
         let plain = ESCAPES.replace_all(&body, |found: &Captures<'_>| {
@@ -266,7 +265,7 @@ fn contains_unescaped(body: &str, text: &str) -> bool {
         let Cow::Owned(plain) = plain else { return false };
         body = Cow::Owned(plain);
     }
-    has_text(&body)
+    secret.occurs_in_blob(&body)
 }
 
 fn rewrite(record: &Record, targets: &Targets) -> Result<Option<Record>, ApiError> {

@@ -11,6 +11,7 @@ use crate::event::Event;
 use copies::CopyFinder;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
+use std::ops::Range;
 
 /// The replacement for redacted text.
 pub const REDACTED: &str = "[redacted]";
@@ -28,18 +29,27 @@ pub struct Secret {
     text: String,
     copies: Vec<CopyFinder>,
     identifiers: Vec<String>,
+    /// Ordinary words count as copies only when whole, so that "Mark" leaves "watermark" alone.
+    needs_whole_words: bool,
 }
 
 impl Secret {
     /// Other events refer to `identifiers`, so those change only if they contain the exact text.
     pub fn new(text: &str, identifiers: Vec<String>) -> Self {
-        Self { text: text.to_owned(), copies: vec![CopyFinder::new(text)], identifiers }
+        let needs_whole_words = text.chars().all(|letter| letter.is_alphabetic() || letter == ' ');
+        let copies = vec![CopyFinder::new(text)];
+        Self { copies, identifiers, needs_whole_words, ..Self::exact(text) }
+    }
+
+    fn exact(text: &str) -> Self {
+        let text = text.to_owned();
+        Self { text, copies: Vec::new(), identifiers: Vec::new(), needs_whole_words: false }
     }
 
     /// Also matches each word alone, for records that were made by taking the text apart.
     pub fn with_words(&self) -> Self {
         let is_separator = |letter: char| letter.is_whitespace() || "\"():={},|".contains(letter);
-        let mut secret = self.clone();
+        let mut secret = Self { needs_whole_words: false, ..self.clone() };
         secret.copies.extend(self.text.split(is_separator).map(CopyFinder::new));
         secret
     }
@@ -48,11 +58,27 @@ impl Secret {
         self.replace(string).is_some()
     }
 
+    /// A faster search for large content, which allows only for another letter case.
+    pub fn occurs_in_blob(&self, content: &str) -> bool {
+        let (lowercase, text) = (content.to_lowercase(), self.text.to_lowercase());
+        let mut copies = lowercase.match_indices(&text).map(|(at, _)| at..at + text.len());
+        content.contains(&self.text) || copies.any(|range| self.is_copy(&lowercase, &range))
+    }
+
+    fn is_copy(&self, string: &str, range: &Range<usize>) -> bool {
+        let before = string.get(..range.start).unwrap_or_default();
+        let after = string.get(range.end..).unwrap_or_default();
+        // The letter before it can be the end of an escape, as in `\n` or `%3D`.
+        let is_after_escape = before.chars().rev().take(3).any(|letter| "\\%".contains(letter));
+        let is_in_word = before.ends_with(char::is_alphabetic) && !is_after_escape
+            || after.starts_with(char::is_alphabetic);
+        !(self.needs_whole_words && is_in_word)
+    }
+
     /// Replaces every occurrence. Returns `None` if the record has none.
     pub fn redact(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
         // What looks like a copy can be structure, such as the tag `alert` for the text "Alert".
-        self.rewrite(record)
-            .or_else(|_| Self { copies: Vec::new(), ..self.clone() }.rewrite(record))
+        self.rewrite(record).or_else(|_| Self::exact(&self.text).rewrite(record))
     }
 
     fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
@@ -96,7 +122,8 @@ impl Secret {
         let exact = string.match_indices(&self.text).map(|(at, text)| at..at + text.len());
         let mut ranges: Vec<_> = exact.filter(|range| !range.is_empty()).collect();
         if !self.identifiers.iter().any(|identifier| identifier == string) {
-            ranges.extend(self.copies.iter().flat_map(|finder| finder.find(string)));
+            let found = self.copies.iter().flat_map(|finder| finder.find(string));
+            ranges.extend(found.filter(|range| self.is_copy(string, range)));
         }
         ranges.sort_by_key(|range| range.start);
         let (mut replaced, mut end) = (String::new(), 0);
@@ -111,9 +138,9 @@ impl Secret {
     }
 }
 
-/// Replaces every occurrence of `text`. Returns `None` if the record does not contain it.
+/// Replaces every exact occurrence of `text`. Returns `None` if the record does not contain it.
 pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, RedactionError> {
-    Secret::new(text, Vec::new()).redact(record)
+    Secret::exact(text).rewrite(record)
 }
 
 /// Hex SHA-256 of the current body. An erased body is hashed as empty.
@@ -157,6 +184,21 @@ mod tests {
     fn text_that_only_shares_a_part_is_kept() {
         let secret = Secret::new("https://example.com/login?key=abc", Vec::new());
         assert!(!secret.occurs_in("See https://example.com/login?key=xyz and example.com."));
+    }
+
+    #[test]
+    fn an_ordinary_word_is_not_found_inside_another() {
+        let secret = Secret::new("Mark", Vec::new());
+        for (text, expected) in
+            [("ask MARK.", true), (r"a\nmark", true), ("watermark marks", false)]
+        {
+            assert_eq!(
+                [secret.occurs_in(text), secret.occurs_in_blob(text)],
+                [expected; 2],
+                "{text}"
+            );
+        }
+        assert!(Secret::new("Mark7", Vec::new()).occurs_in_blob("watermark77"));
     }
 
     #[test]
