@@ -2,12 +2,12 @@
 // the samples that a test writes itself.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { connectHttp, createToken } from "./agents.mjs";
 import { iso, startInquest } from "./leadership.mjs";
 import { openIncident } from "./operator.mjs";
-import { RECORDING, serveRecording, serveSamples } from "./prometheus.mjs";
+import { serveRecording, serveSamples } from "./prometheus.mjs";
+import { sample } from "./stub.mjs";
 
 const time = (clock) => `2026-12-24T${clock}Z`;
 const between = (from, to) => ({ from: time(from), to: time(to) });
@@ -54,7 +54,7 @@ test("the analyses on the Kafka recording", async (t) => {
       assert.doesNotMatch(warnings.join(), /assumed/);
       assert.ok((await page("queue-map")).includes(summary));
     }
-    assert.match((await run("request_path", between("22:00:00", "22:05:00"))).summary, /Not enough data/);
+    assert.match((await run("request_path", between("23:44:57", "23:45:00"))).summary, /Not enough data/);
   });
 
   await t.test("each episode has its broker and time, however wide the window is", async (t) => {
@@ -122,8 +122,8 @@ test("the analyses on the Kafka recording", async (t) => {
 
   await t.test("consumer groups prefer a file with lag to a newer one with only states", async (t) => {
     const { call } = await investigate(t, room);
-    for (const name of ["groups-baseline.txt", "storm-state-1.txt"]) {
-      await call("attach_evidence", { title: name, file_name: name, base64: await readFile(`${RECORDING}/cli/${name}`, "base64") });
+    for (const name of ["group-nightly-export-describe-baseline.txt", "groups-all-state.txt"]) {
+      await call("attach_evidence", { title: name, file_name: name, base64: (await sample(`kafka/cli/${name}`)).toString("base64") });
     }
     const { evidence, warnings } = await call("analyze_consumer_groups");
     assert.deepEqual([evidence, warnings.at(-1)], ["E-1", "E-2 is newer, but has no lag."]);

@@ -67,7 +67,11 @@ for (const [fault, [start, end], id] of [["hot partition", HOT_PARTITION, 22], [
         const mayWithhold = Math.max(Math.abs(startShift), Math.abs(endShift)) > 15_000;
         const isWithheld = mayWithhold && map.conclusion.kind === "not_enough_data";
         if (isWithheld) assert.equal(map.first, null);
-        else assertSlowHandlers(map, id, window);
+        else if (map.broker !== broker(id) && window[0] < HOT_PARTITION[1] && window[1] > CONVOY[0]) {
+          // The window holds parts of both faults, so the other one may be the main episode.
+          assertSlowHandlers(map, id === 22 ? 24 : 22, window);
+          assert.ok(map.advice.includes(broker(id)), map.advice);
+        } else assertSlowHandlers(map, id, window);
         counts[isWithheld ? "withheld" : "named"] += 1;
       }
     }

@@ -191,9 +191,7 @@ impl Comparison<'_> {
             let baseline = self.healthy.network_idle.get(listener)?.spread.low;
             Some(self.join_samples(select_busy(idle, baseline, Some(1))))
         });
-        // The idle gauge of a network thread starts at zero.
-        let mut periods: Vec<Window> =
-            network.flatten().filter(|period| !self.is_starting(*period)).collect();
+        let mut periods: Vec<Window> = network.flatten().collect();
         periods.extend(self.list_busy_handler_periods().into_iter().flatten());
         periods
     }
@@ -233,19 +231,18 @@ impl Comparison<'_> {
         let has_rise = |period: &Window| Some(period.start) >= first_scrape;
         let is_slow_throughout =
             !periods.iter().all(has_rise) && Assessment::new(*self).first_stage().is_some();
-        periods.retain(|period| {
-            (is_slow_throughout || has_rise(period)) && !self.is_starting(*period)
-        });
+        periods.retain(|period| is_slow_throughout || has_rise(period));
         periods
     }
 
-    fn is_starting(&self, period: Window) -> bool {
-        self.find_restart()
-            .is_some_and(|at| at <= period.end && period.start <= at.plus_secs(WARM_UP_SECS))
-    }
-
+    /// Ignores the warm-up after a restart: idle gauges start at zero, and percentiles are high.
     fn join_samples(&self, samples: Vec<&Sample>) -> Vec<Window> {
-        self.join_scores(samples.into_iter().map(|sample| (sample.period, 1.0)), 0.0)
+        let warm_up = self.find_restart().map(|at| at..=at.plus_secs(WARM_UP_SECS));
+        let periods = samples
+            .into_iter()
+            .map(|sample| sample.period)
+            .filter(|period| warm_up.as_ref().is_none_or(|warm_up| !warm_up.contains(&period.end)));
+        self.join_scores(periods.map(|period| (period, 1.0)), 0.0)
     }
 
     /// The periods whose scores add up to more than `min_score`. Each ends where its sum peaks.

@@ -3,6 +3,7 @@
 use super::super::BROKER_LABELS;
 use super::Timer;
 use super::coverage::ScrapeTimes;
+use super::load::WARM_UP_SECS;
 use super::metric::{IdleKind, Metric};
 use super::samples::{
     Counter, Points, Sample, Trace, estimate_quantile, find_changes, find_reset, merge,
@@ -182,11 +183,7 @@ impl BrokerMetrics {
             response_queue: read_gauge(&inputs, &Metric::ResponseQueue, f64::max),
             produce_purgatory: read_gauge(&inputs, &Metric::ProducePurgatory, f64::max),
             is_controller: is_kraft_controller(&inputs),
-            counter_reset: inputs
-                .iter()
-                .filter(|input| input.metric.is_counter())
-                .filter_map(|input| find_reset(&input.points))
-                .max(),
+            counter_reset: find_last_restart(&inputs),
         }
     }
 
@@ -197,6 +194,14 @@ impl BrokerMetrics {
     pub(super) fn rate(&self, request: &str) -> Option<f64> {
         self.requests.get(request).map(|counter| counter.per_sec)
     }
+}
+
+/// The first sample after the last restart. A request counter reappears only when it is first used,
+/// so the resets of one restart are spread over the warm-up.
+fn find_last_restart(inputs: &[Input<'_>]) -> Option<Micros> {
+    let counters = inputs.iter().filter(|input| input.metric.is_counter());
+    let resets: BTreeSet<Micros> = counters.filter_map(|input| find_reset(&input.points)).collect();
+    resets.range(resets.last()?.plus_secs(-WARM_UP_SECS)..).next().copied()
 }
 
 pub(super) fn find_broker(series: &Series) -> Option<&str> {
