@@ -82,12 +82,13 @@ impl Stops {
     /// The sentences that continue the summary, each with a space before it.
     pub fn describe(&self) -> String {
         let mut text = String::new();
-        if let Some((percent, worst)) = self.paused_percent.zip(self.worst_minutes.first()) {
-            text += &format!(
-                " Paused {percent}% of the time, and {}% of the minute from {}.",
-                worst.paused_percent,
-                describe_time(worst.at, worst.uptime_secs).unwrap_or_default()
-            );
+        if let Some(percent) = self.paused_percent {
+            let worst = self.worst_minutes.first().filter(|it| it.paused_percent > percent);
+            let peak = worst.and_then(|it| {
+                let start = describe_time(it.at, it.uptime_secs)?;
+                Some(format!(", and {}% of the minute from {start}", it.paused_percent))
+            });
+            text += &format!(" Paused {percent}% of the time{}.", peak.unwrap_or_default());
         }
         if let Some(Pause { duration_ms, at, uptime_secs, name, .. }) = &self.longest_safepoint {
             let time = describe_time(*at, *uptime_secs).map(|time| format!(" at {time}"));

@@ -6,7 +6,7 @@
 use super::pools::{name_members, name_pool};
 use super::stack::{is_library_frame, is_wait_frame};
 use super::{Activity, Dump, shorten_frame};
-use crate::text::{before, contains_any, format_count, starts_with_any};
+use crate::text::{contains_any, format_count, starts_with_any};
 use serde::Serialize;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -129,8 +129,9 @@ fn is_borrow_frame(frame: &str) -> bool {
         "waitForFree",
     ];
     let (class, method) = shorten_frame(frame).split_once('.').unwrap_or_default();
-    let class = before(class, "$").trim_end_matches(|ch: char| ch.is_ascii_digit());
-    let is_pool = ENDINGS.iter().any(|ending| class.ends_with(ending))
+    // A pool may be a nested class, or have some.
+    let mut names = class.split('$').map(|it| it.trim_end_matches(|ch: char| ch.is_ascii_digit()));
+    let is_pool = names.any(|name| ENDINGS.iter().any(|ending| name.ends_with(ending)))
         || contains_any(class, &["ConnPool", "ConnectionPool", "ObjectPool", "Pooling"])
         || frame.contains(".pool.") && !contains_any(class, &["Queue", "Deque", "Future"]);
     is_pool && starts_with_any(method, VERBS)

@@ -49,6 +49,7 @@ fn pools_are_recognized_by_their_naming() {
             "org.apache.tomcat.jdbc.pool.FairBlockingQueue.poll org.apache.tomcat.jdbc.pool.ConnectionPool.borrowConnection",
         ),
         (PARK, "com.alibaba.druid.pool.DruidDataSource.takeLast"),
+        (PARK, "java.util.concurrent.Semaphore.acquire example.Main$SessionPool.acquire"),
         (
             PARK,
             "io.agroal.pool.ConnectionPool.handlerFromSharedCache io.agroal.pool.ConnectionPool.getConnection",
