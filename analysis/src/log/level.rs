@@ -78,7 +78,7 @@ impl Level {
         let mut has_fields = false;
         while let Some(next) = word.find_next() {
             word = next;
-            if !has_fields && (word.gap.contains('=') || word.rest.starts_with('=')) {
+            if !has_fields && word.rest.starts_with('=') {
                 has_fields = true;
                 if let Some(level) = Self::find_field(line) {
                     return Some(level);
@@ -94,11 +94,16 @@ impl Level {
     fn find_field(line: &str) -> Option<Self> {
         memchr::memchr_iter(b'=', line.as_bytes()).find_map(|offset| {
             let (before, value) = line.split_at_checked(offset)?;
-            let key = before.rsplit(|ch: char| !ch.is_ascii_alphabetic() && ch != '_').next()?;
+            let length = before.bytes().rev().take_while(is_word_byte).count();
+            let key = before.get(offset - length..)?;
             let is_level = LOGFMT_KEYS.iter().any(|known| known.eq_ignore_ascii_case(key));
             Self::parse_value(value.get(1..).filter(|_| is_level)?)
         })
     }
+}
+
+fn is_word_byte(byte: &u8) -> bool {
+    byte.is_ascii_alphabetic() || *byte == b'_'
 }
 
 /// A run of letters in a line, with its surroundings.
@@ -115,8 +120,7 @@ impl Word<'_> {
     fn find_next(self) -> Option<Self> {
         let start = self.rest.bytes().position(|byte| byte.is_ascii_alphabetic())?;
         let (gap, rest) = self.rest.split_at(start);
-        let length =
-            rest.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'_').count();
+        let length = rest.bytes().take_while(is_word_byte).count();
         let (text, rest) = rest.split_at(length);
         Some(Self { previous: self.text, gap, text, rest })
     }
@@ -124,11 +128,15 @@ impl Word<'_> {
     fn to_level(self) -> Option<Level> {
         let Self { text, rest, .. } = self;
         if text.len() == 1 {
-            return Level::parse_marked(text).filter(|_| self.is_level_letter());
+            return self.is_level_letter().then(|| Level::parse_marked(text))?;
         }
-        let is_capitalized = text.starts_with(char::is_uppercase);
+        let is_capitalized = text.as_bytes().first().is_some_and(u8::is_ascii_uppercase);
         if is_capitalized && let Some(level) = Level::parse(text) {
             return Some(level);
+        }
+        // The slower checks below all need one of these after the word.
+        if !matches!(rest.as_bytes(), [b' ' | b'\t' | b':' | b']' | b'>' | b'|' | b'"', ..]) {
+            return None;
         }
         // PostgreSQL.
         if rest.starts_with(":  ")
@@ -184,7 +192,8 @@ impl Word<'_> {
     /// Reads the mark in `17:S 08 Apr 2026 09:10:31.480 # text`, if this word is the month.
     fn find_redis_mark(self) -> Option<Level> {
         // `17:S 08 `, or `[17] 08 ` in old versions.
-        if !matches!(self.previous, "M" | "S" | "C" | "X") && !self.gap.contains("] ") {
+        let has_role = matches!(self.previous, "M" | "S" | "C" | "X");
+        if !has_role && !matches!(self.gap.as_bytes(), [.., b']', b' ', _, _, b' ']) {
             return None;
         }
         let mut parts = self.rest.split(' ').take(4);

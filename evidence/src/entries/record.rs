@@ -121,7 +121,10 @@ impl<'a> LogRecord<'a> {
         let Members { time, level, message, .. } = self.members;
         let is_shown =
             [time, level, message].iter().flatten().any(|it| std::ptr::eq(it.value, value));
+        // OTLP writes zero for a time that is not set.
+        let is_unset = name.ends_with("UnixNano") && value.trim_matches('"') == "0";
         if is_shown
+            || is_unset
             || fields.len() >= MAX_FIELDS
             || OMITTED_FIELDS.contains(&name)
             || matches!(value, "null" | "\"\"")
