@@ -11,6 +11,7 @@ import { sample, startPrometheusRoom, startSource } from "./stub.mjs";
 
 const VERSIONS = { "openai-agents": "0.28.0", "google-genai": "3.12.0", mcp: "2.4.1" };
 const SCRIPT = fileURLToPath(new URL("agent_sdks.py", import.meta.url));
+const METRIC_NAMES = ["up", "kafka_server_replicamanager_leadercount"];
 const [stream, text] = ["prometheus", "The disks are slow."];
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 
@@ -34,7 +35,7 @@ const INVESTIGATOR_CALLS = [
   ["run_comparison", { id: "E-1", with: "previous_day" }],
   ["diagnose_empty", { id: "E-2" }],
   ["run_control", { id: "E-2", from: "2026-09-09T13:00:00Z", to: "2026-09-09T13:10:00Z" }],
-  ["run_analysis_queries", { analysis: "playbooks", ...window }],
+  ["run_analysis_queries", { analysis: "leadership", ...window }],
 ];
 const COORDINATOR_CALLS = [
   ["start_pass", { title: text }],
@@ -64,8 +65,10 @@ test("every tool loads in both SDKs, and works with all its fields filled in", a
   });
   context.after(gemini.close);
   const room = await startPrometheusRoom(async (request, response, body) => {
-    const name = request.url.includes("/label/") ? "label-values" : `${request.url}${body}`.includes("missing") ? "empty-no-such-metric" : "range";
-    response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${name}.json`));
+    const result = `${request.url}${body}`.includes("missing") ? "empty-no-such-metric" : "range";
+    response.writeHead(200, { "content-type": "application/json" });
+    const values = JSON.stringify({ status: "success", data: request.url.includes("/label/__name__/") ? METRIC_NAMES : [] });
+    response.end(request.url.includes("/label/") ? values : await sample(`prometheus3/${result}.json`));
   });
   context.after(room.stop);
   const person = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }));

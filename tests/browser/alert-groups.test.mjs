@@ -34,7 +34,7 @@ const randomText = (length) => repeat(length, () => LETTERS[random(LETTERS.lengt
 const alert = (labels, fields) => ({ status: "firing", startsAt, labels: { alertname: "Errors", ...labels }, ...fields });
 const notify = (groupKey, alerts, query = "") => api.call(`/webhooks/alertmanager${query}`, { groupKey, alerts });
 const readSeverity = async (slug) => (await api.call(`/incidents/${slug}`)).severity;
-const readState = async (slug) => (await room.ada.get(`/i/${slug}/state`)).json();
+const readState = async (slug) => (await (await room.ada.get(`/i/${slug}/state`)).json()).state;
 
 /** Repeats items in place of "ITEMS" until the body is as large as permitted. */
 function fillBody(group, buildItem) {

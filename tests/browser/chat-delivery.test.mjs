@@ -72,5 +72,5 @@ test("mentions are broken, and email addresses are not", async () => {
 
 test("a refused Alertmanager notification is logged", async () => {
   await api.send("/webhooks/alertmanager?sender=staging", { groupKey: "empty", alerts: [] });
-  await until("the warning", () => /refused an Alertmanager notification.*staging.*`alerts` is empty/.test(log));
+  await until("the warning", () => /refused an Alertmanager notification.*staging.*alerts is empty/.test(log));
 });
