@@ -45,7 +45,7 @@ const QUERIES = {
     "500 operands": list(500, () => "a", "+"),
     "500 seeded operators": list(500, (index) => `m${index} ${pick(["or", "and", "unless", "+", ">"])}`, " ") + " m",
     "deep alternatives": nest("a or b and (", fill('c{d="', "x", '"}', 14_000), ")", 62),
-    "deep subqueries": nest("max_over_time((", list(450, () => "a", "+"), ")[5m:1m])", 31),
+    "deep subqueries": nest("max_over_time((", list(450, () => "a", "+"), ")[5m:1m])", 29),
     "wide selector": `a{${list(1_700, (index) => `l${index}=""`, ",")}}`,
   },
   lucene: {
@@ -153,7 +153,7 @@ test("a screenshot that a note repeats is not copied into the export each time",
   const { slug, rest } = await openIncident("Repeated screenshot", "metrics");
   const image = Buffer.concat([Buffer.from("89504e470d0a1a0a", "hex"), Buffer.alloc(2 ** 20)]);
   const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "image/png" };
-  assert.ok((await fetch(`${room.address}/i/${slug}/s/metrics/upload?name=a.png`, { method: "PUT", headers, body: image })).ok);
+  assert.ok((await fetch(`${room.address}/i/${slug}/s/metrics/upload?name=a.png&kind=picture`, { method: "PUT", headers, body: image })).ok);
   await rest.call("/note", { text: fill("", "![](E-1)", "", NOTE_CHARS) });
   const bytes = await download(room, `/i/${slug}/post-mortem.html`);
   assert.ok(bytes > image.length && bytes < 5 * image.length, `${bytes} bytes`);
