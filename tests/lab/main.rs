@@ -1,24 +1,36 @@
-//! Starts the lab (a real Prometheus and a real search engine) and runs every `*.test.mjs` file of this folder against it.
+//! Starts the lab (a real Prometheus and a real search engine) and runs `*.test.mjs` files against
+//! it.
 
-use lab::Lab;
+#![expect(clippy::expect_used, reason = "test helpers fail by panicking")]
+
+use lab::{Lab, LabError};
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 #[test]
 fn an_investigation_runs_on_real_sources() {
+    run_scripts("lab", Lab::start);
+}
+
+#[test]
+fn the_shop_incident_runs_from_alert_to_post_mortem() {
+    run_scripts("lab/shop", Lab::start_shop);
+}
+
+/// `scripts` is relative to the package, where Cargo runs its tests.
+fn run_scripts(scripts: &str, start: fn(&Path) -> Result<Lab, LabError>) {
     let folder = tempfile::tempdir().expect("a temporary folder can be made");
-    let lab = Lab::start(&folder.path().join("lab")).expect("the lab's servers start");
+    let lab = start(&folder.path().join("lab")).expect("the lab's servers start");
     let config = folder.path().join("inquest.toml");
     fs::write(&config, lab.config_toml()).expect("the configuration can be written");
-    // Cargo runs tests in the folder of their package.
-    let files = fs::read_dir("lab")
-        .expect("tests/lab can be listed")
-        .map(|entry| entry.expect("tests/lab can be listed").path());
-    let scripts = files.filter(|path| path.to_string_lossy().ends_with(".test.mjs"));
+    let files = fs::read_dir(scripts)
+        .expect("the scripts can be listed")
+        .map(|entry| entry.expect("the scripts can be listed").path());
     // The servers' addresses let the script put something between that alters an answer.
     let status = Command::new("node")
         .arg("--test")
-        .args(scripts)
+        .args(files.filter(|path| path.to_string_lossy().ends_with(".test.mjs")))
         .env("INQUEST_CONFIG", &config)
         .env("LAB_PROMETHEUS", &lab.prometheus_url)
         .env("LAB_SEARCH", &lab.search_url)
