@@ -166,8 +166,8 @@ mod tests {
             ("jürgen@x.org", "?to=j%C3%BCrgen%40x.org&n=1", "?to=[redacted]&n=1"),
             ("BEGIN KEY\n  abcd", r"BEGIN KEY abcd, BEGIN KEY\n abcd", "[redacted], [redacted]"),
             ("code E-77 here", "code `E-77` here", "[redacted]"),
-            ("ababcdefgh", "token abababcd… more", "token ab[redacted]… more"),
-            ("aaaa", "aaaaaa b aaaa", "[redacted] b [redacted]"),
+            ("a1a1cdefgh", "token a1a1a1cd… more", "token a1[redacted]… more"),
+            ("1111", "111111 b 1111", "[redacted] b [redacted]"),
         ] {
             assert_eq!(Secret::new(text, Vec::new()).replace(string).unwrap(), expected);
         }
