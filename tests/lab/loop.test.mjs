@@ -256,10 +256,10 @@ test("the queue map finds the boundary of the convoy, of three other faults, and
     const said = await page.locator("main .notice b").first().innerText();
     assert.ok(said.startsWith(`${broker}: `), said);
   }
-  // Nothing chosen: the latest window of the incident against the latest one before its onset.
+  // Nothing chosen: the newest run with its own baseline. The later single windows lie before the onset.
   await page.goto(`${server.address}/i/${slug}/queue-map`);
   const chosen = await Promise.all(["of", "healthy"].map((name) => page.locator(`select[name=${name}]`).inputValue()));
-  assert.deepEqual(chosen, [convoy, before]);
+  assert.deepEqual(chosen, [disk, healthy]);
   await opened.close();
   assert.deepEqual(complaints, []);
 });
