@@ -40,6 +40,19 @@ test("an upload goes to the bucket, downloads intact, and is deleted by a redact
   assert.ok((await runCommand(["verify", slug], env)).ok);
 });
 
+test("deleting an incident removes its evidence from the bucket", async (t) => {
+  const env = configure("deletion");
+  const { slug, request, upload } = await startInstallation(t, env);
+  const before = await s3.measure("deletion");
+  assert.ok((await upload(randomBytes(100_000))).ok);
+  assert.ok((await s3.measure("deletion")) > before + 100_000);
+
+  const deleted = await runCommand(["incident", "delete", slug, "--confirm", slug], env);
+  assert.ok(deleted.ok, deleted.output);
+  assert.equal(await s3.measure("deletion"), before);
+  assert.equal((await request(`/i/${slug}/E-1/raw`)).status, 404);
+});
+
 test("an outage of the bucket affects only evidence, and a redaction finishes afterwards", async (t) => {
   const relay = await startRelay(s3.port);
   const env = { ...configure("outage"), AWS_ENDPOINT_URL: `http://127.0.0.1:${relay.port}` };
