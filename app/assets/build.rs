@@ -12,9 +12,19 @@ use std::process::Command;
 /// Set by `cargo xtask build`, which builds the assets itself and shows the progress.
 const ASSETS_BUILT: &str = "INQUEST_ASSETS_BUILT";
 
+/// The workspace, relative to this package.
+const ROOT: &str = "../..";
+
 /// What the assets are built from.
-const ASSET_SOURCES: [&str; 7] =
-    ["api/src", "evidence/src", "app/src", "ledger/src", "style", "web/src", "Cargo.lock"];
+const ASSET_SOURCES: [&str; 7] = [
+    "crates/api/src",
+    "crates/evidence/src",
+    "app/src",
+    "crates/ledger/src",
+    "style",
+    "app/web/src",
+    "Cargo.lock",
+];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -36,7 +46,7 @@ fn main() {
         return;
     }
     for source in ASSET_SOURCES {
-        println!("cargo::rerun-if-changed=../{source}");
+        println!("cargo::rerun-if-changed={ROOT}/{source}");
     }
     if let Err(reason) = build_assets() {
         eprintln!("The web assets could not be built: {reason}");
@@ -46,10 +56,10 @@ fn main() {
 
 fn build_assets() -> Result<(), Box<dyn std::error::Error>> {
     let mut cargo = Command::new(env::var("CARGO")?);
-    cargo.args(["xtask", "site", "--release"]).current_dir("..");
+    cargo.args(["xtask", "site", "--release"]).current_dir(ROOT);
     // The outer build holds the lock on its own target folder. Each checkout gets a separate one,
     // because Cargo assumes that sources in its git cache never change and would reuse old output.
-    let checkout = std::fs::canonicalize("..")?;
+    let checkout = std::fs::canonicalize(ROOT)?;
     let folder = checkout.file_name().unwrap_or("site".as_ref());
     cargo.env("CARGO_TARGET_DIR", PathBuf::from(env::var("OUT_DIR")?).join(folder));
     // These describe the native build and would override the settings of the wasm build.

@@ -23,7 +23,7 @@ const entries = {
   editor: join(folder, "src", "editor.js"),
   charts: join(folder, "src", "charts.js"),
   timeline: join(folder, "src", "timeline.js"),
-  inquest: join(folder, "..", "style", "index.css"),
+  inquest: join(folder, "..", "..", "style", "index.css"),
 };
 
 // What glue code imports when it is needed names another file of dist/, and stays an import of its own.

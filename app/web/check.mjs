@@ -9,11 +9,11 @@ import { ESLint } from "eslint";
 import globals from "globals";
 import ts from "typescript";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
+const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** @returns {string[]} the paths to check, relative to the repository */
 function listFiles() {
-  const unchecked = new Set(JSON.parse(readFileSync(join(root, "web/unchecked.json"), "utf8")));
+  const unchecked = new Set(JSON.parse(readFileSync(join(root, "app/web/unchecked.json"), "utf8")));
   const listing = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "*.js", "*.mjs"], { cwd: root, encoding: "utf8" });
   return listing.split("\n").filter((file) => file && !unchecked.has(file) && existsSync(join(root, file)));
 }
@@ -42,7 +42,7 @@ function checkTypes(files) {
     noEmit: true,
     target: ts.ScriptTarget.ES2023,
     module: ts.ModuleKind.Preserve,
-    typeRoots: [join(root, "web/node_modules/@types")],
+    typeRoots: [join(root, "app/web/node_modules/@types")],
     types: ["node"],
   };
   const paths = files.map((file) => join(root, file));

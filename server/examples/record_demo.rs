@@ -1,5 +1,5 @@
 //! Records the demo's query results: starts the lab, runs every query in the stories and extras,
-//! and writes `demo/recording`. Run it with `cargo xtask lab record`, then rebuild the server.
+//! and writes `server/demo/recording`. Run it with `cargo xtask lab record`, then rebuild the server.
 //!
 //! The results are deterministic, but the execution times and durations stored with them are not.
 
@@ -34,7 +34,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         )
         .into());
     }
-    let out = Path::new(env!("CARGO_MANIFEST_DIR")).join("../demo/recording/lock-convoy.jsonl.zst");
+    let out = Path::new(env!("CARGO_MANIFEST_DIR")).join("demo/recording/lock-convoy.jsonl.zst");
     std::fs::write(&out, &packed)?;
     println!(
         "{} answers, {} bytes, {} bytes packed, in {}",

@@ -28,46 +28,37 @@ use store::{Appended, LedgerKind, Ledgers};
 
 /// Entries with the same timestamp are replayed in this order.
 const SCRIPTS: [Script; 6] = [
-    Script {
-        file: "coordinator.story",
-        text: include_str!("../../demo/stories/coordinator.story"),
-    },
-    Script { file: "responders.story", text: include_str!("../../demo/stories/responders.story") },
-    Script { file: "metrics.story", text: include_str!("../../demo/stories/metrics.story") },
-    Script {
-        file: "broker-logs.story",
-        text: include_str!("../../demo/stories/broker-logs.story"),
-    },
+    Script { file: "coordinator.story", text: include_str!("../demo/stories/coordinator.story") },
+    Script { file: "responders.story", text: include_str!("../demo/stories/responders.story") },
+    Script { file: "metrics.story", text: include_str!("../demo/stories/metrics.story") },
+    Script { file: "broker-logs.story", text: include_str!("../demo/stories/broker-logs.story") },
     Script {
         file: "application-logs.story",
-        text: include_str!("../../demo/stories/application-logs.story"),
+        text: include_str!("../demo/stories/application-logs.story"),
     },
-    Script {
-        file: "code-review.story",
-        text: include_str!("../../demo/stories/code-review.story"),
-    },
+    Script { file: "code-review.story", text: include_str!("../demo/stories/code-review.story") },
 ];
 
 /// Additional queries for visitors to try. They are recorded but are not part of the incident.
 const EXTRAS: [Script; 3] = [
-    Script { file: "metrics.extra", text: include_str!("../../demo/extras/metrics.extra") },
-    Script { file: "broker-logs.extra", text: include_str!("../../demo/extras/broker-logs.extra") },
+    Script { file: "metrics.extra", text: include_str!("../demo/extras/metrics.extra") },
+    Script { file: "broker-logs.extra", text: include_str!("../demo/extras/broker-logs.extra") },
     Script {
         file: "application-logs.extra",
-        text: include_str!("../../demo/extras/application-logs.extra"),
+        text: include_str!("../demo/extras/application-logs.extra"),
     },
 ];
 
 /// Name and content of each file attached to the incident.
 const ATTACHMENTS: [(&str, &[u8]); 4] = [
-    ("fleet-2.png", include_bytes!("../../demo/pictures/fleet-2.png")),
-    ("broker-a-1.txt", include_bytes!("../../demo/dumps/broker-a-1.txt")),
-    ("broker-a-2.txt", include_bytes!("../../demo/dumps/broker-a-2.txt")),
-    ("broker-a-3.txt", include_bytes!("../../demo/dumps/broker-a-3.txt")),
+    ("fleet-2.png", include_bytes!("../demo/pictures/fleet-2.png")),
+    ("broker-a-1.txt", include_bytes!("../demo/dumps/broker-a-1.txt")),
+    ("broker-a-2.txt", include_bytes!("../demo/dumps/broker-a-2.txt")),
+    ("broker-a-3.txt", include_bytes!("../demo/dumps/broker-a-3.txt")),
 ];
 
 /// Zstd-compressed JSON lines in the format of `sources::recording`.
-const RECORDING: &[u8] = include_bytes!("../../demo/recording/lock-convoy.jsonl.zst");
+const RECORDING: &[u8] = include_bytes!("../demo/recording/lock-convoy.jsonl.zst");
 
 /// Name and maximum window in hours of the source that allows only one query at a time.
 const STRESSED_SOURCE: (&str, u32) = ("app-logs", 24);

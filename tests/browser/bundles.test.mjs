@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 
-const dist = new URL("../../web/dist/", import.meta.url);
+const dist = new URL("../../app/web/dist/", import.meta.url);
 const types = { js: "text/javascript", css: "text/css" };
 const policy =
   "default-src 'self'; script-src 'self' 'nonce-n0'; style-src-elem 'self' 'nonce-n0'; style-src-attr 'unsafe-inline'; frame-ancestors 'none'";

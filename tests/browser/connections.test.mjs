@@ -17,7 +17,7 @@ import { createCertificate, findFreePort, startNginx } from "./nginx.mjs";
 import { scratchFolder } from "./operator.mjs";
 import { sample, startSource } from "./stub.mjs";
 
-const aws4 = createRequire(new URL("../../web/package.json", import.meta.url))("aws4");
+const aws4 = createRequire(new URL("../../app/web/package.json", import.meta.url))("aws4");
 const metrics = await sample("prometheus3/ratio.json");
 const hits = await sample("search/os2/search_wildcard.json");
 const env = { PASSWORD: "proxy password", API_KEY: "key-0f9a", AWS_ID: "AKIDTEST", AWS_SECRET: "aws/secret+1", AWS_SESSION: "session/token==" };

@@ -8,7 +8,7 @@ import { createServer } from "node:https";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
-const require = createRequire(new URL("../../web/package.json", import.meta.url));
+const require = createRequire(new URL("../../app/web/package.json", import.meta.url));
 const { default: Provider } = await import(require.resolve("oidc-provider"));
 
 export const clientSecret = "a+secret:with/special~characters";

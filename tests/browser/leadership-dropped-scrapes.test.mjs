@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { iso, openIncident, startInquest } from "./leadership.mjs";
 import { serveSamples } from "./prometheus.mjs";
 
-// The layouts of lab/src/data/cluster.rs. A broker that leads nothing is down.
+// The layouts of tools/lab/src/data/cluster.rs. A broker that leads nothing is down.
 const BALANCED = [984, 976, 981, 979, 973, 980, 977, 982, 975, 977];
 const CONCENTRATED = [1690, 812, 809, 1610, 807, 815, 806, 814, 811, 810];
 const DEGRADED = [1649, 1190, 1180, 1171, 1150, 1142, 1140, 1148, 0, 0];

@@ -14,11 +14,11 @@ import { inquest, openIncident } from "./operator.mjs";
 import { startService } from "./service.mjs";
 import { sample, startSource } from "./stub.mjs";
 
-const require = createRequire(new URL("../../web/package.json", import.meta.url));
+const require = createRequire(new URL("../../app/web/package.json", import.meta.url));
 const { Client, StreamableHTTPClientTransport } = require("@modelcontextprotocol/client");
 
 const password = "a password for tests";
-const readPackaged = (name) => readFile(new URL(`../../xtask/packaging/${name}`, import.meta.url), "utf8");
+const readPackaged = (name) => readFile(new URL(`../../tools/xtask/packaging/${name}`, import.meta.url), "utf8");
 
 async function start(t, config, options) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-service-"));

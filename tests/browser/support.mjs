@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import "./database.mjs";
 
-// The npm packages live in web/; this folder has none of its own.
-const require = createRequire(new URL("../../web/package.json", import.meta.url));
+// The npm packages live in app/web/; this folder has none of its own.
+const require = createRequire(new URL("../../app/web/package.json", import.meta.url));
 const { chromium: driver } = require("playwright-core");
 const axe = require.resolve("axe-core/axe.min.js");
 

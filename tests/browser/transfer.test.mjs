@@ -23,8 +23,8 @@ const NOT_COPIED = {
   "copied as evidence": ["blobs", "blob_chunks"],
   "specific to one database": ["_sqlx_migrations", "settings", "pending_purges", "servers", "shared_values"],
 };
-const TRAPS = new URL("../../traps/catalog", import.meta.url);
-const PLAYBOOK = new URL("../../analysis/playbooks/bad-deploy.toml", import.meta.url);
+const TRAPS = new URL("../../crates/traps/catalog", import.meta.url);
+const PLAYBOOK = new URL("../../crates/analysis/playbooks/bad-deploy.toml", import.meta.url);
 
 const postgres = await startPostgres();
 after(() => postgres.stop());

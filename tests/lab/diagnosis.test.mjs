@@ -152,7 +152,7 @@ test("the demo's recording answers the probes for its misleading search", async 
   const cookie = await demo.be("demo-broker-logs");
   await desk(demo.address, cookie).send("diagnose-empty", { slug: "lock-convoy", evidence: "E-46" });
   const { diagnoses, evidence } = await readDemoState(demo.address, cookie);
-  assert.equal(diagnoses[0].cause, "ignore_above", "update the probes in demo/extras/broker-logs.extra");
+  assert.equal(diagnoses[0].cause, "ignore_above", "update the probes in server/demo/extras/broker-logs.extra");
   assert.deepEqual(diagnoses[0].correction, evidence["E-50"].what.run.query);
 });
 

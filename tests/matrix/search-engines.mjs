@@ -10,7 +10,7 @@ const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
 
 const labNode = {
   main: "org.elasticsearch.node.LabNode",
-  sources: Object.fromEntries(["LabNode", "BundledPlugins", "GreetingPlugin"].map((name) => [name, read(`../../lab/search/${name}.java`)])),
+  sources: Object.fromEntries(["LabNode", "BundledPlugins", "GreetingPlugin"].map((name) => [name, read(`../../tools/lab/search/${name}.java`)])),
 };
 const classicNode = (product) => ({ main: "ClassicNode", sources: { ClassicNode: read("ClassicNode.java").replaceAll("org.elasticsearch", product) } });
 

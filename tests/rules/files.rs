@@ -8,8 +8,9 @@ fn sql_appears_only_in_the_store() {
     let sources = tracked_files().into_iter().filter(|path| {
         path.extension().is_some_and(|extension| extension == "rs") && !path.starts_with("tests")
     });
-    let elsewhere = sources
-        .filter(|path| !path.starts_with("store") && !path.iter().any(|part| part == "tests"));
+    let elsewhere = sources.filter(|path| {
+        !path.starts_with("crates/store") && !path.iter().any(|part| part == "tests")
+    });
     assert_no_violations(
         "SQL outside store",
         elsewhere

@@ -1,6 +1,6 @@
 // The figures that Inquest means to keep, measured on the release binary from outside, beside their goals.
 //
-// Run it with `cargo xtask bench`, which builds what it needs. It prints a table and writes bench/results/<day>-<commit>.json.
+// Run it with `cargo xtask bench`, which builds what it needs. It prints a table and writes tools/bench/results/<day>-<commit>.json.
 // Every duration is in milliseconds. Ratios and differences are of pairs measured one after the other in this very run.
 
 import { execFileSync, spawn } from "node:child_process";
@@ -10,9 +10,9 @@ import { cpus, tmpdir, totalmem } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { signIn } from "../tests/browser/desk.mjs";
-import { hydrated } from "../tests/browser/demo.mjs";
-import { launchBrowser, openPage } from "../tests/browser/support.mjs";
+import { signIn } from "../../tests/browser/desk.mjs";
+import { hydrated } from "../../tests/browser/demo.mjs";
+import { launchBrowser, openPage } from "../../tests/browser/support.mjs";
 import { measureCluster } from "./cluster.mjs";
 import { measureHistory } from "./history.mjs";
 import { measureMcp } from "./mcp.mjs";
@@ -22,7 +22,7 @@ import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
 
 const binary = process.env.INQUEST_BIN;
-const root = fileURLToPath(new URL("..", import.meta.url));
+const root = fileURLToPath(new URL("../..", import.meta.url));
 const password = "a password for the bench";
 const slugs = { large: 10_000 };
 
@@ -381,8 +381,8 @@ note("wasm and script of the war room, brotli", size / 1000, "kB", "<= 450", siz
 const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], { cwd: root }).toString().trim();
 const machine = { processor: cpus()[0].model, cores: cpus().length, memory_gib: Math.round(totalmem() / 2 ** 30), node: process.version };
 const day = new Date().toISOString().slice(0, 10);
-await mkdir(join(root, "bench", "results"), { recursive: true });
-await writeFile(join(root, "bench", "results", `${day}-${commit}.json`), `${JSON.stringify({ day, commit, machine, figures }, null, 2)}\n`);
+await mkdir(join(root, "tools", "bench", "results"), { recursive: true });
+await writeFile(join(root, "tools", "bench", "results", `${day}-${commit}.json`), `${JSON.stringify({ day, commit, machine, figures }, null, 2)}\n`);
 await rm(folder, { recursive: true, force: true });
 const missed = figures.filter(({ met }) => !met).length;
-console.log(`\n${figures.length - missed} of ${figures.length} goals met; kept in bench/results/${day}-${commit}.json`);
+console.log(`\n${figures.length - missed} of ${figures.length} goals met; kept in tools/bench/results/${day}-${commit}.json`);

@@ -1,6 +1,6 @@
 // Two servers on PostgreSQL: write latency beside a bare commit, and delivery to many readers.
 //
-// Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node bench/cluster.mjs [READERS] [WRITES]
+// Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node tools/bench/cluster.mjs [READERS] [WRITES]
 
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -10,10 +10,10 @@ import process from "node:process";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { loadState, startCluster } from "../tests/browser/cluster.mjs";
-import { readPeakMemory } from "../tests/browser/load.mjs";
-import { openIncident } from "../tests/browser/operator.mjs";
-import { findProgram, psql } from "../tests/browser/postgres.mjs";
+import { loadState, startCluster } from "../../tests/browser/cluster.mjs";
+import { readPeakMemory } from "../../tests/browser/load.mjs";
+import { openIncident } from "../../tests/browser/operator.mjs";
+import { findProgram, psql } from "../../tests/browser/postgres.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startCluster>>} Cluster */
 

@@ -7,8 +7,8 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { findProgram, psql } from "../tests/browser/postgres.mjs";
-import { PASSWORD, readFixture, succeed } from "../tests/browser/released.mjs";
+import { findProgram, psql } from "../../tests/browser/postgres.mjs";
+import { PASSWORD, readFixture, succeed } from "../../tests/browser/released.mjs";
 
 /** @typedef {{ seq: number, at: number, actor: string, kind: string, version: number, body: string | null }} StoredEvent */
 
@@ -52,7 +52,7 @@ function varyText(body, host) {
   }));
 }
 
-/** @type {(incident: number) => string} The incident's rows of `events`, hashed as in ledger/src/record.rs. */
+/** @type {(incident: number) => string} The incident's rows of `events`, hashed as in crates/ledger/src/record.rs. */
 function buildRows(incident) {
   const [ledger, host, domain] = [`incident-${incident}`, nameHost(incident), Buffer.from("inquest ledger record 1")];
   /** @type {Buffer} */

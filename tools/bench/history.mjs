@@ -1,15 +1,15 @@
 // The list, search and overview with 2,000 incidents and a million events on PostgreSQL.
 //
-// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node bench/history.mjs [INCIDENTS]
+// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node tools/bench/history.mjs [INCIDENTS]
 
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { desk, signIn, until } from "../tests/browser/desk.mjs";
-import { readPeakMemory } from "../tests/browser/load.mjs";
-import { psql, startPostgres } from "../tests/browser/postgres.mjs";
-import { PASSWORD } from "../tests/browser/released.mjs";
-import { startServer } from "../tests/browser/support.mjs";
+import { desk, signIn, until } from "../../tests/browser/desk.mjs";
+import { readPeakMemory } from "../../tests/browser/load.mjs";
+import { psql, startPostgres } from "../../tests/browser/postgres.mjs";
+import { PASSWORD } from "../../tests/browser/released.mjs";
+import { startServer } from "../../tests/browser/support.mjs";
 import { WORDS, nameHost, random, seedHistory } from "./history-data.mjs";
 
 /** @typedef {import("./scale.mjs").Report} Report */

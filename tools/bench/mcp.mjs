@@ -1,13 +1,13 @@
 // Queries through MCP, compared with prometheus-mcp-server and with direct requests.
 //
-// Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node bench/mcp.mjs [ROUNDS]
+// Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node tools/bench/mcp.mjs [ROUNDS]
 
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { connectBridge, connectHttp, connectStdio, createToken } from "../tests/browser/agents.mjs";
-import { serveSamples } from "../tests/browser/prometheus.mjs";
-import { installPythonProgram } from "../tests/browser/python.mjs";
-import { startRoom } from "../tests/browser/stub.mjs";
+import { connectBridge, connectHttp, connectStdio, createToken } from "../../tests/browser/agents.mjs";
+import { serveSamples } from "../../tests/browser/prometheus.mjs";
+import { installPythonProgram } from "../../tests/browser/python.mjs";
+import { startRoom } from "../../tests/browser/stub.mjs";
 
 /** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Reporter */
 /** @typedef {() => Promise<unknown>} Call */

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, flags } from "../tests/browser/support.mjs";
+import { chromium, flags } from "../../tests/browser/support.mjs";
 
 /** Runs in a page: the milliseconds from the start of its loading to its first text or picture; none in the page before. */
 const look = (address) => `location.href === ${JSON.stringify(address)} && new Promise((resolve) => {

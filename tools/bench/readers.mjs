@@ -1,6 +1,6 @@
 // Throughput of the file readers beside a plain line scan, and the server's memory for the largest file.
 //
-// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node bench/readers.mjs [MIB]
+// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node tools/bench/readers.mjs [MIB]
 
 import { Buffer } from "node:buffer";
 import { execFileSync } from "node:child_process";
@@ -10,7 +10,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { download, readPeakMemory, startIdleRoom, upload } from "../tests/browser/load.mjs";
+import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/browser/load.mjs";
 
 const ROUNDS = 3;
 const SAMPLES = {
@@ -26,7 +26,7 @@ const SAMPLES = {
  * @returns {Promise<Buffer>} as many whole copies as fit
  */
 async function repeatSample(name, bytes) {
-  const stored = await readFile(new URL(`../tests/samples/${name}`, import.meta.url));
+  const stored = await readFile(new URL(`../../tests/samples/${name}`, import.meta.url));
   const sample = name.endsWith(".gz") ? gunzipSync(stored) : stored;
   return Buffer.alloc(bytes - (bytes % sample.length), sample);
 }

@@ -1,14 +1,14 @@
 // How memory and page times grow with the data.
 //
-// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node bench/scale.mjs
+// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node tools/bench/scale.mjs
 
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import {
   MAX_FILE_BYTES, buildFile, download, openIncident, readPeakMemory, recordFindings, runConcurrently, startIdleRoom, upload,
-} from "../tests/browser/load.mjs";
+} from "../../tests/browser/load.mjs";
 
-/** @typedef {import("../tests/browser/load.mjs").Room} Room */
+/** @typedef {import("../../tests/browser/load.mjs").Room} Room */
 /** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Report */
 
 const ROUNDS = 51;

@@ -3,7 +3,7 @@
 use rust_embed::Embed;
 pub use rust_embed::EmbeddedFile;
 
-/// The files of `web/dist`: embedded in a release build, read from disk in a debug build.
+/// The files of `app/web/dist`: embedded in a release build, read from disk in a debug build.
 #[derive(Embed)]
 #[folder = "../web/dist"]
 #[allow_missing = true]

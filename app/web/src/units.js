@@ -1,4 +1,4 @@
-// Rounds and scales chart values, with the units of evidence/src/display/value.rs. The server's
+// Rounds and scales chart values, with the units of crates/evidence/src/display/value.rs. The server's
 // JavaScript engine has no Intl.
 
 /** @typedef {[size: number, suffix: string][]} Scale largest first */

@@ -671,7 +671,7 @@ fn the_ten_colours_differ_under_red_green_colour_blindness() {
             .map(|part| if part > 0.008_856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 });
         [116.0 * y - 16.0, 500.0 * (x - y), 200.0 * (y - z)]
     };
-    let tokens = include_str!("../../style/tokens.css");
+    let tokens = include_str!("../../../style/tokens.css");
     for theme in [0, 1] {
         let colours: Vec<&str> = (1..=10)
             .map(|number| {

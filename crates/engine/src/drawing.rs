@@ -205,7 +205,7 @@ fn load() -> Result<Interpreter, RenderError> {
 }
 
 /// Defines the CSS variables that charts use.
-const TOKENS: &str = include_str!("../../style/tokens.css");
+const TOKENS: &str = include_str!("../../../style/tokens.css");
 
 /// Embeds the CSS variables, so that the image follows the system's light or dark mode.
 pub fn to_themed_svg(drawing: &str) -> String {

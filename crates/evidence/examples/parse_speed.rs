@@ -1,5 +1,5 @@
 //! `parse_speed inquest|value FILE` parses a range response once, and prints the milliseconds taken
-//! and the growth of peak memory in KiB. `bench/parsing.mjs` runs it. Linux only.
+//! and the growth of peak memory in KiB. `tools/bench/parsing.mjs` runs it. Linux only.
 
 use evidence::prometheus::{self, Endpoint};
 use std::error::Error;

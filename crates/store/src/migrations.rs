@@ -15,9 +15,15 @@ macro_rules! script {
         Script {
             number: $number,
             name: $name,
-            sqlite: include_str!(concat!("../../migrations/sqlite/", $prefix, "_", $name, ".sql")),
+            sqlite: include_str!(concat!(
+                "../../../migrations/sqlite/",
+                $prefix,
+                "_",
+                $name,
+                ".sql"
+            )),
             postgres: include_str!(concat!(
-                "../../migrations/postgres/",
+                "../../../migrations/postgres/",
                 $prefix,
                 "_",
                 $name,
@@ -71,7 +77,7 @@ mod tests {
     use std::path::Path;
 
     fn check(folder: &str) {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../migrations").join(folder);
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../migrations").join(folder);
         let mut files: Vec<String> = std::fs::read_dir(folder)
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())

@@ -1,6 +1,6 @@
 //! Parser for demo scripts, one file per stream.
 //!
-//! `demo/README.md` describes the format. An entry is an unindented header (timestamp, verb and
+//! `server/demo/README.md` describes the format. An entry is an unindented header (timestamp, verb and
 //! options) followed by an indented body. Errors name the file and line.
 
 mod body;

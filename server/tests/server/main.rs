@@ -13,6 +13,6 @@ mod demo;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/b425576/public_paths.rs"]
 mod public_paths;
-#[path = "../../../store/tests/store/support.rs"]
+#[path = "../../../crates/store/tests/store/support.rs"]
 mod support;
 mod traps;

@@ -12,7 +12,7 @@ use crate::prometheus::Prometheus;
 use crate::search::{Search, build_bulk_bodies};
 
 pub const INDEX: &str = "logs-shop-dev";
-const RECORDING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/samples/shop");
+const RECORDING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/samples/shop");
 const HINT: &str = "install it with `apt-get install tar gzip`";
 
 pub fn start_prometheus(folder: &Path) -> Result<Prometheus, LabError> {

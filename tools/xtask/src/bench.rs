@@ -13,7 +13,7 @@ pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     programs::ensure(steps, &programs::BENCH)?;
     let mut node = Command::new("node");
-    node.arg("bench/bench.mjs")
+    node.arg("tools/bench/bench.mjs")
         .env("INQUEST_BIN", workspace.target.join("release").join("inquest"))
         .current_dir(&workspace.root);
     steps.run("bench", || {

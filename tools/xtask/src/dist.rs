@@ -12,8 +12,8 @@ const NEEDS_DPKG: &str = "build the Debian package on Debian or Ubuntu; the tarb
 
 /// Files of the checkout and where they are installed.
 const FILES: [(&str, &str); 5] = [
-    ("xtask/packaging/inquest.toml", "etc/inquest/inquest.toml"),
-    ("xtask/packaging/inquest.service", "usr/lib/systemd/system/inquest.service"),
+    ("tools/xtask/packaging/inquest.toml", "etc/inquest/inquest.toml"),
+    ("tools/xtask/packaging/inquest.service", "usr/lib/systemd/system/inquest.service"),
     ("LICENSE", "usr/share/doc/inquest/copyright"),
     ("README.md", "usr/share/doc/inquest/README.md"),
     ("docs", "usr/share/doc/inquest/docs"),
@@ -80,7 +80,7 @@ fn pack_debian(root: &Path, tree: &Path, output: &Path) -> Result<(), Failure> {
     write(&metadata.join("control"), &control)?;
     write(&metadata.join("conffiles"), "/etc/inquest/inquest.toml\n")?;
     for script in ["postinst", "prerm"] {
-        copy(&root.join("xtask/packaging").join(script), &metadata.join(script))?;
+        copy(&root.join("tools/xtask/packaging").join(script), &metadata.join(script))?;
     }
     // dpkg-deb refuses the modes that a strict umask produces.
     step::run(

@@ -26,7 +26,7 @@ pub fn record(steps: &mut Steps) -> Result<(), Failure> {
     steps.run("record", || {
         step::run(
             workspace.cargo().args(["run", "--package", "server", "--example", "record_demo"]),
-            "the output above names the query; correct it in demo/stories or demo/extras, then try again",
+            "the output above names the query; correct it in server/demo/stories or server/demo/extras, then try again",
         )
     })
 }

@@ -38,7 +38,7 @@ usage: cargo xtask COMMAND
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab shop              start the same servers with the recording of a web shop
-  lab record            run the demo's queries against the lab and save the responses in demo/recording
+  lab record            run the demo's queries against the lab and save the responses in server/demo/recording
   matrix [SERVER ...]   test against each supported version of each source, or only those named
   s3                    test evidence storage against SeaweedFS (needs weed or micromamba)
   bench                 build the release binary and benchmark it against the goals

@@ -30,7 +30,7 @@ const FEATURES: [&str; 6] = [
     "--enable-multivalue",
 ];
 
-/// Writes the modules to `web/dist`, and their bindings to `web/.bindgen` for the bundler.
+/// Writes the modules to `app/web/dist`, and their bindings to `app/web/.bindgen` for the bundler.
 pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     let cargo_profile = match profile {
         Profile::Development => "wasm-dev",
@@ -42,7 +42,7 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
         workspace.target.join("wasm32-unknown-unknown").join(cargo_profile).join("app.wasm");
     let (staging, dist) = (workspace.web().join(".bindgen"), workspace.web().join("dist"));
     let io_failure = |reason: io::Error| {
-        Failure::new("update web/dist", reason, "check who owns the folder, then try again")
+        Failure::new("update app/web/dist", reason, "check who owns the folder, then try again")
     };
     step::run(workspace.cargo().args(["build", "--package", "wasm-link"]), FIX_BUILD)?;
     let linker = workspace.target.join("debug").join("wasm-link");
@@ -146,7 +146,7 @@ fn optimize(workspace: &Workspace, module: &Path, output: &Path) -> Result<(), F
     let mut command = Command::new("node");
     command.arg(wasm_opt).args(PASSES).args(FEATURES).arg(module).arg("-o").arg(output);
     // The output is captured because wasm-opt warns about names that it then removes.
-    step::read(&mut command, "remove web/node_modules, then try again")?;
+    step::read(&mut command, "remove app/web/node_modules, then try again")?;
     println!("   optimized {}", workspace.short(output).display());
     Ok(())
 }

@@ -12,7 +12,7 @@ pub enum Profile {
     Release,
 }
 
-/// Runs `web/build.mjs`, which fills `web/dist`.
+/// Runs `app/web/build.mjs`, which fills `app/web/dist`.
 pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     let mut node = Command::new("node");
     node.arg("build.mjs").current_dir(workspace.web());

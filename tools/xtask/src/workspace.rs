@@ -55,7 +55,7 @@ impl Workspace {
 
     /// The folder of the npm package.
     pub fn web(&self) -> PathBuf {
-        self.root.join("web")
+        self.root.join("app/web")
     }
 
     /// A path below the workspace's folder, for messages.

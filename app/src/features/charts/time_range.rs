@@ -1,5 +1,5 @@
 //! The time range picker. Each incident's last range is kept in the browser's storage, which
-//! `web/src/range.js` also writes when a chart is zoomed.
+//! `app/web/src/range.js` also writes when a chart is zoomed.
 
 use crate::glue::storage;
 use crate::ui::icon::{Icon, icon};

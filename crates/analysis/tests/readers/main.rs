@@ -23,7 +23,7 @@ use std::io::Read;
 const NOW: Micros = Micros(1_798_761_600_000_000);
 
 fn load(name: &str) -> Vec<u8> {
-    std::fs::read(format!("{}/../tests/samples/{name}", env!("CARGO_MANIFEST_DIR"))).expect(name)
+    std::fs::read(format!("{}/../../tests/samples/{name}", env!("CARGO_MANIFEST_DIR"))).expect(name)
 }
 
 fn load_text(name: &str) -> String {

@@ -76,7 +76,8 @@ fn the_convoy_is_located_on_both_sides_of_the_lock() {
 
 #[test]
 fn the_demo_dumps_are_counted_separately_in_one_file() {
-    let dumps = [1, 2, 3].map(|number| load(&format!("../../demo/dumps/broker-a-{number}.txt")));
+    let dumps =
+        [1, 2, 3].map(|number| load(&format!("../../server/demo/dumps/broker-a-{number}.txt")));
     let counts = pick(
         &read(dumps.concat())["dumps"],
         "contended_locks/0/waiters contended_locks/0/pool_size",

@@ -16,10 +16,10 @@ use std::io;
 use store::blobs::BlobStore;
 
 const STYLE: &str = concat!(
-    include_str!("../../../style/tokens.css"),
-    include_str!("../../../style/export.css"),
-    include_str!("../../../style/features/markdown.css"),
-    include_str!("../../../style/features/document.css"),
+    include_str!("../../../../style/tokens.css"),
+    include_str!("../../../../style/export.css"),
+    include_str!("../../../../style/features/markdown.css"),
+    include_str!("../../../../style/features/document.css"),
 );
 const IMAGE_TYPES: [&str; 4] = ["png", "jpeg", "webp", "gif"];
 /// Images beyond this total are exported as their description.

@@ -16,9 +16,9 @@ use tempfile::TempDir;
 const START: Micros = Micros(1_789_045_200_000_000);
 const STEP: i64 = 300;
 const BEFORE: &str =
-    include_str!("../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
+    include_str!("../../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
 const AFTER: &str =
-    include_str!("../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
+    include_str!("../../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
 
 struct Fixture {
     state: State,

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 pub fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/samples")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/samples")
 }
 
 /// Panics if the sample is missing.

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use std::fs;
 
 fn read(name: &str) -> Vec<Record> {
-    let path = format!("{}/../tests/ledgers/{name}.jsonl", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/../../tests/ledgers/{name}.jsonl", env!("CARGO_MANIFEST_DIR"));
     let lines = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     lines
         .lines()

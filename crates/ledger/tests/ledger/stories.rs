@@ -29,11 +29,11 @@ use std::str::FromStr;
 const DAY: Micros = Micros(1_788_998_400_000_000);
 
 fn check(name: &str) {
-    let folder = format!("{}/../tests/stories", env!("CARGO_MANIFEST_DIR"));
+    let folder = format!("{}/../../tests/stories", env!("CARGO_MANIFEST_DIR"));
     let script = fs::read_to_string(format!("{folder}/{name}.txt"))
         .unwrap_or_else(|error| panic!("{folder}/{name}.txt: {error}"));
     let output = play(&script);
-    insta::with_settings!({ snapshot_path => "../../../tests/stories", prepend_module_to_snapshot => false, omit_expression => true }, {
+    insta::with_settings!({ snapshot_path => "../../../../tests/stories", prepend_module_to_snapshot => false, omit_expression => true }, {
         insta::assert_snapshot!(name, output);
     });
 }
