@@ -372,7 +372,7 @@ const rates = [...fold.matchAll(/([\d.,]+)\s*(M|million)?\s*events\/s/g)].map(([
 note("fold, slowest of the sizes measured", Math.min(...rates) / 1e6, "million events/s", ">= 1", Math.min(...rates) >= 1e6);
 
 // What the war room loads.
-const dist = join(root, "web", "dist");
+const dist = join(root, "app", "web", "dist");
 const loaded = (await readdir(dist)).filter((name) => /^inquest.*\.(js|wasm)\.br$/.test(name));
 let size = 0;
 for (const name of loaded) size += (await stat(join(dist, name))).size;

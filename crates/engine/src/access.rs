@@ -1,8 +1,17 @@
 //! Resolves credentials to callers, and limits what a guest can see to their own incident.
 
-use super::backend::signed_in;
-use super::refusal::{forbid, refuse};
-use super::{Engine, failed};
+pub(crate) mod administration;
+pub(crate) mod links;
+pub(crate) mod roster;
+pub(crate) mod setup;
+pub(crate) mod sign_in;
+pub(crate) mod source_access;
+pub(crate) mod tokens;
+pub(crate) mod visibility;
+
+use crate::backend::signed_in;
+use crate::refusal::{forbid, refuse};
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Me, SourceCard};

@@ -1,9 +1,9 @@
 //! Implements [`Backend`] by authorizing the session and delegating to the engine.
 
-use super::refusal::refuse;
-use super::{Engine, failed};
 use crate::audit::{AuditAction, Entry};
+use crate::refusal::refuse;
 use crate::zones::zone;
+use crate::{Engine, failed};
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::charts::{ChartCards, LeadershipDashboard};
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
@@ -582,7 +582,7 @@ impl Backend for Engine {
         ask: QueueMapParams,
     ) -> Result<QueueMapPage, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        super::queue_map::page(self.bodies.as_ref(), &ledger, state, ask).await
+        crate::queue_map::page(self.bodies.as_ref(), &ledger, state, ask).await
     }
 
     async fn take_queue_map(

@@ -1,9 +1,9 @@
 //! Keeps Kafka clusters apart: their brokers may have the same names.
 
-use super::Engine;
-use super::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
-use super::selection::query_of;
+use crate::Engine;
+use crate::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
 use crate::refusal::refuse;
+use crate::selection::query_of;
 use api::error::ApiError;
 use evidence::promql;
 use ledger::id::EvidenceId;

@@ -5,8 +5,8 @@ mod present;
 mod query;
 
 use crate::Engine;
-use crate::charts::parse_evidence;
 use crate::clusters::find_other_clusters;
+use crate::exports::charts::parse_evidence;
 use crate::files::captured_at;
 use crate::selection::{find_impact, format_label, parse_evidence_id, query_of};
 use analysis::Report;

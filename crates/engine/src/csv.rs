@@ -1,9 +1,9 @@
 //! Exports results as CSV, with every value exactly as the source wrote it.
 
-use super::charts::parse_evidence;
-use super::files::preview::{exports_entries, find_table};
-use super::results::parse_response;
-use super::{Engine, failed};
+use crate::exports::charts::parse_evidence;
+use crate::files::preview::{exports_entries, find_table};
+use crate::queries::results::parse_response;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::entries::scan_entries;
 use evidence::reading::{Cell, Data, Line, Series, Table};

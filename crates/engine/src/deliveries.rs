@@ -1,6 +1,6 @@
 //! Counts this process's webhook notifications, for monitoring.
 
-use super::Engine;
+use crate::Engine;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 #[derive(Default)]

@@ -1,5 +1,8 @@
 //! Exports the post-mortem, the handover brief, the running note and findings files.
 
+pub(crate) mod charts;
+pub(crate) mod downloads;
+
 pub(crate) mod markers;
 mod render;
 

@@ -35,10 +35,10 @@ use self::kinds::{
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
 pub(super) use self::views::{View, Views};
-use super::charts::parse_evidence;
-use super::clusters::find_other_clusters;
-use super::results::step_of;
-use super::selection::{format_label, query_of, series_of};
+use crate::clusters::find_other_clusters;
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::step_of;
+use crate::selection::{format_label, query_of, series_of};
 use api::error::ApiError;
 use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection};
 use evidence::kafka::{

@@ -8,79 +8,45 @@
 //! expect them to come from [`Engine::authorize_read`].
 
 mod access;
-mod administration;
-mod admission;
 pub mod audit;
 pub mod auth;
 mod backend;
-mod changes;
-mod charts;
 mod clusters;
-mod comparison;
+mod commands;
 mod compat;
-mod completion;
 mod consumer_groups;
-mod coordination;
 pub mod csv;
-mod deletion;
 mod deliveries;
-mod diagnosis;
-mod downloads;
 pub mod drawing;
-mod effects;
-mod entries;
-mod execute;
 pub mod exports;
-mod feeds;
 mod files;
 pub mod ids;
-mod incident_cache;
+mod incidents;
 mod leadership;
-mod links;
-mod listing;
-mod log_search;
-mod measure_action;
 mod metric_lookup;
 mod parsing;
-mod paste;
 mod playbooks;
+mod queries;
 mod queue_map;
-mod redact;
 mod refusal;
-mod responses;
-mod restrictions;
-mod results;
-mod roster;
-mod runs;
-mod search;
 mod selection;
-mod setup;
-mod sign_in;
-mod source_access;
 mod startup;
-mod subscription;
-mod sweep;
 pub mod system_ledger;
-mod tokens;
-mod traps;
-mod upload;
-mod visibility;
-mod watch;
 mod zones;
 
 pub use access::command_line_session;
-pub use admission::is_queue_busy;
-pub use changes::{Change, ChangeFeed};
-pub use charts::draw_all;
-pub use comparison::Comparison;
-pub use effects::{compare_windows, series_of};
-pub use execute::Executed;
-pub use incident_cache::{CachedIncident, Tail};
-pub use redact::is_redacted;
-pub use results::raw_of;
-pub use subscription::{LiveStatus, Subscription, SubscriptionEnd};
-pub use tokens::{Caller, is_budget_exhausted};
-pub use upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
+pub use access::tokens::{Caller, is_budget_exhausted};
+pub use commands::effects::{compare_windows, series_of};
+pub use commands::execute::Executed;
+pub use commands::redact::is_redacted;
+pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
+pub use exports::charts::draw_all;
+pub use incidents::changes::{Change, ChangeFeed};
+pub use incidents::incident_cache::{CachedIncident, Tail};
+pub use incidents::subscription::{LiveStatus, Subscription, SubscriptionEnd};
+pub use queries::admission::is_queue_busy;
+pub use queries::comparison::Comparison;
+pub use queries::results::raw_of;
 pub use zones::zone as find_zone;
 
 use crate::auth::Auth;
@@ -126,12 +92,12 @@ struct Inner {
     coordination: Coordination,
     /// The command line cannot tell whether a server is running a pending query.
     is_server: bool,
-    cache: incident_cache::IncidentCache,
-    purge: redact::PurgeStatus,
-    redactions: redact::AppliedRedactions,
-    deletions: deletion::AppliedDeletions,
-    runs: runs::Runs,
-    watches: watch::Watches,
+    cache: incidents::incident_cache::IncidentCache,
+    purge: commands::redact::PurgeStatus,
+    redactions: commands::redact::AppliedRedactions,
+    deletions: commands::deletion::AppliedDeletions,
+    runs: queries::runs::Runs,
+    watches: queries::watch::Watches,
     deliveries: deliveries::DeliveryCounts,
     /// Keeps this server's setup link valid.
     setup_link: tokio::sync::Mutex<Option<Lease>>,
@@ -141,11 +107,11 @@ struct Inner {
     analyses: parsing::ParseCache<files::Corrections, Arc<analysis::Analysis>>,
     results: parsing::ParseCache<(Slug, files::Corrections), ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
-    cards: charts::CardCache,
+    cards: exports::charts::CardCache,
     playbooks: OnceLock<Vec<analysis::playbooks::Playbook>>,
-    traps: traps::Library,
+    traps: queries::traps::Library,
     checks: parsing::ParseCache<(), analysis::playbooks::Measurement>,
-    summaries: listing::Summaries,
+    summaries: incidents::listing::Summaries,
     leadership: leadership::Views,
 }
 
@@ -174,12 +140,12 @@ impl Engine {
             parts,
             coordination,
             is_server,
-            cache: incident_cache::IncidentCache::default(),
-            purge: redact::PurgeStatus::default(),
-            redactions: redact::AppliedRedactions::default(),
-            deletions: deletion::AppliedDeletions::default(),
-            runs: runs::Runs::default(),
-            watches: watch::Watches::default(),
+            cache: incidents::incident_cache::IncidentCache::default(),
+            purge: commands::redact::PurgeStatus::default(),
+            redactions: commands::redact::AppliedRedactions::default(),
+            deletions: commands::deletion::AppliedDeletions::default(),
+            runs: queries::runs::Runs::default(),
+            watches: queries::watch::Watches::default(),
             deliveries: deliveries::DeliveryCounts::default(),
             setup_link: Default::default(),
             renderer: ChartRenderer::default(),
@@ -188,11 +154,11 @@ impl Engine {
             analyses: parsing::ParseCache::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
-            cards: charts::CardCache::new(),
+            cards: exports::charts::CardCache::new(),
             playbooks: OnceLock::new(),
-            traps: traps::Library::default(),
+            traps: queries::traps::Library::default(),
             checks: parsing::ParseCache::new(),
-            summaries: listing::Summaries::default(),
+            summaries: incidents::listing::Summaries::default(),
             leadership: leadership::Views::default(),
         });
         Self(inner, None)

@@ -1,7 +1,7 @@
 //! Shared steps of the pages that query a source for Kafka metrics.
 
-use super::Engine;
-use super::refusal::refuse;
+use crate::Engine;
+use crate::refusal::refuse;
 use api::error::ApiError;
 use api::records::RunForm;
 use evidence::reading::Reason;

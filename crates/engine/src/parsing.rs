@@ -3,7 +3,7 @@
 
 mod queue;
 
-use super::failed;
+use crate::failed;
 use crate::refusal::refuse;
 use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;

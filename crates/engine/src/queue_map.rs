@@ -5,10 +5,10 @@ mod loader;
 mod runs;
 mod take;
 
-use super::Engine;
-use super::clusters::find_other_clusters;
-use super::leadership::{StallEvidence, dumps_near, stalls_in};
-use super::selection::{find_impact, format_label, invalid_parameter};
+use crate::Engine;
+use crate::clusters::find_other_clusters;
+use crate::leadership::{StallEvidence, dumps_near, stalls_in};
+use crate::selection::{find_impact, format_label, invalid_parameter};
 use api::error::ApiError;
 use api::records::{Choice, QueueMapPage, QueueMapParams};
 use clients::may_be_client_latency;

@@ -1,7 +1,7 @@
 //! Evidence selection shared by the analysis pages.
 
-use super::refusal::refuse;
-use super::results::parse_response;
+use crate::queries::results::parse_response;
+use crate::refusal::refuse;
 use analysis::playbooks::CheckQuery;
 use api::error::ApiError;
 use evidence::display::query_title;

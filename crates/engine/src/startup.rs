@@ -1,7 +1,7 @@
 //! Records each start of a server.
 
-use super::{Engine, failed};
 use crate::system_ledger::append;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::system::SystemEvent;
 

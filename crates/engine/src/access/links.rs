@@ -1,11 +1,11 @@
 //! Join links: creating, listing, revoking and following them.
 
-use super::backend::signed_in;
-use super::refusal::refuse;
-use super::{Engine, failed};
+use crate::access::roster::display_name;
 use crate::audit::{AuditAction, Entry};
 use crate::auth::AuthError;
-use crate::roster::display_name;
+use crate::backend::signed_in;
+use crate::refusal::refuse;
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{ActiveLink, InvitationPreview, JoinLink};
@@ -21,7 +21,7 @@ const MAX_LINK_HOURS: u32 = 7 * 24;
 const JOIN_FAILED: &str = "could not join";
 
 impl Engine {
-    pub(super) async fn create_link(
+    pub(crate) async fn create_link(
         &self,
         session: &Session,
         slug: &Slug,
@@ -48,7 +48,7 @@ impl Engine {
         Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
     }
 
-    pub(super) async fn list_links(
+    pub(crate) async fn list_links(
         &self,
         session: &Session,
         slug: &Slug,
@@ -72,7 +72,7 @@ impl Engine {
         Ok(links.collect())
     }
 
-    pub(super) async fn revoke_link(
+    pub(crate) async fn revoke_link(
         &self,
         session: &Session,
         slug: &Slug,
@@ -89,7 +89,7 @@ impl Engine {
     }
 
     /// Fails if the link would not admit the caller.
-    pub(super) async fn describe_link(
+    pub(crate) async fn describe_link(
         &self,
         session: &Session,
         secret: &str,
@@ -110,7 +110,7 @@ impl Engine {
     }
 
     /// Creates a guest with the link's role. Returns their session token and the incident.
-    pub(super) async fn admit_guest(
+    pub(crate) async fn admit_guest(
         &self,
         secret: &str,
         name: &str,
@@ -142,7 +142,7 @@ impl Engine {
 
     /// A link never changes an account's rights. An invitation to contribute makes it a member, as
     /// its first write would.
-    pub(super) async fn admit_account(
+    pub(crate) async fn admit_account(
         &self,
         session: &Session,
         secret: &str,

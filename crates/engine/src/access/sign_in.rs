@@ -1,9 +1,9 @@
 //! Signing in: by password, and in the demo by picking a person.
 
-use super::refusal::{forbid, refuse};
-use super::{Engine, failed};
 use crate::audit::{AuditAction, Entry};
 use crate::auth::SignIn;
+use crate::refusal::{forbid, refuse};
+use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::ActorId;
 
@@ -11,7 +11,7 @@ const SSO_HINT: &str = "Use your organization's identity provider.";
 
 impl Engine {
     /// Verifies a password and returns the session cookie's value.
-    pub(super) async fn sign_in_person(
+    pub(crate) async fn sign_in_person(
         &self,
         name: &str,
         password: &str,
@@ -77,7 +77,7 @@ impl Engine {
     }
 
     /// Opens a session as a demo user; `Missing` outside demo mode.
-    pub(super) async fn become_demo_person(&self, person: &str) -> Result<String, ApiError> {
+    pub(crate) async fn become_demo_person(&self, person: &str) -> Result<String, ApiError> {
         let known = self.demo && self.demo_users().iter().any(|one| one.actor.0 == person);
         if !known {
             return Err(ApiError::Missing);

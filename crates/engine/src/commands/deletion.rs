@@ -5,8 +5,8 @@
 
 use crate::audit::{AuditAction, Entry};
 use crate::backend::signed_in;
-use crate::execute::{MAX_ATTEMPTS, write_conflict};
-use crate::incident_cache::FoldedState;
+use crate::commands::execute::{MAX_ATTEMPTS, write_conflict};
+use crate::incidents::incident_cache::FoldedState;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;

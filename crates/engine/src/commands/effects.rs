@@ -1,10 +1,10 @@
 //! Measures the effect of an action by comparing a metric before and after it.
 
-use super::charts::parse_evidence;
-use super::refusal::refuse;
-use super::results::parse_measurement;
-use super::runs::source_of;
-use super::{Engine, failed};
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::parse_measurement;
+use crate::queries::runs::source_of;
+use crate::refusal::refuse;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use api::records::EffectForm;
 use evidence::query::{Ask, SourceKind};
@@ -29,7 +29,7 @@ const MAX_MEASUREMENT_BYTES: usize = MAX_BODY_BYTES - 1_024;
 
 impl Engine {
     /// Validates the form that declares an action's expected effect.
-    pub(super) fn parse_effect(
+    pub(crate) fn parse_effect(
         &self,
         state: &State,
         form: &EffectForm,
@@ -59,7 +59,7 @@ impl Engine {
     }
 
     /// Computes the statistics of two results. An empty result is measured as zero points.
-    pub(super) async fn measure_windows(
+    pub(crate) async fn measure_windows(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -92,7 +92,7 @@ impl Engine {
     }
 
     /// Summarizes the change in a result between two windows.
-    pub(super) async fn describe_change(
+    pub(crate) async fn describe_change(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -128,7 +128,7 @@ pub fn series_of(data: Data) -> Vec<Series> {
 }
 
 /// Clips series to a window.
-pub(super) fn within(series: &[Series], window: Window) -> Vec<Series> {
+pub(crate) fn within(series: &[Series], window: Window) -> Vec<Series> {
     let part = |one: &Series| Series {
         points: reduce::within(&one.points, window).to_vec(),
         labels: one.labels.clone(),
@@ -139,7 +139,7 @@ pub(super) fn within(series: &[Series], window: Window) -> Vec<Series> {
 
 /// Returns a function that names a series, omitting the labels shared by all series of both
 /// windows.
-pub(super) fn series_namer(
+pub(crate) fn series_namer(
     before: &[Series],
     after: &[Series],
 ) -> impl Fn(&Series) -> String + use<> {

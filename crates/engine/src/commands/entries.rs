@@ -3,12 +3,12 @@
 mod edits;
 mod spans;
 
-use super::Engine;
-use super::charts::parse_evidence;
-use super::refusal::refuse;
-use super::results::{parse_measurement, step_of};
+use crate::Engine;
+use crate::exports::charts::parse_evidence;
 use crate::files::Corrections;
 use crate::ids;
+use crate::queries::results::{parse_measurement, step_of};
+use crate::refusal::refuse;
 use crate::zones::zone;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};

@@ -2,9 +2,9 @@
 
 mod batch;
 
-use super::incident_cache::{CachedIncident, FoldedState};
-use super::refusal::refuse;
-use super::{Engine, failed};
+use crate::incidents::incident_cache::{CachedIncident, FoldedState};
+use crate::refusal::refuse;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
@@ -23,7 +23,7 @@ use uuid::Uuid;
 
 /// Limit on attempts when a concurrent writer causes a conflict. Busy servers take turns by
 /// chance, so one can lose many times in a row.
-pub(super) const MAX_ATTEMPTS: u32 = 200;
+pub(crate) const MAX_ATTEMPTS: u32 = 200;
 
 /// The result of an accepted command.
 #[derive(Clone, Debug)]
@@ -107,7 +107,9 @@ impl Engine {
             Command::HandOver { to } | Command::TransferCommand { to, .. } => {
                 self.check_can_coordinate(to).await
             }
-            Command::Trap(TrapCommand::Save(trap)) => crate::traps::check_trap(state, trap),
+            Command::Trap(TrapCommand::Save(trap)) => {
+                crate::queries::traps::check_trap(state, trap)
+            }
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
             }
@@ -290,7 +292,7 @@ fn suggest_slug(command: &Command) -> Option<String> {
 }
 
 /// Inquest itself as an actor.
-pub(super) fn system_actor() -> Actor {
+pub(crate) fn system_actor() -> Actor {
     Actor {
         id: ActorId::from(crate::ids::SYSTEM),
         nature: ActorKind::System,
@@ -298,7 +300,7 @@ pub(super) fn system_actor() -> Actor {
     }
 }
 
-pub(super) fn check_command_id(command_id: &CommandId) -> Result<(), ApiError> {
+pub(crate) fn check_command_id(command_id: &CommandId) -> Result<(), ApiError> {
     let is_valid = (8..=80).contains(&command_id.0.len())
         && command_id.0.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     if is_valid {
@@ -308,7 +310,7 @@ pub(super) fn check_command_id(command_id: &CommandId) -> Result<(), ApiError> {
     Err(refuse("accept the command", why, "Reload the page and send the form again."))
 }
 
-pub(super) fn write_conflict() -> Refusal {
+pub(crate) fn write_conflict() -> Refusal {
     Refusal {
         kind: RefusalKind::Conflict,
         what: "write".to_owned(),
@@ -317,6 +319,6 @@ pub(super) fn write_conflict() -> Refusal {
     }
 }
 
-pub(super) fn too_large(error: &TooLarge) -> ApiError {
+pub(crate) fn too_large(error: &TooLarge) -> ApiError {
     refuse("write", error.to_string(), "Shorten it, or add the long part as a file.")
 }

@@ -1,9 +1,9 @@
 //! Refreshes the queries that feed the timeline.
 
-use super::Engine;
-use super::refusal::refuse;
-use super::runs::RunRequest;
+use crate::Engine;
 use crate::ids;
+use crate::queries::runs::RunRequest;
+use crate::refusal::refuse;
 use api::error::ApiError;
 use api::records::{RunStarted, TimelineImportForm};
 use evidence::query::{Ask, Query};
@@ -21,7 +21,7 @@ use tokio::sync::oneshot;
 const REPLY_TIMEOUT: Duration = Duration::from_secs(50);
 
 /// An import that runs as soon as its query's result is recorded.
-pub(super) struct PendingImport {
+pub(crate) struct PendingImport {
     actor: Actor,
     command_id: CommandId,
     kind: MomentKind,

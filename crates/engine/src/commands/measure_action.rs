@@ -1,9 +1,9 @@
 //! Queries an action's metric before and after it, and records the comparison.
 
-use super::Engine;
-use super::refusal::refuse;
-use super::runs::RunRequest;
+use crate::Engine;
 use crate::ids::derive_command;
+use crate::queries::runs::RunRequest;
+use crate::refusal::refuse;
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::query::{Ask, Query};
@@ -34,7 +34,7 @@ const DEFAULT_SCRAPE_SECS: u32 = 15;
 impl Engine {
     /// Reuses existing results, so a user who cannot query can still compare them. While the
     /// "after" window is open, records an early reading.
-    pub(super) async fn query_and_measure(
+    pub(crate) async fn query_and_measure(
         &self,
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),

@@ -9,14 +9,14 @@ mod derived;
 mod purge;
 mod slug;
 
-pub(super) use caches::AppliedRedactions;
-pub(super) use purge::PurgeStatus;
+pub(crate) use caches::AppliedRedactions;
+pub(crate) use purge::PurgeStatus;
 
-use super::execute::{MAX_ATTEMPTS, check_command_id, too_large, write_conflict};
-use super::refusal::refuse;
-use super::{Engine, failed, raw_of};
-use crate::incident_cache::FoldedState;
+use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, too_large, write_conflict};
+use crate::incidents::incident_cache::FoldedState;
 use crate::parsing::scan_body;
+use crate::refusal::refuse;
+use crate::{Engine, failed, raw_of};
 use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope};
@@ -59,7 +59,7 @@ struct RedactionPlan {
 
 impl Engine {
     /// Reports the affected events and evidence without changing them.
-    pub(super) async fn preview_redaction(
+    pub(crate) async fn preview_redaction(
         &self,
         actor: &Actor,
         ledger: &LedgerId,
@@ -75,7 +75,7 @@ impl Engine {
     }
 
     /// Redacts text from all events, and deletes the bodies that contain it or that the form names.
-    pub(super) async fn redact(
+    pub(crate) async fn redact(
         &self,
         actor: &Actor,
         ledger: &LedgerId,

@@ -1,6 +1,6 @@
 //! Stores an uploaded file as evidence, and optionally imports it into the timeline.
 
-use crate::downloads::ByteStream;
+use crate::exports::downloads::ByteStream;
 use crate::{Engine, failed, ids, is_redacted, raw_of};
 use api::backend::Session;
 use api::error::ApiError;

@@ -1,7 +1,7 @@
 //! Reads consumer groups from kafka_exporter's series.
 
 use super::Reading;
-use crate::results::parse_response;
+use crate::queries::results::parse_response;
 use crate::selection::{keep_within, query_of, series_of};
 use analysis::groups::{Group, PartitionOffset};
 use evidence::promql;

@@ -3,8 +3,8 @@
 use super::exporter::{LAG, MEMBERS, OFFSET};
 use crate::clusters::parse_matchers;
 use crate::metric_lookup::{QUERY_METRICS, promql_run};
+use crate::queries::runs::source_of;
 use crate::refusal::refuse;
-use crate::runs::source_of;
 use crate::{Engine, ids};
 use api::consumer_groups::ConsumerGroupsQuery;
 use api::error::ApiError;

@@ -6,15 +6,15 @@ mod downloads;
 
 pub(crate) use cards::CardCache;
 
-use super::effects::series_namer;
-use super::files::{StoredFile, preview};
-use super::parsing::{parse_body, parse_text};
-use super::redact::is_redacted;
-use super::results::{parse_measurement, parse_response, raw_of, step_of};
-use super::selection::query_of;
-use super::{Engine, failed, leadership};
+use crate::commands::effects::series_namer;
+use crate::commands::redact::is_redacted;
 use crate::drawing::{ChartRenderer, Size};
 use crate::exports::markers;
+use crate::files::{StoredFile, preview};
+use crate::parsing::{parse_body, parse_text};
+use crate::queries::results::{parse_measurement, parse_response, raw_of, step_of};
+use crate::selection::query_of;
+use crate::{Engine, failed, leadership};
 use api::error::ApiError;
 use api::records::LeadershipParams;
 use charts::{
@@ -305,14 +305,14 @@ async fn effect_option(
     option.ok_or(ApiError::Missing)
 }
 
-pub(super) struct SeriesResult {
+pub(crate) struct SeriesResult {
     pub window: Window,
     pub series: Vec<Series>,
     pub unit: String,
     pub step_secs: Option<u32>,
 }
 
-pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
+pub(crate) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
     let (query, reading) = parse_measurement(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some(SeriesResult {
@@ -325,7 +325,7 @@ pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<Ser
 
 /// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
 /// is absent or redacted, or if `parse` returns `None`. A file is decoded to UTF-8 first.
-pub(super) async fn parse_evidence<T: Send + 'static>(
+pub(crate) async fn parse_evidence<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,

@@ -1,7 +1,7 @@
 //! Presents a file like a query result: as a preview, a table to download and a chart.
 
-use crate::entries::MAX_IMPORTED_ALERTS;
-use crate::results::MAX_PREVIEW_ROWS;
+use crate::commands::entries::MAX_IMPORTED_ALERTS;
+use crate::queries::results::MAX_PREVIEW_ROWS;
 use analysis::{Analysis, Options, Report, SectionContent, analyze};
 use api::records::ResultContent;
 use charts::distribution_json;

@@ -3,9 +3,9 @@
 //! The store is the source of truth. Every access first applies new events from it, so writes by
 //! other processes are seen.
 
-use super::{Engine, failed};
-use crate::runs::PendingRuns;
-use crate::subscription::SharedReads;
+use crate::incidents::subscription::SharedReads;
+use crate::queries::runs::PendingRuns;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, apply};
@@ -26,7 +26,7 @@ const TAIL_LENGTH: usize = 1024;
 const PAGE_SIZE: u32 = 2000;
 
 #[derive(Default)]
-pub(super) struct IncidentCache {
+pub(crate) struct IncidentCache {
     /// Never held across an await.
     incidents: Mutex<HashMap<LedgerId, CacheEntry>>,
 }
@@ -61,7 +61,7 @@ pub struct CachedIncident {
     pub ledger: LedgerId,
     /// Held while a command is decided and appended, so this process has one writer per incident.
     folded: AsyncMutex<FoldedState>,
-    pub(super) shared_reads: SharedReads,
+    pub(crate) shared_reads: SharedReads,
     tail: Tail,
     /// The total size of the applied events, used as the cache weight.
     bytes: std::sync::atomic::AtomicUsize,
@@ -69,7 +69,7 @@ pub struct CachedIncident {
 
 /// The result of applying all events so far.
 #[derive(Clone, Default)]
-pub(super) struct FoldedState {
+pub(crate) struct FoldedState {
     pub state: Arc<State>,
     /// Kept outside the state, because each user may see only some ratings.
     pub ratings: Arc<Ratings>,
@@ -98,7 +98,7 @@ impl Tail {
         self.last.subscribe()
     }
 
-    pub(super) fn last_seq(&self) -> u64 {
+    pub(crate) fn last_seq(&self) -> u64 {
         *self.last.borrow()
     }
 
@@ -142,19 +142,19 @@ impl CachedIncident {
     }
 
     /// Replaces the cached state and buffered events after a redaction or deletion.
-    pub(super) fn rebuild(&self, folded: &mut FoldedState, records: &[Record]) {
+    pub(crate) fn rebuild(&self, folded: &mut FoldedState, records: &[Record]) {
         *folded = FoldedState::default();
         self.tail.lines.lock().unwrap_or_else(PoisonError::into_inner).clear();
         self.bytes.store(0, std::sync::atomic::Ordering::Relaxed);
         self.advance(folded, records);
     }
 
-    pub(super) async fn lock(&self) -> tokio::sync::MutexGuard<'_, FoldedState> {
+    pub(crate) async fn lock(&self) -> tokio::sync::MutexGuard<'_, FoldedState> {
         self.folded.lock().await
     }
 
     /// Applies and buffers the next records, then notifies subscribers.
-    pub(super) fn advance(&self, folded: &mut FoldedState, records: &[Record]) {
+    pub(crate) fn advance(&self, folded: &mut FoldedState, records: &[Record]) {
         let Some(last) = records.last() else { return };
         let state = Arc::make_mut(&mut folded.state);
         let ratings = Arc::make_mut(&mut folded.ratings);
@@ -262,7 +262,7 @@ impl Engine {
     }
 
     /// Applies the stored events that are newer than the cached state.
-    pub(super) async fn catch_up(
+    pub(crate) async fn catch_up(
         &self,
         incident: &CachedIncident,
         folded: &mut FoldedState,
@@ -285,7 +285,7 @@ impl Engine {
     }
 
     /// Schedules the incident's watch, and aborts the queries that any server has cancelled.
-    pub(super) fn update_background_work(&self, ledger: &LedgerId, folded: &FoldedState) {
+    pub(crate) fn update_background_work(&self, ledger: &LedgerId, folded: &FoldedState) {
         self.0.watches.sync(ledger, &folded.state);
         self.0.runs.abort_ended(ledger, &folded.pending_runs);
     }

@@ -2,8 +2,8 @@
 
 mod stored;
 
-use super::{Engine, failed};
-use crate::roster::display_name;
+use crate::access::roster::display_name;
+use crate::{Engine, failed};
 use api::backend::{Backend, Session};
 use api::error::ApiError;
 use api::records::{IncidentPage, IncidentSummary};
@@ -28,7 +28,7 @@ use tokio::sync::OnceCell;
 
 /// An incident as of one event. Any later event, including a redaction, outdates it.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Summary {
+pub(crate) struct Summary {
     pub ledger: LedgerId,
     pub row: IncidentRow,
     pub audience: Audience,
@@ -79,7 +79,7 @@ impl Summary {
 }
 
 #[derive(Default)]
-pub(super) struct Summaries {
+pub(crate) struct Summaries {
     cached: Mutex<HashMap<LedgerId, Arc<Summary>>>,
     loaded: OnceCell<stored::Positions>,
 }
@@ -109,7 +109,7 @@ impl Summaries {
 
 impl Engine {
     /// Lists the incidents that the session may see, newest first.
-    pub(super) async fn list_summaries(
+    pub(crate) async fn list_summaries(
         &self,
         session: &Session,
     ) -> Result<Vec<Arc<Summary>>, ApiError> {
@@ -117,7 +117,7 @@ impl Engine {
     }
 
     /// Like [`list_summaries`](Self::list_summaries), and also returns all other ledgers.
-    pub(super) async fn partition_incidents(
+    pub(crate) async fn partition_incidents(
         &self,
         session: &Session,
     ) -> Result<(Vec<Arc<Summary>>, Vec<LedgerId>), ApiError> {
@@ -139,7 +139,7 @@ impl Engine {
     }
 
     /// Lists open incidents first, then the newest.
-    pub(super) async fn build_incident_page(
+    pub(crate) async fn build_incident_page(
         &self,
         session: &Session,
         only_open: bool,
@@ -162,7 +162,7 @@ impl Engine {
         name: &str,
         value: &str,
     ) -> Result<Option<IncidentRow>, ApiError> {
-        super::backend::signed_in(session)?;
+        crate::backend::signed_in(session)?;
         let mut summaries = self.list_summaries(session).await?.into_iter();
         let found =
             summaries.find(|summary| summary.labels.get(name).is_some_and(|own| own == value));

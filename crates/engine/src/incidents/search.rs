@@ -1,8 +1,8 @@
 //! Searches the incidents that a user may read.
 
-use super::backend::signed_in;
-use super::listing::Summary;
-use super::{Engine, failed};
+use crate::backend::signed_in;
+use crate::incidents::listing::Summary;
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Hit, Hits};
@@ -36,7 +36,7 @@ impl Match {
 
 impl Engine {
     /// Finds the items that contain every search word.
-    pub(super) async fn search_incidents(
+    pub(crate) async fn search_incidents(
         &self,
         session: &Session,
         text: &str,

@@ -1,7 +1,5 @@
 //! Loads the evidence that the URL selects, and picks defaults for the rest.
 
-use super::super::failed;
-use super::super::selection::{self, query_of};
 use super::disagreement::Disagreement;
 use super::dumps::find_dependent_findings;
 use super::history::History;
@@ -11,6 +9,8 @@ use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
 use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
+use crate::failed;
+use crate::selection::{self, query_of};
 use api::error::ApiError;
 use api::records::{LeadershipParams, MissingMinute, NOTHING};
 use evidence::kafka::{KnownBrokers, Stall, Totals};

@@ -1,10 +1,10 @@
 //! The charts of the leadership page. Each has its own URL.
 
-use super::super::results::step_of;
 use super::analysis::{Analysis, parse_id};
 use super::ranked::RankedRow;
 use super::scrapes::summarize_scrapes;
 use super::{Loader, is_close};
+use crate::queries::results::step_of;
 use api::error::ApiError;
 use api::records::LeadershipParams;
 use charts::{

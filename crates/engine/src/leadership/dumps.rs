@@ -1,8 +1,8 @@
 //! Finds recorded thread dumps, which show what request handlers wait for.
 
-use super::super::charts::parse_evidence;
 use super::MAX_PASTES;
 use super::kinds::is_text;
+use crate::exports::charts::parse_evidence;
 use analysis::{FileKind, Options, analyze};
 use evidence::kafka::called;
 use evidence::time::Micros;

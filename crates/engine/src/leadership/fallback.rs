@@ -1,11 +1,11 @@
 //! Selects the reading to show, and falls back between kafka_exporter and the brokers when one of
 //! them has too little data.
 
-use super::super::clusters::find_other_clusters;
 use super::analysis::invalid_parameter;
 use super::kinds::find_unfiltered_source;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
+use crate::clusters::find_other_clusters;
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, origin_of};
 use evidence::query::{Ask, Query};

@@ -1,11 +1,11 @@
 //! Finds a consumer group's topics in recorded tool output or lag metrics.
 
-use super::super::charts::parse_evidence;
-use super::super::selection::series_of;
 use super::analysis::invalid_parameter;
 use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
+use crate::exports::charts::parse_evidence;
+use crate::selection::series_of;
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;

@@ -1,6 +1,6 @@
 //! Classifies evidence by its use on the leadership page.
 
-use super::super::selection::query_of;
+use crate::selection::query_of;
 use evidence::kafka::{
     Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query,
     origin_of,

@@ -1,8 +1,8 @@
 //! Annotates time charts with actions and timeline entries.
 
-use super::super::results::step_of;
 use super::Loader;
 use super::kinds::is_leader_moves;
+use crate::queries::results::step_of;
 use evidence::entries::of_series;
 use evidence::time::{Micros, Window};
 use ledger::event::MomentKind;

@@ -1,7 +1,7 @@
 //! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
 //! `kafka-topics --describe` or rpk.
 
-use super::super::results::{parse_response, step_of};
+use crate::queries::results::{parse_response, step_of};
 use evidence::kafka::{Distribution, KnownBrokers, Led, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;

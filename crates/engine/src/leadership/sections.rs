@@ -1,6 +1,5 @@
 //! The sections of the leadership page.
 
-use super::super::selection::query_of;
 use super::analysis::Analysis;
 use super::disagreement::{self, DISAGREEMENT_TITLE};
 use super::headline::qualify_remedy;
@@ -10,6 +9,7 @@ use super::reading::Snapshot;
 use super::scrapes::summarize_scrapes;
 use super::shifts::describe_shifts;
 use super::{Loader, ReplicaProblems, StallEvidence};
+use crate::selection::query_of;
 use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
     Broker, Condition, Distribution, Judgement, Totals, describe_stalls, moved, steps,

@@ -1,10 +1,10 @@
 //! Takes a reading: looks up the source's metric names, then queues the queries.
 
-use super::super::Engine;
-use super::super::clusters::parse_matchers;
-use super::super::metric_lookup::{QUERY_METRICS, promql_run};
-use super::super::runs::source_of;
+use crate::Engine;
+use crate::clusters::parse_matchers;
 use crate::ids;
+use crate::metric_lookup::{QUERY_METRICS, promql_run};
+use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan};

@@ -1,9 +1,9 @@
 //! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
-use super::super::Engine;
-use super::super::csv::{format_table, write_rows};
 use super::analysis::Analysis;
 use super::{Loader, page};
+use crate::Engine;
+use crate::csv::{format_table, write_rows};
 use api::charts::LeadershipDashboard;
 use api::error::ApiError;
 use api::records::{LeadershipParams, LeadershipSection};

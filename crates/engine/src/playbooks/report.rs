@@ -3,9 +3,9 @@
 use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
 use crate::backend::signed_in;
-use crate::charts::parse_evidence;
+use crate::exports::charts::parse_evidence;
 use crate::files::captured_at;
-use crate::results::parse_response;
+use crate::queries::results::parse_response;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };

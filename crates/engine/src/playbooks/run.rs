@@ -3,8 +3,8 @@
 use crate::backend::signed_in;
 use crate::clusters::parse_matchers;
 use crate::metric_lookup::{promql_run, refuse_failed_lookup};
+use crate::queries::runs::source_of;
 use crate::refusal::refuse;
-use crate::runs::source_of;
 use crate::{Engine, ids};
 use analysis::playbooks::{CheckQuery, Playbook, metric_pattern};
 use api::backend::Session;

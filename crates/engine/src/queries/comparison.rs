@@ -3,10 +3,10 @@
 mod present;
 
 use crate::backend::signed_in;
-use crate::charts::parse_evidence;
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::parse_measurement;
+use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
-use crate::results::parse_measurement;
-use crate::runs::RunRequest;
 use crate::{Engine, failed, is_redacted};
 use analysis::comparison::{Row, Side, compare, has_fixed_time};
 use api::backend::Session;

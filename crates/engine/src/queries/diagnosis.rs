@@ -1,10 +1,10 @@
 //! Runs the probes that explain an empty result, and records the verdict.
 
 use crate::backend::signed_in;
-use crate::charts::parse_evidence;
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::parse_response;
+use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
-use crate::results::parse_response;
-use crate::runs::RunRequest;
 use crate::{Engine, failed, ids};
 use analysis::diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
 use api::backend::Session;

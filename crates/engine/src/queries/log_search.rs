@@ -1,9 +1,9 @@
 //! KQL input, and the histogram above a search's hits.
 
 use crate::Engine;
-use crate::charts::parse_evidence;
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::parse_response;
 use crate::refusal::refuse;
-use crate::results::parse_response;
 use api::error::ApiError;
 use api::results::{Figure, HistogramView};
 use charts::inline::draw_histogram;

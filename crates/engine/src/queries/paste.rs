@@ -1,7 +1,7 @@
 //! Reads pasted text with the user's sources and time zone.
 
-use super::{Engine, failed};
 use crate::zones;
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::paste::{Context, Pasted, SearchDefaults, read_with};
@@ -9,7 +9,7 @@ use evidence::query::SourceKind;
 
 impl Engine {
     /// Parses on a blocking thread, because the text can be large.
-    pub(super) async fn translate_paste(
+    pub(crate) async fn translate_paste(
         &self,
         session: &Session,
         text: String,

@@ -1,7 +1,7 @@
 //! The complete data of a stored query response.
 
 use crate::parsing::parse_body;
-use crate::results::parse_measurement;
+use crate::queries::results::parse_measurement;
 use crate::{Engine, is_redacted, raw_of};
 use api::error::ApiError;
 use evidence::reading::Data;

@@ -1,9 +1,9 @@
 //! Builds the preview of a query result or file from its stored body.
 
-use super::files::{Corrections, StoredFile, preview};
-use super::parsing::{parse_body, scan_body};
-use super::redact::is_redacted;
-use super::{Engine, failed};
+use crate::commands::redact::is_redacted;
+use crate::files::{Corrections, StoredFile, preview};
+use crate::parsing::{parse_body, scan_body};
+use crate::{Engine, failed};
 use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
@@ -20,7 +20,7 @@ use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use std::collections::BTreeSet;
 
 /// Rows in a preview. Downloads are complete.
-pub(super) const MAX_PREVIEW_ROWS: usize = 200;
+pub(crate) const MAX_PREVIEW_ROWS: usize = 200;
 /// Results with more series get no table of values by time.
 const MAX_PIVOT_SERIES: usize = 8;
 /// Rows in the table of values by time.
@@ -129,7 +129,7 @@ pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
 }
 
 /// Parses a stored response; `None` unless the evidence is an answered query.
-pub(super) fn parse_response<'a>(
+pub(crate) fn parse_response<'a>(
     record: &'a Evidence,
     bytes: &[u8],
 ) -> Option<(&'a Query, Reading)> {
@@ -150,7 +150,7 @@ pub(super) fn parse_response<'a>(
 
 /// Like [`parse_response`], without the context series that leadership queries add, such as sample
 /// times and baselines.
-pub(super) fn parse_measurement<'a>(
+pub(crate) fn parse_measurement<'a>(
     record: &'a Evidence,
     bytes: &[u8],
 ) -> Option<(&'a Query, Reading)> {
@@ -250,7 +250,7 @@ fn series_row(series: &Series, query: &Query) -> SeriesRow {
 }
 
 /// The query's step in seconds, if it is fixed.
-pub(super) fn step_of(query: &Query) -> Option<u32> {
+pub(crate) fn step_of(query: &Query) -> Option<u32> {
     match &query.ask {
         Ask::PromqlRange { step_secs, .. } => Some(*step_secs),
         Ask::QueryDsl { text, .. } => bucket_secs(text),

@@ -3,13 +3,13 @@
 
 mod orphans;
 
-pub(super) use orphans::PendingRuns;
+pub(crate) use orphans::PendingRuns;
 
-use super::execute::Executed;
-use super::feeds::PendingImport;
-use super::log_search::{resolve_dsl, resolve_kql};
-use super::refusal::refuse;
-use super::{Engine, failed};
+use crate::commands::execute::Executed;
+use crate::commands::feeds::PendingImport;
+use crate::queries::log_search::{resolve_dsl, resolve_kql};
+use crate::refusal::refuse;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use api::plan::{Step, plan};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted};
@@ -40,7 +40,7 @@ const MAX_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// The runs of this process, so that they can be stopped.
 #[derive(Default)]
-pub(super) struct Runs {
+pub(crate) struct Runs {
     /// Never held across an await.
     open: Mutex<HashMap<(LedgerId, EvidenceId), OpenRun>>,
     /// Lets shutdown wait for the runs.
@@ -90,7 +90,7 @@ impl Runs {
     }
 }
 
-pub(super) struct RunRequest {
+pub(crate) struct RunRequest {
     pub stream: StreamKey,
     pub source: String,
     pub query: Query,
@@ -150,7 +150,7 @@ impl Engine {
     }
 
     /// Like [`run`](Self::run), for a query that is already resolved.
-    pub(super) async fn enqueue(
+    pub(crate) async fn enqueue(
         &self,
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),
@@ -231,7 +231,7 @@ impl Engine {
 
     /// Checks a query against its source's policy. This parses the query, so it runs on a blocking
     /// thread.
-    pub(super) async fn find_refusal(
+    pub(crate) async fn find_refusal(
         &self,
         state: &State,
         source: &str,
@@ -343,7 +343,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn find_source(&self, source: &str) -> Result<SourceCard, ApiError> {
+    pub(crate) fn find_source(&self, source: &str) -> Result<SourceCard, ApiError> {
         self.sources
             .cards()
             .into_iter()
@@ -353,7 +353,7 @@ impl Engine {
 
     /// Resolves relative times and defaults. The result is exactly the query that is shown and
     /// recorded.
-    pub(super) fn resolve_query(&self, form: &RunForm, source: &str) -> Result<Query, ApiError> {
+    pub(crate) fn resolve_query(&self, form: &RunForm, source: &str) -> Result<Query, ApiError> {
         let now = self.clock.now();
         let card = self.find_source(source)?;
         // The form's preview uses the same function.
@@ -421,7 +421,7 @@ fn find_evidence(created: &[AnyId]) -> Result<EvidenceId, ApiError> {
     found.ok_or_else(|| failed(std::io::Error::other("an accepted query created no evidence")))
 }
 
-pub(super) fn source_of(state: &State, stream: &StreamKey) -> Result<String, ApiError> {
+pub(crate) fn source_of(state: &State, stream: &StreamKey) -> Result<String, ApiError> {
     let stream = state.stream(stream).ok_or_else(|| {
         let todo = "Choose one of the incident's streams.".to_owned();
         Refusal {

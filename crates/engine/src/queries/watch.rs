@@ -4,7 +4,7 @@
 //! stored; citing a value requires a regular run. Every server schedules every watch, and the first
 //! to take its lease runs it.
 
-use super::{Engine, failed};
+use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::query::Query;
 use evidence::reading::{Reading, Reason, Summary};
@@ -27,14 +27,14 @@ const RETRY_DELAY_SECS: i64 = 60;
 
 /// The watched evidence of each incident, and when it is next due.
 #[derive(Default)]
-pub(super) struct Watches(Mutex<HashMap<LedgerId, (EvidenceId, Micros)>>);
+pub(crate) struct Watches(Mutex<HashMap<LedgerId, (EvidenceId, Micros)>>);
 
 /// The due time of a watch that is currently running.
 const RUNNING: Micros = Micros(i64::MAX);
 
 impl Watches {
     /// Updates the schedule to match a ledger's state.
-    pub(super) fn sync(&self, ledger: &LedgerId, state: &State) {
+    pub(crate) fn sync(&self, ledger: &LedgerId, state: &State) {
         let mut due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let Some((evidence, at)) = find_next_reading(state) else {
             due.remove(ledger);
@@ -66,7 +66,7 @@ impl Watches {
 
 impl Engine {
     /// Refuses to watch a source that is marked as stressed.
-    pub(super) fn check_watchable(
+    pub(crate) fn check_watchable(
         &self,
         state: &State,
         evidence: EvidenceId,

@@ -2,9 +2,9 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use crate::charts::{SeriesResult, parse_evidence};
-use crate::effects::within;
-use crate::results::parse_measurement;
+use crate::commands::effects::within;
+use crate::exports::charts::{SeriesResult, parse_evidence};
+use crate::queries::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of};
 use api::error::ApiError;
 use api::records::QueueMapParams;

@@ -2,9 +2,9 @@
 
 use super::PAGE;
 use super::runs::{AnalysisRun, list_runs};
-use crate::charts::parse_evidence;
 use crate::clusters::find_other_clusters;
-use crate::results::parse_measurement;
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapParams};

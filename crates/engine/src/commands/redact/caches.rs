@@ -3,7 +3,7 @@
 //! Every request reads an incident's new events first, so a server learns of a redaction before it
 //! can serve the content, whether or not it was notified.
 
-use crate::incident_cache::{CachedIncident, FoldedState};
+use crate::incidents::incident_cache::{CachedIncident, FoldedState};
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::apply::Content;

@@ -2,8 +2,8 @@
 
 use super::{document_option, title_of};
 use crate::Engine;
-use crate::downloads::ByteStream;
 use crate::drawing::{Size, add_title_and_caption};
+use crate::exports::downloads::ByteStream;
 use crate::leadership::View;
 use api::backend::Session;
 use api::charts::{ChartRequest, LeadershipChartRequest};

@@ -2,7 +2,7 @@
 //! to replay old incidents. Readers fall back to the events for anything that is not saved.
 
 use super::Summary;
-use crate::sweep::track_blobs;
+use crate::incidents::sweep::track_blobs;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::apply::apply;

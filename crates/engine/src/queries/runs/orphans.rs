@@ -19,7 +19,7 @@ impl Engine {
         ledger: &LedgerId,
         command_id: &CommandId,
     ) -> Result<Lease, ApiError> {
-        crate::execute::check_command_id(command_id)?;
+        crate::commands::execute::check_command_id(command_id)?;
         self.coordination().hold(&name_lease(ledger, command_id)).await.map_err(failed)
     }
 

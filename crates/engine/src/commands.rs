@@ -1,0 +1,10 @@
+//! The write path, and the commands that need more than the ledger to decide.
+
+pub(crate) mod deletion;
+pub(crate) mod effects;
+pub(crate) mod entries;
+pub(crate) mod execute;
+pub(crate) mod feeds;
+pub(crate) mod measure_action;
+pub(crate) mod redact;
+pub(crate) mod upload;

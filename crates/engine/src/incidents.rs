@@ -1,0 +1,9 @@
+//! Keeps incidents in memory, lists and searches them, and follows their changes.
+
+pub(crate) mod changes;
+pub(crate) mod coordination;
+pub(crate) mod incident_cache;
+pub(crate) mod listing;
+pub(crate) mod search;
+pub(crate) mod subscription;
+pub(crate) mod sweep;

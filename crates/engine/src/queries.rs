@@ -1,0 +1,14 @@
+//! Runs queries at their sources, and reads, compares and diagnoses their results.
+
+pub(crate) mod admission;
+pub(crate) mod comparison;
+pub(crate) mod completion;
+pub(crate) mod diagnosis;
+pub(crate) mod log_search;
+pub(crate) mod paste;
+pub(crate) mod responses;
+pub(crate) mod restrictions;
+pub(crate) mod results;
+pub(crate) mod runs;
+pub(crate) mod traps;
+pub(crate) mod watch;
