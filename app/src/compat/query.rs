@@ -10,7 +10,7 @@ impl Fields {
 
     #[must_use]
     pub fn settled(self, kind: evidence::query::SourceKind) -> Self {
-        self.for_source(kind)
+        self.for_source(&evidence::connector::Descriptor::decode(kind, ""))
     }
 
     pub fn address(&self, question: Option<ledger::id::QuestionId>) -> String {
@@ -26,9 +26,20 @@ pub mod panels {
         pub use crate::features::streams::access::QueryAccess as Door;
     }
     pub mod fields {
-        pub use crate::features::query::fields::{
-            Draft, Fields, format_field_time as moment_text, languages,
-        };
+        pub use crate::features::query::fields::{Draft, Fields, format_field_time as moment_text};
+        use evidence::query::SourceKind;
+
+        pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
+            match kind {
+                SourceKind::Prometheus => &[("promql", "PromQL")],
+                SourceKind::Search => &[
+                    ("dsl", "Query DSL"),
+                    ("kql", "KQL"),
+                    ("lucene", "Query string"),
+                    ("esql", "ES|QL"),
+                ],
+            }
+        }
     }
     pub mod paste {
         pub use crate::features::query::paste::{

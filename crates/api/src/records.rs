@@ -29,6 +29,7 @@ pub use tokens::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
 #[doc(hidden)]
 pub use crate::compat::records::*;
 
+use evidence::connector::Descriptor;
 use evidence::query::{Query, SourceKind};
 use evidence::reading::{Line, Reason, Table, Total};
 use evidence::time::{Micros, Zone};
@@ -157,6 +158,13 @@ pub struct SourceCard {
     pub health: Health,
     /// Running and queued queries, in order.
     pub line: Vec<QueuedQuery>,
+}
+
+impl SourceCard {
+    /// The source's languages and capabilities.
+    pub fn descriptor(&self) -> Descriptor {
+        Descriptor::decode(self.kind, &self.time_field)
+    }
 }
 
 /// The result of a source's latest health check.

@@ -14,6 +14,7 @@
 mod body;
 pub mod capture_time;
 mod compat;
+pub mod connector;
 pub mod display;
 #[cfg(feature = "readers")]
 pub mod dsl;

@@ -3,7 +3,7 @@
 use crate::time::Window;
 use serde::{Deserialize, Serialize};
 
-/// The kind of a source, which determines the query languages it accepts.
+/// The stored kind of a source. Ask its [`Descriptor`](crate::connector::Descriptor) what it can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SourceKind {
@@ -58,7 +58,7 @@ pub enum Ask {
         /// The number of documents to return, oldest first. Zero returns only the count.
         size: u32,
     },
-    /// ES|QL, if the source supports it.
+    /// ES|QL, if the source supports it. Also carries a [custom](Ask::custom) query.
     Esql {
         text: String,
         /// The date field to filter by the window. If empty, no filter is added.
@@ -124,6 +124,7 @@ impl Ask {
             Self::QueryDsl { .. } if self.kql().is_some() => "KQL",
             Self::QueryDsl { .. } => "Query DSL",
             Self::QueryString { .. } => "query string",
+            Self::Esql { .. } if self.custom().is_some() => "a custom language",
             Self::Esql { .. } => "ES|QL",
         }
     }

@@ -1,5 +1,6 @@
 //! Normalizes queries so that the same query can be recognized across time windows.
 
+use crate::connector::FieldName;
 use crate::query::{Ask, Query};
 use serde_json::Value;
 
@@ -11,6 +12,11 @@ impl Query {
     /// (`logs-2026.09.10`) are ignored. Component filters are kept, because a result for one
     /// component proves nothing about another.
     pub fn shape(&self) -> String {
+        if let Some(mut custom) = self.ask.custom() {
+            custom.fields.retain(|(name, _)| *name != FieldName::Size);
+            let fields: Vec<_> = custom.fields.iter().map(|(_, value)| *value).collect();
+            return format!("{} {} {}", custom.language, fields.join(" "), custom.text.trim());
+        }
         match &self.ask {
             Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } => {
                 format!("promql {}", collapse_whitespace(text))

@@ -1,12 +1,10 @@
 //! Autocompletion of metric, label and field names. Results are cached, and queries take priority.
 
-use super::Target;
+use super::Source;
 use crate::clock::Clock;
-use crate::config::{Connection, SourceConfig};
-use crate::drivers::HttpResponse;
-use evidence::query::{Ask, Query};
+use crate::config::Connection;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
-use evidence::time::{Micros, Window};
+use evidence::time::Micros;
 use evidence::{promql, transport};
 use serde::{Deserialize, Serialize};
 
@@ -56,29 +54,15 @@ pub(super) struct CacheEntry {
     items: Vec<CompletionItem>,
 }
 
-pub(super) async fn complete_fields(
-    target: &Target,
-    clock: &Clock,
-    index: &str,
-) -> Result<Vec<CompletionItem>, Reason> {
-    let ask =
-        Ask::QueryDsl { index: index.to_owned(), text: "{}".to_owned(), time_field: String::new() };
-    let search = Query { ask, window: Window { start: Micros(0), end: Micros(0) } };
-    target.options.check_indices(&search).map_err(|refused| refused.reason)?;
-    complete(target, clock, CompletionRequest::Fields, index).await
-}
-
 pub(super) async fn complete(
-    target: &Target,
+    target: &Source,
     clock: &Clock,
     kind: CompletionRequest,
     index: &str,
 ) -> Result<Vec<CompletionItem>, Reason> {
-    let driver = target.driver();
-    let config = SourceConfig { index: index.to_owned(), ..target.config.clone() };
-    let request = driver.build_completion_request(&config, &kind)?;
-    let key = (kind.clone(), config.index);
-    if let Connection::Recorded(_) = &target.config.reach {
+    let fetch = target.client.fetch_completions(target, &kind, index)?;
+    let key = (kind.clone(), index.to_owned());
+    if target.is_recording() {
         return Ok(list_recorded_names(target, &kind));
     }
     let stressed = !target.allows_background_requests().await;
@@ -90,13 +74,13 @@ pub(super) async fn complete(
         return Ok(items.clone());
     }
     let name = &target.config.name;
-    let Some(fetcher) = target.fetcher.as_ref().filter(|_| !stressed) else {
+    if stressed {
         return Err(reason(
             "stressed",
             format!("{name} is stressed or paused, so autocompletion is disabled"),
             "Write the query by hand.",
         ));
-    };
+    }
     let Some(_ticket) = target.queue.try_enter().await else {
         // Serve stale names while queries use all permits.
         let busy = || {
@@ -108,20 +92,14 @@ pub(super) async fn complete(
         };
         return cached_items.map(|(_, items)| items).ok_or_else(busy);
     };
-    let fetched = fetcher.fetch(&request).await;
+    let fetched = target.apply_limits(fetch).await;
     if let Some(failure) = &fetched.failure {
         return Err(into_reason(transport::reading(name, failure)));
     }
-    let (status, media_type) = (fetched.status.unwrap_or(0), fetched.media_type);
     let reading = {
-        let (kind, body) = (kind.clone(), fetched.body);
-        tokio::task::spawn_blocking(move || {
-            driver.parse_completions(
-                &kind,
-                HttpResponse { status, media_type: Some(media_type.as_str()), body: &body },
-            )
-        })
-        .await
+        let (kind, connector) = (kind.clone(), target.connector);
+        let parse = move || connector.parse_completions(&kind, fetched.as_parts());
+        tokio::task::spawn_blocking(parse).await
     };
     let reading = reading.map_err(|_| {
         reason(
@@ -180,7 +158,7 @@ fn to_items(kind: &CompletionRequest, data: Data) -> Vec<CompletionItem> {
 
 /// Lists the metric names used by a recording's queries.
 pub(super) fn list_recorded_names(
-    target: &Target,
+    target: &Source,
     kind: &CompletionRequest,
 ) -> Vec<CompletionItem> {
     let Connection::Recorded(recording) = &target.config.reach else { return Vec::new() };

@@ -9,6 +9,7 @@ mod secret;
 mod sign_in;
 
 pub use automation::AutomationConfig;
+pub use file::SourceKeys;
 pub use options::SourceOptionsMap;
 pub use secret::Secret;
 pub use sign_in::{OidcConfig, SignInConfig};
@@ -17,12 +18,16 @@ pub use sign_in::{OidcConfig, SignInConfig};
 pub use crate::compat::config::*;
 
 use crate::recording::{Recording, RecordingError};
+use evidence::connector::Descriptor;
 use evidence::query::SourceKind;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use url::Url;
+
+/// The `kind` of a source that replays recorded responses.
+pub(crate) const RECORDING_KIND: &str = "recording";
 
 #[derive(Clone, Debug)]
 pub struct Config {
@@ -38,6 +43,7 @@ pub struct Config {
 pub struct SourceConfig {
     /// Unique. Shown to users and stored in events.
     pub name: String,
+    /// Read it through [`SourceConfig::descriptor`].
     pub kind: SourceKind,
     pub reach: Connection,
     /// URLs of the source's web UIs, used to recognize pasted links. Outgoing links use the first.
@@ -143,6 +149,10 @@ impl Policy {
 }
 
 impl SourceConfig {
+    pub fn descriptor(&self) -> Descriptor {
+        Descriptor::decode(self.kind, &self.time_field)
+    }
+
     /// Configures a source that replays a recording, with the default limits.
     pub fn recorded(recording: &Arc<Recording>, name: &str) -> Option<Self> {
         let recorded = recording.sources().iter().find(|source| source.name == name)?;

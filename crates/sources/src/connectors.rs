@@ -1,43 +1,83 @@
 //! The behaviour that differs between kinds of source.
 //!
-//! Drivers do no I/O. Queueing, authentication, size limits and storage are shared by all kinds.
+//! A [`Connector`] describes a kind and builds, checks and parses its queries. It creates one
+//! [`Client`] for each configured source, which does the I/O. Access rules, the queue, limits,
+//! cancellation and storage are shared. Add a connector with [`register`].
 
 mod prometheus;
+mod registry;
 mod search;
+mod text;
 
-pub(crate) use search::field_caps_path;
+pub use crate::config::SourceKeys;
+pub use crate::fetch::{Request, Response, ResponseRef};
+pub use crate::stressed::Rewrite;
+pub use async_trait::async_trait;
+pub use evidence::connector::{Descriptor, FieldName, Language};
+pub use prometheus::LookupScope;
+pub use registry::{DuplicateName, list_language_keys, register};
 
-use crate::config::SourceConfig;
-use crate::fetch::Request;
-use crate::{CompletionRequest, Offer, QueryRejection};
-use evidence::query::{Query, SourceKind};
+pub(crate) use registry::{find_by_kind, find_for_query, list_connectors};
+
+use crate::completion::unsupported;
+use crate::config::{ConfigError, SourceConfig};
+use crate::policy::{max_window_secs, split_window};
+use crate::{CompletionRequest, Offer, QueryRejection, RequestPreview, Source};
+use evidence::connector::CustomQuery;
+use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
 use evidence::time::Window;
+use futures::future::BoxFuture;
+use std::fmt::Debug;
+use std::sync::Arc;
 
-/// The driver registry.
-pub(crate) fn driver_for(kind: SourceKind) -> &'static dyn SourceDriver {
-    match kind {
-        SourceKind::Prometheus => &prometheus::PrometheusDriver,
-        SourceKind::Search => &search::SearchDriver,
+/// A kind of source. By default, queries are passed on as entered and responses are lines of text.
+pub trait Connector: Sync {
+    fn descriptor(&self) -> Descriptor;
+
+    /// The keys of a `[[source]]` table besides `name`, `kind`, `ui_url`, `policy` and those of HTTP.
+    fn config_keys(&self) -> &'static [&'static str];
+
+    /// Reads a source's own keys and creates its client, without connecting.
+    fn configure(
+        &self,
+        keys: &SourceKeys<'_>,
+        config: &mut SourceConfig,
+    ) -> Result<Arc<dyn Client>, ConfigError>;
+
+    /// Whether a source has the shared keys for its URL, credentials, TLS and proxy, which
+    /// [`Source::send`] uses.
+    fn uses_http(&self) -> bool {
+        false
     }
-}
 
-#[derive(Clone, Copy)]
-pub(crate) struct HttpResponse<'a> {
-    pub status: u16,
-    pub media_type: Option<&'a str>,
-    pub body: &'a [u8],
-}
+    /// The default service name for AWS signatures.
+    fn aws_service(&self) -> &'static str {
+        ""
+    }
 
-pub(crate) trait SourceDriver: Sync {
-    /// Display names of the supported query languages.
-    fn languages(&self) -> &'static [&'static str];
+    /// The languages to recommend to an agent, default first.
+    fn suggest_languages(&self) -> Vec<String> {
+        self.descriptor().languages.into_iter().map(|language| language.key).collect()
+    }
 
-    /// Whether the base URL also serves a web UI to link to.
-    fn has_web_ui(&self) -> bool;
+    /// Overrides the default language for an API query that names none.
+    fn detect_language(&self, _text: &str) -> Option<&'static str> {
+        None
+    }
+
+    /// Turns a form into the query that is recorded. [`Ask::custom`] reads the default encoding.
+    fn build_query(&self, _source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+        form.parse_size()?;
+        let filled = FieldName::ALL.map(|name| (name, form.field(name)));
+        let fields = filled.into_iter().filter(|(_, value)| !value.is_empty()).collect();
+        Ok(CustomQuery { language: &form.language.key, text: form.text, fields }.encode())
+    }
 
     /// Checks syntax and parameters. Runs before the shared window limit.
-    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection>;
+    fn validate(&self, _source: &SourceConfig, _query: &Query) -> Result<(), QueryRejection> {
+        Ok(())
+    }
 
     /// Checks the expected size of the result. `sent` is the longest window of a single request.
     fn check_result_size(
@@ -49,41 +89,135 @@ pub(crate) trait SourceDriver: Sync {
         Ok(())
     }
 
-    /// Suggests how to cover the window with requests of at most `max_secs` each. Empty if that
-    /// would take too many.
-    fn suggest_split(&self, source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer>;
+    /// Suggests how to cover a window that exceeds the limit. Empty if that takes too many requests.
+    fn suggest_split(&self, source: &SourceConfig, query: &Query) -> Vec<Offer> {
+        split_window(query, max_window_secs(source))
+    }
 
-    /// `None` for an invalid query.
-    fn build_request(&self, query: &Query) -> Option<Request>;
-
-    /// The request without the driver's own additions, if the source rejected those.
-    fn build_fallback(&self, _query: &Query, _response: HttpResponse<'_>) -> Option<Request> {
+    /// Says why a stressed source must refuse the query, apart from its window and retries.
+    fn find_stress_violation(&self, _query: &Ask) -> Option<&'static str> {
         None
     }
 
-    fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading;
-
-    /// The cheapest request that needs the same rights as a user's query.
-    fn build_probe(&self, source: &SourceConfig) -> Request;
-
-    fn build_version_request(&self) -> Request;
-
-    /// Whether a source with this response to the version request may move a range to its step.
-    fn may_align_ranges(&self, _version: HttpResponse<'_>) -> bool {
-        false
+    /// Suggests lighter queries for a stressed source. The caller shortens their window.
+    fn rewrite_for_stress(&self, _source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+        vec![Rewrite { ask: query.clone(), changes: Vec::new() }]
     }
 
-    /// Returns the reason if the response to a health check indicates a failure.
-    fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason>;
+    /// Parses a stored response, whenever it is shown. Its data decides how it is displayed.
+    fn parse_response(&self, _query: &Query, response: ResponseRef<'_>) -> Reading {
+        text::parse_lines(response)
+    }
 
-    /// Extracts the product and version from the response to the version request.
-    fn parse_version(&self, body: &[u8]) -> Option<String>;
+    /// Parses the response to [`Client::fetch_completions`] into names or a table.
+    fn parse_completions(&self, _kind: &CompletionRequest, response: ResponseRef<'_>) -> Reading {
+        text::parse_names(response)
+    }
+}
 
-    fn build_completion_request(
-        &self,
-        source: &SourceConfig,
-        kind: &CompletionRequest,
-    ) -> Result<Request, Reason>;
+/// The I/O of one configured source.
+///
+/// Each call holds one of the source's permits. Its future is dropped at the time limit or on
+/// cancellation, so start a program with `kill_on_drop`. [`Source::send`] and
+/// [`Source::read_output`] stop reading at the size limit.
+#[async_trait]
+pub trait Client: Debug + Send + Sync {
+    async fn fetch(&self, source: &Source, query: &Query) -> Response;
 
-    fn parse_completions(&self, kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading;
+    /// Refuses a query that reads more than the configuration allows.
+    fn check_access(&self, _query: &Query) -> Result<(), QueryRejection> {
+        Ok(())
+    }
+
+    /// The limits that `check_access` applies, as label and value.
+    fn describe_limits(&self) -> Vec<(String, String)> {
+        Vec::new()
+    }
+
+    /// The declared interval between samples.
+    fn scrape_interval_secs(&self) -> Option<u32> {
+        None
+    }
+
+    /// Describes data that a successful query could not have matched.
+    async fn describe_gap(&self, _source: &Source, _query: &Query) -> Option<String> {
+        None
+    }
+
+    /// A command and a link that repeat the query outside Inquest.
+    fn preview(&self, _source: &Source, _query: &Query) -> Option<RequestPreview> {
+        None
+    }
+
+    /// Sends the cheapest request that needs the same rights as a query. `None` skips health checks.
+    async fn probe(&self, _source: &Source) -> Option<Response> {
+        None
+    }
+
+    /// Returns the reason if the complete response to a probe indicates a failure.
+    async fn find_probe_failure(&self, _source: &Source, response: &Response) -> Option<Reason> {
+        text::parse_lines(response.as_parts()).reason
+    }
+
+    /// The product and its version.
+    async fn fetch_version(&self, _source: &Source) -> Option<String> {
+        None
+    }
+
+    /// Validates a request for names. The future is awaited only if the cache cannot answer.
+    fn fetch_completions<'a>(
+        &'a self,
+        source: &'a Source,
+        _kind: &CompletionRequest,
+        _index: &str,
+    ) -> Result<BoxFuture<'a, Response>, Reason> {
+        Err(unsupported(&source.config.name))
+    }
+}
+
+/// A submitted query form in one of the connector's languages.
+#[derive(Clone, Copy, Debug)]
+pub struct QueryForm<'a> {
+    pub language: &'a Language,
+    pub text: &'a str,
+    /// In the order of [`FieldName::ALL`].
+    pub fields: [&'a str; 3],
+    /// `None` for an instant query, or a language without a step.
+    pub step_secs: Option<u32>,
+    /// See [`Ask::PromqlRange`].
+    pub piece_secs: Option<u32>,
+}
+
+/// A form that cannot become a query.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FormError {
+    /// What failed, such as "read the KQL".
+    pub operation: &'static str,
+    pub cause: String,
+    /// Replaces the advice to correct the query.
+    pub hint: Option<&'static str>,
+}
+
+impl FormError {
+    pub fn new(operation: &'static str, cause: impl Into<String>) -> Self {
+        Self { operation, cause: cause.into(), hint: None }
+    }
+}
+
+impl<'a> QueryForm<'a> {
+    /// The trimmed value. Empty if the language lacks the field.
+    pub fn field(&self, name: FieldName) -> &'a str {
+        let mut values = FieldName::ALL.into_iter().zip(self.fields);
+        let value =
+            values.find(|(own, _)| *own == name && self.language.find_field(name).is_some());
+        value.map_or("", |(_, value)| value.trim())
+    }
+
+    pub fn parse_size(&self) -> Result<Option<u32>, FormError> {
+        let size = self.field(FieldName::Size);
+        let invalid =
+            |_| FormError::new("read the number of lines", format!("\"{size}\" is not a number"));
+        (!size.is_empty()).then(|| size.parse().map_err(invalid)).transpose()
+    }
 }

@@ -1,15 +1,15 @@
 //! Query execution: queue, send, store the raw response and summarize it.
 
-use super::fetch::FetchResult;
+use super::fetch::Response;
 use super::queue::{EnqueueError, Entry, MAX_WAITING};
 use super::reading::{parse_response, summarize};
 use super::recording::RecordedSource;
-use super::{Inner, QueryRejection, Target, health, pieces, time_field};
+use super::{Inner, QueryRejection, Source, health, pieces};
 use crate::config::Connection;
 use evidence::query::Query;
 use evidence::reading::{Outcome, Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
-use evidence::transport::{self, Failure};
+use evidence::transport;
 use ledger::event::{BodyRef, Replayed, SourceMode};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
@@ -68,7 +68,7 @@ pub(super) struct CapturedResponse {
 }
 
 pub(super) async fn execute(
-    target: &Target,
+    target: &Source,
     inner: &Inner,
     request: &QueryRequest,
     bodies: &dyn BlobStore,
@@ -112,14 +112,14 @@ pub(super) async fn execute(
     }
 }
 
-fn reject_full(target: &Target) -> QueryRejection {
+fn reject_full(target: &Source) -> QueryRejection {
     let what = format!("{MAX_WAITING} queries are already queued for {}", target.config.name);
     let hint = "Wait for some to finish, or cancel them. Nothing was sent.";
     QueryRejection::new("line_full", what, "", hint)
 }
 
 async fn run(
-    target: &Target,
+    target: &Source,
     inner: &Inner,
     request: &QueryRequest,
     bodies: &dyn BlobStore,
@@ -153,8 +153,7 @@ async fn run(
                         Some(Replayed { recorded_at: recorded.recorded_at, source_build });
                     let body = recorded.body.clone().into_bytes();
                     let (status, media_type) = (Some(recorded.status), recorded.media_type.clone());
-                    let fetched =
-                        FetchResult { status, media_type, body, ..FetchResult::default() };
+                    let fetched = Response { status, media_type, body, ..Response::default() };
                     store_response(fetched, request, bodies, recorded.took_us).await
                 }
                 None => {
@@ -176,7 +175,7 @@ async fn run(
 /// Parses the response while its blob is being synced.
 async fn complete_answer(
     answer: &mut Answer,
-    target: &Target,
+    target: &Source,
     request: &QueryRequest,
     stored: StoredResponse,
 ) -> Result<(), BlobError> {
@@ -197,7 +196,7 @@ async fn complete_answer(
 }
 
 pub(super) struct StoredResponse {
-    fetched: FetchResult,
+    fetched: Response,
     /// Holds the whole body, which is not durable yet.
     writer: Option<BlobWriter>,
     took_us: i64,
@@ -206,39 +205,27 @@ pub(super) struct StoredResponse {
 }
 
 async fn fetch_and_store(
-    target: &Target,
+    target: &Source,
     request: &QueryRequest,
     bodies: &dyn BlobStore,
     started: Instant,
 ) -> Result<StoredResponse, BlobError> {
     let mut fetched = fetch_query(target, &request.query).await;
     let took_us = micros_since(started);
-    if fetched.status == Some(200) && fetched.failure.is_none() {
-        fetched.annotations.missing = time_field::describe_gap(target, &request.query).await;
+    if fetched.as_parts().status == 200 && fetched.failure.is_none() {
+        let gap = target.client.describe_gap(target, &request.query);
+        fetched.annotations.missing = target.limit_time(gap).await.ok().flatten();
     }
     store_response(fetched, request, bodies, took_us).await
 }
 
-pub(super) async fn fetch_query(target: &Target, query: &Query) -> FetchResult {
-    let driver = target.driver();
-    let (Some(fetcher), Some(request)) = (&target.fetcher, driver.build_request(query)) else {
-        return invalid_request();
-    };
-    let fetched = fetcher.fetch(&request).await;
-    let fallback = driver.build_fallback(query, fetched.as_response());
-    match fallback {
-        Some(request) => fetcher.fetch(&request).await,
-        None => fetched,
-    }
-}
-
-pub(super) fn invalid_request() -> FetchResult {
-    FetchResult::failed(Failure::Other("could not build a request for this query".to_owned()))
+pub(super) async fn fetch_query(target: &Source, query: &Query) -> Response {
+    target.apply_limits(target.client.fetch(target, query)).await
 }
 
 /// Writes a buffered response, unless it failed before its first byte.
 pub(super) async fn store_response(
-    fetched: FetchResult,
+    fetched: Response,
     request: &QueryRequest,
     bodies: &dyn BlobStore,
     took_us: i64,
@@ -254,11 +241,11 @@ pub(super) async fn store_response(
 
 /// Parses on a blocking thread, because large responses take seconds.
 pub(super) async fn summarize_in_background(
-    target: &Target,
+    target: &Source,
     request: &QueryRequest,
     query: &Query,
-    fetched: FetchResult,
-) -> (Summary, FetchResult) {
+    fetched: Response,
+) -> (Summary, Response) {
     if let Some(failure) = &fetched.failure {
         return (transport::reading(&target.config.name, failure).summary(), fetched);
     }
@@ -269,7 +256,7 @@ pub(super) async fn summarize_in_background(
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
         let what = "the response could not be parsed";
         let todo = "The raw response was stored. Please report this bug.";
-        (Reading::failed("reader_failed", what, "", todo).summary(), invalid_request())
+        (Reading::failed("reader_failed", what, "", todo).summary(), Response::invalid_request())
     })
 }
 
@@ -285,7 +272,7 @@ pub(super) fn micros_since(started: Instant) -> i64 {
 
 /// Queries a live source without storing the response.
 pub(super) async fn fetch_for_recording(
-    target: &Target,
+    target: &Source,
     inner: &Inner,
     query: &Query,
 ) -> Result<CapturedResponse, QueryRejection> {
@@ -298,7 +285,7 @@ pub(super) async fn fetch_for_recording(
             "Record each piece as a separate query.",
         ));
     }
-    if target.fetcher.is_none() {
+    if target.is_recording() {
         let what = format!("{} is a recording itself", target.config.name);
         return Err(QueryRejection::new("recording", what, "", "Record from a live source."));
     }
@@ -319,7 +306,7 @@ pub(super) async fn fetch_for_recording(
         Some(failure) => transport::reading(&target.config.name, failure),
         None => parse_response(
             query,
-            fetched.status.unwrap_or(0),
+            fetched.as_parts().status,
             &fetched.media_type,
             &fetched.body,
             target.config.policy.max_series,
@@ -336,7 +323,7 @@ pub(super) async fn fetch_for_recording(
         },
         executed_at,
         took_us,
-        status: fetched.status.unwrap_or(0),
+        status: fetched.as_parts().status,
         media_type: fetched.media_type,
         body: fetched.body,
         reading,

@@ -7,65 +7,144 @@ mod annotations;
 mod client;
 mod credentials;
 mod decode;
-mod msearch;
-mod prepare;
 
 pub use annotations::parse_retry_after;
 
+use crate::Source;
 use crate::clock::Clock;
 use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Live, SourceConfig};
-use crate::drivers::HttpResponse;
 use annotations::Annotations;
 use credentials::SentSecrets;
-use evidence::query::SourceKind;
 use evidence::transport::Failure;
-use prepare::encode_params;
+use futures::future::BoxFuture;
+use reqwest::Client;
 use reqwest::header::{CONTENT_TYPE, DATE, HeaderMap, LOCATION};
-use reqwest::{Client, Response};
 use serde_json::Value;
 use std::error::Error;
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use std::time::{Duration, SystemTime};
 use url::Url;
+use url::form_urlencoded::Serializer;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How much of an incomplete response is retained.
 pub(super) const MAX_PARTIAL_BYTES: usize = 65_536;
 
-/// Paths are relative to the source's base URL.
+/// An HTTP request. Paths are percent-encoded, and relative to the source's base URL.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Request {
-    Get { path: String, params: Vec<(String, String)> },
-    PostForm { path: String, params: Vec<(String, String)> },
-    PostJson { path: String, body: Value },
-    MultiSearch { lines: String },
+#[non_exhaustive]
+pub enum Request {
+    Get {
+        path: String,
+        params: Vec<(String, String)>,
+    },
+    PostForm {
+        path: String,
+        params: Vec<(String, String)>,
+    },
+    PostJson {
+        path: String,
+        body: Value,
+    },
+    /// Newline-delimited JSON.
+    PostLines {
+        path: String,
+        lines: String,
+    },
 }
 
+/// What a source returned.
 #[derive(Debug, Default)]
-pub(super) struct FetchResult {
-    /// `None` if no response arrived.
+pub struct Response {
+    /// The HTTP status, if there is one. A parser is given 200 otherwise.
     pub status: Option<u16>,
     pub media_type: String,
     /// The `Date` header.
-    pub date: Option<SystemTime>,
+    pub(crate) date: Option<SystemTime>,
     /// Decompressed, and truncated to 64 KiB after a failure.
     pub body: Vec<u8>,
     pub failure: Option<Failure>,
-    pub annotations: Annotations,
+    pub(crate) annotations: Annotations,
 }
 
-impl FetchResult {
+/// The parts of a response that are stored.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct ResponseRef<'a> {
+    pub status: u16,
+    pub media_type: Option<&'a str>,
+    pub body: &'a [u8],
+}
+
+impl Response {
+    pub fn text(body: impl Into<Vec<u8>>) -> Self {
+        let media_type = "text/plain; charset=utf-8".to_owned();
+        Self { media_type, body: body.into(), ..Self::default() }
+    }
+
+    pub(crate) fn invalid_request() -> Self {
+        Self::failed(Failure::Other("could not build a request for this query".to_owned()))
+    }
+
     pub fn failed(failure: Failure) -> Self {
         Self { failure: Some(failure), ..Self::default() }
     }
 
-    pub fn as_response(&self) -> HttpResponse<'_> {
+    pub fn as_parts(&self) -> ResponseRef<'_> {
         let media_type = Some(self.media_type.as_str());
-        HttpResponse { status: self.status.unwrap_or(0), media_type, body: &self.body }
+        ResponseRef { status: self.status.unwrap_or(200), media_type, body: &self.body }
+    }
+}
+
+impl Source {
+    /// Sends an HTTP request with the source's credentials, within its time and size limits.
+    pub async fn send(&self, request: &Request) -> Response {
+        let Some(fetcher) = &self.fetcher else { return Response::invalid_request() };
+        fetcher.fetch(request).await
+    }
+
+    /// Adds the configured `params` to a path.
+    pub fn append_params(&self, path: &str) -> String {
+        match self.list_params().as_slice() {
+            [] => path.to_owned(),
+            params => format!("{path}?{}", encode_params(params)),
+        }
+    }
+
+    pub(crate) fn list_params(&self) -> Vec<(String, String)> {
+        let configured = self.options.params.iter().filter(|(_, value)| !value.is_empty());
+        configured.map(|(name, value)| (name.clone(), value.clone())).collect()
+    }
+
+    /// Without a trailing slash. `None` unless the source is reached by HTTP.
+    pub(crate) fn base_url(&self) -> Option<&str> {
+        Some(self.fetcher.as_ref()?.live.url.as_str().trim_end_matches('/'))
+    }
+
+    /// Applies the time limit to a client's own I/O. HTTP applies it to each request instead.
+    pub(crate) async fn limit_time<T>(&self, work: BoxFuture<'_, T>) -> Result<T, Failure> {
+        if self.fetcher.is_some() {
+            return Ok(work.await);
+        }
+        let limit = self.config.policy.timeout;
+        let timed_out = Failure::TimedOut { secs: limit.as_secs() };
+        tokio::time::timeout(limit, work).await.map_err(|_| timed_out)
+    }
+
+    pub(crate) fn limit_size(&self, mut response: Response) -> Response {
+        let limit_bytes = self.config.policy.max_body_bytes();
+        if response.body.len() as u64 > limit_bytes {
+            response.body.truncate(MAX_PARTIAL_BYTES);
+            response.failure = Some(Failure::TooLarge { limit_bytes });
+        }
+        response
+    }
+
+    pub(crate) async fn apply_limits(&self, fetch: BoxFuture<'_, Response>) -> Response {
+        self.limit_size(self.limit_time(fetch).await.unwrap_or_else(Response::failed))
     }
 }
 
@@ -73,13 +152,11 @@ impl FetchResult {
 #[derive(Debug)]
 pub(super) struct Fetcher {
     client: Client,
-    kind: SourceKind,
     live: Live,
     options: Arc<SourceOptions>,
     clock: Clock,
     timeout: Duration,
     max_body_bytes: u64,
-    aligns_ranges: AtomicBool,
 }
 
 impl Fetcher {
@@ -91,35 +168,28 @@ impl Fetcher {
     ) -> Result<Self, ConfigError> {
         Ok(Self {
             client: client::build(&config.name, live, options)?,
-            kind: config.kind,
             live: live.clone(),
             options: options.clone(),
             clock: clock.clone(),
             timeout: config.policy.timeout,
             max_body_bytes: config.policy.max_body_bytes(),
-            aligns_ranges: AtomicBool::new(true),
         })
     }
 
     /// Sends a request and buffers the response.
-    pub async fn fetch(&self, request: &Request) -> FetchResult {
-        let request = self.prepare(request);
-        let mut fetched = self.exchange(&request).await.unwrap_or_else(FetchResult::failed);
+    async fn fetch(&self, request: &Request) -> Response {
+        let fetched = self.exchange(request).await.unwrap_or_else(Response::failed);
         match request {
-            // Some proxies and old servers accept Prometheus queries only by GET.
-            Request::PostForm { path, params } if fetched.status == Some(405) => self
-                .exchange(&Request::Get { path, params })
-                .await
-                .unwrap_or_else(FetchResult::failed),
-            Request::MultiSearch { .. } => {
-                msearch::extract_response(&mut fetched);
-                fetched
+            // Some proxies and old servers accept queries only by GET.
+            Request::PostForm { path, params } if fetched.status == Some(405) => {
+                let request = Request::Get { path: path.clone(), params: params.clone() };
+                self.exchange(&request).await.unwrap_or_else(Response::failed)
             }
             _ => fetched,
         }
     }
 
-    async fn exchange(&self, request: &Request) -> Result<FetchResult, Failure> {
+    async fn exchange(&self, request: &Request) -> Result<Response, Failure> {
         let mut request = self.build(request).map_err(|error| self.classify(&error))?;
         let secrets = credentials::authenticate(
             &mut request,
@@ -133,15 +203,15 @@ impl Fetcher {
         Ok(self.receive(response, &secrets).await)
     }
 
-    async fn receive(&self, response: Response, secrets: &SentSecrets) -> FetchResult {
+    async fn receive(&self, response: reqwest::Response, secrets: &SentSecrets) -> Response {
         let (status, headers) = (response.status(), response.headers());
         let date = httpdate::parse_http_date(&header_text(headers, DATE.as_str())).ok();
-        let mut fetched = FetchResult {
+        let mut fetched = Response {
             status: Some(status.as_u16()),
             media_type: header_text(headers, CONTENT_TYPE.as_str()),
             date,
             annotations: Annotations::from_headers(headers, date, secrets),
-            ..FetchResult::default()
+            ..Response::default()
         };
         fetched.failure = if status.is_redirection() && headers.contains_key(LOCATION) {
             Some(Failure::Redirected {
@@ -159,7 +229,11 @@ impl Fetcher {
     }
 
     /// After a failure, `body` holds the part that arrived.
-    async fn read_body(&self, mut response: Response, body: &mut Vec<u8>) -> Result<(), Failure> {
+    async fn read_body(
+        &self,
+        mut response: reqwest::Response,
+        body: &mut Vec<u8>,
+    ) -> Result<(), Failure> {
         let limit_bytes = self.max_body_bytes;
         let check_size = |size: usize| {
             if size as u64 > limit_bytes { Err(Failure::TooLarge { limit_bytes }) } else { Ok(()) }
@@ -194,9 +268,7 @@ impl Fetcher {
                 post(path, "application/x-www-form-urlencoded", encode_params(params))
             }
             Request::PostJson { path, body } => post(path, "application/json", body.to_string()),
-            Request::MultiSearch { lines } => {
-                post("/_msearch", "application/x-ndjson", lines.clone())
-            }
+            Request::PostLines { path, lines } => post(path, "application/x-ndjson", lines.clone()),
         };
         for (name, value) in &self.live.headers {
             builder = builder.header(name, value);
@@ -215,7 +287,7 @@ impl Fetcher {
     }
 
     /// Returns only the host and path, because the query may contain a token.
-    fn redirect_target(&self, response: &Response) -> String {
+    fn redirect_target(&self, response: &reqwest::Response) -> String {
         let location = header_text(response.headers(), LOCATION.as_str());
         match response.url().join(&location) {
             Ok(url) => format!("{}{}", url.host_str().unwrap_or_default(), url.path()),
@@ -255,6 +327,10 @@ impl Fetcher {
         }
         if error.is_builder() { Failure::Other(detail) } else { Failure::Closed(detail) }
     }
+}
+
+fn encode_params(params: &[(String, String)]) -> String {
+    Serializer::new(String::new()).extend_pairs(params).finish()
 }
 
 fn is_connection_refused(cause: &(dyn Error + 'static)) -> bool {

@@ -1,10 +1,9 @@
 //! Health checks: a real query, the version and clock skew.
 
-use super::Target;
-use super::fetch::{FetchResult, Fetcher};
+use super::Source;
+use super::fetch::Response;
 use crate::clock::Clock;
 use crate::config::Connection;
-use crate::time_field;
 use evidence::reading::Reason;
 use evidence::time::Micros;
 use evidence::transport;
@@ -42,7 +41,7 @@ impl Health {
 }
 
 /// Checks a source's health. Returns the previous result if the source is busy or stressed.
-pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
+pub(super) async fn probe(target: &Source, clock: &Clock) -> Health {
     if let Connection::Recorded(recording) = &target.config.reach {
         let recorded = recording.sources().iter().find(|source| source.name == target.config.name);
         let build = recorded.map(|source| source.build.clone()).filter(|build| !build.is_empty());
@@ -54,17 +53,19 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
             checked_at: Some(clock.now()),
         });
     }
-    let is_allowed = target.allows_background_requests().await;
-    let Some(fetcher) = target.fetcher.as_ref().filter(|_| is_allowed) else {
+    if !target.allows_background_requests().await {
         return target.health();
-    };
+    }
     let Some(_ticket) = target.queue.try_enter().await else { return target.health() };
-    let driver = target.driver();
     let started = Instant::now();
-    let fetched = fetcher.fetch(&driver.build_probe(&target.config)).await;
+    let fetched = match target.limit_time(target.client.probe(target)).await {
+        Ok(Some(fetched)) => fetched,
+        Ok(None) => return target.health(),
+        Err(failure) => Response::failed(failure),
+    };
     let millis = u32::try_from(started.elapsed().as_millis()).unwrap_or(u32::MAX);
     let now = clock.now();
-    let build = if fetched.failure.is_none() { fetch_version(target, fetcher).await } else { None };
+    let build = if fetched.failure.is_none() { fetch_version(target).await } else { None };
     let before = target.health();
     let state = match find_failure(target, &fetched).await {
         None => HealthState::Answers { millis },
@@ -94,24 +95,18 @@ fn log_change(source: &str, before: &HealthState, after: &HealthState) {
 }
 
 /// The version is optional, because read-only credentials may not be allowed to see it.
-async fn fetch_version(target: &Target, fetcher: &Fetcher) -> Option<String> {
-    let driver = target.driver();
-    let fetched = fetcher.fetch(&driver.build_version_request()).await;
-    fetcher.set_aligns_ranges(driver.may_align_ranges(fetched.as_response()));
-    driver.parse_version(&fetched.body)
+async fn fetch_version(target: &Source) -> Option<String> {
+    target.limit_time(target.client.fetch_version(target)).await.ok()?
 }
 
-async fn find_failure(target: &Target, fetched: &FetchResult) -> Option<Reason> {
+async fn find_failure(target: &Source, fetched: &Response) -> Option<Reason> {
     if let Some(failure) = &fetched.failure {
         return transport::reading(&target.config.name, failure).reason;
     }
-    match target.driver().find_probe_failure(fetched.as_response()) {
-        Some(reason) => Some(reason),
-        None => time_field::check_defaults(target).await,
-    }
+    target.limit_time(target.client.find_probe_failure(target, fetched)).await.ok()?
 }
 
-fn skew(fetched: &FetchResult, now: Micros) -> Option<i64> {
+fn skew(fetched: &Response, now: Micros) -> Option<i64> {
     let theirs = fetched.date?.duration_since(UNIX_EPOCH).ok()?;
     Some(i64::try_from(theirs.as_millis()).ok()?.saturating_sub(now.millis()))
 }

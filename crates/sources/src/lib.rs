@@ -1,21 +1,19 @@
-//! All requests to Prometheus, search engines and recordings.
+//! All requests to sources and recordings. What differs between kinds is in [`connectors`].
 //!
 //! Only configured sources are contacted; users never supply a URL. Queries wait in a per-source
 //! queue. Autocompletion and health checks run only when a permit is free, and never on a stressed
 //! source. Failures become results with an explanation and are not retried.
 
 mod admission;
-mod allow_list;
 pub mod clock;
 mod compat;
 mod completion;
 pub mod config;
-mod drivers;
+pub mod connectors;
 mod esql;
 mod execute;
 mod fetch;
 mod health;
-mod lookup;
 mod outcomes;
 mod pieces;
 mod policy;
@@ -25,14 +23,13 @@ pub mod recording;
 mod request;
 mod restriction;
 mod stressed;
-mod time_field;
 
 pub use admission::Admission;
 pub use completion::{CompletionItem, CompletionRequest};
+pub use connectors::LookupScope;
 pub use execute::{Answer, QueryOutcome, QueryRequest};
 pub use fetch::parse_retry_after;
 pub use health::{Health, HealthState};
-pub use lookup::LookupScope;
 pub use policy::{Offer, QueryRejection};
 pub use reading::parse_response;
 pub use request::RequestPreview;
@@ -46,7 +43,7 @@ use crate::config::options::SourceOptions;
 use crate::config::{ConfigError, Connection, SourceConfig, SourceOptionsMap};
 use admission::AdmissionControl;
 use completion::{CacheEntry, CacheKey};
-use drivers::{SourceDriver, driver_for};
+use connectors::{Client, Connector, Descriptor, SourceKeys, find_by_kind};
 use evidence::paste::KnownSource;
 use evidence::query::{Query, SourceKind};
 use evidence::reading::Reason;
@@ -75,18 +72,19 @@ const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
 pub struct Sources(Arc<Inner>);
 
 struct Inner {
-    targets: Vec<Target>,
+    targets: Vec<Source>,
     clock: Clock,
     /// Cancelled when the shutdown deadline passes.
     stopping: CancellationToken,
 }
 
-/// A source's configuration and runtime state.
-struct Target {
+/// A source's configuration and runtime state, as its [`Client`] sees it.
+pub struct Source {
     config: SourceConfig,
+    connector: &'static dyn Connector,
+    client: Arc<dyn Client>,
     options: Arc<SourceOptions>,
-    time_fields: time_field::VerifiedFields,
-    /// `None` for a recording.
+    /// `None` unless the source is reached by HTTP.
     fetcher: Option<Fetcher>,
     queue: Arc<QueryQueue>,
     admission: Arc<AdmissionControl>,
@@ -97,15 +95,23 @@ struct Target {
     completions: Mutex<HashMap<CacheKey, CacheEntry>>,
 }
 
-impl Target {
-    fn driver(&self) -> &'static dyn SourceDriver {
-        driver_for(self.config.kind)
+impl Source {
+    pub fn config(&self) -> &SourceConfig {
+        &self.config
     }
 
-    /// Applies the configured limits and allowed indices.
+    pub fn connector(&self) -> &'static dyn Connector {
+        self.connector
+    }
+
+    fn is_recording(&self) -> bool {
+        matches!(self.config.reach, Connection::Recorded(_))
+    }
+
+    /// Applies the configured limits and access rules.
     fn check_configured(&self, query: &Query) -> Result<(), QueryRejection> {
         policy::check(&self.config, query)?;
-        self.options.check_indices(query)
+        self.client.check_access(query)
     }
 
     fn health(&self) -> Health {
@@ -145,6 +151,12 @@ pub struct SourceCard {
     pub health: Health,
 }
 
+impl SourceCard {
+    pub fn descriptor(&self) -> Descriptor {
+        Descriptor::decode(self.kind, &self.time_field)
+    }
+}
+
 /// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueuedQuery {
@@ -181,15 +193,25 @@ impl Sources {
         let _ = rustls::crypto::ring::default_provider().install_default();
         let target = |config: &SourceConfig| {
             let options = Arc::new(options.get(&config.name));
+            let connector = find_by_kind(&config.descriptor().kind);
+            let client = match &options.client {
+                Some(client) => client.clone(),
+                None => SourceKeys::with_empty(&config.name, |keys| {
+                    connector.configure(keys, &mut config.clone())
+                })?,
+            };
             let fetcher = match &config.reach {
-                Connection::Live(live) => Some(Fetcher::new(config, live, &options, &clock)?),
-                Connection::Recorded(_) => None,
+                Connection::Live(live) if connector.uses_http() => {
+                    Some(Fetcher::new(config, live, &options, &clock)?)
+                }
+                _ => None,
             };
             let queue = QueryQueue::new(&config.name, config.policy.permits);
-            Ok(Target {
+            Ok(Source {
                 config: config.clone(),
                 options,
-                time_fields: Default::default(),
+                connector,
+                client,
                 fetcher,
                 queue,
                 admission: AdmissionControl::new(config.policy.permits),
@@ -216,13 +238,17 @@ impl Sources {
         self.0.targets.iter().map(card).collect()
     }
 
+    pub fn find(&self, source: &str) -> Option<&Source> {
+        self.target(source).ok()
+    }
+
     /// The base URLs that pasted links are matched against.
     pub fn known(&self) -> Vec<KnownSource> {
-        self.0
-            .targets
-            .iter()
-            .map(|target| {
-                let card = card(target);
+        let can_paste =
+            |descriptor: Descriptor| descriptor.has_metrics() || descriptor.has_documents();
+        (self.cards().into_iter())
+            .filter(|card| can_paste(card.descriptor()))
+            .map(|card| {
                 let mut base_urls = card.ui_addresses;
                 base_urls.extend(Some(card.address).filter(|address| !address.is_empty()));
                 KnownSource { name: card.name, kind: card.kind, base_urls }
@@ -233,7 +259,7 @@ impl Sources {
     /// The declared scrape intervals in seconds, by source name.
     pub fn list_scrape_intervals(&self) -> impl Iterator<Item = (String, u32)> {
         self.0.targets.iter().filter_map(|target| {
-            Some((target.config.name.clone(), target.options.scrape_interval_secs?))
+            Some((target.config.name.clone(), target.client.scrape_interval_secs()?))
         })
     }
 
@@ -327,7 +353,7 @@ impl Sources {
         index: &str,
     ) -> Result<Vec<CompletionItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
-        completion::complete_fields(target, &self.0.clock, index).await
+        completion::complete(target, &self.0.clock, CompletionRequest::Fields, index).await
     }
 
     /// Checks a source's health. Returns the previous result if the source is busy or stressed.
@@ -344,7 +370,7 @@ impl Sources {
 
     /// The result of the latest health check.
     pub fn health(&self, source: &str) -> Health {
-        self.target(source).map_or_else(|_| Health::unknown(), Target::health)
+        self.target(source).map_or_else(|_| Health::unknown(), Source::health)
     }
 
     /// Keeps every source's health and mode current until [`drain`](Self::drain). Spawn this once.
@@ -368,7 +394,8 @@ impl Sources {
 
     /// `None` for recordings, unknown sources and invalid queries.
     pub fn preview_request(&self, source: &str, query: &Query) -> Option<RequestPreview> {
-        request::show(self.target(source).ok()?, query)
+        let target = self.find(source).filter(|target| !target.is_recording())?;
+        target.client.preview(target, query)
     }
 
     /// Rejects new queries and waits for pending ones. After `deadline`, they end with
@@ -395,7 +422,7 @@ impl Sources {
         execute::fetch_for_recording(self.target(source)?, &self.0, query).await
     }
 
-    fn target(&self, source: &str) -> Result<&Target, QueryRejection> {
+    fn target(&self, source: &str) -> Result<&Source, QueryRejection> {
         self.0.targets.iter().find(|target| target.config.name == source).ok_or_else(|| {
             let names: Vec<&str> =
                 self.0.targets.iter().map(|target| target.config.name.as_str()).collect();
@@ -414,25 +441,20 @@ impl Sources {
     }
 }
 
-fn card(target: &Target) -> SourceCard {
+fn card(target: &Source) -> SourceCard {
     let config = &target.config;
-    let allowed = target
-        .options
-        .allowed_indices
-        .iter()
-        .map(|list| ("allowed indices".to_owned(), list.to_expression()));
-    let languages = target.driver().languages();
+    let allowed = target.client.describe_limits();
+    let languages = config.descriptor().languages;
     SourceCard {
         name: config.name.clone(),
         kind: config.kind,
-        languages: languages.iter().map(|name| (*name).to_owned()).collect(),
-        recording: matches!(config.reach, Connection::Recorded(_)),
+        languages: languages.into_iter().map(|language| language.label).collect(),
+        recording: target.is_recording(),
         index: config.index.clone(),
         time_field: config.time_field.clone(),
-        address: if let Connection::Live(live) = &config.reach {
-            live.url.to_string()
-        } else {
-            String::new()
+        address: match &config.reach {
+            Connection::Live(live) if target.connector.uses_http() => live.url.to_string(),
+            _ => String::new(),
         },
         ui_addresses: config.ui_urls.iter().map(ToString::to_string).collect(),
         policy: target.describe_limits().into_iter().chain(allowed).collect(),

@@ -1,11 +1,11 @@
 //! Range queries that are split into several requests and stored as one result.
 
-use super::Target;
+use super::Source;
 use super::execute::{
-    QueryRequest, StoredResponse, fetch_query, invalid_request, micros_since, store_response,
+    QueryRequest, StoredResponse, fetch_query, micros_since, store_response,
     summarize_in_background,
 };
-use super::fetch::FetchResult;
+use super::fetch::Response;
 use evidence::reading::{Outcome, Remark, Summary};
 use evidence::transport::{self, Failure};
 use std::time::Instant;
@@ -15,14 +15,14 @@ use store::blobs::{BlobError, BlobStore};
 ///
 /// Stops at the first failure, keeping the earlier pieces and adding a warning.
 pub(super) async fn fetch_and_store(
-    target: &Target,
+    target: &Source,
     request: &QueryRequest,
     bodies: &dyn BlobStore,
     started: Instant,
 ) -> Result<StoredResponse, BlobError> {
     let limit_bytes = target.config.policy.max_body_bytes();
     let pieces = request.query.pieces();
-    let mut combined: Option<FetchResult> = None;
+    let mut combined: Option<Response> = None;
     let initial_mode = target.mode();
     let mut remark = None;
     for (index, piece) in pieces.iter().enumerate() {
@@ -60,7 +60,7 @@ pub(super) async fn fetch_and_store(
         before.body.extend_from_slice(&fetched.body);
     }
     let mut stored = store_response(
-        combined.unwrap_or_else(invalid_request),
+        combined.unwrap_or_else(Response::invalid_request),
         request,
         bodies,
         micros_since(started),

@@ -2,7 +2,7 @@
 //! alternatives.
 
 use crate::config::SourceConfig;
-use crate::drivers::driver_for;
+use crate::connectors::find_for_query;
 use evidence::query::{MAX_PIECES, Query};
 use evidence::reading::Reason;
 use evidence::time::{Window, duration_text};
@@ -27,7 +27,8 @@ pub struct Offer {
 }
 
 impl QueryRejection {
-    pub(super) fn new(
+    /// See [`Reason`] for the meaning of the arguments.
+    pub fn new(
         code: &str,
         what: impl Into<String>,
         detail: impl Into<String>,
@@ -48,10 +49,10 @@ impl QueryRejection {
 /// Checks language, size, syntax and limits, in that order.
 pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
     let (ask, window) = (&query.ask, query.window);
-    if ask.source_kind() != source.kind {
+    if !source.descriptor().accepts(ask) {
         return Err(QueryRejection::new(
             "wrong_language",
-            format!("{} does not support {}", source.name, ask.language()),
+            format!("{} does not support {}", source.name, ask.language_name()),
             "",
             "Choose a source of the other kind, or write the query in this one's language.",
         ));
@@ -66,8 +67,8 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
         let detail = format!("{} to {}", window.start.rfc3339(), window.end.rfc3339());
         return Err(QueryRejection::new("window", what, detail, "Swap the start and the end."));
     }
-    let driver = driver_for(source.kind);
-    driver.validate(source, query)?;
+    let connector = find_for_query(ask);
+    connector.validate(source, query)?;
     let pieces = query.pieces();
     if pieces.len() > MAX_PIECES {
         let what = format!("the query would be split into more than {MAX_PIECES} pieces");
@@ -94,10 +95,10 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
             "",
             "Choose a shorter window, or split the query.",
         );
-        refusal.offers = driver.suggest_split(source, query, max_window_secs(source));
+        refusal.offers = connector.suggest_split(source, query);
         return Err(refusal);
     }
-    driver.check_result_size(source, query, sent)
+    connector.check_result_size(source, query, sent)
 }
 
 pub(super) fn max_window_secs(source: &SourceConfig) -> i64 {

@@ -1,7 +1,7 @@
 //! Response parsing. Large responses take seconds, so call this on a blocking thread.
 
-use crate::drivers::{HttpResponse, driver_for};
-use crate::fetch::FetchResult;
+use crate::connectors::{ResponseRef, find_for_query};
+use crate::fetch::Response;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Data, Reading, Summary};
@@ -24,8 +24,8 @@ pub fn parse_response(
 }
 
 /// Summarizes all series and notes whether the display will be truncated.
-pub(super) fn summarize(query: &Query, fetched: &FetchResult, max_series: usize) -> Summary {
-    let status = fetched.status.unwrap_or(0);
+pub(super) fn summarize(query: &Query, fetched: &Response, max_series: usize) -> Summary {
+    let status = fetched.as_parts().status;
     let mut reading = parse_untruncated(query, status, &fetched.media_type, &fetched.body);
     fetched.annotations.apply(&mut reading);
     let (series, items) = reading.data.counts();
@@ -36,8 +36,7 @@ pub(super) fn summarize(query: &Query, fetched: &FetchResult, max_series: usize)
 
 fn parse_untruncated(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
     let media_type = (!media_type.is_empty()).then_some(media_type);
-    driver_for(query.ask.source_kind())
-        .parse_response(query, HttpResponse { status, media_type, body })
+    find_for_query(&query.ask).parse_response(query, ResponseRef { status, media_type, body })
 }
 
 fn note_truncation(reading: &mut Reading, max_series: usize) {

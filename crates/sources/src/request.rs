@@ -1,7 +1,7 @@
 //! Formats a query as a curl command and a link.
 
 use super::fetch::Request;
-use crate::Target;
+use crate::Source;
 use crate::config::options::{DynamicAuth, SourceOptions};
 use crate::config::{Auth, Connection, Live, Secret};
 use evidence::query::Query;
@@ -15,39 +15,39 @@ pub struct RequestPreview {
     pub link_out: Option<String>,
 }
 
-/// `None` for a recording or an invalid query.
-pub(super) fn show(target: &Target, query: &Query) -> Option<RequestPreview> {
-    let (source, fetcher) = (&target.config, target.fetcher.as_ref()?);
-    let Connection::Live(live) = &source.reach else { return None };
-    let driver = target.driver();
-    let base = live.url.as_str().trim_end_matches('/');
-    let line = |piece: &Query| {
-        let line = match fetcher.prepare(&driver.build_request(piece)?) {
-            Request::Get { path, params } => curl(base, "GET", &path, Payload::Params(&params)),
-            Request::PostForm { path, params } => {
-                curl(base, "POST", &path, Payload::Params(&params))
-            }
-            Request::PostJson { path, body } => curl(base, "POST", &path, Payload::Json(&body)),
-            Request::MultiSearch { lines } => format!(
-                "curl -sS {} -H 'Content-Type: application/x-ndjson' --data-raw {}",
-                quote(&format!("{base}/_msearch")),
-                quote(&lines)
-            ),
+impl Source {
+    /// Formats the HTTP requests of a query. The link leads to `default_page` unless the source
+    /// has a `ui_url`.
+    pub fn preview_requests(
+        &self,
+        query: &Query,
+        requests: &[Request],
+        default_page: Option<&str>,
+    ) -> Option<RequestPreview> {
+        let Connection::Live(live) = &self.config.reach else { return None };
+        let base = self.base_url()?;
+        let command = format!("curl {}{}", credentials(live), format_options(&self.options));
+        let format_request = |request: &Request| {
+            let line = match request {
+                Request::Get { path, params } => curl(base, "GET", path, Payload::Params(params)),
+                Request::PostForm { path, params } => {
+                    curl(base, "POST", path, Payload::Params(params))
+                }
+                Request::PostJson { path, body } => curl(base, "POST", path, Payload::Json(body)),
+                Request::PostLines { path, lines } => format!(
+                    "curl -sS {} -H 'Content-Type: application/x-ndjson' --data-raw {}",
+                    quote(&format!("{base}{path}")),
+                    quote(lines)
+                ),
+            };
+            line.replacen("curl ", &command, 1)
         };
-        Some(match line.strip_prefix("curl ") {
-            Some(rest) => {
-                format!("curl {}{}{rest}", credentials(live), format_options(&target.options))
-            }
-            None => line,
+        let page = self.config.ui_urls.first().map(|url| url.as_str()).or(default_page);
+        Some(RequestPreview {
+            curl: requests.iter().map(format_request).collect::<Vec<_>>().join("\n"),
+            link_out: page.and_then(|page| build_source_link(self.config.kind, page, query)),
         })
-    };
-    let curl = query.pieces().iter().map(line).collect::<Option<Vec<String>>>()?.join("\n");
-    let page = source.ui_urls.first().map(|url| url.as_str().trim_end_matches('/'));
-    let page = page.or(driver.has_web_ui().then_some(base));
-    Some(RequestPreview {
-        curl,
-        link_out: page.and_then(|page| build_source_link(source.kind, page, query)),
-    })
+    }
 }
 
 /// The curl options for headers and credentials.

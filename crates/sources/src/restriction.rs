@@ -5,7 +5,7 @@
 
 use crate::config::Policy;
 use crate::queue::{EnqueueError, Entry, Ticket};
-use crate::{QueryRejection, Sources, Target, stressed};
+use crate::{QueryRejection, Source, Sources, stressed};
 use evidence::query::Query;
 use ledger::apply::Content;
 use ledger::event::{Event, SourceMode};
@@ -113,7 +113,7 @@ impl Sources {
     }
 }
 
-impl Target {
+impl Source {
     pub(crate) fn mode(&self) -> SourceMode {
         self.mode.lock().1
     }
@@ -165,7 +165,7 @@ impl Target {
         match self.mode() {
             SourceMode::Normal => self.check_configured(query),
             SourceMode::Stressed => {
-                self.options.check_indices(query)?;
+                self.client.check_access(query)?;
                 stressed::check(&self.config, query, failed)
             }
             SourceMode::Paused => Err(self.reject_paused()),

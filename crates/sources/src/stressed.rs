@@ -1,27 +1,26 @@
 //! The rules for a source that an incident has marked as stressed.
 
 mod failures;
-mod promql;
-mod search;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use failures::RecentFailures;
 
 use crate::config::SourceConfig;
+use crate::connectors::find_for_query;
 use crate::{Offer, QueryRejection, policy};
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::{Ask, Query};
 use evidence::time::{Window, default_step, duration_text};
 
 /// Limits the window and, separately, how far a PromQL expression looks back from it.
 pub(crate) const MAX_HOURS: u32 = 1;
-const MAX_SECS: u32 = MAX_HOURS * 3_600;
+pub(crate) const MAX_SECS: u32 = MAX_HOURS * 3_600;
 
 /// A rewritten query, with a phrase for each change.
-#[derive(Clone)]
-struct Rewrite {
-    ask: Ask,
-    changes: Vec<String>,
+#[derive(Clone, Debug)]
+pub struct Rewrite {
+    pub ask: Ask,
+    pub changes: Vec<String>,
 }
 
 /// Includes the configured limits. `failed` lists the queries that must not be retried.
@@ -41,10 +40,7 @@ pub(crate) fn check(
             QueryRejection::new("stressed", what, "", hint)
         }
     };
-    let rewrites = match query.ask.source_kind() {
-        SourceKind::Prometheus => promql::rewrite(&query.ask),
-        SourceKind::Search => Vec::from_iter(search::rewrite(&query.ask, &source.time_field)),
-    };
+    let rewrites = find_for_query(&query.ask).rewrite_for_stress(source, &query.ask);
     let offers = rewrites
         .into_iter()
         .map(|rewrite| narrow(source, rewrite, query.window, failed))
@@ -61,10 +57,7 @@ fn find_violation(query: &Query, failed: &[Query]) -> Option<&'static str> {
     if find_shortest_failure(&query.ask, failed).is_some_and(|shortest| secs >= shortest) {
         return Some("this query failed in the last few minutes");
     }
-    match query.ask.source_kind() {
-        SourceKind::Prometheus => promql::find_violation(query.ask.text()),
-        SourceKind::Search => search::find_violation(&query.ask),
-    }
+    find_for_query(&query.ask).find_stress_violation(&query.ask)
 }
 
 fn count_queried_secs(query: &Query) -> i64 {
@@ -75,6 +68,8 @@ fn count_queried_secs(query: &Query) -> i64 {
 fn find_shortest_failure(ask: &Ask, failed: &[Query]) -> Option<i64> {
     let is_same = |other: &&Query| {
         other.ask.index() == ask.index()
+            && other.ask.custom().map(|query| query.fields)
+                == ask.custom().map(|query| query.fields)
             && other.ask.text().split_whitespace().eq(ask.text().split_whitespace())
     };
     failed.iter().filter(is_same).map(count_queried_secs).min()

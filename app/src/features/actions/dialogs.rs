@@ -10,7 +10,7 @@ use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use evidence::query::{Ask, SourceKind};
+use evidence::query::Ask;
 use evidence::time::Micros;
 use ledger::event::{Attribute, Direction, Effect, StatedOutcome};
 use ledger::id::ActionId;
@@ -215,7 +215,7 @@ fn metric_fields(
 fn prometheus_streams(request: &DialogRequest<'_>) -> Vec<(String, String)> {
     let sources = request.page.sources.get_untracked();
     let is_prometheus = |name: &String| {
-        sources.iter().any(|source| source.name == *name && source.kind == SourceKind::Prometheus)
+        sources.iter().any(|source| source.name == *name && source.descriptor().has_metrics())
     };
     let streams = request
         .state

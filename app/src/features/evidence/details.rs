@@ -77,15 +77,12 @@ fn list_run(list: &mut Properties, run: &RunView) {
         format!("{}{}", run.source, if is_replayed { " (recorded data)" } else { "" }),
     );
     list.add("Time range", describe_range(&run.query));
-    if let Ask::QueryDsl { time_field, .. }
-    | Ask::QueryString { time_field, .. }
-    | Ask::Esql { time_field, .. } = &run.query.ask
-    {
+    for (name, value) in run.query.ask.custom().map(|query| query.fields).unwrap_or_default() {
+        list.add(&name.as_str().replace('_', " "), value);
+    }
+    if let Some(time_field) = run.query.ask.time_field() {
         let unfiltered = "None, so the time range was not applied";
-        list.add(
-            "Time field",
-            if time_field.is_empty() { unfiltered } else { time_field.as_str() },
-        );
+        list.add("Time field", if time_field.is_empty() { unfiltered } else { time_field });
     }
     if let Some(answer) = &run.answer {
         let took = millis(u32::try_from(answer.took_us.max(0) / 1_000).unwrap_or(u32::MAX));
@@ -100,7 +97,7 @@ fn list_run(list: &mut Properties, run: &RunView) {
 }
 
 fn list_request(list: &mut Properties, run: &RunView) {
-    list.add("Language", run.query.ask.language());
+    list.add("Language", run.query.ask.language_name());
     if let Ask::QueryString { size, .. } = run.query.ask {
         list.add("Line limit", size.to_string());
     }

@@ -1,7 +1,7 @@
 //! The form that runs a query.
 
 use super::fields::{Draft, Fields, format_field_time};
-use super::options::{LanguageChoice, PredictionFields, SearchOptions, StepField};
+use super::options::{LanguageChoice, LanguageFields, PredictionFields, StepField};
 use super::paste::QueryImport;
 use super::refusal::NotSent;
 use crate::api::write::RunQuery;
@@ -21,7 +21,7 @@ use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
 use api::plan::plan;
 use api::records::{RunStarted, SourceCard};
-use evidence::query::SourceKind;
+use evidence::connector::{Descriptor, Language};
 use evidence::time::{Micros, Window};
 use ledger::id::{QuestionId, Slug};
 use ledger::view::describe_result;
@@ -55,7 +55,10 @@ pub fn QueryEditor(
 ) -> impl IntoView {
     let (slug, stream) =
         (expect_context::<Slug>(), expect_context::<StreamContext>().stream.get_value());
-    let kind = source.read_untracked().kind;
+    let descriptor = source.read_untracked().descriptor();
+    let languages = descriptor.languages.clone();
+    let has_step = languages.iter().any(Language::has_step);
+    let has_fields = languages.iter().any(|language| !language.fields.is_empty());
     let run = Submission::to::<RunQuery>();
     let (form, run_button) = (NodeRef::<html::Form>::new(), NodeRef::<html::Button>::new());
     let (prediction, hypothesis) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
@@ -100,20 +103,20 @@ pub fn QueryEditor(
             <input type="hidden" name="question" value=question_id/>
             <header class="card-header">
                 <h2>"Query"</h2>
-                <LanguageChoice kind draft/>
+                <LanguageChoice languages draft/>
                 <div class="cluster push">
                     <a class="button quiet" href="?paste=" on:click=toggle_import>
                         "Import URL or curl"
                     </a>
                     <TimeRangePicker from=draft.from to=draft.to/>
-                    {(kind == SourceKind::Prometheus).then(|| view! { <StepField draft/> })}
+                    {has_step.then(|| view! { <StepField draft/> })}
                 </div>
             </header>
             <div class="card-body stack">
                 {move || question.get().map(render_question)}
-                {(kind == SourceKind::Search).then(|| view! { <SearchOptions source draft/> })}
+                {has_fields.then(|| view! { <LanguageFields source draft/> })}
                 <div class="stack tight">
-                    <QueryText draft help_url=format!("/i/{slug}/s/{stream}/help")/>
+                    <QueryText descriptor draft help_url=format!("/i/{slug}/s/{stream}/help")/>
                     <PlanPreview source draft/>
                 </div>
                 <div class="cluster">
@@ -191,7 +194,7 @@ fn render_question(id: QuestionId) -> AnyView {
 
 /// A text area that `editor.js` replaces with a code editor.
 #[component]
-fn QueryText(draft: Draft, help_url: String) -> impl IntoView {
+fn QueryText(descriptor: Descriptor, draft: Draft, help_url: String) -> impl IntoView {
     let element = NodeRef::<html::Textarea>::new();
     let syntax = Memo::new(move |_| draft.language.get().replace("dsl", "json"));
     Effect::new(move |_| {
@@ -206,12 +209,9 @@ fn QueryText(draft: Draft, help_url: String) -> impl IntoView {
             glue::enhance("editor", &element);
         }
     });
-    let placeholder = move || match syntax.get().as_str() {
-        "promql" => "e.g. sum by (code) (rate(http_requests_total[5m]))",
-        "json" => r#"e.g. {"query": {"match": {"message": "timeout"}}}"#,
-        "kql" => r#"e.g. level: ERROR and message: "timed out""#,
-        "esql" => "e.g. FROM logs-* | STATS COUNT(*) BY level",
-        _ => "e.g. level:ERROR AND timeout",
+    let placeholder = move || {
+        let language = descriptor.find_language(&draft.language.get());
+        language.map(|language| format!("e.g. {}", language.example)).unwrap_or_default()
     };
     view! {
         <div class="query-text">

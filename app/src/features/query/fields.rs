@@ -1,7 +1,8 @@
 //! Converts between a query, its form fields and its URL parameters.
 
 use api::plan::{IN_PIECES, INSTANT};
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::connector::{Descriptor, FieldName};
+use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 use ledger::id::QuestionId;
 use leptos::prelude::*;
@@ -10,7 +11,7 @@ use leptos_router::location::Url;
 /// The unparsed fields of the query form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields {
-    /// `promql`, `kql`, `dsl`, `lucene` or `esql`.
+    /// The key of one of the source's languages, such as `promql`.
     pub language: String,
     pub text: String,
     /// Absolute UTC or relative.
@@ -30,37 +31,24 @@ pub struct Fields {
 impl Fields {
     /// The fields that repeat `query` exactly.
     pub fn of(query: &Query) -> Self {
-        let fields =
-            Self { text: query.ask.entered_text().into_owned(), ..Self::of_window(query.window) };
-        let explicit =
-            |field: &str| if field.is_empty() { "-".to_owned() } else { field.to_owned() };
-        let kql = query.ask.kql();
-        match &query.ask {
-            Ask::PromqlRange { step_secs, piece_secs, .. } => {
-                let pieces =
-                    piece_secs.map_or_else(String::new, |secs| format!("{IN_PIECES}{secs}"));
-                Self { language: "promql".into(), step: format!("{step_secs}{pieces}"), ..fields }
+        let ask = &query.ask;
+        let field = |name| ask.find_field(name).unwrap_or_default();
+        let step = match ask {
+            Ask::PromqlRange { step_secs, piece_secs: Some(secs), .. } => {
+                format!("{step_secs}{IN_PIECES}{secs}")
             }
-            Ask::PromqlInstant { .. } => {
-                Self { language: "promql".into(), step: INSTANT.into(), ..fields }
-            }
-            Ask::QueryDsl { index, time_field, .. } => Self {
-                language: if kql.is_some() { "kql" } else { "dsl" }.into(),
-                size: kql.map(|kql| kql.size.to_string()).unwrap_or_default(),
-                index: index.clone(),
-                time_field: explicit(time_field),
-                ..fields
-            },
-            Ask::QueryString { index, size, time_field, .. } => Self {
-                language: "lucene".into(),
-                index: index.clone(),
-                size: size.to_string(),
-                time_field: explicit(time_field),
-                ..fields
-            },
-            Ask::Esql { time_field, .. } => {
-                Self { language: "esql".into(), time_field: explicit(time_field), ..fields }
-            }
+            Ask::PromqlRange { step_secs, .. } => step_secs.to_string(),
+            Ask::PromqlInstant { .. } => INSTANT.to_owned(),
+            _ => String::new(),
+        };
+        Self {
+            language: ask.language_key().to_owned(),
+            text: ask.entered_text().into_owned(),
+            step,
+            index: field(FieldName::Index),
+            time_field: field(FieldName::TimeField),
+            size: field(FieldName::Size),
+            ..Self::of_window(query.window)
         }
     }
 
@@ -89,10 +77,9 @@ impl Fields {
 
     /// Replaces a language that the source does not support with its default.
     #[must_use]
-    pub(crate) fn for_source(mut self, kind: SourceKind) -> Self {
-        let fits = languages(kind).iter().any(|(key, _)| self.language == *key);
-        if let (false, Some((key, _))) = (fits, languages(kind).first()) {
-            self.language = (*key).to_owned();
+    pub(crate) fn for_source(mut self, source: &Descriptor) -> Self {
+        if let Some(language) = source.find_language(&self.language).or(source.languages.first()) {
+            self.language.clone_from(&language.key);
         }
         self
     }
@@ -119,16 +106,6 @@ impl Fields {
             ("time_field", &self.time_field),
             ("size", &self.size),
         ]
-    }
-}
-
-/// The form value and label of each supported language, default first.
-pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
-    match kind {
-        SourceKind::Prometheus => &[("promql", "PromQL")],
-        SourceKind::Search => {
-            &[("dsl", "Query DSL"), ("kql", "KQL"), ("lucene", "Query string"), ("esql", "ES|QL")]
-        }
     }
 }
 

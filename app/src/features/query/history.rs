@@ -9,7 +9,6 @@ use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use evidence::display::query_title;
-use evidence::query::SourceKind;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::paging::Paging;
@@ -112,9 +111,7 @@ fn render_label(row: &TryRow) -> AnyView {
     let untitled =
         row.query.as_ref().map(|query| &query.ask).filter(|ask| ask.entered_text() == row.title);
     let title = match untitled {
-        Some(ask)
-            if ask.source_kind() == SourceKind::Prometheus && row.title.len() > MAX_QUERY_BYTES =>
-        {
+        Some(ask) if ask.language_key() == "promql" && row.title.len() > MAX_QUERY_BYTES => {
             query_title(ask)
         }
         Some(_) => return view! { <code class="truncate">{row.title.clone()}</code> }.into_any(),

@@ -1,31 +1,33 @@
 //! The secondary fields of the query editor.
 
-use super::fields::{Draft, languages};
+use super::fields::Draft;
 use crate::live::Live;
 use crate::ui::field::hidden;
 use api::plan::INSTANT;
 use api::records::SourceCard;
-use evidence::query::SourceKind;
+use evidence::connector::{Field, FieldName, Language};
 use ledger::text::one_line;
 use leptos::prelude::*;
 
 const MAX_OPTION_CHARS: usize = 60;
 
 #[component]
-pub(super) fn LanguageChoice(kind: SourceKind, draft: Draft) -> impl IntoView {
-    if let &[(key, name)] = languages(kind) {
+pub(super) fn LanguageChoice(languages: Vec<Language>, draft: Draft) -> impl IntoView {
+    if let [only] = languages.as_slice() {
+        let (key, name) = (only.key.clone(), only.label.clone());
         return view! { <span class="meta">{name}</span> {hidden("language", key)} }.into_any();
     }
-    let choices = languages(kind).iter().map(|&(key, name)| {
+    let choices = languages.into_iter().map(|language| {
+        let (key, name) = (StoredValue::new(language.key), language.label);
         view! {
             <label>
                 <input
                     type="radio"
                     name="language"
-                    value=key
-                    checked={draft.language.get_untracked() == key}
-                    prop:checked=move || draft.language.get() == key
-                    on:change=move |_| draft.language.set(key.to_owned())
+                    value=key.get_value()
+                    checked={draft.language.get_untracked() == key.get_value()}
+                    prop:checked=move || draft.language.get() == key.get_value()
+                    on:change=move |_| draft.language.set(key.get_value())
                 />
                 {name}
             </label>
@@ -48,30 +50,32 @@ pub(super) fn StepField(draft: Draft) -> impl IntoView {
     }
 }
 
+/// The fields of the chosen language.
 #[component]
-pub(super) fn SearchOptions(source: Memo<SourceCard>, draft: Draft) -> impl IntoView {
-    let SourceCard { index, time_field, .. } = source.get_untracked();
-    view! {
-        <div class="cluster">
-            <Show when=move || draft.language.get() != "esql">
-                <InlineField
-                    name="index"
-                    label="Index"
-                    value=draft.index
-                    placeholder=index.clone()
-                />
-            </Show>
-            <InlineField
-                name="time_field"
-                label="Time field"
-                value=draft.time_field
-                placeholder=time_field
-            />
-            <Show when=move || matches!(draft.language.get().as_str(), "lucene" | "kql")>
-                <InlineField name="size" label="Lines" value=draft.size placeholder="20"/>
-            </Show>
-        </div>
-    }
+pub(super) fn LanguageFields(source: Memo<SourceCard>, draft: Draft) -> impl IntoView {
+    let card = source.get_untracked();
+    let descriptor = card.descriptor();
+    let (index, time_field) =
+        if descriptor.has_documents() { (card.index, card.time_field) } else { Default::default() };
+    let descriptor = StoredValue::new(descriptor);
+    let inputs = [
+        (FieldName::Index, draft.index, index),
+        (FieldName::TimeField, draft.time_field, time_field),
+        (FieldName::Size, draft.size, String::new()),
+    ];
+    let inputs = inputs.map(|(name, value, default)| {
+        let field = Memo::new(move |_| {
+            let descriptor = descriptor.read_value();
+            let chosen = descriptor.find_language(&draft.language.get());
+            chosen.or(descriptor.languages.first())?.find_field(name).cloned()
+        });
+        move || {
+            let Field { label, placeholder, .. } = field.get()?;
+            let placeholder = if default.is_empty() { placeholder } else { default.clone() };
+            Some(view! { <InlineField name=name.as_str() label value placeholder/> })
+        }
+    });
+    view! { <div class="cluster">{inputs}</div> }
 }
 
 /// The hypothesis is offered once a prediction has been typed.
@@ -119,7 +123,7 @@ pub(super) fn PredictionFields(
 #[component]
 fn InlineField(
     name: &'static str,
-    label: &'static str,
+    #[prop(into)] label: String,
     value: RwSignal<String>,
     #[prop(into)] placeholder: String,
     #[prop(optional)] list: Option<&'static str>,

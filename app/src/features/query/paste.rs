@@ -93,7 +93,7 @@ pub fn extract_query(parsed: &ParsedPaste) -> Option<(&Query, Option<&str>)> {
 
 /// Whether the source supports the query's language, and the query names no other source.
 pub fn fits_source((query, source): (&Query, Option<&str>), card: &SourceCard) -> bool {
-    source.is_none_or(|source| source == card.name) && query.ask.source_kind() == card.kind
+    source.is_none_or(|source| source == card.name) && card.descriptor().accepts(&query.ask)
 }
 
 fn render_outcome(parsed: &ParsedPaste, card: &SourceCard) -> AnyView {

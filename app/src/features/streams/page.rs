@@ -214,9 +214,9 @@ fn Editor(
     examples: Vec<Query>,
 ) -> impl IntoView {
     let (search, navigate) = (use_location().search, use_navigate());
-    let kind = source.read_untracked().kind;
+    let descriptor = source.read_untracked().descriptor();
     let linked = Memo::new(move |_| {
-        Fields::from_params(|name| find_param(&search.get(), name)).for_source(kind)
+        Fields::from_params(|name| find_param(&search.get(), name)).for_source(&descriptor)
     });
     let pasted = use_context::<Pasted>().and_then(|pasted| {
         let found = extract_query(pasted.0.as_ref()?)?;

@@ -1,20 +1,22 @@
 //! Runs queries and controls through the same queue and policy as the browser.
 
 use super::results::{Evidence, QuerySpec, describe_run};
-use super::source::find_source;
+use super::source::{find_connector, find_source};
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode, QueryOffer};
 use crate::shorten::remove_nulls;
 use api::plan::INSTANT;
 use api::records::{Offer, RunForm, RunStarted};
-use evidence::query::SourceKind;
+use evidence::connector::{self, FieldName};
 use ledger::command::Expectation;
 use ledger::id::{EvidenceId, QuestionId};
 use ledger::state::{EvidenceKind, Progress, Run, State};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use utoipa::ToSchema;
+use sources::connectors::list_language_keys;
+use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
+use utoipa::{PartialSchema, ToSchema};
 
 pub(super) fn operations() -> Vec<Operation> {
     vec![
@@ -74,55 +76,47 @@ struct RunQuery {
     stream: Option<String>,
 }
 
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Language {
-    Promql,
-    Lucene,
-    Dsl,
-    Esql,
-    Kql,
+/// The key of a connector's query language.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct Language(pub String);
+
+impl TryFrom<String> for Language {
+    type Error = String;
+
+    fn try_from(key: String) -> Result<Self, String> {
+        let keys = list_language_keys();
+        if keys.contains(&key) {
+            return Ok(Self(key));
+        }
+        Err(format!("unknown variant `{key}`, expected one of `{}`", keys.join("`, `")))
+    }
 }
 
-impl Language {
-    fn detect(source: SourceKind, query: &str) -> Self {
-        match source {
-            SourceKind::Prometheus => Self::Promql,
-            SourceKind::Search if query.trim_start().starts_with('{') => Self::Dsl,
-            SourceKind::Search => Self::Lucene,
-        }
-    }
-
-    fn has_size(self) -> bool {
-        matches!(self, Self::Lucene | Self::Kql)
-    }
-
-    fn as_str(self) -> &'static str {
-        match self {
-            Self::Promql => "promql",
-            Self::Lucene => "lucene",
-            Self::Dsl => "dsl",
-            Self::Esql => "esql",
-            Self::Kql => "kql",
-        }
+impl PartialSchema for Language {
+    fn schema() -> RefOr<Schema> {
+        ObjectBuilder::new()
+            .schema_type(Type::String)
+            .enum_values(Some(list_language_keys()))
+            .into()
     }
 }
+
+impl ToSchema for Language {}
 
 impl RunQuery {
-    fn check_options(&self, language: Language) -> Result<(), Problem> {
+    fn check_options(&self, language: &connector::Language) -> Result<(), Problem> {
+        let lacks = |name| language.find_field(name).is_none();
         let unused = [
-            ("step", self.step.is_some() && language != Language::Promql),
+            ("step", self.step.is_some() && !language.has_step()),
             // Models that must fill in every field send 0.
-            ("size", self.size.is_some_and(|size| size > 0) && !language.has_size()),
-            (
-                "index",
-                !self.index.is_empty() && matches!(language, Language::Promql | Language::Esql),
-            ),
-            ("time_field", !self.time_field.is_empty() && language == Language::Promql),
+            ("size", self.size.is_some_and(|size| size > 0) && lacks(FieldName::Size)),
+            ("index", !self.index.is_empty() && lacks(FieldName::Index)),
+            ("time_field", !self.time_field.is_empty() && lacks(FieldName::TimeField)),
         ];
         match unused.into_iter().find(|(_, is_unused)| *is_unused) {
             Some((name, _)) => {
-                Err(Problem::invalid(format!("`{name}` does not apply to {}", language.as_str())))
+                Err(Problem::invalid(format!("`{name}` does not apply to {}", language.key)))
             }
             None => Ok(()),
         }
@@ -131,23 +125,26 @@ impl RunQuery {
 
 async fn run_query(context: Context, input: RunQuery) -> Result<Evidence, Problem> {
     let (stream, source) = find_source(&context, input.stream.clone())?;
-    let language = input.language.unwrap_or_else(|| Language::detect(source.kind, &input.query));
-    input.check_options(language)?;
+    let connector = find_connector(&context, &source)?;
+    let language = (input.language.clone().map(|language| language.0))
+        .or_else(|| connector.detect_language(&input.query).map(str::to_owned))
+        .or_else(|| connector.suggest_languages().into_iter().next())
+        .unwrap_or_default();
+    // The engine refuses a language that the source lacks.
+    if let Some(language) = source.descriptor().find_language(&language) {
+        input.check_options(language)?;
+    }
     let default_step = if input.from.is_none() { INSTANT } else { "" };
     let form = RunForm {
         stream,
-        language: language.as_str().to_owned(),
+        language,
         text: input.query,
         from: input.from.unwrap_or_default(),
         to: input.to,
         step: input.step.unwrap_or_else(|| default_step.to_owned()),
         time_field: input.time_field,
         index: input.index,
-        size: input
-            .size
-            .filter(|_| language.has_size())
-            .map(|size| size.to_string())
-            .unwrap_or_default(),
+        size: input.size.map(|size| size.to_string()).unwrap_or_default(),
         question: input.question,
         rerun_of: None,
         control_of: None,
@@ -177,7 +174,7 @@ async fn run_control(
     let spec = QuerySpec::from(&run.query);
     let form = RunForm {
         stream: original.stream.clone(),
-        language: spec.language.as_str().to_owned(),
+        language: spec.language.0,
         text: spec.query,
         from,
         to,

@@ -6,10 +6,10 @@ use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
 use api::records::{Health, SourceCard};
-use evidence::query::SourceKind;
 use ledger::id::StreamKey;
 use serde::{Deserialize, Serialize};
 use sources::CompletionRequest;
+use sources::connectors::Connector;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
@@ -46,7 +46,7 @@ struct Source {
     name: String,
     product: Option<String>,
     /// The first is the default.
-    languages: Vec<&'static str>,
+    languages: Vec<String>,
     default_index: Option<String>,
     time_field: Option<String>,
     policy: BTreeMap<String, String>,
@@ -75,15 +75,25 @@ pub(super) fn find_source(
     Ok((stream.key.clone(), source))
 }
 
+pub(super) fn find_connector(
+    context: &Context,
+    source: &SourceCard,
+) -> Result<&'static dyn Connector, Problem> {
+    let found = context.engine().sources.find(&source.name).map(sources::Source::connector);
+    found.ok_or_else(|| Problem::invalid(format!("{} is not configured", source.name)))
+}
+
 async fn describe_source(context: Context, input: DescribeSource) -> Result<Source, Problem> {
     let (stream, card) = find_source(&context, input.stream)?;
-    let (listing, request) = choose_listing(card.kind, input.metric, input.label)?;
+    let languages = find_connector(&context, &card)?.suggest_languages();
+    let (listing, request) = choose_listing(&card, input.metric, input.label)?;
     let lookup = context.engine().look_up_names(context.session(), &context.slug, &stream, request);
     let found = match context.limit_to_deadline(lookup).await {
         Some(found) => found?.map_err(|reason| reason.what),
         None => Err("the source has not answered yet".to_owned()),
     };
-    let mut source = Source::new(card, Restriction::load(&context, &stream).await?, listing);
+    let mut source =
+        Source::new(card, languages, Restriction::load(&context, &stream).await?, listing);
     match found {
         Ok(mut items) => {
             let filter = input.filter.to_lowercase();
@@ -103,13 +113,13 @@ async fn describe_source(context: Context, input: DescribeSource) -> Result<Sour
 }
 
 fn choose_listing(
-    kind: SourceKind,
+    source: &SourceCard,
     metric: Option<String>,
     label: Option<String>,
 ) -> Result<(&'static str, CompletionRequest), Problem> {
-    Ok(match (kind, metric, label) {
-        (SourceKind::Search, None, None) => ("fields", CompletionRequest::Fields),
-        (SourceKind::Search, ..) => {
+    Ok(match (source.descriptor().has_metrics(), metric, label) {
+        (false, None, None) => ("fields", CompletionRequest::Fields),
+        (false, ..) => {
             return Err(Problem::invalid("`metric` and `label` apply only to Prometheus"));
         }
         (_, None, None) => ("metrics", CompletionRequest::MetricNames),
@@ -125,7 +135,13 @@ fn choose_listing(
 }
 
 impl Source {
-    fn new(card: SourceCard, restriction: Restriction, listing: &'static str) -> Self {
+    fn new(
+        card: SourceCard,
+        languages: Vec<String>,
+        restriction: Restriction,
+        listing: &'static str,
+    ) -> Self {
+        let has_documents = card.descriptor().has_documents();
         let mut warnings = Vec::new();
         if let Health::Fails { reason, .. } = card.health {
             warnings.push(format!("The latest health check failed: {}.", reason.what));
@@ -136,12 +152,9 @@ impl Source {
         Self {
             name: card.name,
             product: card.build,
-            languages: match card.kind {
-                SourceKind::Prometheus => vec!["promql"],
-                SourceKind::Search => vec!["lucene", "dsl", "esql"],
-            },
+            languages,
             default_index: non_empty(&card.index),
-            time_field: non_empty(&card.time_field),
+            time_field: non_empty(&card.time_field).filter(|_| has_documents),
             policy: card.policy.into_iter().collect(),
             restriction,
             warnings,

@@ -7,7 +7,7 @@ use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use api::records::EffectForm;
-use evidence::query::{Ask, SourceKind};
+use evidence::query::Ask;
 use evidence::reading::{Data, Series};
 use evidence::reduce::{self, Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
@@ -35,7 +35,7 @@ impl Engine {
         form: &EffectForm,
     ) -> Result<Effect, ApiError> {
         let source = source_of(state, &form.stream)?;
-        if self.find_source(&source)?.kind != SourceKind::Prometheus {
+        if !self.find_source(&source)?.descriptor().has_metrics() {
             let why = format!("{source} does not support PromQL");
             return Err(refuse(
                 "reading the metric of the action",

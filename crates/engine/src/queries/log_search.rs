@@ -1,36 +1,16 @@
-//! KQL input, and the histogram above a search's hits.
+//! The histogram above a search's hits.
 
 use crate::Engine;
 use crate::exports::charts::parse_evidence;
 use crate::queries::results::parse_response;
-use crate::refusal::refuse;
 use api::error::ApiError;
 use api::results::{Figure, HistogramView};
 use charts::inline::draw_histogram;
-use evidence::kql::Kql;
-use evidence::paste::build_kql_search;
-use evidence::query::Ask;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::search::histogram::{self, MatchHistogram};
 use evidence::time::duration_text;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, Progress, State};
-
-pub(crate) fn resolve_kql(kql: &Kql, index: &str, time_field: &str) -> Result<Ask, ApiError> {
-    build_kql_search(kql, index, time_field)
-        .map_err(|why| refuse("read the KQL", why, "Correct it and run again; nothing was sent."))
-}
-
-/// Refuses a body that would be displayed as KQL which it is not the translation of.
-pub(crate) fn resolve_dsl(text: String, index: &str, time_field: &str) -> Result<Ask, ApiError> {
-    let ask = Ask::QueryDsl { index: index.to_owned(), text, time_field: time_field.to_owned() };
-    match ask.kql() {
-        Some(kql) if resolve_kql(&kql, index, time_field)? != ask => {
-            Err(refuse("run the query", "Query DSL has no key \"kql\"", "Choose the language KQL."))
-        }
-        _ => Ok(ask),
-    }
-}
 
 impl Engine {
     /// `None` unless the stored response accounts for all matches.

@@ -5,7 +5,6 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::paste::{Context, Pasted, SearchDefaults, read_with};
-use evidence::query::SourceKind;
 
 impl Engine {
     /// Parses on a blocking thread, because the text can be large.
@@ -20,7 +19,7 @@ impl Engine {
         let scrape_intervals = self.sources.list_scrape_intervals().collect();
         let translate = move || {
             let mut context = Context::new(&sources, now);
-            for card in cards.into_iter().filter(|card| card.kind == SourceKind::Search) {
+            for card in cards.into_iter().filter(|card| card.descriptor().has_documents()) {
                 context.search_defaults.insert(
                     card.name,
                     SearchDefaults { index: card.index, time_field: card.time_field },

@@ -7,14 +7,12 @@ pub(crate) use orphans::PendingRuns;
 
 use crate::commands::execute::Executed;
 use crate::commands::feeds::PendingImport;
-use crate::queries::log_search::{resolve_dsl, resolve_kql};
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use api::plan::{Step, plan};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted};
-use evidence::kql::Kql;
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::Query;
 use evidence::time::Micros;
 use ledger::actor::Actor;
 use ledger::command::{Command, Expectation, SystemCommand};
@@ -24,6 +22,7 @@ use ledger::linked_runs::RunLink;
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
+use sources::connectors::QueryForm;
 use sources::{Admission, QueryOutcome, QueryRejection, QueryRequest, SourceCard};
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -355,60 +354,31 @@ impl Engine {
     /// recorded.
     pub(crate) fn resolve_query(&self, form: &RunForm, source: &str) -> Result<Query, ApiError> {
         let now = self.clock.now();
-        let card = self.find_source(source)?;
+        let target = self.sources.find(source).ok_or_else(|| no_source(source))?;
+        let config = target.config();
         // The form's preview uses the same function.
-        let plan = plan(&form.language, &form.from, &form.to, &form.step, now, card.max_points)
-            .map_err(|error| {
+        let plan =
+            plan(&form.language, &form.from, &form.to, &form.step, now, config.policy.max_points)
+                .map_err(|error| {
                 refuse("read the window and the step", error.to_string(), CORRECT_AND_RETRY)
             })?;
-        let text = form.text.clone();
-        if text.trim().is_empty() {
+        if form.text.trim().is_empty() {
             return Err(refuse("run the query", "it is empty", CORRECT_AND_RETRY));
         }
-        let index = if form.index.trim().is_empty() {
-            card.index.clone()
-        } else {
-            form.index.trim().to_owned()
+        let descriptor = config.descriptor();
+        let language = descriptor.find_language(&form.language).ok_or_else(|| {
+            let cause = format!("{source} does not support the language \"{}\"", form.language);
+            refuse("run the query", cause, CORRECT_AND_RETRY)
+        })?;
+        let (step_secs, piece_secs) = match plan.step {
+            Step::Every { secs, piece_secs, .. } => (Some(secs), piece_secs),
+            Step::Instant | Step::None => (None, None),
         };
-        let time_field = match form.time_field.trim() {
-            "" => card.time_field.clone(),
-            // Send the body as pasted, without adding a time filter.
-            "-" => String::new(),
-            own => own.to_owned(),
-        };
-        let ask = match (card.kind, form.language.as_str()) {
-            (SourceKind::Prometheus, "promql") => match plan.step {
-                Step::Every { secs, piece_secs, .. } => {
-                    Ask::PromqlRange { text, step_secs: secs, piece_secs }
-                }
-                Step::Instant | Step::None => Ask::PromqlInstant { text },
-            },
-            (SourceKind::Search, "dsl") => resolve_dsl(text, &index, &time_field)?,
-            (SourceKind::Search, language @ ("lucene" | "kql")) => {
-                let size = match form.size.trim() {
-                    "" => 20,
-                    size => size.parse().map_err(|_| {
-                        refuse(
-                            "read the number of lines",
-                            format!("\"{size}\" is not a number"),
-                            CORRECT_AND_RETRY,
-                        )
-                    })?,
-                };
-                match language {
-                    "kql" => resolve_kql(&Kql { text, size }, &index, &time_field)?,
-                    _ => Ask::QueryString { index, text, time_field, size },
-                }
-            }
-            (SourceKind::Search, "esql") => Ask::Esql { text, time_field },
-            (_, language) => {
-                return Err(refuse(
-                    "run the query",
-                    format!("{source} does not support the language \"{language}\""),
-                    CORRECT_AND_RETRY,
-                ));
-            }
-        };
+        let fields = [&form.index, &form.time_field, &form.size].map(String::as_str);
+        let form = QueryForm { language, text: &form.text, fields, step_secs, piece_secs };
+        let ask = target.connector().build_query(config, &form).map_err(|error| {
+            refuse(error.operation, error.cause, error.hint.unwrap_or(CORRECT_AND_RETRY))
+        })?;
         Ok(Query { ask, window: plan.window })
     }
 }

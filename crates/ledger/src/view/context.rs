@@ -81,7 +81,7 @@ impl<'a> ViewContext<'a> {
             id,
             line,
             reads: evidence_title(record),
-            language: query.map(|query| query.ask.language().to_owned()),
+            language: query.map(|query| query.ask.language_name().to_owned()),
             window: query.map(|query| query.window),
             executed_at: record.executed_at(),
             took_us,

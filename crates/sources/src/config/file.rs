@@ -1,12 +1,17 @@
 //! The TOML schema and its validation.
 
+mod keys;
 mod options;
 
+pub use keys::SourceKeys;
+
+use super::options::SourceOptions;
 use super::{
     Auth, Config, ConfigError, Connection, Live, Policy, Secret, SourceConfig, SourceOptionsMap,
 };
+use crate::connectors::Connector;
 use crate::recording::Recording;
-use evidence::query::SourceKind;
+use keys::{HTTP_OPTIONS, PLAIN, RawTable};
 use options::{OptionsReader, ProxyTable, SigV4Table};
 use reqwest::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue,
@@ -47,17 +52,21 @@ struct ServerTable {
     public_url: Option<Spanned<String>>,
 }
 
+/// The same sources with all their keys, for the connectors.
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
+struct RawFile {
+    #[serde(default)]
+    source: Vec<RawTable>,
+}
+
+/// The keys that connectors share. [`SourceKeys`] refuses unknown ones.
+#[derive(Deserialize)]
 struct SourceTable {
     name: String,
-    kind: KindName,
+    kind: Spanned<String>,
     url: Option<String>,
     #[serde(default)]
     ui_url: OneOrMore,
-    #[serde(default)]
-    index: String,
-    time_field: Option<String>,
     check_syntax: Option<bool>,
     auth: Option<AuthTable>,
     ca_file: Option<String>,
@@ -70,20 +79,9 @@ struct SourceTable {
     proxy: Option<ProxyTable>,
     #[serde(default)]
     params: BTreeMap<String, String>,
-    msearch: Option<bool>,
-    allowed_indices: Option<Vec<String>>,
-    scrape_interval_secs: Option<u32>,
     file: Option<String>,
     #[serde(default)]
     policy: PolicyTable,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum KindName {
-    Prometheus,
-    Search,
-    Recording,
 }
 
 #[derive(Deserialize)]
@@ -136,10 +134,12 @@ pub(super) fn read(
     mut options: Option<&mut SourceOptionsMap>,
 ) -> Result<Config, ConfigError> {
     let file = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let tables: FileTable = toml::from_str(text).map_err(|error| ConfigError::Syntax {
+    let syntax_error = |error: toml::de::Error| ConfigError::Syntax {
         file: file.clone(),
         message: error.to_string().trim_end().replace('\n', "\n  "),
-    })?;
+    };
+    let tables: FileTable = toml::from_str(text).map_err(syntax_error)?;
+    let raw: RawFile = toml::from_str(text).map_err(syntax_error)?;
     let line_of = |at: usize| text.get(..at).unwrap_or(text).matches('\n').count() + 1;
     let public_url = tables
         .server
@@ -156,8 +156,8 @@ pub(super) fn read(
         })
         .transpose()?;
     let mut sources: Vec<SourceConfig> = Vec::new();
-    for table in tables.source {
-        let (line, mut table) = (line_of(table.span().start), table.into_inner());
+    for (table, raw) in tables.source.into_iter().zip(&raw.source) {
+        let (line, table) = (line_of(table.span().start), table.into_inner());
         let location = Location {
             file: &file,
             line,
@@ -169,20 +169,38 @@ pub(super) fn read(
                 location.invalid("name", "is taken by an earlier source; names must be unique")
             );
         }
-        if let Some(options) = &mut options {
-            let reader = OptionsReader { table: &table, location: &location, environment };
-            let own = reader.read()?;
-            // Completion and health checks use the default index, so it must be within the list.
-            if let Some(list) = own.allowed_indices.as_ref().filter(|_| table.index.is_empty()) {
-                table.index = list.to_expression();
-            }
-            options.0.insert(table.name.clone(), own);
-        } else if let Some((key, _)) = options::list_keys(&table).next() {
+        let keys = SourceKeys { table: raw, location, environment };
+        let location = &keys.location;
+        let Some(connector) = keys.find_connector(&table.kind, &line_of)? else {
+            sources.push(read_source(table, None, location, environment)?);
+            continue;
+        };
+        if let Some(key) = find_option(&table, &keys, connector).filter(|_| options.is_none()) {
             return Err(location.invalid(key, "requires Config::load_with_options"));
         }
-        sources.push(read_source(table, &location, environment)?);
+        let aws_service = connector.aws_service();
+        let shared = OptionsReader { table: &table, location, environment, aws_service }.read()?;
+        let mut source = read_source(table, Some(connector), location, environment)?;
+        let client = Some(connector.configure(&keys, &mut source)?);
+        if let Some(options) = &mut options {
+            options.0.insert(source.name.clone(), SourceOptions { client, ..shared });
+        }
+        sources.push(source);
     }
     Ok(Config { public_url, sources, digest: hex::encode(Sha256::digest(text)) })
+}
+
+/// Finds a key that `SourceConfig` cannot hold.
+fn find_option(
+    table: &SourceTable,
+    keys: &SourceKeys<'_>,
+    connector: &dyn Connector,
+) -> Option<&'static str> {
+    if matches!(table.auth, Some(AuthTable::BearerFile(_) | AuthTable::Sigv4(_))) {
+        return Some("auth");
+    }
+    let mut all = HTTP_OPTIONS.iter().chain(connector.config_keys()).copied();
+    all.find(|key| !PLAIN.contains(key) && keys.find(key).is_some())
 }
 
 /// The location of a source's table, for error messages and relative paths.
@@ -206,8 +224,10 @@ impl Location<'_> {
     }
 }
 
+/// Without a connector, the source is a recording.
 fn read_source(
     table: SourceTable,
+    connector: Option<&dyn Connector>,
     location: &Location<'_>,
     environment: Environment<'_>,
 ) -> Result<SourceConfig, ConfigError> {
@@ -228,16 +248,7 @@ fn read_source(
         .map(|text| read_url(text).map_err(|why| location.invalid("ui_url", why)))
         .collect::<Result<_, _>>()?;
     let policy = read_policy(&table.policy, location)?;
-    if table.kind == KindName::Recording {
-        let live_only_keys = [
-            (table.url.is_some(), "url"),
-            (table.auth.is_some(), "auth"),
-            (table.ca_file.is_some(), "ca_file"),
-            (!table.headers.is_empty(), "headers"),
-        ];
-        if let Some((_, key)) = live_only_keys.into_iter().find(|(given, _)| *given) {
-            return Err(location.invalid(key, "is not allowed for kind \"recording\""));
-        }
+    let Some(connector) = connector else {
         let file = table.file.ok_or_else(|| {
             location.invalid(
                 "file",
@@ -265,24 +276,18 @@ fn read_source(
             )
         })?;
         return Ok(SourceConfig { ui_urls, policy, ..source });
-    }
-    if table.file.is_some() {
-        return Err(location.invalid("file", "is allowed only for kind \"recording\""));
-    }
-    let kind =
-        if table.kind == KindName::Search { SourceKind::Search } else { SourceKind::Prometheus };
-    if kind == SourceKind::Prometheus && (!table.index.is_empty() || table.time_field.is_some()) {
-        return Err(
-            location.invalid("index and time_field", "are allowed only for kind \"search\"")
-        );
-    }
-    let url = table
-        .url
-        .ok_or_else(|| location.invalid("url", "is missing; set it to the source's base URL"))?;
+    };
+    let url = match table.url {
+        // `Live` needs a URL, which nothing reads.
+        _ if !connector.uses_http() => Url::parse("about:blank").map_err(|error| error.to_string()),
+        Some(url) => read_url(&url),
+        None => Err("is missing; set it to the source's base URL".to_owned()),
+    };
+    let (kind, time_field) = connector.descriptor().encode();
     Ok(SourceConfig {
         kind,
         reach: Connection::Live(Live {
-            url: read_url(&url).map_err(|why| location.invalid("url", why))?,
+            url: url.map_err(|why| location.invalid("url", why))?,
             auth: table
                 .auth
                 .map_or(Ok(Auth::None), |auth| read_auth(auth, location, environment))?,
@@ -290,10 +295,8 @@ fn read_source(
             headers: read_headers(table.headers, location)?,
         }),
         ui_urls,
-        index: table.index,
-        time_field: table.time_field.unwrap_or_else(|| {
-            if kind == SourceKind::Search { "@timestamp".to_owned() } else { String::new() }
-        }),
+        index: String::new(),
+        time_field,
         check_syntax: table.check_syntax.unwrap_or(true),
         policy,
         name: table.name,

@@ -1,12 +1,11 @@
 //! Source settings beyond [`SourceConfig`](super::SourceConfig).
 
 use super::Secret;
-use crate::QueryRejection;
-use crate::allow_list::AllowList;
-use evidence::query::Query;
+use crate::connectors::Client;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
+use std::sync::Arc;
 use url::Url;
 
 /// The options of each source in a configuration file, for [`crate::Sources::with_options`].
@@ -29,17 +28,7 @@ pub(crate) struct SourceOptions {
     pub params: BTreeMap<String, String>,
     /// The time limit that Prometheus is asked to enforce.
     pub query_timeout_secs: Option<u64>,
-    /// Whether to send searches to `_msearch`.
-    pub msearch: bool,
-    pub allowed_indices: Option<AllowList>,
-    pub scrape_interval_secs: Option<u32>,
-}
-
-impl SourceOptions {
-    /// Applies the allow-list to every index that a query reads.
-    pub fn check_indices(&self, query: &Query) -> Result<(), QueryRejection> {
-        self.allowed_indices.as_ref().map_or(Ok(()), |list| list.check_query(&query.ask))
-    }
+    pub client: Option<Arc<dyn Client>>,
 }
 
 /// Credentials that can differ for each request.

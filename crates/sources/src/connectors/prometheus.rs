@@ -1,30 +1,67 @@
 //! Prometheus and servers with a compatible HTTP API.
 
-use super::{HttpResponse, SourceDriver};
-use crate::completion::{reason, unsupported};
-use crate::config::SourceConfig;
-use crate::fetch::Request;
+mod client;
+mod lookup;
+mod stressed;
+
+pub use lookup::LookupScope;
+
+use super::{
+    Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys,
+};
+use crate::completion::reason;
+use crate::config::{ConfigError, SourceConfig};
 use crate::policy::{max_window_secs, split_window};
 use crate::{CompletionRequest, Offer, QueryRejection};
+use client::PrometheusClient;
 use evidence::prometheus::{self, Endpoint};
 use evidence::promql;
 use evidence::query::{Ask, MAX_PIECES, Query};
 use evidence::reading::{Data, Reading, Reason, Remark};
 use evidence::time::{Window, default_step, duration_text};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use std::sync::Arc;
 
 /// The characters to percent-encode in a label name.
 const LABEL: AsciiSet = NON_ALPHANUMERIC.remove(b'_').remove(b'.').remove(b'-').remove(b':');
 
-pub(super) struct PrometheusDriver;
+pub(super) struct PrometheusConnector;
 
-impl SourceDriver for PrometheusDriver {
-    fn languages(&self) -> &'static [&'static str] {
-        &["PromQL"]
+impl Connector for PrometheusConnector {
+    fn descriptor(&self) -> Descriptor {
+        Descriptor::prometheus()
     }
 
-    fn has_web_ui(&self) -> bool {
+    fn config_keys(&self) -> &'static [&'static str] {
+        &["scrape_interval_secs"]
+    }
+
+    fn configure(
+        &self,
+        keys: &SourceKeys<'_>,
+        _config: &mut SourceConfig,
+    ) -> Result<Arc<dyn Client>, ConfigError> {
+        let scrape_interval_secs = keys.get::<u32>("scrape_interval_secs")?;
+        if scrape_interval_secs.is_some_and(|secs| !(1..=86_400).contains(&secs)) {
+            return Err(keys.invalid("scrape_interval_secs", "must be 1 to 86400"));
+        }
+        Ok(Arc::new(PrometheusClient { scrape_interval_secs, aligns_ranges: true.into() }))
+    }
+
+    fn uses_http(&self) -> bool {
         true
+    }
+
+    fn aws_service(&self) -> &'static str {
+        "aps"
+    }
+
+    fn build_query(&self, _source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+        let text = form.text.to_owned();
+        Ok(match form.step_secs {
+            Some(step_secs) => Ask::PromqlRange { text, step_secs, piece_secs: form.piece_secs },
+            None => Ask::PromqlInstant { text },
+        })
     }
 
     fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
@@ -90,12 +127,13 @@ impl SourceDriver for PrometheusDriver {
                 },
             });
         }
-        refusal.offers.extend(self.suggest_split(source, query, max_window_secs(source)));
+        refusal.offers.extend(self.suggest_split(source, query));
         Err(refusal)
     }
 
     /// The pieces of a range query can be concatenated, so they form a single result.
-    fn suggest_split(&self, source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer> {
+    fn suggest_split(&self, source: &SourceConfig, query: &Query) -> Vec<Offer> {
+        let max_secs = max_window_secs(source);
         let Ask::PromqlRange { text, step_secs, .. } = &query.ask else {
             return split_window(query, max_secs);
         };
@@ -113,12 +151,15 @@ impl SourceDriver for PrometheusDriver {
         if count > MAX_PIECES { Vec::new() } else { vec![Offer { words: description, query }] }
     }
 
-    fn build_request(&self, query: &Query) -> Option<Request> {
-        promql::request(&query.ask, query.window)
-            .map(|(path, params)| Request::PostForm { path, params })
+    fn find_stress_violation(&self, query: &Ask) -> Option<&'static str> {
+        stressed::find_violation(query.text())
     }
 
-    fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
+    fn rewrite_for_stress(&self, _source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+        stressed::rewrite(query)
+    }
+
+    fn parse_response(&self, query: &Query, response: ResponseRef<'_>) -> Reading {
         let mut reading = match &query.ask {
             Ask::PromqlRange { piece_secs: Some(_), .. } => prometheus::read_pieces(
                 &query.pieces(),
@@ -137,55 +178,7 @@ impl SourceDriver for PrometheusDriver {
         reading
     }
 
-    fn build_probe(&self, _source: &SourceConfig) -> Request {
-        Request::PostForm {
-            path: "/api/v1/query".to_owned(),
-            params: vec![("query".to_owned(), "1".to_owned())],
-        }
-    }
-
-    fn build_version_request(&self) -> Request {
-        Request::Get { path: "/api/v1/status/buildinfo".to_owned(), params: Vec::new() }
-    }
-
-    /// VictoriaMetrics has the endpoint, but omits the Go version.
-    fn may_align_ranges(&self, version: HttpResponse<'_>) -> bool {
-        version.status != 404 && memchr::memmem::find(version.body, b"goVersion").is_none()
-    }
-
-    fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
-        parse(Endpoint::Query, response).reason
-    }
-
-    fn parse_version(&self, body: &[u8]) -> Option<String> {
-        prometheus::read_version(body)
-    }
-
-    fn build_completion_request(
-        &self,
-        source: &SourceConfig,
-        kind: &CompletionRequest,
-    ) -> Result<Request, Reason> {
-        let (path, selector) = match kind {
-            CompletionRequest::MetricNames => (label_values_path("__name__")?, None),
-            CompletionRequest::KafkaNames => {
-                (label_values_path("__name__")?, Some("{__name__=~\"(?i:.*kafka.*)\"}".to_owned()))
-            }
-            CompletionRequest::LabelNames { metric } => {
-                ("/api/v1/labels".to_owned(), build_selector(metric, "")?)
-            }
-            CompletionRequest::LabelValues { label, metric, series } => {
-                (label_values_path(label)?, build_selector(metric, series)?)
-            }
-            CompletionRequest::Metadata => ("/api/v1/metadata".to_owned(), None),
-            CompletionRequest::Fields => return Err(unsupported(&source.name)),
-        };
-        let params =
-            selector.into_iter().map(|selector| ("match[]".to_owned(), selector)).collect();
-        Ok(Request::Get { path, params })
-    }
-
-    fn parse_completions(&self, kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading {
+    fn parse_completions(&self, kind: &CompletionRequest, response: ResponseRef<'_>) -> Reading {
         let endpoint = match kind {
             CompletionRequest::LabelNames { .. } => Endpoint::Labels,
             CompletionRequest::Metadata => Endpoint::Metadata,
@@ -195,7 +188,7 @@ impl SourceDriver for PrometheusDriver {
     }
 }
 
-fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
+fn parse(endpoint: Endpoint, response: ResponseRef<'_>) -> Reading {
     prometheus::read(endpoint, response.status, response.media_type, response.body)
 }
 

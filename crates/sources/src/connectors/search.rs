@@ -1,11 +1,20 @@
 //! Elasticsearch and OpenSearch.
 
-use super::{HttpResponse, SourceDriver};
-use crate::completion::{reason, unsupported};
-use crate::config::SourceConfig;
-use crate::fetch::Request;
-use crate::policy::split_window;
+mod allow_list;
+mod client;
+mod form;
+mod msearch;
+mod stressed;
+mod time_field;
+
+use super::{
+    Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys,
+};
+use crate::completion::reason;
+use crate::config::{ConfigError, SourceConfig};
 use crate::{CompletionRequest, Offer, QueryRejection, esql};
+use allow_list::AllowList;
+use client::SearchClient;
 use evidence::dsl::{self, DslError};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
@@ -13,9 +22,7 @@ use evidence::search::{self, Endpoint};
 use evidence::time::{Micros, Window};
 use serde::Deserialize;
 use serde_json::Value;
-
-/// A pattern that matches nothing, because restricted credentials may not search all indices.
-const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
+use std::sync::Arc;
 
 /// Words in the errors that an aggregation causes, in lower case.
 const AGGREGATION_ERRORS: [&str; 4] = ["aggregation", "histogram", "fielddata", "too_many_buckets"];
@@ -31,15 +38,58 @@ struct Failures {
     clusters: Value,
 }
 
-pub(super) struct SearchDriver;
+pub(super) struct SearchConnector;
 
-impl SourceDriver for SearchDriver {
-    fn languages(&self) -> &'static [&'static str] {
-        &["Query DSL", "query string", "ES|QL"]
+impl Connector for SearchConnector {
+    fn descriptor(&self) -> Descriptor {
+        Descriptor::search()
     }
 
-    fn has_web_ui(&self) -> bool {
-        false
+    fn config_keys(&self) -> &'static [&'static str] {
+        &["index", "time_field", "msearch", "allowed_indices"]
+    }
+
+    fn configure(
+        &self,
+        keys: &SourceKeys<'_>,
+        config: &mut SourceConfig,
+    ) -> Result<Arc<dyn Client>, ConfigError> {
+        config.index = keys.get("index")?.unwrap_or_default();
+        config.time_field = keys.get("time_field")?.unwrap_or_else(|| "@timestamp".to_owned());
+        let patterns = keys.get::<Vec<String>>("allowed_indices")?;
+        let allowed_indices = (patterns.as_deref().map(AllowList::new).transpose())
+            .map_err(|why| keys.invalid("allowed_indices", why))?;
+        // Completion and health checks use the default index, so it must be within the list.
+        if let Some(list) = &allowed_indices {
+            if config.index.is_empty() {
+                config.index = list.to_expression();
+            } else if list.check_index(&config.index).is_err() {
+                return Err(keys.invalid("index", "is not covered by allowed_indices"));
+            }
+        }
+        let url = keys.get::<String>("url")?.unwrap_or_default();
+        let msearch = keys.get("msearch")?.unwrap_or(url.contains("/api/datasources/proxy/"));
+        Ok(Arc::new(SearchClient { msearch, allowed_indices, time_fields: Default::default() }))
+    }
+
+    fn uses_http(&self) -> bool {
+        true
+    }
+
+    fn aws_service(&self) -> &'static str {
+        "es"
+    }
+
+    fn suggest_languages(&self) -> Vec<String> {
+        ["lucene", "dsl", "esql"].map(str::to_owned).into()
+    }
+
+    fn detect_language(&self, text: &str) -> Option<&'static str> {
+        text.trim_start().starts_with('{').then_some("dsl")
+    }
+
+    fn build_query(&self, source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+        form::build_query(source, form)
     }
 
     fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
@@ -47,26 +97,15 @@ impl SourceDriver for SearchDriver {
         check_window_applies(source, query)
     }
 
-    /// Aggregations such as percentiles cannot be merged, so each window is a separate query.
-    fn suggest_split(&self, _source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer> {
-        split_window(query, max_secs)
+    fn find_stress_violation(&self, query: &Ask) -> Option<&'static str> {
+        stressed::find_violation(query)
     }
 
-    fn build_request(&self, query: &Query) -> Option<Request> {
-        let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
-        search::histogram::add_to_request(&mut body, query);
-        Some(Request::PostJson { path, body })
+    fn rewrite_for_stress(&self, source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+        Vec::from_iter(stressed::rewrite(query, &source.time_field))
     }
 
-    /// The histogram fails on every shard whose time field cannot be aggregated as a date.
-    fn build_fallback(&self, query: &Query, response: HttpResponse<'_>) -> Option<Request> {
-        let (path, body) = dsl::build_search(&query.ask, query.window).ok()?;
-        let plain = Request::PostJson { path, body };
-        let had_histogram = self.build_request(query)? != plain;
-        (had_histogram && reports_aggregation_error(response.body)).then_some(plain)
-    }
-
-    fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
+    fn parse_response(&self, query: &Query, response: ResponseRef<'_>) -> Reading {
         match &query.ask {
             Ask::Esql { text, .. } => {
                 let mut reading = parse(Endpoint::Esql, response);
@@ -74,7 +113,7 @@ impl SourceDriver for SearchDriver {
                 reading
             }
             Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } => {
-                let HttpResponse { status, media_type, body } = response;
+                let ResponseRef { status, media_type, body } = response;
                 search::read_with_time_field(Endpoint::Search, status, media_type, body, time_field)
             }
             Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => {
@@ -83,48 +122,12 @@ impl SourceDriver for SearchDriver {
         }
     }
 
-    fn build_probe(&self, source: &SourceConfig) -> Request {
-        Request::PostJson {
-            path: search_path(&source.index).unwrap_or_else(|_| PROBE_WITHOUT_INDEX.to_owned()),
-            body: serde_json::json!({ "size": 0, "query": { "match_none": {} } }),
-        }
-    }
-
-    fn build_version_request(&self) -> Request {
-        Request::Get { path: "/".to_owned(), params: Vec::new() }
-    }
-
-    /// A search of zero shards still shows that the source answers.
-    fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
-        let reason = parse(Endpoint::Search, response).reason;
-        reason.filter(|reason| response.status != 200 || reason.code != "no_such_index")
-    }
-
-    fn parse_version(&self, body: &[u8]) -> Option<String> {
-        search::read_version(body)
-    }
-
-    fn build_completion_request(
-        &self,
-        source: &SourceConfig,
-        kind: &CompletionRequest,
-    ) -> Result<Request, Reason> {
-        if *kind != CompletionRequest::Fields {
-            return Err(unsupported(&source.name));
-        }
-        let index = if source.index.is_empty() { "_all" } else { source.index.as_str() };
-        Ok(Request::Get {
-            path: field_caps_path(index)?,
-            params: vec![("fields".to_owned(), "*".to_owned())],
-        })
-    }
-
-    fn parse_completions(&self, _kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading {
+    fn parse_completions(&self, _kind: &CompletionRequest, response: ResponseRef<'_>) -> Reading {
         parse(Endpoint::FieldCaps, response)
     }
 }
 
-fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
+fn parse(endpoint: Endpoint, response: ResponseRef<'_>) -> Reading {
     search::read(endpoint, response.status, response.media_type, response.body)
 }
 
@@ -173,7 +176,7 @@ fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), Quer
 }
 
 /// Reuses the search path, so that the index name is validated and encoded the same way.
-pub(crate) fn field_caps_path(index: &str) -> Result<String, Reason> {
+fn field_caps_path(index: &str) -> Result<String, Reason> {
     Ok(format!("{}_field_caps", search_path(index)?.trim_end_matches("_search")))
 }
 

@@ -2,6 +2,7 @@
 
 use crate::operations::queries::Language;
 use api::plan::IN_PIECES;
+use evidence::connector::FieldName;
 use evidence::query::{Ask, Query};
 use evidence::reading;
 use evidence::time::Window;
@@ -66,33 +67,23 @@ pub(crate) struct QuerySpec {
 
 impl From<&Query> for QuerySpec {
     fn from(query: &Query) -> Self {
-        let promql = Self {
-            query: query.ask.entered_text().into_owned(),
-            language: Language::Promql,
-            from: Some(query.window.start.rfc3339()),
-            to: query.window.end.rfc3339(),
-            step: None,
-            index: query.ask.index().map(str::to_owned),
-            time_field: None,
-            size: None,
-        };
-        let (language, field, size) = match &query.ask {
-            Ask::PromqlInstant { .. } => return Self { from: None, ..promql },
+        let ask = &query.ask;
+        let step = match ask {
             Ask::PromqlRange { step_secs, piece_secs, .. } => {
-                let pieces =
-                    piece_secs.map(|secs| format!("{IN_PIECES}{secs}s")).unwrap_or_default();
-                return Self { step: Some(format!("{step_secs}s{pieces}")), ..promql };
+                let pieces = piece_secs.map(|secs| format!("{IN_PIECES}{secs}s"));
+                Some(format!("{step_secs}s{}", pieces.unwrap_or_default()))
             }
-            Ask::QueryString { time_field, size, .. } => {
-                (Language::Lucene, time_field, Some(*size))
-            }
-            Ask::QueryDsl { time_field, .. } => match query.ask.kql() {
-                Some(kql) => (Language::Kql, time_field, Some(kql.size)),
-                None => (Language::Dsl, time_field, None),
-            },
-            Ask::Esql { time_field, .. } => (Language::Esql, time_field, None),
+            _ => None,
         };
-        let time_field = Some(if field.is_empty() { "-".to_owned() } else { field.clone() });
-        Self { language, time_field, size, ..promql }
+        Self {
+            query: ask.entered_text().into_owned(),
+            language: Language(ask.language_key().to_owned()),
+            from: (!matches!(ask, Ask::PromqlInstant { .. })).then(|| query.window.start.rfc3339()),
+            to: query.window.end.rfc3339(),
+            step,
+            index: ask.find_field(FieldName::Index),
+            time_field: ask.find_field(FieldName::TimeField),
+            size: ask.find_field(FieldName::Size).and_then(|size| size.parse().ok()),
+        }
     }
 }

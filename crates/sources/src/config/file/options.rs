@@ -1,9 +1,6 @@
 //! Validates the keys that become [`SourceOptions`].
 
-use super::{
-    AuthTable, BasicTable, Environment, KindName, Location, SourceTable, read_secret, read_url,
-};
-use crate::allow_list::AllowList;
+use super::{AuthTable, BasicTable, Environment, Location, SourceTable, read_secret, read_url};
 use crate::config::options::{
     ClientIdentity, DynamicAuth, ProxyConfig, SigV4Config, SourceOptions,
 };
@@ -35,44 +32,16 @@ pub(super) struct ProxyTable {
     basic: Option<BasicTable>,
 }
 
-/// The option keys that a source sets, each with the kinds of source that accept it.
-pub(super) fn list_keys(
-    table: &SourceTable,
-) -> impl Iterator<Item = (&'static str, &'static [KindName])> {
-    const LIVE: &[KindName] = &[KindName::Prometheus, KindName::Search];
-    const PROMETHEUS: &[KindName] = &[KindName::Prometheus];
-    const SEARCH: &[KindName] = &[KindName::Search];
-    let keys = [
-        (matches!(table.auth, Some(AuthTable::BearerFile(_) | AuthTable::Sigv4(_))), "auth", LIVE),
-        (table.cert_file.is_some(), "cert_file", LIVE),
-        (table.key_file.is_some(), "key_file", LIVE),
-        (!table.headers_env.is_empty(), "headers_env", LIVE),
-        (table.proxy.is_some(), "proxy", LIVE),
-        (!table.params.is_empty(), "params", LIVE),
-        (table.msearch.is_some(), "msearch", SEARCH),
-        (table.allowed_indices.is_some(), "allowed_indices", SEARCH),
-        (table.scrape_interval_secs.is_some(), "scrape_interval_secs", PROMETHEUS),
-    ];
-    keys.into_iter().filter_map(|(is_set, key, kinds)| is_set.then_some((key, kinds)))
-}
-
 pub(super) struct OptionsReader<'a> {
     pub table: &'a SourceTable,
     pub location: &'a Location<'a>,
     pub environment: Environment<'a>,
+    pub aws_service: &'static str,
 }
 
 impl OptionsReader<'_> {
     pub fn read(&self) -> Result<SourceOptions, ConfigError> {
         let table = self.table;
-        if let Some((key, _)) = list_keys(table).find(|(_, kinds)| !kinds.contains(&table.kind)) {
-            return Err(self.location.invalid(key, "is not allowed for this kind of source"));
-        }
-        if table.scrape_interval_secs.is_some_and(|secs| !(1..=86_400).contains(&secs)) {
-            return Err(self.location.invalid("scrape_interval_secs", "must be 1 to 86400"));
-        }
-        let is_grafana =
-            table.url.as_ref().is_some_and(|url| url.contains("/api/datasources/proxy/"));
         Ok(SourceOptions {
             auth: self.read_auth()?,
             identity: self.read_identity()?,
@@ -83,9 +52,7 @@ impl OptionsReader<'_> {
                 .policy
                 .timeout_secs
                 .or(Some(Policy::default().timeout.as_secs())),
-            msearch: table.msearch.unwrap_or(is_grafana),
-            allowed_indices: self.read_allow_list()?,
-            scrape_interval_secs: table.scrape_interval_secs,
+            client: None,
         })
     }
 
@@ -108,8 +75,7 @@ impl OptionsReader<'_> {
     }
 
     fn read_sigv4(&self, table: &SigV4Table) -> Result<SigV4Config, ConfigError> {
-        let default_service = if self.table.kind == KindName::Search { "es" } else { "aps" };
-        let service = table.service.as_deref().unwrap_or(default_service);
+        let service = table.service.as_deref().unwrap_or(self.aws_service);
         let is_name = |text: &str| {
             !text.is_empty() && text.chars().all(|char| char.is_ascii_alphanumeric() || char == '-')
         };
@@ -183,15 +149,5 @@ impl OptionsReader<'_> {
                 .invalid("params", format!("contains \"{name}\", which {why}")));
         }
         Ok(self.table.params.clone())
-    }
-
-    fn read_allow_list(&self) -> Result<Option<AllowList>, ConfigError> {
-        let Some(patterns) = &self.table.allowed_indices else { return Ok(None) };
-        let list = AllowList::new(patterns)
-            .map_err(|why| self.location.invalid("allowed_indices", why))?;
-        if !self.table.index.is_empty() && list.check_index(&self.table.index).is_err() {
-            return Err(self.location.invalid("index", "is not covered by allowed_indices"));
-        }
-        Ok(Some(list))
     }
 }

@@ -1,11 +1,10 @@
 //! Label lookups that prepare a query. A person asked for them, so unlike completion they wait in
 //! the queue and run on a stressed source.
 
-use super::completion::{CompletionRequest, into_reason, list_recorded_names, reason};
-use super::fetch::Request;
-use super::queue::Entry;
-use super::{Sources, Target};
-use evidence::query::SourceKind;
+use crate::completion::{CompletionRequest, into_reason, list_recorded_names, reason};
+use crate::fetch::Request;
+use crate::queue::Entry;
+use crate::{Source, Sources};
 use evidence::reading::{Data, Outcome, Reason};
 use evidence::time::Window;
 use evidence::{prometheus, transport};
@@ -89,13 +88,13 @@ impl Sources {
 
     async fn fetch_values(
         &self,
-        target: &Target,
+        target: &Source,
         scope: LookupScope<'_>,
         label: &str,
         selectors: Vec<String>,
     ) -> Result<Vec<String>, LookupError> {
         let source = scope.source;
-        if target.config.kind != SourceKind::Prometheus {
+        if !target.config.descriptor().has_metrics() {
             return Err(reason(
                 "wrong_language",
                 format!("{source} has no metrics"),
@@ -103,14 +102,14 @@ impl Sources {
             )
             .into());
         }
-        let Some(fetcher) = &target.fetcher else {
+        if target.is_recording() {
             let items = if label == NAME_LABEL {
                 list_recorded_names(target, &CompletionRequest::KafkaNames)
             } else {
                 Vec::new()
             };
             return Ok(items.into_iter().map(|item| item.name).collect());
-        };
+        }
         let entry = Entry {
             ledger: scope.ledger.clone(),
             evidence: String::new(),
@@ -125,7 +124,7 @@ impl Sources {
             if target.mode() == SourceMode::Paused {
                 return Err(target.reject_paused().reason);
             }
-            Ok(fetcher.fetch(&build_request(target, scope.window, label, selectors)).await)
+            Ok(target.send(&build_request(target, scope.window, label, selectors)).await)
         };
         let fetched =
             self.0.stopping.run_until_cancelled(fetch).await.ok_or_else(unavailable)??;
@@ -146,7 +145,7 @@ impl Sources {
 }
 
 /// The window is cut to the source's limit.
-fn build_request(target: &Target, window: Window, label: &str, selectors: Vec<String>) -> Request {
+fn build_request(target: &Source, window: Window, label: &str, selectors: Vec<String>) -> Request {
     let earliest = target
         .effective_policy()
         .max_window_hours
@@ -158,7 +157,7 @@ fn build_request(target: &Target, window: Window, label: &str, selectors: Vec<St
         .map(|selector| ("match[]".to_owned(), selector))
         .chain(range)
         .collect();
-    Request::Get { path: format!("/api/v1/label/{label}/values"), params }
+    Request::Get { path: target.append_params(&format!("/api/v1/label/{label}/values")), params }
 }
 
 fn parse_values(status: u16, media_type: &str, body: &[u8]) -> Result<Vec<String>, LookupError> {

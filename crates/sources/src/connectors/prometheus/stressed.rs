@@ -1,6 +1,6 @@
 //! Limits PromQL to aggregations over short ranges.
 
-use super::{MAX_SECS, Rewrite};
+use crate::stressed::{MAX_SECS, Rewrite};
 use evidence::promql::parse;
 use evidence::query::Ask;
 use promql_parser::parser::value::ValueType;

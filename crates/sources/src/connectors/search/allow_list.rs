@@ -9,7 +9,7 @@ use crate::{QueryRejection, esql};
 use evidence::query::Ask;
 
 #[derive(Clone, Debug)]
-pub(crate) struct AllowList(Vec<String>);
+pub(super) struct AllowList(Vec<String>);
 
 impl AllowList {
     pub fn new(patterns: &[String]) -> Result<Self, String> {

@@ -1,6 +1,6 @@
 //! Sends a search as a batch of one. Grafana's data source proxy accepts no other POST.
 
-use super::{FetchResult, Request};
+use crate::fetch::{Request, Response};
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -11,11 +11,12 @@ pub(super) fn wrap(index: &str, params: Vec<(String, String)>, body: &Value) -> 
     let index = ("index".to_owned(), percent_decode_str(index).decode_utf8_lossy().into_owned());
     let header: Map<String, Value> =
         params.into_iter().chain([index]).map(|(name, value)| (name, value.into())).collect();
-    Request::MultiSearch { lines: format!("{}\n{body}\n", Value::Object(header)) }
+    let lines = format!("{}\n{body}\n", Value::Object(header));
+    Request::PostLines { path: "/_msearch".to_owned(), lines }
 }
 
 /// Replaces the batch with its only response. An error of the whole batch is left as it is.
-pub(super) fn extract_response(fetched: &mut FetchResult) {
+pub(super) fn extract_response(fetched: &mut Response) {
     #[derive(Deserialize)]
     struct Batch {
         responses: [Box<RawValue>; 1],

@@ -1,7 +1,7 @@
 //! Limits searches to counts and aggregations within their window.
 
-use super::Rewrite;
 use crate::esql::split_commands;
+use crate::stressed::Rewrite;
 use evidence::query::Ask;
 use serde_json::{Map, Value};
 

@@ -1,9 +1,9 @@
 //! Detects indices that lack a search's time field. A range on an unmapped field matches nothing
 //! and raises no error.
 
-use crate::drivers::field_caps_path;
+use super::field_caps_path;
 use crate::fetch::Request;
-use crate::{Target, esql};
+use crate::{Source, esql};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
 use serde::Deserialize;
@@ -15,8 +15,8 @@ const CACHE_TTL: Duration = Duration::from_secs(60);
 const MAX_NAMED_INDICES: usize = 3;
 
 /// When each pair of index expression and field was last found to be mapped everywhere.
-#[derive(Default)]
-pub(crate) struct VerifiedFields(Mutex<HashMap<(String, String), Instant>>);
+#[derive(Debug, Default)]
+pub(super) struct VerifiedFields(Mutex<HashMap<(String, String), Instant>>);
 
 impl VerifiedFields {
     fn lock(&self) -> MutexGuard<'_, HashMap<(String, String), Instant>> {
@@ -49,58 +49,71 @@ impl FieldCaps {
     }
 }
 
-/// Describes the indices that the window filtered out entirely. The caller must hold a permit.
-pub(crate) async fn describe_gap(target: &Target, query: &Query) -> Option<String> {
-    let (index, field) = match &query.ask {
-        Ask::QueryDsl { index, time_field, .. } | Ask::QueryString { index, time_field, .. } => {
-            (index.clone(), time_field)
-        }
-        Ask::Esql { text, time_field } => {
-            (esql::list_indices(text).ok()?.into_iter().next()?, time_field)
-        }
-        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => return None,
-    };
-    let caps = find_incomplete_mapping(target, &index, field).await?;
-    let unmapped = caps.list_unmapped(field);
-    let names = match unmapped.split_at_checked(MAX_NAMED_INDICES) {
-        Some((named, more @ [_, ..])) => format!("{} and {} more", named.join(", "), more.len()),
-        _ => unmapped.join(", "),
-    };
-    (!unmapped.is_empty()).then(|| {
-        format!("the time field {field} does not exist in {names}, so nothing there can match")
-    })
-}
-
-/// Explains why no search with the source's default index and time field can match.
-pub(crate) async fn check_defaults(target: &Target) -> Option<Reason> {
-    let (index, field) = (&target.config.index, &target.config.time_field);
-    let caps = find_incomplete_mapping(target, index, field).await?;
-    let (code, what, key) = if caps.indices.is_empty() {
-        ("no_such_index", format!("no readable index matches {index}"), "index")
-    } else if caps.list_unmapped(field).len() == caps.indices.len() {
-        ("no_time_field", format!("the time field {field} does not exist in {index}"), "time_field")
-    } else {
-        return None;
-    };
-    Reading::failed(code, what, "", format!("Correct {key} in the source's configuration.")).reason
-}
-
-/// `None` if every index has the field, or if the source cannot be asked.
-async fn find_incomplete_mapping(target: &Target, index: &str, field: &str) -> Option<FieldCaps> {
-    let key = (index.to_owned(), field.to_owned());
-    let is_verified = target.time_fields.lock().contains_key(&key);
-    if field.is_empty() || is_verified || !target.allows_background_requests().await {
-        return None;
+impl VerifiedFields {
+    /// Describes the indices that the window filtered out entirely. The caller must hold a permit.
+    pub async fn describe_gap(&self, target: &Source, query: &Query) -> Option<String> {
+        let (index, field) = match &query.ask {
+            Ask::QueryDsl { index, time_field, .. }
+            | Ask::QueryString { index, time_field, .. } => (index.clone(), time_field),
+            Ask::Esql { text, time_field } => {
+                (esql::list_indices(text).ok()?.into_iter().next()?, time_field)
+            }
+            Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => return None,
+        };
+        let caps = self.find_incomplete_mapping(target, &index, field).await?;
+        let unmapped = caps.list_unmapped(field);
+        let names = match unmapped.split_at_checked(MAX_NAMED_INDICES) {
+            Some((named, more @ [_, ..])) => {
+                format!("{} and {} more", named.join(", "), more.len())
+            }
+            _ => unmapped.join(", "),
+        };
+        (!unmapped.is_empty()).then(|| {
+            format!("the time field {field} does not exist in {names}, so nothing there can match")
+        })
     }
-    let params = [("fields", field), ("include_unmapped", "true")]
-        .map(|(name, value)| (name.to_owned(), value.to_owned()));
-    let request = Request::Get { path: field_caps_path(index).ok()?, params: params.into() };
-    let fetched = target.fetcher.as_ref()?.fetch(&request).await;
-    let caps: FieldCaps = serde_json::from_slice(&fetched.body).ok()?;
-    if caps.fields.contains_key(field) && caps.list_unmapped(field).is_empty() {
-        target.time_fields.lock().insert(key, Instant::now());
-        return None;
+
+    /// Explains why no search with the source's default index and time field can match.
+    pub async fn check_defaults(&self, target: &Source) -> Option<Reason> {
+        let (index, field) = (&target.config.index, &target.config.time_field);
+        let caps = self.find_incomplete_mapping(target, index, field).await?;
+        let (code, what, key) = if caps.indices.is_empty() {
+            ("no_such_index", format!("no readable index matches {index}"), "index")
+        } else if caps.list_unmapped(field).len() == caps.indices.len() {
+            (
+                "no_time_field",
+                format!("the time field {field} does not exist in {index}"),
+                "time_field",
+            )
+        } else {
+            return None;
+        };
+        Reading::failed(code, what, "", format!("Correct {key} in the source's configuration."))
+            .reason
     }
-    // Only the field and its parents were requested. Any other response proves nothing about it.
-    caps.fields.keys().all(|name| field.starts_with(name.as_str())).then_some(caps)
+
+    /// `None` if every index has the field, or if the source cannot be asked.
+    async fn find_incomplete_mapping(
+        &self,
+        target: &Source,
+        index: &str,
+        field: &str,
+    ) -> Option<FieldCaps> {
+        let key = (index.to_owned(), field.to_owned());
+        let is_verified = self.lock().contains_key(&key);
+        if field.is_empty() || is_verified || !target.allows_background_requests().await {
+            return None;
+        }
+        let params = [("fields", field), ("include_unmapped", "true")]
+            .map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let request = Request::Get { path: field_caps_path(index).ok()?, params: params.into() };
+        let fetched = target.send(&request).await;
+        let caps: FieldCaps = serde_json::from_slice(&fetched.body).ok()?;
+        if caps.fields.contains_key(field) && caps.list_unmapped(field).is_empty() {
+            self.lock().insert(key, Instant::now());
+            return None;
+        }
+        // Only the field and its parents were requested. Any other response proves nothing about it.
+        caps.fields.keys().all(|name| field.starts_with(name.as_str())).then_some(caps)
+    }
 }

@@ -1,0 +1,123 @@
+//! The requests to a search source.
+
+use super::allow_list::AllowList;
+use super::time_field::VerifiedFields;
+use super::{field_caps_path, msearch, parse, reports_aggregation_error, search_path};
+use crate::completion::unsupported;
+use crate::connectors::{Client, Request, Response, async_trait};
+use crate::{CompletionRequest, QueryRejection, RequestPreview, Source};
+use evidence::dsl;
+use evidence::query::Query;
+use evidence::reading::Reason;
+use evidence::search::{self, Endpoint};
+use futures::future::BoxFuture;
+use serde_json::{Value, json};
+
+/// A pattern that matches nothing, because restricted credentials may not search all indices.
+const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
+
+#[derive(Debug)]
+pub(super) struct SearchClient {
+    /// Whether to send searches to `_msearch`.
+    pub msearch: bool,
+    pub allowed_indices: Option<AllowList>,
+    pub time_fields: VerifiedFields,
+}
+
+#[async_trait]
+impl Client for SearchClient {
+    /// The histogram fails on every shard whose time field cannot be aggregated as a date, so the
+    /// search is then sent again without it.
+    async fn fetch(&self, source: &Source, query: &Query) -> Response {
+        let Ok((path, plain)) = dsl::build_search(&query.ask, query.window) else {
+            return Response::invalid_request();
+        };
+        let mut body = plain.clone();
+        search::histogram::add_to_request(&mut body, query);
+        let has_histogram = body != plain;
+        let response = self.post(source, &path, body).await;
+        if has_histogram && reports_aggregation_error(&response.body) {
+            return self.post(source, &path, plain).await;
+        }
+        response
+    }
+
+    fn check_access(&self, query: &Query) -> Result<(), QueryRejection> {
+        self.allowed_indices.as_ref().map_or(Ok(()), |list| list.check_query(&query.ask))
+    }
+
+    fn describe_limits(&self) -> Vec<(String, String)> {
+        let lists = self.allowed_indices.iter();
+        lists.map(|list| ("allowed indices".to_owned(), list.to_expression())).collect()
+    }
+
+    async fn describe_gap(&self, source: &Source, query: &Query) -> Option<String> {
+        self.time_fields.describe_gap(source, query).await
+    }
+
+    fn preview(&self, source: &Source, query: &Query) -> Option<RequestPreview> {
+        let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
+        search::histogram::add_to_request(&mut body, query);
+        source.preview_requests(query, &[self.build_post(source, &path, body)], None)
+    }
+
+    async fn probe(&self, source: &Source) -> Option<Response> {
+        let path = search_path(&source.config.index);
+        let body = json!({ "size": 0, "query": { "match_none": {} } });
+        Some(self.post(source, path.as_deref().unwrap_or(PROBE_WITHOUT_INDEX), body).await)
+    }
+
+    /// A search of zero shards still shows that the source answers.
+    async fn find_probe_failure(&self, source: &Source, response: &Response) -> Option<Reason> {
+        match parse(Endpoint::Search, response.as_parts()).reason {
+            Some(reason) if response.status != Some(200) || reason.code != "no_such_index" => {
+                Some(reason)
+            }
+            _ => self.time_fields.check_defaults(source).await,
+        }
+    }
+
+    async fn fetch_version(&self, source: &Source) -> Option<String> {
+        let request = Request::Get { path: "/".to_owned(), params: Vec::new() };
+        search::read_version(&source.send(&request).await.body)
+    }
+
+    fn fetch_completions<'a>(
+        &'a self,
+        source: &'a Source,
+        kind: &CompletionRequest,
+        index: &str,
+    ) -> Result<BoxFuture<'a, Response>, Reason> {
+        if *kind != CompletionRequest::Fields {
+            return Err(unsupported(&source.config.name));
+        }
+        if let Some(list) = &self.allowed_indices {
+            list.check_index(index).map_err(|refused| refused.reason)?;
+        }
+        let path = field_caps_path(if index.is_empty() { "_all" } else { index })?;
+        let request = Request::Get { path, params: vec![("fields".to_owned(), "*".to_owned())] };
+        Ok(Box::pin(async move { source.send(&request).await }))
+    }
+}
+
+impl SearchClient {
+    async fn post(&self, source: &Source, path: &str, body: Value) -> Response {
+        let request = self.build_post(source, path, body);
+        let mut response = source.send(&request).await;
+        if matches!(request, Request::PostLines { .. }) {
+            msearch::extract_response(&mut response);
+        }
+        response
+    }
+
+    fn build_post(&self, source: &Source, path: &str, body: Value) -> Request {
+        match path.strip_suffix("/_search") {
+            Some(index) if self.msearch => {
+                msearch::wrap(index.trim_start_matches('/'), source.list_params(), &body)
+            }
+            Some(_) => Request::PostJson { path: source.append_params(path), body },
+            // The other endpoints reject search parameters.
+            None => Request::PostJson { path: path.to_owned(), body },
+        }
+    }
+}
