@@ -21,6 +21,12 @@ mod streams;
 mod timeline;
 pub(crate) mod widgets;
 
+/// The services of a program that provides the released `Backend` as context.
+#[cfg(feature = "ssr")]
+pub(crate) fn use_released_backend() -> Option<std::sync::Arc<dyn ::api::services::Services>> {
+    leptos::prelude::use_context().map(<dyn ::api::backend::Backend>::into_services)
+}
+
 pub mod root {
     pub use ::api::plan;
     #[cfg(feature = "ssr")]

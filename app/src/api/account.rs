@@ -105,7 +105,7 @@ pub async fn join(secret: String, #[server(default)] name: String) -> Result<(),
     let slug = if session.account().is_some() {
         backend.join_with_account(&session, &secret).await?
     } else {
-        let (cookie, slug) = backend.join(&secret, &name).await?;
+        let (cookie, slug) = backend.join_as_guest(&secret, &name).await?;
         start_session(&cookie).await?;
         slug
     };
@@ -134,7 +134,7 @@ pub async fn become_person(
     #[server(default)] next: String,
 ) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
-    start_session(&backend.become_person(&person).await?).await?;
+    start_session(&backend.sign_in_as_demo_user(&person).await?).await?;
     redirect_locally(&next);
     Ok(())
 }
@@ -150,7 +150,10 @@ pub async fn choose_zone(
         "" => String::new(),
         name => {
             let why = format!("there is no zone \"{name}\"; use a name such as Europe/Berlin");
-            backend.zone(name, backend.now()).ok_or_else(|| invalid("choose a zone", &why))?.name
+            backend
+                .find_zone(name, backend.now())
+                .ok_or_else(|| invalid("choose a zone", &why))?
+                .name
         }
     };
     set_zone(&name)?;

@@ -17,7 +17,7 @@ use super::request::{
     execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context,
 };
 #[cfg(feature = "ssr")]
-use api::{actions::MeasurementSteps, records::EffectForm};
+use api::{actions::Measurer, records::EffectForm};
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
@@ -50,11 +50,11 @@ pub async fn propose_action(
                 settle_mins,
                 after_mins,
             };
-            Some(backend.effect(&session, &slug, form).await?)
+            Some(backend.parse_effect(&session, &slug, form).await?)
         }
     };
     backend
-        .execute(
+        .execute_command(
             &session,
             &slug,
             command_id,
@@ -86,9 +86,9 @@ pub async fn expect_effect(
         settle_mins,
         after_mins,
     };
-    let effect = backend.effect(&session, &slug, form).await?;
+    let effect = backend.parse_effect(&session, &slug, form).await?;
     backend
-        .execute(
+        .execute_command(
             &session,
             &slug,
             command_id,
@@ -142,8 +142,8 @@ pub async fn correct_action(
     let at = parse_event_time(&at, now()?)?.ok_or_else(missing_time)?;
     let (backend, session) = request_context().await?;
     let command = Command::Action(ActionCommand::Correct { action, at });
-    let mut saved = backend.execute(&session, &slug, command_id.clone(), command).await?;
-    let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
+    let mut saved = backend.execute_command(&session, &slug, command_id.clone(), command).await?;
+    let steps = Measurer::new(backend.as_ref(), &session, &slug, &command_id);
     steps.update_neighbours(action, at, &mut saved).await;
     Ok(saved)
 }
@@ -168,7 +168,7 @@ pub async fn measure_effect(
     after: EvidenceId,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.measure(&session, &slug, command_id, action, (before, after)).await
+    backend.measure_from_results(&session, &slug, command_id, action, (before, after)).await
 }
 
 /// Summarizes the change in a stored result between two windows.
@@ -180,7 +180,7 @@ pub async fn moved(
     after: Window,
 ) -> Result<String, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.moved(&session, &slug, evidence, (before, after)).await
+    backend.describe_change(&session, &slug, evidence, (before, after)).await
 }
 
 /// Like [`action_done`], with an optional reported outcome.
@@ -231,7 +231,7 @@ pub async fn record_action(
             let (stream, direction) = (stream.as_str().into(), parse_direction(&direction)?);
             let form =
                 EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
-            Some(backend.effect(&session, &slug, form).await?)
+            Some(backend.parse_effect(&session, &slug, form).await?)
         }
     };
     let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
@@ -240,7 +240,7 @@ pub async fn record_action(
         execute_with_attributes(slug.clone(), command_id.clone(), command, existing, values)
             .await?;
     if let Some(AnyId::ActionId(action)) = existing.or(saved.ids.first().copied()) {
-        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
+        let steps = Measurer::new(backend.as_ref(), &session, &slug, &command_id);
         if measure || effect.is_some() {
             steps.measure(action, effect, &mut saved).await;
         }
@@ -278,11 +278,11 @@ pub async fn choose_metric(
     let (backend, session) = request_context().await?;
     let (stream, direction) = (stream.as_str().into(), parse_direction(&direction)?);
     let form = EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
-    let effect = backend.effect(&session, &slug, form).await?;
+    let effect = backend.parse_effect(&session, &slug, form).await?;
     let measure_id = next_command_id(&command_id);
     let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
-    let saved = backend.execute(&session, &slug, command_id, command).await?;
-    let state = backend.enter(&session, &slug, None).await?.state;
+    let saved = backend.execute_command(&session, &slug, command_id, command).await?;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
     if state.actions.get(&action).is_none_or(|action| action.done.is_none()) {
         return Ok(saved);
     }

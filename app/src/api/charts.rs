@@ -15,8 +15,8 @@ pub async fn chart_cards(
     #[server(default)] at: Option<Micros>,
 ) -> Result<ChartCards, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
-    backend.chart_cards(&session, &slug, &snapshot.state).await
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    backend.draw_chart_cards(&session, &slug, &snapshot.state).await
 }
 
 /// Finds a stream in which the user can query Kafka leadership.

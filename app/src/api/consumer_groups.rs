@@ -17,7 +17,7 @@ pub async fn consumer_groups(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<ConsumerGroupsPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.consumer_groups(&session, &slug, &snapshot.state, params).await?;
     Ok(Page { frame: snapshot.frame, view })
 }

@@ -20,7 +20,7 @@ pub async fn read_file_report(
     #[server(default)] at: Option<Micros>,
 ) -> Result<FileReport, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     backend.files()?.describe_file(&session, &slug, &snapshot.state, evidence).await
 }
 
@@ -32,7 +32,7 @@ pub async fn read_file_text(
     #[server(default)] at: Option<Micros>,
 ) -> Result<TextPage, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     backend.files()?.read_text(&session, &slug, &snapshot.state, evidence, &filter).await
 }
 
@@ -44,7 +44,7 @@ pub async fn read_thread_dumps(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Option<DumpComparison>>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.files()?.compare_dumps(&session, &slug, &snapshot.state, &dump).await?;
     Ok(Page { frame: snapshot.frame, view })
 }

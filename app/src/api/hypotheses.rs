@@ -162,8 +162,8 @@ pub async fn read_board(
     use ledger::view::{hypothesis_board::hypothesis_board, matrix::matrix};
 
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
-    let ratings = backend.ratings(&session, &slug).await?.given_by(&snapshot.state);
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let ratings = backend.load_ratings(&session, &slug).await?.given_by(&snapshot.state);
     let (state, me) = (&snapshot.state, &snapshot.frame.me.actor.id);
     let view = (hypothesis_board(state, &snapshot.names, me), matrix(state, &ratings, me));
     Ok(Page { frame: snapshot.frame, view })
@@ -195,7 +195,7 @@ pub async fn rule_out(
 ) -> Result<CommandResult, ApiError> {
     let refuse = |why: &str| invalid(&format!("rule out {hypothesis}"), why);
     let (backend, session) = request_context().await?;
-    let state = backend.enter(&session, &slug, None).await?.state;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
     let evidence = parse_evidence_ids(&evidence)?;
     let first = evidence.first().and_then(|id| state.evidence.get(id));
     let stream = first.ok_or_else(|| refuse("no existing evidence was chosen"))?.stream.clone();

@@ -55,7 +55,7 @@ impl IncidentForm {
             streams,
             solo: solo.is_some(),
         });
-        let slug = backend.open(&session, command_id, command).await?;
+        let slug = backend.create_incident(&session, command_id, command).await?;
         leptos_axum::redirect(&format!("/i/{slug}"));
         Ok(slug)
     }

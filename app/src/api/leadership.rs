@@ -19,7 +19,7 @@ pub async fn leadership(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<LeadershipPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.leadership(&session, &slug, &snapshot.state, ask).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
@@ -32,7 +32,7 @@ pub async fn leadership_dashboard(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<LeadershipDashboard>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.leadership_dashboard(&session, &slug, &snapshot.state, params).await?;
     Ok(Page { frame: snapshot.frame, view })
 }

@@ -25,11 +25,12 @@ pub async fn load_overview(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Dashboard>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let viewer = &snapshot.frame.me.actor.id;
     let overview =
         ledger::view::overview::build_overview(&snapshot.state, &snapshot.names, viewer, notes);
     // The status and the note must stay readable when the charts cannot be drawn.
-    let charts = backend.chart_cards(&session, &slug, &snapshot.state).await.unwrap_or_default();
+    let charts =
+        backend.draw_chart_cards(&session, &slug, &snapshot.state).await.unwrap_or_default();
     Ok(Page { frame: snapshot.frame, view: Dashboard { overview, charts } })
 }

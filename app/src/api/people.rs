@@ -26,7 +26,7 @@ pub async fn read_people(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Roster>, ApiError> {
     let (backend, session) = request_context().await?;
-    let frame = backend.enter(&session, &slug, at).await?.frame;
+    let frame = backend.load_snapshot(&session, &slug, at).await?.frame;
     Ok(Page { frame, view: backend.administration()?.load_roster(&session, &slug, at).await? })
 }
 

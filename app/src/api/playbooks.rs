@@ -23,9 +23,9 @@ pub async fn read_playbooks(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PlaybookReport>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend
-        .playbook_report(&session, &slug, &snapshot.state, RunSelection { run, files_only })
+        .load_playbook_report(&session, &slug, &snapshot.state, RunSelection { run, files_only })
         .await?;
     Ok(Page { frame: snapshot.frame, view })
 }

@@ -28,7 +28,7 @@ pub async fn read_editor(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PostMortemEditor>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let viewer = &snapshot.frame.me.actor.id;
     let view = post_mortem_editor(
         &snapshot.state,
@@ -44,7 +44,7 @@ pub async fn read_editor(
 #[server(prefix = "/rpc", endpoint = "post-mortem-excerpts", input = GetUrl, output = Text)]
 pub async fn read_excerpts(slug: Slug) -> Result<Vec<(AnyId, String)>, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.post_mortem_excerpts(&session, &slug).await
+    backend.load_post_mortem_excerpts(&session, &slug).await
 }
 
 /// Like `write-part`, but stores the root cause and the resolution for all audiences.
@@ -59,8 +59,12 @@ pub async fn write_section(
         return write_part(slug, command_id, part, text).await;
     };
     let (backend, session) = request_context().await?;
-    let replaces_part =
-        backend.enter(&session, &slug, None).await?.state.attribute(None, attribute).is_none();
+    let replaces_part = backend
+        .load_snapshot(&session, &slug, None)
+        .await?
+        .state
+        .attribute(None, attribute)
+        .is_none();
     let second_id = CommandId(format!("{command_id}-part"));
     let result =
         execute(slug.clone(), command_id, Command::set_attribute(None, attribute, text)).await?;

@@ -18,7 +18,7 @@ pub async fn queue_map(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<QueueMapPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.queue_map(&session, &slug, &snapshot.state, ask).await?;
     Ok(Page { frame: snapshot.frame, view })
 }

@@ -26,7 +26,7 @@ use ledger::view::{paging::PageRequest, stream::paginate_stream};
 #[server(name = ListIncidents, prefix = "/rpc", endpoint = "incidents", input = GetUrl, output = Text)]
 pub async fn incidents() -> Result<Incidents, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.incidents(&session).await
+    backend.list_incidents(&session).await
 }
 
 /// One page of the list of incidents: open ones first, then the newest.
@@ -37,7 +37,7 @@ pub async fn incident_page(
 ) -> Result<IncidentPage, ApiError> {
     const PAGE_SIZE: usize = 20;
     let (backend, session) = super::request::request_context().await?;
-    backend.incident_page(&session, only_open, PageRequest::new(page, PAGE_SIZE)).await
+    backend.load_incident_page(&session, only_open, PageRequest::new(page, PAGE_SIZE)).await
 }
 
 /// Loads the user, sources and clock for pages that list no incidents.
@@ -45,7 +45,7 @@ pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
     #[cfg(feature = "ssr")]
     {
         let (backend, session) = super::request::request_context().await?;
-        backend.site_frame(&session).await
+        backend.load_site_frame(&session).await
     }
     #[cfg(not(feature = "ssr"))]
     Ok(incident_page(true, 1).await?.list)
@@ -57,7 +57,7 @@ pub async fn war_room(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<WarRoom>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view =
         ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
     Ok(Page { frame: snapshot.frame, view })
@@ -71,7 +71,7 @@ pub async fn stream(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<StreamPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let page_of = |state: &ledger::state::State| {
         ledger::view::stream::stream_page(
             state,
@@ -99,7 +99,7 @@ pub async fn stream_page(
     const FINDINGS_PER_PAGE: usize = 25;
     const RUNS_PER_PAGE: usize = 50;
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let state =
         if snapshot.state.stream(&stream).is_some() { &snapshot.state } else { &snapshot.now };
     let (findings, runs) =
@@ -123,8 +123,8 @@ pub async fn hypotheses(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<Hypotheses>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
-    let ratings = backend.ratings(&session, &slug).await?.given_by(&snapshot.state);
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let ratings = backend.load_ratings(&session, &slug).await?.given_by(&snapshot.state);
     let who = &snapshot.frame.me.actor.id;
     let page = ledger::view::hypothesis::hypotheses_page(&snapshot.state, &snapshot.names, who);
     let matrix = ledger::view::matrix::matrix(&snapshot.state, &ratings, who);
@@ -138,7 +138,7 @@ pub async fn post_mortem(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PostMortemPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = ledger::view::post_mortem::post_mortem_page(
         &snapshot.state,
         &snapshot.names,
@@ -152,14 +152,14 @@ pub async fn post_mortem(
 #[server(name = ReadSince, prefix = "/rpc", endpoint = "since", input = GetUrl, output = Text)]
 pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, None).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
     let published = snapshot
         .state
         .published
         .iter()
         .find(|one| one.version == version)
         .ok_or(ApiError::Missing)?;
-    let then = backend.state_after(&session, &slug, published.upto).await?;
+    let then = backend.load_state_after(&session, &slug, published.upto).await?;
     let document = |state| {
         Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, state))
     };
@@ -176,7 +176,7 @@ pub async fn brief(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<BriefPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = ledger::view::post_mortem::brief_page(
         &snapshot.state,
         &snapshot.names,
@@ -190,14 +190,14 @@ pub async fn brief(
 #[server(name = Search, prefix = "/rpc", endpoint = "search", input = GetUrl, output = Text)]
 pub async fn search(#[server(default)] text: String) -> Result<Hits, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.search(&session, &text).await
+    backend.search_incidents(&session, &text).await
 }
 
 /// Returns ratings only for the cells that the caller has rated.
 #[server(name = ReadRatings, prefix = "/rpc", endpoint = "ratings", input = GetUrl, output = Text)]
 pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.ratings(&session, &slug).await
+    backend.load_ratings(&session, &slug).await
 }
 
 /// An item's page; `Missing` if the ID is unknown.
@@ -208,7 +208,7 @@ pub async fn thing(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<ItemPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let page_of = |state: &ledger::state::State| {
         ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id)
     };
@@ -221,26 +221,26 @@ pub async fn thing(
 #[server(name = ReadFrame, prefix = "/rpc", endpoint = "frame", input = GetUrl, output = Text)]
 pub async fn frame(slug: Slug) -> Result<Frame, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    Ok(backend.enter(&session, &slug, None).await?.frame)
+    Ok(backend.load_snapshot(&session, &slug, None).await?.frame)
 }
 
 /// The parsed content of a piece of evidence.
 #[server(name = ReadResult, prefix = "/rpc", endpoint = "result", input = GetUrl, output = Text)]
 pub async fn result(slug: Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.result(&session, &slug, evidence).await
+    backend.load_result(&session, &slug, evidence).await
 }
 
 /// Lists the demo users; empty outside the demo.
 #[server(prefix = "/rpc", endpoint = "demo-people", input = GetUrl, output = Text)]
 pub async fn demo_people() -> Result<Vec<DemoPerson>, ApiError> {
     let (backend, _) = super::request::request_context().await?;
-    Ok(backend.demo_people().await)
+    Ok(backend.list_demo_users().await)
 }
 
 /// Parses pasted text without side effects. Uses POST because the text can be long.
 #[server(prefix = "/rpc", endpoint = "read-paste", output = Text)]
 pub async fn read_paste(slug: Option<Slug>, text: String) -> Result<ParsedPaste, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    backend.read_paste(&session, slug.as_ref(), &text).await
+    backend.parse_paste(&session, slug.as_ref(), &text).await
 }

@@ -19,7 +19,7 @@ pub async fn look_for_text(
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
     backend
-        .redaction(
+        .preview_redaction(
             &session,
             &slug,
             RedactForm { text, evidence: parse_id(&evidence)?, why: String::new() },
@@ -38,7 +38,7 @@ pub async fn redact(
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
     backend
-        .redact(
+        .apply_redaction(
             &session,
             &slug,
             command_id,

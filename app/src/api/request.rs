@@ -1,7 +1,8 @@
 //! Server-side helpers for server functions: request context, form field parsing and cookies.
 
-use api::backend::{Backend, Session, find_cookie, find_user_agent};
+use api::backend::{Session, find_cookie, find_user_agent};
 use api::error::ApiError;
+use api::services::Services;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
@@ -23,12 +24,16 @@ const SESSION_COOKIE: &str = "inquest";
 const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Returns the backend and the caller's session.
-pub(super) async fn request_context() -> Result<(Arc<dyn Backend>, Session), ApiError> {
-    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
+pub(super) async fn request_context() -> Result<(Arc<dyn Services>, Session), ApiError> {
+    let backend = use_backend()?;
     let session = use_context::<Parts>()
         .and_then(|parts| parts.extensions.get::<Session>().cloned())
         .ok_or_else(missing_context)?;
     Ok((backend, session))
+}
+
+fn use_backend() -> Result<Arc<dyn Services>, ApiError> {
+    use_context().or_else(crate::compat::use_released_backend).ok_or_else(missing_context)
 }
 
 fn missing_context() -> ApiError {
@@ -36,7 +41,7 @@ fn missing_context() -> ApiError {
 }
 
 pub(super) fn now() -> Result<Micros, ApiError> {
-    use_context::<Arc<dyn Backend>>().map(|backend| backend.now()).ok_or_else(missing_context)
+    Ok(use_backend()?.now())
 }
 
 pub(super) async fn execute(
@@ -45,7 +50,7 @@ pub(super) async fn execute(
     command: Command,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.execute(&session, &slug, command_id, command).await
+    backend.execute_command(&session, &slug, command_id, command).await
 }
 
 pub(super) fn non_blank(text: String) -> Option<String> {
@@ -126,9 +131,9 @@ fn parse_time_before(text: &str, now: Micros, latest: Micros) -> Result<Option<M
 
 /// The time zone that the user has chosen to see next to UTC.
 fn chosen_zone(now: Micros) -> Option<Zone> {
-    let backend = use_context::<Arc<dyn Backend>>()?;
+    let backend = use_backend().ok()?;
     let session = use_context::<Parts>()?.extensions.get::<Session>().cloned()?;
-    backend.zone(&session.zone?, now)
+    backend.find_zone(&session.zone?, now)
 }
 
 /// Parses a timeline entry form. An empty `at` means now; an `until` of `open` means ongoing.
@@ -339,10 +344,10 @@ pub(super) fn parse_pasted_entries(
         "\"{}\" is not a time zone; write +02:00 or Europe/Berlin, or leave it empty for UTC",
         zone.trim()
     );
-    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
+    let backend = use_backend()?;
     let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0))
         .unwrap_or_else(|_| backend.now());
-    let clock = read_zone(zone, |name| backend.zone(name, around))
+    let clock = read_zone(zone, |name| backend.find_zone(name, around))
         .ok_or_else(|| invalid("read the zone of the lines", &why))?;
     let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
     let read = parse_entries_with_authors(text, first, &clock, backend.now()).map_err(|bad| {
@@ -409,7 +414,7 @@ pub(super) fn clear_cookies() -> Result<(), ApiError> {
 
 fn write_cookie(text: &str) -> Result<(), ApiError> {
     let response = use_context::<leptos_axum::ResponseOptions>().ok_or_else(missing_context)?;
-    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
+    let backend = use_backend()?;
     let secure = if backend.uses_https() { "; Secure" } else { "" };
     let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}"))
         .map_err(|_| missing_context())?;

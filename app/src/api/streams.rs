@@ -128,7 +128,7 @@ pub async fn read_workspace(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<(StreamData, Vec<Query>)>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let examples = pick_examples(backend.list_recorded_queries(&session, &slug, &stream).await?);
     let selection = StreamSelection { stream, findings, runs, evidence };
     let viewer = &snapshot.frame.me.actor.id;
@@ -164,7 +164,7 @@ pub async fn read_item(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<ItemData>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = [&snapshot.state, &snapshot.now]
         .into_iter()
         .find_map(|state| ItemData::build(state, &snapshot.names, &snapshot.frame.me.actor.id, id))

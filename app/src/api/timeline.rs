@@ -36,7 +36,7 @@ pub async fn timeline(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TimelinePage>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = ledger::view::timeline::timeline_page(
         &snapshot.state,
         &snapshot.names,
@@ -62,7 +62,7 @@ pub async fn correct_moment(
     #[server(default)] stream: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, None).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
     let existing = snapshot.state.moments.get(&moment);
     let (at, until) = match existing {
         Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
@@ -75,7 +75,7 @@ pub async fn correct_moment(
         ..parse_timeline_entry(&at, &until, precision, text, &evidence)?
     };
     backend
-        .execute(
+        .execute_command(
             &session,
             &slug,
             command_id,
@@ -109,7 +109,7 @@ pub async fn add_moments(
     #[server(default)] kind: MomentKind,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, None).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
     let (stream, evidence) = (non_blank(stream).map(StreamKey), parse_evidence_lines(&evidence)?);
     let (moments, zone) =
         parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
@@ -123,8 +123,9 @@ pub async fn add_moments(
     let read_as =
         if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
     let summary = format!("{}{read_as}.", NewMoment::format_confirmation(&moments));
-    let result =
-        backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
+    let result = backend
+        .execute_command(&session, &slug, command_id, Command::AddMoments { moments })
+        .await?;
     Ok(CommandResult { hint: Some(summary), ..result })
 }
 
@@ -136,7 +137,7 @@ pub async fn timed(
     #[server(default)] words: String,
 ) -> Result<TimestampedEntries, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.timed(&session, &slug, evidence, &words).await
+    backend.list_timestamped_entries(&session, &slug, evidence, &words).await
 }
 
 /// Imports evidence lines into the timeline, skipping duplicates. Each entry cites its line.
@@ -153,7 +154,7 @@ pub async fn take_over(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend
-        .take_over(
+        .import_into_timeline(
             &session,
             &slug,
             command_id,
@@ -170,7 +171,7 @@ pub async fn feed_timeline(
     evidence: EvidenceId,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.feed_timeline(&session, &slug, command_id, evidence).await
+    backend.refresh_timeline_feed(&session, &slug, command_id, evidence).await
 }
 
 /// Like [`timeline`], with entry types and automatic entries.
@@ -184,7 +185,7 @@ pub async fn read_timeline_view(
     use ledger::view::timeline_list::{PAGE_SIZE, listed_items, timeline_view};
 
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let (state, names, zone) = (&snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());
     let items = listed_items(state, names, params.lanes, params.axis);
     let mut view = timeline_view(state, names, &items, params, PAGE_SIZE);
@@ -211,7 +212,7 @@ pub async fn save_entry(
     #[server(default)] evidence: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let state = backend.enter(&session, &slug, None).await?.state;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
     let existing = entry.and_then(|id| state.moments.get(&id));
     let (at, until) = match existing {
         Some(existing) => add_recorded_dates(existing.occurred, &at, &until),

@@ -27,7 +27,7 @@ pub async fn read_traps(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TrapList>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.enter(&session, &slug, at).await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view = backend.list_traps(&session, &slug, &snapshot.state).await?;
     Ok(Page { frame: snapshot.frame, view })
 }

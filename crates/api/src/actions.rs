@@ -1,7 +1,11 @@
 //! Measures actions as part of recording one. The pages and the REST API share these steps.
 
-use crate::backend::{Backend, Session};
+#[doc(hidden)]
+pub use crate::compat::actions::*;
+
+use crate::backend::Session;
 use crate::error::ApiError;
+use crate::services::Services;
 use evidence::time::Micros;
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::Effect;
@@ -9,24 +13,24 @@ use ledger::id::{ActionId, CommandId, Slug};
 use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::state::{Action, State};
 
-/// The steps that follow a saved action. A step that fails adds a hint and does not fail the save.
+/// Runs the steps that follow a saved action. A step that fails adds a hint, not an error.
 #[derive(Clone, Copy)]
-pub struct MeasurementSteps<'a> {
-    backend: &'a dyn Backend,
+pub struct Measurer<'a> {
+    services: &'a dyn Services,
     session: &'a Session,
     slug: &'a Slug,
     command_id: &'a CommandId,
 }
 
-impl<'a> MeasurementSteps<'a> {
+impl<'a> Measurer<'a> {
     /// Each step derives its own ID from `command_id`.
     pub fn new(
-        backend: &'a dyn Backend,
+        services: &'a dyn Services,
         session: &'a Session,
         slug: &'a Slug,
         command_id: &'a CommandId,
     ) -> Self {
-        Self { backend, session, slug, command_id }
+        Self { services, session, slug, command_id }
     }
 
     /// Measures `action`, after setting its metric if `effect` is given.
@@ -36,14 +40,16 @@ impl<'a> MeasurementSteps<'a> {
         effect: Option<Effect>,
         saved: &mut CommandResult,
     ) {
-        let Self { backend, session, slug, .. } = self;
+        let Self { services, session, slug, .. } = self;
         let steps = async {
             if let Some(effect) = effect {
                 let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
-                saved.seq =
-                    backend.execute(session, slug, self.step_id("metric"), command).await?.seq;
+                saved.seq = services
+                    .execute_command(session, slug, self.step_id("metric"), command)
+                    .await?
+                    .seq;
             }
-            backend.measure_action(session, slug, self.step_id(&action.to_string()), action).await
+            services.measure_action(session, slug, self.step_id(&action.to_string()), action).await
         };
         let hint = match steps.await {
             Ok(measured) => {
@@ -63,7 +69,9 @@ impl<'a> MeasurementSteps<'a> {
 
     /// Measures again the actions whose windows changed because `action` was done at `at`.
     pub async fn update_neighbours(self, action: ActionId, at: Micros, saved: &mut CommandResult) {
-        let Ok(snapshot) = self.backend.enter(self.session, self.slug, None).await else { return };
+        let Ok(snapshot) = self.services.load_snapshot(self.session, self.slug, None).await else {
+            return;
+        };
         let state = &snapshot.state;
         let affected: Vec<ActionId> = state
             .actions

@@ -1,7 +1,16 @@
 //! Names from release 0.1.0 that have changed. Inquest itself does not use them.
 
 #[cfg(feature = "backend")]
+mod facade;
+
+#[cfg(feature = "backend")]
+pub mod actions {
+    pub use super::facade::MeasurementSteps;
+}
+
+#[cfg(feature = "backend")]
 pub mod backend {
+    pub use super::facade::Backend;
     pub use crate::backend::{IncidentSnapshot as Room, find_cookie as cookie_named};
 }
 

@@ -1,5 +1,5 @@
 //! The contract between the engine and its clients: request and response types, errors and the
-//! `Backend` trait.
+//! service traits.
 
 #[cfg(feature = "backend")]
 pub mod actions;
@@ -18,6 +18,8 @@ pub mod playbooks;
 pub mod records;
 pub mod restrictions;
 pub mod results;
+#[cfg(feature = "backend")]
+pub mod services;
 pub mod sign_in;
 pub mod storage;
 pub mod thread_dumps;

@@ -3,9 +3,10 @@
 use crate::auth::Client;
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::error::ApiError;
 use api::records::AgentRole;
+use api::services::{Commands, Services};
 use engine::Engine;
 use evidence::time::{Micros, Window, parse_timestamp, parse_window};
 use ledger::actor::{Actor, Names};
@@ -94,7 +95,7 @@ impl Context {
         command: Command,
     ) -> Result<CommandResult, Problem> {
         let id = engine::ids::derive_command(&self.command_id, step);
-        Ok(Backend::execute(self.engine(), self.session(), &self.slug, id, command).await?)
+        Ok(self.engine().execute_command(self.session(), &self.slug, id, command).await?)
     }
 
     /// Loads the current state, and checks again that the client may read it.

@@ -19,9 +19,10 @@ use evidence::paste::KnownSource;
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug};
-use ledger::may::Audience;
+use ledger::may::{Act, Audience, may};
 use ledger::state::State;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// The session of an operator with access to the data folder. It has an administrator's rights.
 pub fn command_line_session() -> Session {
@@ -71,6 +72,36 @@ impl Engine {
     pub(crate) async fn identify_account(&self, actor: &ActorId) -> Result<Me, ApiError> {
         let account = self.auth.find_account(actor).await.map_err(failed)?;
         account.map(|found| Me { actor: found.actor, name: found.name }).ok_or(ApiError::SignIn)
+    }
+
+    /// Loads an incident that the session may read. A forbidden incident is reported as `Missing`.
+    pub async fn authorize_read(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let names = self.visible_names(session, &state).await?;
+        Ok((ledger, state, names))
+    }
+
+    /// Like [`authorize_read`](Self::authorize_read), without loading the names.
+    pub async fn authorize_incident(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<(LedgerId, Arc<State>), ApiError> {
+        let me = signed_in(session)?;
+        let found = self.store.find_ledger_end(slug).await.map_err(failed)?;
+        let (ledger, seq) = found.ok_or(ApiError::Missing)?;
+        let incident = self.load_incident_through(&ledger, seq).await?;
+        let state = incident.lock().await.state.clone();
+        // An empty ledger may be about to become a private incident.
+        if state.seq == 0 || !self.is_visible(session, slug, &Audience::of(&state)) {
+            return Err(ApiError::Missing);
+        }
+        may(&state, &me.actor, Act::ReadIncident).map_err(|_| ApiError::Missing)?;
+        Ok((ledger, state))
     }
 
     /// Refuses guests and API tokens.

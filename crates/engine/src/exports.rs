@@ -11,13 +11,17 @@ pub use render::{ExportContent, ExportFormat};
 use crate::backend::signed_in;
 use crate::{Engine, failed};
 use api::backend::Session;
+use api::charts::ChartCards;
 use api::error::ApiError;
+use api::services::Exports;
+use async_trait::async_trait;
 use ledger::event::Profile;
 use ledger::id::{AnyId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::{
     Appendix, Charts, Document, ExportOptions, brief_with_names, build, findings_file, markdown,
     running_note,
 };
+use ledger::state::State;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -37,6 +41,27 @@ impl ExportRequest {
     /// Requests the current post-mortem with the default appendices.
     pub fn new(profile: Profile, format: ExportFormat) -> Self {
         Self { profile, format, appendices: Appendix::defaults(), version: None, upto: None }
+    }
+}
+
+#[async_trait]
+impl Exports for Engine {
+    async fn draw_chart_cards(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<ChartCards, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        Ok(self.load_chart_cards(&ledger, slug, state).await)
+    }
+
+    async fn load_post_mortem_excerpts(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<(AnyId, String)>, ApiError> {
+        Ok(Vec::from_iter(self.list_post_mortem_excerpts(session, slug).await?))
     }
 }
 

@@ -5,5 +5,6 @@ pub(crate) mod coordination;
 pub(crate) mod incident_cache;
 pub(crate) mod listing;
 pub(crate) mod search;
+mod snapshots;
 pub(crate) mod subscription;
 pub(crate) mod sweep;

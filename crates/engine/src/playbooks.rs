@@ -12,8 +12,45 @@ use crate::refusal::refuse;
 use analysis::playbooks::{Playbook, alerting_rules, built_in};
 use api::backend::Session;
 use api::error::ApiError;
-use api::playbooks::RunSelection;
-use ledger::id::Slug;
+use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
+use api::services::Playbooks;
+use async_trait::async_trait;
+use ledger::command::CommandResult;
+use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::state::State;
+
+#[async_trait]
+impl Playbooks for Engine {
+    async fn load_playbook_report(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        selection: RunSelection,
+    ) -> Result<PlaybookReport, ApiError> {
+        self.evaluate_playbooks(session, slug, Some(state), selection).await
+    }
+
+    async fn run_checks(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: &RunChecksRequest,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        self.run_playbook_checks(session, slug, command_id, request).await
+    }
+
+    async fn file_playbook(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        playbook: &str,
+        selection: RunSelection,
+    ) -> Result<CommandResult, ApiError> {
+        Engine::file_playbook(self, session, slug, playbook, selection).await
+    }
+}
 
 impl Engine {
     /// Replaces the built-in playbooks. Has no effect once a playbook has been used.

@@ -10,5 +10,6 @@ pub(crate) mod responses;
 pub(crate) mod restrictions;
 pub(crate) mod results;
 pub(crate) mod runs;
+mod services;
 pub(crate) mod traps;
 pub(crate) mod watch;

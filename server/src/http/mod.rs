@@ -20,7 +20,7 @@ mod upload;
 pub use crate::compat::http::*;
 pub use assets::build_id;
 
-use api::backend::Backend;
+use api::services::Services;
 use app::App;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
@@ -94,7 +94,7 @@ pub(crate) fn build_router(
     let engine_build = engine.build.clone();
     let parts = assets::parts(&leptos.site_pkg_dir);
     let context = move || {
-        provide_context(Arc::new(engine.clone()) as Arc<dyn Backend>);
+        provide_context(Arc::new(engine.clone()) as Arc<dyn Services>);
         provide_context(parts.clone());
     };
     let (pages, _) =

@@ -66,7 +66,9 @@ pub async fn add_paste(
         raw: None,
         question: parse_id(&question)?,
     };
-    backend.add_bytes(&session, &slug, command_id, command, "text/plain", text.as_bytes()).await
+    backend
+        .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
+        .await
 }
 
 /// Adds pasted text with the time it was captured, which may be empty.

@@ -120,5 +120,5 @@ pub async fn reopen_incident(
 #[server(name = MakeJoinLink, prefix = "/rpc", endpoint = "join-link")]
 pub async fn join_link(slug: Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.join_link(&session, &slug, role, hours).await
+    backend.create_join_link(&session, &slug, role, hours).await
 }

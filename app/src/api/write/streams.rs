@@ -83,7 +83,7 @@ pub async fn run_query(
         control_of,
         expects,
     };
-    backend.run(&session, &slug, command_id, form).await
+    backend.run_query(&session, &slug, command_id, form).await
 }
 
 /// Cancels a queued or running query.
@@ -94,5 +94,5 @@ pub async fn cancel_query(
     evidence: EvidenceId,
 ) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
-    backend.cancel(&session, &slug, command_id, evidence).await
+    backend.cancel_query(&session, &slug, command_id, evidence).await
 }

@@ -4,9 +4,9 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::operations::results::TimeRange;
 use crate::problem::Problem;
-use api::actions::MeasurementSteps;
-use api::backend::Backend;
+use api::actions::Measurer;
 use api::records::EffectForm;
+use api::services::{Effects, Services};
 use evidence::time::{Window, parse_timestamp};
 use ledger::command::{ActionCommand, Command, NewMoment};
 use ledger::event::{self, Effect, Measurement, MomentKind, Occurred, Precision};
@@ -96,12 +96,8 @@ async fn propose_action(context: Context, input: ProposeAction) -> Result<Receip
     let done = ActionCommand::Done { action: None, text, by: String::new(), at, how };
     let mut saved = context.execute(Command::Action(done)).await?;
     if let Some(AnyId::ActionId(action)) = saved.ids.first().copied() {
-        let steps = MeasurementSteps::new(
-            context.engine(),
-            context.session(),
-            &context.slug,
-            &context.command_id,
-        );
+        let steps =
+            Measurer::new(context.engine(), context.session(), &context.slug, &context.command_id);
         if effect.is_some() {
             steps.measure(action, effect, &mut saved).await;
         }
@@ -200,7 +196,7 @@ async fn parse_effect(context: &Context, expected: ExpectedEffect) -> Result<Eff
         settle_mins: String::new(),
         after_mins: String::new(),
     };
-    Ok(context.engine().effect(context.session(), &context.slug, form).await?)
+    Ok(context.engine().parse_effect(context.session(), &context.slug, form).await?)
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -3,7 +3,7 @@
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
-use api::backend::Backend;
+use api::services::Uploads;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use evidence::capture_time;
 use ledger::command::Command;
@@ -110,7 +110,7 @@ async fn attach_evidence(context: Context, input: AttachEvidence) -> Result<Rece
     let (session, id) = (context.session(), context.command_id.clone());
     Ok(context
         .engine()
-        .add_bytes(session, &context.slug, id, command, media_type, &bytes)
+        .add_attachment(session, &context.slug, id, command, media_type, &bytes)
         .await?
         .into())
 }

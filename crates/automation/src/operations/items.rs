@@ -7,7 +7,8 @@ pub(super) use describe::{Item, Kind, Status, describe_item};
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
-use api::backend::{Backend, Session};
+use api::backend::Session;
+use api::services::Search as _;
 use ledger::id::AnyId;
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
@@ -142,7 +143,7 @@ struct SearchHit {
 
 async fn search(context: Context, input: Search) -> Result<SearchPage, Problem> {
     let session = Session { only: Some(context.slug.clone()), ..context.session().clone() };
-    let found = context.engine().search(&session, &input.text).await?;
+    let found = context.engine().search_incidents(&session, &input.text).await?;
     if found.too_short || input.text.trim().is_empty() {
         return Err(Problem::invalid("`text` needs a word of at least three characters"));
     }

@@ -7,7 +7,7 @@ use super::incidents::{DEFAULT_SEVERITY, plan_streams};
 use crate::auth::Client;
 use crate::operation::Access;
 use crate::problem::{Problem, ProblemCode};
-use api::backend::Backend;
+use api::services::{Commands, Services};
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
@@ -155,7 +155,7 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
         streams,
         solo: false,
     });
-    Ok(engine.open(session, engine::ids::command(), command).await?)
+    Ok(engine.create_incident(session, engine::ids::command(), command).await?)
 }
 
 /// Once the severity has been changed, only alerts added after `seq` count, so that a repeated
@@ -180,7 +180,7 @@ async fn raise_severity(
     };
     let why = format!("A more severe alert is firing: see {evidence}.");
     let command = Command::ChangeSeverity { severity, why };
-    let result = Backend::execute(engine, session, slug, engine::ids::command(), command).await;
+    let result = engine.execute_command(session, slug, engine::ids::command(), command).await;
     match result.map_err(Problem::from) {
         // Someone else is in command. The alert is on their timeline.
         Err(Problem { code: ProblemCode::Forbidden, detail, .. }) => {

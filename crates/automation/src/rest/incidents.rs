@@ -7,7 +7,7 @@ use crate::operations::incidents::{Incident, check_source};
 use crate::paging::{PageParams, Pager};
 use crate::problem::Problem;
 use crate::schema::{NamedSchema, decode};
-use api::backend::Backend;
+use api::services::{Commands, Listing, Services};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use engine::Engine;
@@ -108,7 +108,7 @@ pub(super) async fn open_incident(
         streams: plan_streams(engine, input.sources)?,
         solo: input.solo,
     });
-    let slug = engine.open(session, command_id, command).await?;
+    let slug = engine.create_incident(session, command_id, command).await?;
     let (_, state, _) = engine.authorize_read(session, &slug).await?;
     Ok((StatusCode::CREATED, Json(Incident::from_state(engine, &slug, &state)?)))
 }

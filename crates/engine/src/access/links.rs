@@ -9,6 +9,8 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{ActiveLink, InvitationPreview, JoinLink};
+use api::services::JoinLinks;
+use async_trait::async_trait;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::Command;
 use ledger::event::{Event, Role};
@@ -20,8 +22,9 @@ use store::links::LinkRow;
 const MAX_LINK_HOURS: u32 = 7 * 24;
 const JOIN_FAILED: &str = "could not join";
 
-impl Engine {
-    pub(crate) async fn create_link(
+#[async_trait]
+impl JoinLinks for Engine {
+    async fn create_join_link(
         &self,
         session: &Session,
         slug: &Slug,
@@ -48,7 +51,7 @@ impl Engine {
         Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
     }
 
-    pub(crate) async fn list_links(
+    async fn list_join_links(
         &self,
         session: &Session,
         slug: &Slug,
@@ -72,7 +75,7 @@ impl Engine {
         Ok(links.collect())
     }
 
-    pub(crate) async fn revoke_link(
+    async fn revoke_join_link(
         &self,
         session: &Session,
         slug: &Slug,
@@ -88,33 +91,7 @@ impl Engine {
         }
     }
 
-    /// Fails if the link would not admit the caller.
-    pub(crate) async fn describe_link(
-        &self,
-        session: &Session,
-        secret: &str,
-    ) -> Result<InvitationPreview, ApiError> {
-        let link = self.require_active_link(secret).await?;
-        let state = self.state(&link.ledger).await?;
-        match session.account() {
-            None => self.check_admits_guests(&link).await?,
-            Some(me) if Audience::of(&state).includes(&me.actor) => {}
-            Some(me) => check_admits_outsider(&link, &state, &me.actor)?,
-        }
-        let names = self.auth.names().await.map_err(failed)?;
-        Ok(InvitationPreview {
-            title: state.incident.as_ref().ok_or(ApiError::Missing)?.title.clone(),
-            role: link.role,
-            invited_by: display_name(&names, &link.made_by),
-        })
-    }
-
-    /// Creates a guest with the link's role. Returns their session token and the incident.
-    pub(crate) async fn admit_guest(
-        &self,
-        secret: &str,
-        name: &str,
-    ) -> Result<(String, Slug), ApiError> {
+    async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError> {
         let link = self.require_active_link(secret).await?;
         self.check_admits_guests(&link).await?;
         let guest = match self.auth.enter_by_link(secret, name, self.clock.now()).await {
@@ -140,13 +117,7 @@ impl Engine {
         Ok((guest.cookie, link.slug))
     }
 
-    /// A link never changes an account's rights. An invitation to contribute makes it a member, as
-    /// its first write would.
-    pub(crate) async fn admit_account(
-        &self,
-        session: &Session,
-        secret: &str,
-    ) -> Result<Slug, ApiError> {
+    async fn join_with_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError> {
         let actor = &session.account().ok_or(ApiError::SignIn)?.actor;
         let link = self.require_active_link(secret).await?;
         let state = self.state(&link.ledger).await?;
@@ -162,6 +133,29 @@ impl Engine {
                 .await?;
         }
         Ok(link.slug)
+    }
+}
+
+impl Engine {
+    /// Fails if the link would not admit the caller.
+    pub(crate) async fn describe_link(
+        &self,
+        session: &Session,
+        secret: &str,
+    ) -> Result<InvitationPreview, ApiError> {
+        let link = self.require_active_link(secret).await?;
+        let state = self.state(&link.ledger).await?;
+        match session.account() {
+            None => self.check_admits_guests(&link).await?,
+            Some(me) if Audience::of(&state).includes(&me.actor) => {}
+            Some(me) => check_admits_outsider(&link, &state, &me.actor)?,
+        }
+        let names = self.auth.names().await.map_err(failed)?;
+        Ok(InvitationPreview {
+            title: state.incident.as_ref().ok_or(ApiError::Missing)?.title.clone(),
+            role: link.role,
+            invited_by: display_name(&names, &link.made_by),
+        })
     }
 
     /// Adds an account to a private incident with the link's role.

@@ -7,6 +7,7 @@ use api::administration::Administration;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{MemberKind, Roster, RosterMember, TokenInfo};
+use api::services::JoinLinks;
 use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::command::{Command, CommandResult};
@@ -44,7 +45,7 @@ impl Engine {
             links: Vec::new(),
         };
         if can_manage {
-            roster.links = self.list_links(session, slug).await?;
+            roster.links = self.list_join_links(session, slug).await?;
             roster.candidates = self.list_colleagues(session).await?;
             roster.candidates.retain(|account| !state.members.contains_key(&account.id));
         }

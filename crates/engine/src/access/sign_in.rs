@@ -5,17 +5,16 @@ use crate::auth::SignIn;
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::error::ApiError;
+use api::records::DemoPerson;
+use api::services::Authentication;
+use async_trait::async_trait;
 use ledger::id::ActorId;
 
 const SSO_HINT: &str = "Use your organization's identity provider.";
 
-impl Engine {
-    /// Verifies a password and returns the session cookie's value.
-    pub(crate) async fn sign_in_person(
-        &self,
-        name: &str,
-        password: &str,
-    ) -> Result<String, ApiError> {
+#[async_trait]
+impl Authentication for Engine {
+    async fn sign_in(&self, name: &str, password: &str) -> Result<String, ApiError> {
         self.require_passwords("sign in")?;
         let attempt = self.auth.sign_in(name, password, self.clock.now()).await.map_err(failed)?;
         let person = self.auth.people.find_person_by_name(name.trim()).await.map_err(failed)?;
@@ -32,6 +31,35 @@ impl Engine {
         Err(refuse("sign in", "the name or password is incorrect", hint))
     }
 
+    async fn sign_out(&self, cookie: &str) {
+        if let Err(error) = self.end_own_session(cookie).await {
+            tracing::warn!(%error, "a session could not be ended");
+        }
+    }
+
+    async fn create_admin(
+        &self,
+        secret: &str,
+        name: &str,
+        password: &str,
+    ) -> Result<String, ApiError> {
+        self.redeem_setup_link(secret, name, password).await
+    }
+
+    async fn sign_in_as_demo_user(&self, person: &str) -> Result<String, ApiError> {
+        let known = self.demo && self.demo_users().iter().any(|one| one.actor.0 == person);
+        if !known {
+            return Err(ApiError::Missing);
+        }
+        self.auth.session_for(&person.into(), self.clock.now()).await.map_err(failed)
+    }
+
+    async fn list_demo_users(&self) -> Vec<DemoPerson> {
+        if self.demo { self.demo_users() } else { Vec::new() }
+    }
+}
+
+impl Engine {
     pub(crate) async fn audit_wrong_password(&self, account: Option<ActorId>) {
         self.audit(Entry::failed_sign_in(account, "Name or password not accepted")).await;
     }
@@ -74,14 +102,5 @@ impl Engine {
             return Err(refuse("change the account", "its rights come from its groups", hint));
         }
         Ok(())
-    }
-
-    /// Opens a session as a demo user; `Missing` outside demo mode.
-    pub(crate) async fn become_demo_person(&self, person: &str) -> Result<String, ApiError> {
-        let known = self.demo && self.demo_users().iter().any(|one| one.actor.0 == person);
-        if !known {
-            return Err(ApiError::Missing);
-        }
-        self.auth.session_for(&person.into(), self.clock.now()).await.map_err(failed)
     }
 }

@@ -1,18 +1,23 @@
 //! Measures the effect of an action by comparing a metric before and after it.
 
+use crate::backend::signed_in;
 use crate::exports::charts::parse_evidence;
 use crate::queries::results::parse_measurement;
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
+use api::backend::Session;
 use api::error::ApiError;
 use api::records::EffectForm;
+use api::services::Effects;
+use async_trait::async_trait;
 use evidence::query::{Ask, SourceKind};
 use evidence::reading::{Data, Series};
 use evidence::reduce::{self, Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
+use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::{Effect, Measurement};
-use ledger::id::{EvidenceId, LedgerId};
+use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::record::MAX_BODY_BYTES;
 use ledger::rules::describe_change;
 use ledger::state::{Evidence, State};
@@ -26,6 +31,56 @@ const MIN_WINDOW_SECS: u32 = 60;
 const MAX_SERIES_WITH_INTERVALS: usize = 20;
 /// The JSON of both measurements must fit in one event.
 const MAX_MEASUREMENT_BYTES: usize = MAX_BODY_BYTES - 1_024;
+
+#[async_trait]
+impl Effects for Engine {
+    async fn parse_effect(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: EffectForm,
+    ) -> Result<Effect, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        self.parse_effect(&state, &form)
+    }
+
+    async fn measure_from_results(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        action: ActionId,
+        windows: (EvidenceId, EvidenceId),
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
+        let command = Command::Action(ActionCommand::Measure { action, before, after });
+        Ok(self.execute(&signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
+    }
+
+    async fn measure_action(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.query_and_measure(&signed_in(session)?.actor, (&ledger, &state), &command_id, action)
+            .await
+    }
+
+    async fn describe_change(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        windows: (Window, Window),
+    ) -> Result<String, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        self.describe_change(&ledger, &state, evidence, windows).await
+    }
+}
 
 impl Engine {
     /// Validates the form that declares an action's expected effect.

@@ -1,6 +1,7 @@
 //! Imports timestamped entries from query results and files into the timeline.
 
 mod edits;
+mod service;
 mod spans;
 
 use crate::Engine;

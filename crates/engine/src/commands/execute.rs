@@ -2,10 +2,14 @@
 
 mod batch;
 
+use crate::backend::signed_in;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
 use crate::refusal::refuse;
 use crate::{Engine, failed};
+use api::backend::Session;
 use api::error::ApiError;
+use api::services::Commands;
+use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
@@ -32,6 +36,34 @@ pub struct Executed {
     pub made: CommandResult,
     /// Whether a command with the same ID had already been executed.
     pub repeated: bool,
+}
+
+#[async_trait]
+impl Commands for Engine {
+    async fn create_incident(
+        &self,
+        session: &Session,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<Slug, ApiError> {
+        let me = signed_in(session)?;
+        self.open_incident(&me.actor, &command_id, &command).await
+    }
+
+    async fn execute_command(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let incident = self.load_incident_through(&ledger, state.seq).await?;
+        // While the state is shared, applying the new events would copy it.
+        drop(state);
+        let actor = &signed_in(session)?.actor;
+        Ok(self.execute_loaded(actor, &incident, &command_id, &command, None).await?.made)
+    }
 }
 
 impl Engine {

@@ -12,19 +12,23 @@ mod slug;
 pub(crate) use caches::AppliedRedactions;
 pub(crate) use purge::PurgeStatus;
 
+use crate::backend::signed_in;
 use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, too_large, write_conflict};
 use crate::incidents::incident_cache::FoldedState;
 use crate::parsing::scan_body;
 use crate::refusal::refuse;
 use crate::{Engine, failed, raw_of};
 use analysis::input::Decoder;
+use api::backend::Session;
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope};
+use api::services::Redactions;
+use async_trait::async_trait;
 use derived::Targets;
 use ledger::actor::Actor;
 use ledger::event::BodyRef;
 use ledger::event::{Event, RewrittenEvent};
-use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId};
+use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, Secret, body_sha256, seal};
 use ledger::state::State;
@@ -55,6 +59,35 @@ struct RedactionPlan {
     scanned_seq: u64,
     /// The number of earlier redactions that `records` reflects.
     redactions: usize,
+}
+
+#[async_trait]
+impl Redactions for Engine {
+    async fn preview_redaction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        self.preview_redaction(&signed_in(session)?.actor, &ledger, &form).await
+    }
+
+    async fn apply_redaction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        // Pages reload during a redaction, which cancels the request. The redaction must still run
+        // to its end.
+        tokio::spawn(async move { engine.redact(&actor, &ledger, &command_id, &form).await })
+            .await
+            .map_err(failed)?
+    }
 }
 
 impl Engine {

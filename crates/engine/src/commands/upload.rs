@@ -1,10 +1,15 @@
 //! Stores an uploaded file as evidence, and optionally imports it into the timeline.
 
+use crate::audit::{AuditAction, Entry};
+use crate::backend::signed_in;
 use crate::exports::downloads::ByteStream;
+use crate::refusal::refuse;
 use crate::{Engine, failed, ids, is_redacted, raw_of};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::TimelineImportForm;
+use api::records::{TimelineImportForm, UploadToken};
+use api::services::Uploads;
+use async_trait::async_trait;
 use evidence::capture_time;
 use evidence::time::{Micros, TimeError, parse_timestamp};
 use futures::StreamExt;
@@ -15,6 +20,8 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 
 pub const DEFAULT_MAX_FILE_MIB: u32 = 256;
+/// Incidents can last weeks, and pipelines should report every deployment during that time.
+const MAX_TOKEN_HOURS: u32 = 30 * 24;
 
 #[derive(Debug)]
 pub struct NewUpload {
@@ -83,6 +90,102 @@ impl NewUpload {
 
 fn non_blank(text: &str) -> Option<&str> {
     (!text.trim().is_empty()).then_some(text)
+}
+
+#[async_trait]
+impl Uploads for Engine {
+    async fn add_attachment(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        command: Command,
+        media_type: &str,
+        bytes: &[u8],
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        let Command::AddEvidence { stream, title, material, question, .. } = command else {
+            return Err(ApiError::Missing);
+        };
+        let without_body = Command::AddEvidence {
+            stream: stream.clone(),
+            title: title.clone(),
+            material: material.clone(),
+            raw: None,
+            question,
+        };
+        // Authorize before writing anything to disk.
+        may(&state, actor, Act::Write(&without_body))?;
+        let mut writer = self.bodies.begin(&ledger, media_type).await.map_err(failed)?;
+        writer.write(bytes).await.map_err(failed)?;
+        let raw = writer.finish(false).await.map_err(failed)?.0;
+        let command = Command::AddEvidence { stream, title, material, raw: Some(raw), question };
+        self.add_stored(actor, &ledger, &command_id, &command).await
+    }
+
+    async fn create_upload_token(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        hours: u32,
+    ) -> Result<UploadToken, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        state.stream(stream).ok_or(ApiError::Missing)?;
+        may(&state, actor, Act::MakeUploadToken(stream))?;
+        self.reject_token("manage upload tokens")?;
+        if !(1..=MAX_TOKEN_HOURS).contains(&hours) {
+            return Err(refuse(
+                "create the token",
+                "a token is valid for 1 to 720 hours",
+                "Choose another duration.",
+            ));
+        }
+        let latest = self.clock.now().plus_secs(i64::from(hours) * 3600);
+        let (token, expires) = self
+            .auth
+            .create_upload_token(&ledger, stream, &actor.id, latest)
+            .await
+            .map_err(failed)?;
+        let entry = Entry::new(AuditAction::TokenCreated, &actor.id);
+        self.audit(entry.incident(&ledger).detail("Upload token")).await;
+        let url = format!("{}/i/{slug}/s/{stream}/upload", self.public_url);
+        Ok(UploadToken {
+            curl: format!("curl -sS -T FILE -H 'Authorization: Bearer {token}' '{url}?name=FILE'"),
+            change: format!(
+                "curl -sS --data 'What was changed' -H 'Authorization: Bearer {token}' '{url}?name=change&timeline=changes'"
+            ),
+            alerts: format!(
+                "webhook_configs:\n- url: '{url}?name=alerts.json&timeline=alerts'\n  http_config: {{authorization: {{credentials: '{token}'}}}}"
+            ),
+            command: format!(
+                "INQUEST_TOKEN={token} inquest add {slug} --stream {stream} --server {} FILE",
+                self.public_url
+            ),
+            expires,
+        })
+    }
+
+    async fn revoke_upload_tokens(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<u64, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
+        self.reject_token("manage upload tokens")?;
+        let count = self
+            .auth
+            .revoke_upload_tokens(&ledger, stream, self.clock.now())
+            .await
+            .map_err(failed)?;
+        let entry = Entry::new(AuditAction::TokenRevoked, &signed_in(session)?.actor.id);
+        self.audit(entry.incident(&ledger).detail(format!("Upload tokens: {count}"))).await;
+        Ok(count)
+    }
 }
 
 impl Engine {

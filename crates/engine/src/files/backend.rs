@@ -4,10 +4,11 @@ use super::{StoredFile, dump_series, report};
 use crate::refusal::refuse;
 use crate::{Engine, zones};
 use analysis::FileKind;
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::error::ApiError;
 use api::files::{FileReport, FileSettings, Files};
 use api::records::{TextFilter, TextPage};
+use api::services::Commands;
 use api::thread_dumps::DumpComparison;
 use async_trait::async_trait;
 use evidence::time::{Micros, parse_timestamp, read_zone};
@@ -75,7 +76,7 @@ impl Files for Engine {
             )
         })?;
         let command = Command::SetAttributes { item: Some(evidence.into()), values };
-        Backend::execute(self, session, slug, command_id, command).await
+        self.execute_command(session, slug, command_id, command).await
     }
 }
 

@@ -3,10 +3,13 @@
 mod stored;
 
 use crate::access::roster::display_name;
+use crate::backend::signed_in;
 use crate::{Engine, failed};
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::error::ApiError;
-use api::records::{IncidentPage, IncidentSummary};
+use api::records::{IncidentPage, IncidentSummary, Incidents};
+use api::services::{Authentication, Listing};
+use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::event::IncidentState;
@@ -107,6 +110,55 @@ impl Summaries {
     }
 }
 
+#[async_trait]
+impl Listing for Engine {
+    async fn list_incidents(&self, session: &Session) -> Result<Incidents, ApiError> {
+        let frame = self.load_site_frame(session).await?;
+        let summaries = self.list_summaries(session).await?;
+        let rows = summaries.iter().map(|summary| (summary.row.slug.clone(), summary.row.clone()));
+        Ok(Incidents { rows: rows.collect(), ..frame })
+    }
+
+    async fn summarize_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<IncidentSummary>, ApiError> {
+        signed_in(session)?;
+        let names = self.auth.names().await.map_err(failed)?;
+        let summaries = self.list_summaries(session).await?;
+        Ok(summaries.iter().map(|summary| summary.to_record(&names)).collect())
+    }
+
+    async fn load_site_frame(&self, session: &Session) -> Result<Incidents, ApiError> {
+        let me = signed_in(session)?.clone();
+        let demo = self.list_demo_users().await;
+        Ok(Incidents {
+            me,
+            rows: Vec::new(),
+            sources: self.visible_sources(session).await?,
+            command_seed: crate::ids::command().0,
+            now: self.clock.now(),
+            demo,
+        })
+    }
+
+    async fn load_incident_page(
+        &self,
+        session: &Session,
+        only_open: bool,
+        page: PageRequest,
+    ) -> Result<IncidentPage, ApiError> {
+        let list = self.load_site_frame(session).await?;
+        let names = self.auth.names().await.map_err(failed)?;
+        let mut summaries = self.list_summaries(session).await?;
+        summaries.sort_by_key(|summary| summary.ended().is_some());
+        let (all, open) = (summaries.len(), summaries.partition_point(|one| one.ended().is_none()));
+        let paging = page.locate(if only_open { open } else { all });
+        let incidents = paging.select(summaries).map(|summary| summary.to_record(&names)).collect();
+        Ok(IncidentPage { list, incidents, paging, all, open })
+    }
+}
+
 impl Engine {
     /// Lists the incidents that the session may see, newest first.
     pub(crate) async fn list_summaries(
@@ -138,23 +190,6 @@ impl Engine {
         Ok((visible, hidden))
     }
 
-    /// Lists open incidents first, then the newest.
-    pub(crate) async fn build_incident_page(
-        &self,
-        session: &Session,
-        only_open: bool,
-        page: PageRequest,
-    ) -> Result<IncidentPage, ApiError> {
-        let list = self.site_frame(session).await?;
-        let names = self.auth.names().await.map_err(failed)?;
-        let mut summaries = self.list_summaries(session).await?;
-        summaries.sort_by_key(|summary| summary.ended().is_some());
-        let (all, open) = (summaries.len(), summaries.partition_point(|one| one.ended().is_none()));
-        let paging = page.locate(if only_open { open } else { all });
-        let incidents = paging.select(summaries).map(|summary| summary.to_record(&names)).collect();
-        Ok(IncidentPage { list, incidents, paging, all, open })
-    }
-
     /// Finds the newest incident within the session's scope that has a label.
     pub async fn find_by_label(
         &self,
@@ -162,7 +197,7 @@ impl Engine {
         name: &str,
         value: &str,
     ) -> Result<Option<IncidentRow>, ApiError> {
-        crate::backend::signed_in(session)?;
+        signed_in(session)?;
         let mut summaries = self.list_summaries(session).await?.into_iter();
         let found =
             summaries.find(|summary| summary.labels.get(name).is_some_and(|own| own == value));

@@ -6,6 +6,8 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Hit, Hits};
+use api::services::Search;
+use async_trait::async_trait;
 use ledger::id::{AnyId, LedgerId};
 use ledger::text::one_line;
 use std::collections::{HashMap, HashSet};
@@ -34,13 +36,9 @@ impl Match {
     }
 }
 
-impl Engine {
-    /// Finds the items that contain every search word.
-    pub(crate) async fn search_incidents(
-        &self,
-        session: &Session,
-        text: &str,
-    ) -> Result<Hits, ApiError> {
+#[async_trait]
+impl Search for Engine {
+    async fn search_incidents(&self, session: &Session, text: &str) -> Result<Hits, ApiError> {
         signed_in(session)?;
         if let Ok(id) = text.trim().to_uppercase().parse::<AnyId>() {
             return self.find_by_id(session, id).await;
@@ -55,7 +53,9 @@ impl Engine {
         let hits = self.build_hits(&matches).await?;
         Ok(limit_hits(hits, found.len() >= MAX_CANDIDATES as usize))
     }
+}
 
+impl Engine {
     /// IDs are unique only within an incident, so this returns one hit per incident, newest first.
     async fn find_by_id(&self, session: &Session, id: AnyId) -> Result<Hits, ApiError> {
         let (incidents, _) = self.list_searchable(session).await?;

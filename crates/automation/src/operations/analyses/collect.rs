@@ -5,10 +5,10 @@ use crate::operations::queries::{find_run, is_pending, require_queued};
 use crate::operations::results::Outcome;
 use crate::operations::source::find_source;
 use crate::problem::{Problem, ProblemCode};
-use api::backend::Backend;
 use api::consumer_groups::ConsumerGroupsQuery;
 use api::playbooks::RunChecksRequest;
 use api::records::{LeadershipQueryForm, QueueMapQueryForm};
+use api::services::Kafka;
 use evidence::display::query_title;
 use evidence::kafka::RequestQueryKind;
 use ledger::id::{EvidenceId, StreamKey};
@@ -161,7 +161,7 @@ async fn query_leadership(
     };
     let (engine, id) = (context.engine(), context.command_id.clone());
     let started =
-        Backend::take_leadership(engine, context.session(), &context.slug, id, form).await?;
+        Kafka::take_leadership(engine, context.session(), &context.slug, id, form).await?;
     Ok(vec![require_queued(started)?])
 }
 
@@ -181,8 +181,7 @@ async fn query_request_path(
         requests: Vec::new(),
     };
     let (engine, id) = (context.engine(), context.command_id.clone());
-    let queued =
-        Backend::take_queue_map(engine, context.session(), &context.slug, id, form).await?;
+    let queued = Kafka::take_queue_map(engine, context.session(), &context.slug, id, form).await?;
     if queued.of.is_none() || has_baseline && queued.healthy.is_none() {
         return Err(Problem::new(
             ProblemCode::QueryRejected,
@@ -218,6 +217,6 @@ async fn query_groups(
         ConsumerGroupsQuery { stream, to: input.end(), from: input.from, only: input.matchers };
     let (engine, id) = (context.engine(), context.command_id.clone());
     let started =
-        Backend::query_consumer_groups(engine, context.session(), &context.slug, id, query).await?;
+        Kafka::query_consumer_groups(engine, context.session(), &context.slug, id, query).await?;
     Ok(vec![require_queued(started)?])
 }

@@ -4,8 +4,8 @@ use super::{NO_EVIDENCE, format_choice};
 use crate::context::Context;
 use crate::operations::results::{Table, format_table};
 use crate::problem::Problem;
-use api::backend::Backend;
 use api::consumer_groups::ConsumerGroupsParams;
+use api::services::Kafka;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -44,7 +44,7 @@ pub(super) async fn analyze(
         of: format_choice(&context, input.evidence)?,
         group: input.group.clone(),
     };
-    let page = Backend::consumer_groups(
+    let page = Kafka::consumer_groups(
         context.engine(),
         context.session(),
         &context.slug,

@@ -1,0 +1,26 @@
+//! Writes to incidents.
+
+use crate::backend::Session;
+use crate::error::ApiError;
+use async_trait::async_trait;
+use ledger::command::{Command, CommandResult};
+use ledger::id::{CommandId, Slug};
+
+#[async_trait]
+pub trait Commands {
+    /// Opens a new incident.
+    async fn create_incident(
+        &self,
+        session: &Session,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<Slug, ApiError>;
+    /// Authorizes and executes a command, retrying on a write conflict.
+    async fn execute_command(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<CommandResult, ApiError>;
+}

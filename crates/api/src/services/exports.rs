@@ -1,0 +1,25 @@
+//! Prepares an incident's stored evidence for the overview and the post-mortem.
+
+use crate::backend::Session;
+use crate::charts::ChartCards;
+use crate::error::ApiError;
+use async_trait::async_trait;
+use ledger::id::{AnyId, Slug};
+use ledger::state::State;
+
+#[async_trait]
+pub trait Exports {
+    /// Draws the overview's charts from stored evidence.
+    async fn draw_chart_cards(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<ChartCards, ApiError>;
+    /// The pasted texts that the internal post-mortem quotes.
+    async fn load_post_mortem_excerpts(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<(AnyId, String)>, ApiError>;
+}

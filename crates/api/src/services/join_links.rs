@@ -1,0 +1,38 @@
+//! Creates, revokes and follows the links that invite people to an incident.
+
+use crate::backend::Session;
+use crate::error::ApiError;
+use crate::records::{ActiveLink, JoinLink};
+use async_trait::async_trait;
+use ledger::event::Role;
+use ledger::id::Slug;
+
+#[async_trait]
+pub trait JoinLinks {
+    /// Creates a join link that expires after `hours`.
+    async fn create_join_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        role: Role,
+        hours: u32,
+    ) -> Result<JoinLink, ApiError>;
+    /// Lists an incident's active join links, newest first.
+    async fn list_join_links(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<ActiveLink>, ApiError>;
+    /// Revokes a join link and signs out its guests.
+    async fn revoke_join_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        link: &str,
+    ) -> Result<(), ApiError>;
+    /// Joins as a guest. Returns the session cookie's value and the incident's slug.
+    async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError>;
+    /// Follows a link without changing the account's rights, and returns the incident. An
+    /// invitation to contribute makes the account a member, as its first write would.
+    async fn join_with_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError>;
+}

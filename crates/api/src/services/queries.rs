@@ -1,0 +1,60 @@
+//! Sends queries to sources.
+
+use crate::backend::Session;
+use crate::error::ApiError;
+use crate::records::{ParsedPaste, RunForm, RunStarted};
+use crate::results::BaselineWindow;
+use async_trait::async_trait;
+use evidence::query::Query;
+use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+
+#[async_trait]
+pub trait Queries {
+    /// Queues a query.
+    async fn run_query(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RunForm,
+    ) -> Result<RunStarted, ApiError>;
+    /// Cancels a queued or running query.
+    async fn cancel_query(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError>;
+    /// Queues the query of a result over another window.
+    async fn run_baseline(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+        window: &BaselineWindow,
+    ) -> Result<RunStarted, ApiError>;
+    /// Runs the probes that explain an empty result, and records the diagnosis.
+    async fn diagnose_empty(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError>;
+    /// Lists the queries that a stream's source can replay. Empty for a live source.
+    async fn list_recorded_queries(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<Vec<Query>, ApiError>;
+    /// Parses pasted text without contacting a source.
+    async fn parse_paste(
+        &self,
+        session: &Session,
+        slug: Option<&Slug>,
+        text: &str,
+    ) -> Result<ParsedPaste, ApiError>;
+}
