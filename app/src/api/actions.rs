@@ -17,7 +17,7 @@ use super::request::{
     execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context,
 };
 #[cfg(feature = "ssr")]
-use api::{actions::Measurer, records::EffectForm};
+use api::{actions::MeasurementSteps, records::EffectForm};
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
@@ -143,7 +143,7 @@ pub async fn correct_action(
     let (backend, session) = request_context().await?;
     let command = Command::Action(ActionCommand::Correct { action, at });
     let mut saved = backend.execute_command(&session, &slug, command_id.clone(), command).await?;
-    let steps = Measurer::new(backend.as_ref(), &session, &slug, &command_id);
+    let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
     steps.update_neighbours(action, at, &mut saved).await;
     Ok(saved)
 }
@@ -240,7 +240,7 @@ pub async fn record_action(
         execute_with_attributes(slug.clone(), command_id.clone(), command, existing, values)
             .await?;
     if let Some(AnyId::ActionId(action)) = existing.or(saved.ids.first().copied()) {
-        let steps = Measurer::new(backend.as_ref(), &session, &slug, &command_id);
+        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
         if measure || effect.is_some() {
             steps.measure(action, effect, &mut saved).await;
         }

@@ -1,8 +1,5 @@
 //! Measures actions as part of recording one. The pages and the REST API share these steps.
 
-#[doc(hidden)]
-pub use crate::compat::actions::*;
-
 use crate::backend::Session;
 use crate::error::ApiError;
 use crate::services::Services;
@@ -13,16 +10,16 @@ use ledger::id::{ActionId, CommandId, Slug};
 use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::state::{Action, State};
 
-/// Runs the steps that follow a saved action. A step that fails adds a hint, not an error.
+/// The steps that follow a saved action. A step that fails adds a hint and does not fail the save.
 #[derive(Clone, Copy)]
-pub struct Measurer<'a> {
+pub struct MeasurementSteps<'a> {
     services: &'a dyn Services,
     session: &'a Session,
     slug: &'a Slug,
     command_id: &'a CommandId,
 }
 
-impl<'a> Measurer<'a> {
+impl<'a> MeasurementSteps<'a> {
     /// Each step derives its own ID from `command_id`.
     pub fn new(
         services: &'a dyn Services,

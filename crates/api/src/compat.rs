@@ -4,11 +4,6 @@
 mod facade;
 
 #[cfg(feature = "backend")]
-pub mod actions {
-    pub use super::facade::MeasurementSteps;
-}
-
-#[cfg(feature = "backend")]
 pub mod backend {
     pub use super::facade::Backend;
     pub use crate::backend::{IncidentSnapshot as Room, find_cookie as cookie_named};

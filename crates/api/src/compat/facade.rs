@@ -1,6 +1,5 @@
 //! The released `Backend` trait, which [`Services`] replaces.
 
-use crate::actions::Measurer;
 use crate::administration::Administration;
 use crate::backend::{IncidentSnapshot, Session};
 use crate::charts::{ChartCards, LeadershipDashboard};
@@ -26,7 +25,6 @@ use ledger::id::{ActionId, AnyId, CommandId, EvidenceId, RetractionId, Slug, Str
 use ledger::ratings::Ratings;
 use ledger::state::State;
 use ledger::view::paging::PageRequest;
-use std::ops::Deref;
 use std::sync::Arc;
 
 type Result<T> = std::result::Result<T, ApiError>;
@@ -61,16 +59,16 @@ macro_rules! facade {
             })*)*
         }
 
-        impl<B: Deref<Target = dyn Backend> + Send + Sync> Services for Adapter<B> {
+        impl Services for Adapter {
             $(fn $new_getter(&self $(, $key: $key_type)*) -> $value {
-                Backend::$getter(&*self.0 $(, $key)*)
+                self.0.$getter($($key),*)
             })*
         }
 
         $(#[async_trait]
-        impl<B: Deref<Target = dyn Backend> + Send + Sync> services::$service for Adapter<B> {
+        impl services::$service for Adapter {
             $(async fn $new(&self $(, $arg: $arg_type)*) -> $output {
-                Backend::$old(&*self.0 $(, $arg)*).await
+                self.0.$old($($arg),*).await
             })*
         })*
     };
@@ -287,41 +285,12 @@ facade! {
     }
 }
 
-/// Provides the services through a pointer to a [`Backend`].
-struct Adapter<B>(B);
+/// Provides the services through a [`Backend`].
+struct Adapter(Arc<dyn Backend>);
 
 impl dyn Backend {
     #[doc(hidden)]
     pub fn into_services(self: Arc<Self>) -> Arc<dyn Services> {
         Arc::new(Adapter(self))
-    }
-}
-
-#[doc(hidden)]
-#[derive(Clone, Copy)]
-pub struct MeasurementSteps<'a>(&'a dyn Backend, &'a Session, &'a Slug, &'a CommandId);
-
-impl<'a> MeasurementSteps<'a> {
-    pub fn new(
-        backend: &'a dyn Backend,
-        session: &'a Session,
-        slug: &'a Slug,
-        id: &'a CommandId,
-    ) -> Self {
-        Self(backend, session, slug, id)
-    }
-
-    pub async fn measure(
-        self,
-        action: ActionId,
-        effect: Option<Effect>,
-        saved: &mut CommandResult,
-    ) {
-        Measurer::new(&Adapter(self.0), self.1, self.2, self.3).measure(action, effect, saved).await
-    }
-
-    pub async fn update_neighbours(self, action: ActionId, at: Micros, saved: &mut CommandResult) {
-        let services = Adapter(self.0);
-        Measurer::new(&services, self.1, self.2, self.3).update_neighbours(action, at, saved).await
     }
 }

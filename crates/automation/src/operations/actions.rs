@@ -4,7 +4,7 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::operations::results::TimeRange;
 use crate::problem::Problem;
-use api::actions::Measurer;
+use api::actions::MeasurementSteps;
 use api::records::EffectForm;
 use api::services::{Effects, Services};
 use evidence::time::{Window, parse_timestamp};
@@ -96,8 +96,12 @@ async fn propose_action(context: Context, input: ProposeAction) -> Result<Receip
     let done = ActionCommand::Done { action: None, text, by: String::new(), at, how };
     let mut saved = context.execute(Command::Action(done)).await?;
     if let Some(AnyId::ActionId(action)) = saved.ids.first().copied() {
-        let steps =
-            Measurer::new(context.engine(), context.session(), &context.slug, &context.command_id);
+        let steps = MeasurementSteps::new(
+            context.engine(),
+            context.session(),
+            &context.slug,
+            &context.command_id,
+        );
         if effect.is_some() {
             steps.measure(action, effect, &mut saved).await;
         }
