@@ -1,30 +1,16 @@
 //! Formats durations, counts and labels. Reads no clock or local time zone, so the server and
 //! browser produce the same text.
 
+use evidence::display::{format_duration_with, format_latency};
 use evidence::time::Micros;
 use ledger::event::{IncidentState, QueryEnd, Role};
 
 /// A no-break space, which joins a number and its unit.
 pub const NBSP: char = '\u{a0}';
 
-/// Formats a duration in its two largest units: `45 s`, `2 h 5 min`, `4 d 2 h`. Negative durations
-/// count as zero.
+/// Formats a duration as `2 h 5 min`, keeping each number with its unit.
 pub fn span(micros: i64) -> String {
-    let secs = micros.max(0) / 1_000_000;
-    let (mins, hours, days) = (secs / 60, secs / 3_600, secs / 86_400);
-    let two_units = |large: i64, unit: &str, small: i64, smaller: &str| {
-        if small == 0 {
-            format!("{large}{NBSP}{unit}")
-        } else {
-            format!("{large}{NBSP}{unit} {small}{NBSP}{smaller}")
-        }
-    };
-    match (days, hours, mins) {
-        (0, 0, 0) => format!("{secs}{NBSP}s"),
-        (0, 0, mins) => format!("{mins}{NBSP}min"),
-        (0, hours, mins) => two_units(hours, "h", mins % 60, "min"),
-        (days, hours, _) => two_units(days, "d", hours % 24, "h"),
-    }
+    format_duration_with(micros, NBSP)
 }
 
 /// Formats a duration as `4:05` or `1:04:05`.
@@ -36,11 +22,7 @@ pub fn countdown(micros: i64) -> String {
 
 /// Formats milliseconds as `340 ms` or `1.2 s`.
 pub fn millis(millis: u32) -> String {
-    if millis < 1_000 {
-        format!("{millis}{NBSP}ms")
-    } else {
-        format!("{}.{}{NBSP}s", millis / 1_000, millis / 100 % 10)
-    }
+    format_latency(millis.into()).replace(' ', &NBSP.to_string())
 }
 
 /// Formats the time elapsed since `at`.
@@ -116,21 +98,6 @@ pub fn query_end_words(how: QueryEnd) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_duration_shows_its_two_largest_units() {
-        let cases = [
-            (0, "0 s"),
-            (59, "59 s"),
-            (60, "1 min"),
-            (3_600, "1 h"),
-            (7_500, "2 h 5 min"),
-            (354_000, "4 d 2 h"),
-        ];
-        for (secs, expected) in cases {
-            assert_eq!(span(secs * 1_000_000).replace(NBSP, " "), expected);
-        }
-    }
 
     #[test]
     fn a_countdown_has_seconds() {

@@ -1,19 +1,7 @@
 //! Formats counts.
 
+pub use evidence::display::format_grouped as grouped;
 use evidence::reading::Total;
-
-/// `10,000`.
-pub fn grouped(count: u64) -> String {
-    let digits = count.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
 
 /// `20 of 10,000 or more`: how much is shown, of how much there is.
 pub fn shown_of(shown: usize, total: Total) -> String {
@@ -45,15 +33,6 @@ pub fn ordinal(number: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn thousands_are_grouped() {
-        let cases =
-            [(0, "0"), (999, "999"), (1_000, "1,000"), (4_742, "4,742"), (1_234_567, "1,234,567")];
-        for (count, text) in cases {
-            assert_eq!(grouped(count), text);
-        }
-    }
 
     #[test]
     fn a_lower_bound_is_not_shown_as_a_total() {

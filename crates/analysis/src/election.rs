@@ -2,7 +2,8 @@
 
 use crate::input::{Input, LineResult, Sample};
 use crate::report::{Present, Report, Section, row};
-use crate::text::{after, before, copy_field, format_count, starts_with_any};
+use crate::text::{after, before, copy_field, starts_with_any};
+use evidence::display::format_count;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::io;

@@ -3,6 +3,7 @@
 use crate::input::{Input, Sample, find_json};
 use crate::report::{Present, Report, Section, row};
 use crate::time::{describe_span, extend_span};
+use evidence::display::format_count;
 use evidence::entries::{Entry, Unread, scan_entries};
 use evidence::reading::Line;
 use evidence::time::Micros;
@@ -102,10 +103,9 @@ fn serialize_preview<S: Serializer>(entries: &[Entry], serializer: S) -> Result<
 
 impl Present for Entries {
     fn summarize(&self) -> String {
-        let noun = if self.entries == 1 { "entry" } else { "entries" };
         format!(
-            "{} {noun} ({}){}.",
-            self.entries,
+            "{} ({}){}.",
+            format_count(self.entries, "entry"),
             self.format,
             describe_span(self.first, self.last)
         )

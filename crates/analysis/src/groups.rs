@@ -6,8 +6,8 @@ mod table;
 pub(crate) use parser::{detect, read};
 
 use crate::report::{Present, Section, row};
-use crate::text::format_count;
 use crate::{FileKind, Options, Report, analyze};
+use evidence::display::format_count;
 use serde::{Serialize, Serializer};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

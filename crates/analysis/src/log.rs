@@ -10,9 +10,10 @@ pub use rebalances::{GroupRebalances, Rebalance};
 
 use crate::input::{Input, Line, LineResult, Sample, find_json};
 use crate::report::{Present, Report, Section, row};
-use crate::text::{after, contains_any, format_count};
+use crate::text::{after, contains_any};
 use crate::time::{describe_span, extend_span};
 use crate::{Histogram, entries};
+use evidence::display::format_count;
 use evidence::time::Micros;
 use rebalances::{MAX_EVENTS, PREPARING, Tracker};
 use serde::Serialize;
@@ -215,9 +216,11 @@ fn is_broker_start(line: &str) -> bool {
 impl Present for Log {
     fn summarize(&self) -> String {
         let count = |level, noun| format_count(self.levels.get(&level).unwrap_or(&0), noun);
-        let noun = if self.entries == 1 { "entry" } else { "entries" };
-        let mut summary =
-            format!("{} {noun}{}.", self.entries, describe_span(self.first, self.last));
+        let mut summary = format!(
+            "{}{}.",
+            format_count(self.entries, "entry"),
+            describe_span(self.first, self.last)
+        );
         if !self.levels.is_empty() {
             summary += &format!(
                 " {} and {}.",

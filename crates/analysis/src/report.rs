@@ -1,9 +1,9 @@
 //! The result of reading a file, and its presentation as tables and charts.
 
 use crate::details::Details;
-use crate::text::format_count;
 use crate::{FileKind, Histogram, InputReport};
 use crate::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
+use evidence::display::format_count;
 use evidence::number::Number;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::Micros;

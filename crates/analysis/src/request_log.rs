@@ -3,8 +3,9 @@
 use crate::Histogram;
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::report::{Present, Report, Section, row};
-use crate::text::{after, copy_field, format_count};
+use crate::text::{after, copy_field};
 use crate::time::{describe_span, extend_span};
+use evidence::display::format_count;
 use evidence::kafka::{LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests};
 use evidence::reading::{Cell, Table};
 use evidence::time::Micros;

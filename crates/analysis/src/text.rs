@@ -1,7 +1,5 @@
 //! String helpers that the parsers share.
 
-use std::fmt::Display;
-
 /// Bounds the memory of a name or message that is copied from a file.
 const MAX_FIELD_BYTES: usize = 500;
 
@@ -37,10 +35,4 @@ pub(crate) fn starts_with_any(text: &str, starts: &[&str]) -> bool {
 
 pub(crate) fn contains_any(text: &str, parts: &[&str]) -> bool {
     parts.iter().any(|part| text.contains(part))
-}
-
-/// `1 line`, `2 lines`.
-pub(crate) fn format_count(count: impl Display, noun: &str) -> String {
-    let count = count.to_string();
-    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
 }

@@ -21,8 +21,8 @@ pub use thread::{Activity, ThreadState};
 
 use crate::input::{Input, Sample};
 use crate::report::{Present, Report, Section, row};
-use crate::text::format_count;
 use collector::Collector;
+use evidence::display::format_count;
 use evidence::time::Micros;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};

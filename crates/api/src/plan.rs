@@ -5,6 +5,7 @@
 #[doc(hidden)]
 pub use crate::compat::plan::*;
 
+use evidence::display::format_count;
 use evidence::time::{
     Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_timestamp,
     parse_window,
@@ -105,11 +106,11 @@ impl Plan {
         match (self.step, self.points()) {
             (Step::Every { secs, chosen, piece_secs }, Some(points)) => {
                 let chosen = if chosen { " (auto)" } else { "" };
-                let noun = if points == 1 { "point" } else { "points" };
+                let points = format_count(points, "point");
                 let pieces = piece_secs.map_or_else(String::new, |secs| {
                     format!(", in pieces of {}", duration_text(secs))
                 });
-                format!("{window}, step {secs} s{chosen}, {points} {noun}{pieces}")
+                format!("{window}, step {secs} s{chosen}, {points}{pieces}")
             }
             (Step::Instant, _) => format!("{} UTC, one point", self.window.end.day_time()),
             _ => window,

@@ -67,6 +67,10 @@ pub mod moments {
     };
 }
 
+pub(crate) mod number {
+    pub use crate::display::format_rounded;
+}
+
 #[cfg(feature = "readers")]
 pub(crate) mod prometheus {
     pub use crate::prometheus::{apply_query_context as advise, read_version as build};

@@ -1,7 +1,13 @@
-//! Short titles and values for charts. Tables and downloads keep the exact numbers.
+//! Formats numbers, counts, sizes, durations and titles for people. Tables and downloads keep the
+//! exact numbers.
 
+mod duration;
+mod number;
 mod title;
 mod value;
 
+pub use duration::{format_duration, format_duration_with, format_latency};
+pub(crate) use number::{SIGNIFICANT_DIGITS, format_with_digits};
+pub use number::{format_count, format_grouped, format_rounded, format_significant};
 pub use title::query_title;
-pub use value::{format_tick, format_value};
+pub use value::{format_size, format_tick, format_value};

@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::number::*;
+
 /// A number stored as the source sent it, so that no precision is lost and `NaN` remains a value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -55,39 +58,6 @@ fn count_integer_digits(text: &str) -> Option<usize> {
         _ => false,
     };
     is_plain.then_some(digits)
-}
-
-/// The precision of numbers in headlines and sentences.
-pub(crate) const SIGNIFICANT_DIGITS: usize = 3;
-
-/// Rounds the fraction to three significant digits and groups thousands: `0.044`, `25,166`.
-///
-/// A non-zero value never becomes `0`.
-pub fn format_rounded(value: f64) -> String {
-    format_with_digits(value, SIGNIFICANT_DIGITS)
-}
-
-pub(crate) fn format_with_digits(value: f64, digits: usize) -> String {
-    let precision = digits.saturating_sub(1);
-    let scientific = format!("{:.precision$e}", value.abs());
-    let Some((mantissa, exponent)) = scientific.split_once('e') else { return value.to_string() };
-    let exponent: isize = exponent.parse().unwrap_or_default();
-    let sign = if value < 0.0 { "-" } else { "" };
-    if !(-6..15).contains(&exponent) {
-        return format!("{sign}{}e{exponent}", trim_fraction(mantissa));
-    }
-    let decimals = precision.saturating_add_signed(-exponent);
-    let mut text = trim_fraction(&format!("{:.decimals$}", value.abs())).to_owned();
-    let mut group_end = text.find('.').unwrap_or(text.len());
-    while group_end > 3 {
-        group_end -= 3;
-        text.insert(group_end, ',');
-    }
-    format!("{sign}{text}")
-}
-
-fn trim_fraction(text: &str) -> &str {
-    if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text }
 }
 
 #[cfg(test)]

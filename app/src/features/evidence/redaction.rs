@@ -11,6 +11,7 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use api::records::RedactionScope;
+use evidence::display::format_count;
 use ledger::id::EvidenceId;
 use leptos::html;
 use leptos::prelude::*;
@@ -83,7 +84,7 @@ fn Preview() -> impl IntoView {
 
 fn describe_scope(scope: RedactionScope) -> String {
     let count = scope.events.len();
-    let events = format!("Changes {count} {}", if count == 1 { "event" } else { "events" });
+    let events = format!("Changes {}", format_count(count, "event"));
     let evidence: Vec<_> = scope.evidence.iter().map(ToString::to_string).collect();
     if evidence.is_empty() {
         format!("{events}.")

@@ -1,7 +1,7 @@
 //! The tables and charts of a file's analysis.
 
 use api::files::{BarChart, FileSection, SectionContent};
-use evidence::number::format_rounded;
+use evidence::display::format_rounded;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;

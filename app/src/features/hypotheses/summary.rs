@@ -5,6 +5,7 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, empty_state, status};
+use evidence::display::format_count;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
 use leptos::prelude::*;
 
@@ -44,8 +45,7 @@ fn render_row(row: &HypothesisSummary) -> AnyView {
         }
         .into_any();
     }
-    let noun = if row.tests == 1 { "test" } else { "tests" };
-    let passed = format!("Passed {} of {} {noun}", row.passed, row.tests);
+    let passed = format!("Passed {} of {}", row.passed, format_count(row.tests, "test"));
     view! {
         <li class="row multiline">
             {id_chip(row.id)}

@@ -6,6 +6,7 @@ use crate::ui::field::{CopyField, SelectField, hidden, options};
 use crate::ui::form::{CommandForm, form_error};
 use crate::ui::submission::Submission;
 use api::records::UploadToken;
+use evidence::display::format_count;
 use ledger::id::{Slug, StreamKey};
 use leptos::prelude::*;
 
@@ -24,7 +25,7 @@ pub(super) fn UploadTokenForm(stream: StreamKey) -> impl IntoView {
     };
     let revoked = move || {
         let count = revoke.value.get()?.ok().filter(|_| create.value.read().is_none())?;
-        Some(format!("Revoked {count} {}.", if count == 1 { "token" } else { "tokens" }))
+        Some(format!("Revoked {}.", format_count(count, "token")))
     };
     view! {
         <div class="card-body stack">

@@ -4,7 +4,7 @@ use super::query::BROKER_LABELS;
 use super::subject::Subject;
 use super::version::assume_period;
 use super::{Check, Threshold};
-use evidence::number::format_rounded;
+use evidence::display::format_rounded;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Reading, Series};
 use evidence::time::{Micros, Window, duration_text};

@@ -6,7 +6,8 @@
 use super::pools::{name_members, name_pool};
 use super::stack::{is_library_frame, is_wait_frame};
 use super::{Activity, Dump, shorten_frame};
-use crate::text::{contains_any, format_count, starts_with_any};
+use crate::text::{contains_any, starts_with_any};
+use evidence::display::format_count;
 use serde::Serialize;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 use super::thread::{Call, Thread};
 use super::{Activity, Dump, Stack, ThreadState, locks, pools};
-use crate::text::format_count;
+use evidence::display::format_count;
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -2,7 +2,7 @@
 
 use super::{Activity, ContendedLock, Dump, Stack, StackGroup, shorten_frame};
 use crate::report::{build_table, row};
-use crate::text::format_count;
+use evidence::display::format_count;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use std::collections::{BTreeSet, HashSet};
 

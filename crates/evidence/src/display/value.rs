@@ -1,5 +1,7 @@
 //! Rounds values and scales their units.
 
+use super::format_rounded;
+
 const TIME_UNITS: [(f64, &str); 6] =
     [(86_400.0, " d"), (3_600.0, " h"), (60.0, " min"), (1.0, " s"), (1e-3, " ms"), (1e-6, " µs")];
 const BYTE_UNITS: [(f64, &str); 5] =
@@ -9,7 +11,8 @@ const MULTIPLES: [(f64, &str); 4] = [(1e12, "T"), (1e9, "B"), (1e6, "M"), (1e3, 
 /// Formats a value with its unit: `0.044`, `33,100/s`, `4.3 s`, `1.85M`. The unit may be empty.
 pub fn format_value(value: f64, unit: &str) -> String {
     scale_known_unit(value, unit).unwrap_or_else(|| {
-        let number = if value.abs() < 1e6 { round(value) } else { scale(value, &MULTIPLES) };
+        let number =
+            if value.abs() < 1e6 { format_rounded(value) } else { scale(value, &MULTIPLES) };
         let space = if unit.is_empty() || unit.starts_with(['/', '%']) { "" } else { " " };
         format!("{number}{space}{unit}")
     })
@@ -26,14 +29,21 @@ pub fn format_tick(value: f64, unit: &str) -> String {
         "ms" if value.abs() >= 60_000.0 => return format_tick(value / 1_000.0, "s"),
         _ => {}
     }
-    scale_known_unit(value, unit)
-        .unwrap_or_else(|| if value.abs() < 1e4 { round(value) } else { scale(value, &MULTIPLES) })
+    scale_known_unit(value, unit).unwrap_or_else(|| {
+        if value.abs() < 1e4 { format_rounded(value) } else { scale(value, &MULTIPLES) }
+    })
+}
+
+/// Formats bytes in decimal units: `512 B`, `1.53 MB`.
+#[expect(clippy::cast_precision_loss, reason = "only three digits are shown")]
+pub fn format_size(bytes: u64) -> String {
+    scale(bytes as f64, &BYTE_UNITS)
 }
 
 fn scale_known_unit(value: f64, unit: &str) -> Option<String> {
     match unit {
         _ if value == 0.0 || !value.is_finite() => None,
-        "ms" if value.abs() < 1_000.0 => Some(format!("{} ms", round(value))),
+        "ms" if value.abs() < 1_000.0 => Some(format!("{} ms", format_rounded(value))),
         "ms" => Some(scale(value / 1_000.0, &TIME_UNITS)),
         "s" => Some(scale(value, &TIME_UNITS)),
         "bytes" => Some(scale(value, &BYTE_UNITS)),
@@ -45,30 +55,11 @@ fn scale_known_unit(value: f64, unit: &str) -> Option<String> {
 /// Uses the largest of `units` that the value reaches, or else the smallest.
 fn scale(value: f64, units: &[(f64, &str)]) -> String {
     match units.iter().find(|(size, _)| value.abs() >= *size).or(units.last()) {
-        Some((size, suffix)) if value.is_finite() => format!("{}{suffix}", round(value / size)),
-        _ => round(value),
-    }
-}
-
-/// Keeps three significant digits and every digit before the point.
-fn round(value: f64) -> String {
-    let size = value.abs();
-    if size == 0.0 || !size.is_finite() {
-        return (value + 0.0).to_string();
-    }
-    if !(1e-5..1e15).contains(&size) {
-        return format!("{value:.1e}");
-    }
-    let decimals = (0..8).take_while(|digits| size * 10_f64.powi(*digits) < 100.0).count();
-    let mut text = format!("{size:.decimals$}");
-    if decimals > 0 {
-        text.truncate(text.trim_end_matches('0').trim_end_matches('.').len());
-    } else {
-        for position in (1..text.len().saturating_sub(2)).rev().step_by(3) {
-            text.insert(position, ',');
+        Some((size, suffix)) if value.is_finite() => {
+            format!("{}{suffix}", format_rounded(value / size))
         }
+        _ => format_rounded(value),
     }
-    if value < 0.0 { format!("-{text}") } else { text }
 }
 
 #[cfg(test)]
@@ -89,7 +80,7 @@ mod tests {
             (5_400.0, "s", "1.5 h"),
             (2_500_000.0, "bytes/s", "2.5 MB/s"),
             (-0.0, "s", "0 s"),
-            (3e-9, "", "3.0e-9"),
+            (3e-9, "", "3e-9"),
             (f64::NAN, "", "NaN"),
         ] {
             assert_eq!(format_value(value, unit), expected);

@@ -1,6 +1,7 @@
 //! Totals over entries, gathered without keeping them.
 
 use super::{Entry, Timestamp};
+use crate::display::format_count;
 use crate::skipped::Skipped;
 use crate::time::Micros;
 
@@ -60,8 +61,7 @@ impl Overview {
             (_, false, Some(name)) => format!(" {name}"),
             (_, false, None) => ", time zone not stated".to_owned(),
         };
-        let noun = if self.count == 1 { "entry" } else { "entries" };
-        format!("{} {noun} ({}){span}{zone}.", self.count, self.form)
+        format!("{} ({}){span}{zone}.", format_count(self.count, "entry"), self.form)
     }
 
     /// States what is missing or was skipped, and why.

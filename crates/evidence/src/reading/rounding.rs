@@ -1,7 +1,7 @@
 //! Rounds a headline for display. The stored headline keeps the source's digits.
 
 use super::Headline;
-use crate::number::{SIGNIFICANT_DIGITS, format_with_digits};
+use crate::display::{SIGNIFICANT_DIGITS, format_with_digits};
 
 /// Enough to tell any two `f64` values apart.
 const MAX_DIGITS: usize = 17;

@@ -2,7 +2,7 @@
 
 use super::range::Range;
 use super::{Data, Line, Point, Reading, Series, Table, Total};
-use crate::number::format_rounded;
+use crate::display::{format_count, format_rounded};
 use crate::time::Micros;
 use std::collections::BTreeSet;
 
@@ -130,7 +130,7 @@ fn describe_table(table: &Table) -> String {
         Some(Total::AtLeast(count)) => format!(" over {count} hits or more"),
         _ => String::new(),
     };
-    format!("{rows} {}{scope}: {names}", if rows == 1 { "row" } else { "rows" })
+    format!("{}{scope}: {names}", format_count(rows, "row"))
 }
 
 fn describe_lines(total: Total, lines: &[Line]) -> String {

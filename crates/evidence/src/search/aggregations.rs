@@ -6,6 +6,7 @@
 
 use super::table::{Row, TableBuilder};
 use super::timestamp;
+use crate::display::format_count;
 use crate::json::Json;
 use crate::reading::{Cell, ColumnRole, Headline, Remark, Table};
 
@@ -131,10 +132,8 @@ impl Reader {
                 ("values", values) => self.read_percentiles(values, path, row),
                 ("hits", hits) if hits.get("hits").is_some() => {
                     let count = hits.get("hits").map_or(0, |hits| hits.items().len());
-                    let text = format!(
-                        "{count} {}, only in the raw response",
-                        if count == 1 { "document" } else { "documents" }
-                    );
+                    let text =
+                        format!("{}, only in the raw response", format_count(count, "document"));
                     self.table.put(row, &join(path, "top hits"), ColumnRole::Key, Cell::Text(text));
                 }
                 (name, Json::Object(_)) => self.read_metric(

@@ -1,6 +1,7 @@
 //! Converts search hits to lines.
 
 use super::timestamp;
+use crate::display::format_count;
 use crate::json::Json;
 use crate::reading::{Line, Remark, Total};
 use crate::time::Micros;
@@ -35,7 +36,7 @@ pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
         }
     }
     let remark = |(field, count)| {
-        let lines = if count == 1 { "1 line".to_owned() } else { format!("{count} lines") };
+        let lines = format_count(count, "line");
         Remark::warning(format!(
             "{field} was not indexed in {lines} (the value is too long or malformed, or the index has too many fields): a filter on it misses them, and NOT lets them through"
         ))

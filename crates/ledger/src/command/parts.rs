@@ -6,6 +6,7 @@ use crate::event::{
 use crate::id::{
     ActorId, AnyId, EvidenceId, FindingId, HypothesisId, MomentId, QuestionId, StreamKey,
 };
+use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -187,8 +188,7 @@ impl NewMoment {
                 if year(first) == year(last) { Micros::short } else { Micros::day_time };
             format!(", {} UTC", format_time_range(&format_time(first), &format_time(last)))
         });
-        let noun = if moments.len() == 1 { "entry" } else { "entries" };
-        format!("Added {} {noun}{}", moments.len(), span.unwrap_or_default())
+        format!("Added {}{}", format_count(moments.len(), "entry"), span.unwrap_or_default())
     }
 }
 

@@ -1,6 +1,6 @@
 //! The closing sections: follow-ups, investigation metrics, redactions and versions.
 
-use super::format::{cite, format_duration, format_time, single_line};
+use super::format::{cite, format_time, single_line};
 use super::sections::{table, truncate};
 use super::{Block, Lint, Section, list_row_ids};
 use crate::event::{Attribute, Profile, QuestionEnd, Role};
@@ -10,6 +10,7 @@ use crate::state::{FollowUp, State};
 use crate::text::{escape_markdown, one_line};
 use crate::view::context::claim_text;
 use crate::view::room::median;
+use evidence::display::format_duration;
 use std::collections::BTreeSet;
 
 const MAX_MANAGEMENT_FOLLOW_UPS: usize = 8;

@@ -61,18 +61,6 @@ pub(super) fn format_time(at: Micros) -> String {
     at.short()
 }
 
-/// Examples: `40 min`, `1 h 5 min`, `2 d 3 h`.
-pub(super) fn format_duration(micros: i64) -> String {
-    let secs = micros.max(0) / 1_000_000;
-    match (secs / 86_400, secs / 3_600, secs / 60) {
-        (0, 0, 0) => format!("{secs} s"),
-        (0, 0, mins) => format!("{mins} min"),
-        (0, hours, mins) if mins % 60 == 0 => format!("{hours} h"),
-        (0, hours, mins) => format!("{hours} h {} min", mins % 60),
-        (days, hours, _) => format!("{days} d {} h", hours % 24),
-    }
-}
-
 pub(super) fn absence_label(absence: Absence) -> String {
     let reason = match absence {
         Absence::Proven { control } => {

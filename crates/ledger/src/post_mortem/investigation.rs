@@ -1,7 +1,7 @@
 //! Tables of hypotheses, retractions, predictions, contradictions and actions.
 
 use super::Block;
-use super::format::{cite, format_duration, format_time, single_line, stream_name};
+use super::format::{cite, format_time, single_line, stream_name};
 use super::sections::{prose, table};
 use crate::event::{Attribute, Score};
 use crate::rules::{TestOutcome, already_seen, describe_change, evaluate_test, score_of};
@@ -11,6 +11,7 @@ use crate::view::action_list::describe_status;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
 use crate::view::room::median;
+use evidence::display::format_duration;
 
 pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {
     let rows = hypothesis_summaries(state).into_iter().filter_map(|summary| {

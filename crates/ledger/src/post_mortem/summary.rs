@@ -1,6 +1,6 @@
 //! Page one: what happened, for how long, why, and what fixed it.
 
-use super::format::{format_duration, format_time, single_line, status_label};
+use super::format::{format_time, single_line, status_label};
 use super::sections::{bullets, heading, prose, prose_blocks, section, table};
 use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures};
 use crate::event::{Attribute, IncidentState, Milestone, Part};
@@ -9,6 +9,7 @@ use crate::state::{Incident, State};
 use crate::text::escape_markdown;
 use crate::view::action_list::describe_status;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use evidence::display::format_duration;
 
 const MAX_KEY_FIGURES: usize = 4;
 /// Limits generated lists, so that the management version stays short.

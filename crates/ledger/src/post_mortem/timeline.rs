@@ -1,7 +1,7 @@
 //! The timeline and the milestones.
 
 use super::Block;
-use super::format::{format_duration, format_time, single_line, with_citations};
+use super::format::{format_time, single_line, with_citations};
 use super::sections::{prose, table};
 use crate::actor::Names;
 use crate::event::{Milestone, Occurred, Precision, format_time_range};
@@ -10,6 +10,7 @@ use crate::rules::milestone_times;
 use crate::state::{Moment, State};
 use crate::text::{Prose, escape_markdown};
 use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, extent, items, layout, svg_for};
+use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,7 +3,7 @@
 use super::{MeasurementStage, measurement_stage};
 use crate::event::{Direction, Measurement};
 use crate::state::{Action, State};
-use evidence::number::format_rounded;
+use evidence::display::{format_rounded, format_significant};
 use evidence::reduce::MIN_POINTS;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -393,25 +393,6 @@ fn format_ratio(ratio: f64) -> String {
 fn format_signed(value: f64) -> String {
     let sign = if value > 0.0 { "+" } else { "" };
     format!("{sign}{}", format_significant(value))
-}
-
-/// Rounds to three significant digits; metric medians are no more precise than that.
-fn format_significant(value: f64) -> String {
-    if value == 0.0 || !value.is_finite() {
-        return "0".to_owned();
-    }
-    #[expect(clippy::cast_possible_truncation, reason = "the exponent of a number is small")]
-    let exponent = value.abs().log10().floor() as i32;
-    match usize::try_from(2 - exponent) {
-        Ok(0) => format!("{value:.0}"),
-        Ok(decimals) => {
-            format!("{value:.decimals$}").trim_end_matches('0').trim_end_matches('.').to_owned()
-        }
-        Err(_) => {
-            let unit = 10_f64.powi(exponent - 2);
-            format_rounded((value / unit).round() * unit)
-        }
-    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use super::Metrics;
 use super::checks::{Checks, Counts};
 use super::tree::{self, LOOK_BACK, Node};
 use crate::diagnosis::{Cause, Planned, Verdict};
-use evidence::number::format_rounded;
+use evidence::display::format_rounded;
 use promql_parser::parser::token::T_LUNLESS;
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr};

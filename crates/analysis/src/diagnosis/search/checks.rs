@@ -1,6 +1,7 @@
 //! Counts several clauses in one search that returns no hits.
 
 use crate::diagnosis::Response;
+use evidence::display::format_count;
 use serde_json::{Map, Value, json};
 
 const SAMPLE_SIZE: usize = 5;
@@ -115,5 +116,5 @@ pub(super) fn without(field: &str, clause: &Value) -> Value {
 }
 
 pub(super) fn describe_count(count: u64) -> String {
-    format!("{count} {}", if count == 1 { "document" } else { "documents" })
+    format_count(count, "document")
 }

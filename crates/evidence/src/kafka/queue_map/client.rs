@@ -2,7 +2,7 @@
 //! baseline.
 
 use super::spread::Spread;
-use super::text::format_duration;
+use crate::display::format_latency;
 use crate::reading::Series;
 use std::collections::BTreeMap;
 
@@ -45,8 +45,8 @@ impl ClientLatency {
     /// Formats both medians of the slowest series, and the number of series that rose.
     pub(super) fn figures(&self) -> String {
         let text = |spread: &Spread| match self.unit.as_str() {
-            "s" => format_duration(spread.middle * 1000.0),
-            "ms" => format_duration(spread.middle),
+            "s" => format_latency(spread.middle * 1000.0),
+            "ms" => format_latency(spread.middle),
             _ => spread.middle.to_string(),
         };
         let Some((healthy, incident)) =

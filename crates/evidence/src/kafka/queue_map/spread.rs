@@ -108,8 +108,8 @@ pub(super) fn find_change(healthy: &Percentiles, incident: &Percentiles) -> Opti
 #[cfg(test)]
 mod tests {
     use super::super::samples::Trace;
-    use super::super::text::format_duration;
     use super::*;
+    use crate::display::format_latency;
 
     fn spread(values: &[f64]) -> Spread {
         Spread::of(values.iter().copied()).unwrap()
@@ -195,7 +195,7 @@ mod tests {
     #[test]
     fn durations_are_short() {
         assert_eq!(
-            [0.04, 0.44, 1.0, 61.4, 640.0, 5_230.0, 42_000.0].map(format_duration),
+            [0.04, 0.44, 1.0, 61.4, 640.0, 5_230.0, 42_000.0].map(format_latency),
             ["0 ms", "0.4 ms", "1 ms", "61 ms", "640 ms", "5.2 s", "42 s"]
         );
     }

@@ -3,8 +3,9 @@
 use super::assessment::Assessment;
 use super::readings::{Percentiles, RequestMetrics};
 use super::spread::{Change, P75, P99, find_change};
-use super::text::{format_duration, format_percentile, name_stage};
+use super::text::{format_percentile, name_stage};
 use super::{Comparison, Peer, Qualifier, RequestRow, Stage, StageCell, Timer, Verdict};
+use crate::display::format_latency;
 use serde::{Deserialize, Serialize};
 
 /// A stage shorter than this fraction of the longest slower stage does not explain the delay.
@@ -277,7 +278,7 @@ fn format_figures(
         let [before, after] = [healthy, incident].map(|percentiles| {
             percentiles
                 .and_then(|all| all.get(&permille))
-                .map_or_else(|| "no data".to_owned(), |trace| format_duration(trace.spread.middle))
+                .map_or_else(|| "no data".to_owned(), |trace| format_latency(trace.spread.middle))
         });
         format!("{before} \u{2192} {after} {}", format_percentile(permille))
     };

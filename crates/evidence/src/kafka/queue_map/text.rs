@@ -5,6 +5,7 @@ use super::coverage::{BrokerSamples, MIN_SAMPLES, SampleShortfall};
 use super::load::never_rises;
 use super::stages::{SlowStage, has_slower_total};
 use super::{Agreement, ClientLatency, RequestRow, Stage, Verdict};
+use crate::display::format_latency;
 
 /// Request rates that differ by more than this factor are pointed out.
 const SIMILAR_LOAD: f64 = 2.0;
@@ -28,16 +29,6 @@ pub(super) fn name_stage(stage: Stage) -> &'static str {
         Stage::Remote => "purgatory time",
         Stage::ResponseQueue => "response queue time",
         Stage::Send => "send time",
-    }
-}
-
-/// `0.4 ms`, `640 ms`, `5.2 s`.
-pub(super) fn format_duration(ms: f64) -> String {
-    match ms {
-        _ if ms >= 10_000.0 => format!("{:.0} s", ms / 1000.0),
-        _ if ms >= 1000.0 => format!("{:.1} s", ms / 1000.0),
-        _ if ms >= 10.0 => format!("{ms:.0} ms"),
-        _ => format!("{} ms", (ms * 10.0).round() / 10.0),
     }
 }
 
@@ -153,7 +144,7 @@ fn describe_bottleneck(stage: Stage, rows: &[RequestRow]) -> &'static str {
 }
 
 fn describe_stage(slow: &SlowStage) -> String {
-    let (before, after) = (format_duration(slow.healthy_ms), format_duration(slow.incident_ms));
+    let (before, after) = (format_latency(slow.healthy_ms), format_latency(slow.incident_ms));
     format!(
         "{} {} {}: {before} \u{2192} {after}.",
         slow.request,
