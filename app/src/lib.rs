@@ -22,14 +22,11 @@ pub mod ui;
 #[doc(hidden)]
 pub use compat::root::*;
 
-use features::overview::page::OverviewPage;
 use layout::shortcuts::GlobalHandlers;
-use layout::site::NotFoundPage;
 use layout::wall::WallDisplay;
 use leptos::prelude::*;
 use leptos_meta::provide_meta_context;
-use leptos_router::components::{Route, Router, Routes};
-use leptos_router::{Lazy, SsrMode, path};
+use leptos_router::components::Router;
 use live::Live;
 use ui::dialog::Overlays;
 use ui::focus::provide_navigation_focus;
@@ -44,39 +41,12 @@ pub fn App() -> impl IntoView {
     provide_context(Overlays::default());
     provide_context(WallDisplay::default());
     Toasts::provide();
-    // `SsrMode::Async` waits for the data on the server, so pages are complete without JavaScript.
     view! {
         <Router>
             <a class="skip-link" href="#main" rel="external">
                 "Skip to content"
             </a>
-            <Routes fallback=|| view! { <NotFoundPage/> }>
-                <Route path=path!("/") view={Lazy::<routes::Incidents>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/new") view={Lazy::<routes::NewIncident>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/search") view={Lazy::<routes::Search>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/account") view={Lazy::<routes::Account>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/admin/users") view={Lazy::<routes::Users>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/admin/sources") view={Lazy::<routes::Sources>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/admin/storage") view={Lazy::<routes::Storage>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/admin/audit") view={Lazy::<routes::AuditLog>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/people") view={Lazy::<routes::People>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/sign-in") view={Lazy::<routes::SignIn>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/join/:secret") view={Lazy::<routes::Join>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/setup/:secret") view={Lazy::<routes::Setup>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug") view=OverviewPage ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/s/:stream") view={Lazy::<routes::Stream>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/hypotheses") view={Lazy::<routes::Hypotheses>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/post-mortem") view={Lazy::<routes::PostMortem>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/timeline") view={Lazy::<routes::Timeline>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/leadership") view={Lazy::<routes::Leadership>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/consumer-groups") view={Lazy::<routes::ConsumerGroups>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/queue-map") view={Lazy::<routes::QueueMap>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/thread-dumps") view={Lazy::<routes::ThreadDumps>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/brief") view={Lazy::<routes::Brief>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/traps") view={Lazy::<routes::Traps>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/playbooks") view={Lazy::<routes::Playbooks>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/:id") view={Lazy::<routes::Item>::new()} ssr=SsrMode::Async/>
-            </Routes>
+            {routes::current_page()}
             <GlobalHandlers/>
         </Router>
     }

@@ -1,49 +1,40 @@
-//! Routes whose code loads on demand, which keeps the overview small.
+//! The table of pages. The router, the menus and the code that loads on demand all follow from it.
 //!
 //! If loading fails during hydration, the server-rendered page stays and its forms still work.
 
-use crate::features::accounts::account::AccountPage;
-use crate::features::accounts::join::JoinPage;
-use crate::features::accounts::setup::SetupPage;
-use crate::features::accounts::sign_in::SignInPage;
-use crate::features::admin::audit::AuditLogPage;
-use crate::features::admin::sources::SourcesPage;
-use crate::features::admin::storage::StoragePage;
-use crate::features::admin::users::UsersPage;
-use crate::features::hypotheses::page::HypothesesPage;
-use crate::features::incidents::create::NewIncidentPage;
-use crate::features::incidents::list::IncidentsPage;
-use crate::features::incidents::search::SearchPage;
-use crate::features::items::page::ItemPageView;
-use crate::features::kafka::consumer_groups::ConsumerGroupsView;
-use crate::features::kafka::leadership::LeadershipPageView;
-use crate::features::kafka::request_path::QueueMapPageView;
-use crate::features::people::page::PeoplePage;
-use crate::features::playbooks::page::PlaybooksPage;
-use crate::features::post_mortem::brief::BriefPageView;
-use crate::features::post_mortem::page::PostMortemPageView;
-use crate::features::streams::page::StreamPageView;
-use crate::features::thread_dumps::page::ThreadDumpsPage;
-use crate::features::timeline::page::TimelinePageView;
-use crate::features::traps::page::TrapsPage;
-use crate::layout::site::PlainFrame;
+use crate::layout::site::{NotFoundPage, PlainFrame};
 use crate::ui::dom::listen;
+use crate::ui::icon::Icon;
 use crate::ui::page::use_url;
 use crate::ui::status::{Tone, notice};
+use futures::future::LocalBoxFuture;
+use leptos::children::ToChildren;
 use leptos::prelude::*;
-use leptos_router::LazyRoute;
+use leptos::tachys::view::iterators::StaticVec;
+use leptos_router::components::{RouteChildren, Routes, RoutesProps};
+use leptos_router::{ChooseView, LazyRoute, NestedRoute, PossibleRouteMatch, SsrMode, path};
+use std::sync::Arc;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-/// Declares routes as `Route: Component in module, render function, preload function`.
-macro_rules! lazy_routes {
-    ($($route:ident: $page:ident in $part:ident, $make:ident, $fetch:ident;)*) => {$(
-        #[doc = concat!("`", stringify!($page), "`, fetched when it is needed.")]
-        pub struct $route;
+/// Declares each page as `Name: path => component [in wasm module] [, Menu Icon "Label"];`.
+macro_rules! pages {
+    ($($route:ident: path!($path:tt) => $($component:ident)::+ $(in $part:ident)?
+        $(, $menu:ident $icon:ident $label:literal)?;)*) => {
+        $(pages!(@route $route, $path, crate::features::$($component)::+ $(, $part)?);)*
 
-        #[wasm_split($part, fallible, preload($fetch))]
-        fn $make() -> Result<AnyView, SplitLoaderError> {
-            Ok(view! { <$page/> }.into_any())
-        }
+        static PAGES: &[Page] = &[$(Page {
+            segments: || Arc::new(path!($path)),
+            view: || Box::pin($route::view($route)),
+            preload: || Box::pin($route::preload()),
+            #[cfg(feature = "ssr")]
+            part: stringify!($($part)?),
+        }),*];
+
+        static LINKS: &[(Menu, Icon, &str, &str)] =
+            &[$($((Menu::$menu, Icon::$icon, $label, $path),)?)*];
+    };
+    (@route $route:ident, $path:tt, $component:expr) => {
+        struct $route;
 
         impl LazyRoute for $route {
             fn data() -> Self {
@@ -51,47 +42,127 @@ macro_rules! lazy_routes {
             }
 
             async fn view(_: Self) -> AnyView {
-                $make().await.unwrap_or_else(|_| render_load_failure())
-            }
-
-            async fn preload() {
-                let is_hydrating = Owner::current_shared_context().is_some_and(|context| context.during_hydration());
-                if $fetch().await.is_err() && is_hydrating {
-                    // Keep the server-rendered page instead of showing an error.
-                    bypass_router();
-                    std::future::pending::<()>().await;
-                }
+                $component().into_any()
             }
         }
-    )*};
+    };
+    (@route $route:ident, $path:tt, $component:expr, $part:ident) => {
+        #[doc = concat!("The page at `", $path, "`, fetched when it is needed.")]
+        pub struct $route;
+
+        #[expect(non_snake_case, reason = "the route's name keeps the exported symbol unique")]
+        const _: () = {
+            #[wasm_split($part, fallible, preload(fetch))]
+            fn $route() -> Result<AnyView, SplitLoaderError> {
+                Ok($component().into_any())
+            }
+
+            impl LazyRoute for $route {
+                fn data() -> Self {
+                    Self
+                }
+
+                async fn view(_: Self) -> AnyView {
+                    $route().await.unwrap_or_else(|_| render_load_failure())
+                }
+
+                async fn preload() {
+                    load(Box::pin(fetch())).await;
+                }
+            }
+        };
+    };
 }
 
-// Keep the modules few: the code that any group of them shares becomes another file.
-lazy_routes! {
-    Stream: StreamPageView in investigation, stream_page, fetch_stream;
-    Item: ItemPageView in investigation, item_page, fetch_item;
-    ThreadDumps: ThreadDumpsPage in investigation, thread_dumps_page, fetch_thread_dumps;
-    Hypotheses: HypothesesPage in investigation, hypotheses_page, fetch_hypotheses;
-    Timeline: TimelinePageView in analyses, timeline_page, fetch_timeline;
-    Leadership: LeadershipPageView in analyses, leadership_page, fetch_leadership;
-    QueueMap: QueueMapPageView in analyses, queue_map_page, fetch_queue_map;
-    ConsumerGroups: ConsumerGroupsView in analyses, consumer_groups_page, fetch_consumer_groups;
-    PostMortem: PostMortemPageView in reports, post_mortem_page, fetch_post_mortem;
-    Brief: BriefPageView in reports, brief_page, fetch_brief;
-    Playbooks: PlaybooksPage in reports, playbooks_page, fetch_playbooks;
-    Traps: TrapsPage in reports, traps_page, fetch_traps;
-    Incidents: IncidentsPage in site, incidents_page, fetch_incidents;
-    NewIncident: NewIncidentPage in site, new_incident_page, fetch_new_incident;
-    Search: SearchPage in site, search_page, fetch_search;
-    Join: JoinPage in site, join_page, fetch_join;
-    Setup: SetupPage in site, setup_page, fetch_setup;
-    People: PeoplePage in site, people_page, fetch_people;
-    Account: AccountPage in site, account_page, fetch_account;
-    Users: UsersPage in site, users_page, fetch_users;
-    AuditLog: AuditLogPage in site, audit_log_page, fetch_audit_log;
-    SignIn: SignInPage in site, sign_in_page, fetch_sign_in;
-    Sources: SourcesPage in site, sources_page, fetch_sources;
-    Storage: StoragePage in site, storage_page, fetch_storage;
+// The first matching path wins, and menus list their pages in this order. Keep the wasm modules
+// few: the code that any group of them shares becomes another file.
+pages! {
+    Incidents: path!("/") => incidents::list::IncidentsPage in site, Site Overview "Incidents";
+    Search: path!("/search") => incidents::search::SearchPage in site, Site Search "Search";
+    NewIncident: path!("/new") => incidents::create::NewIncidentPage in site;
+    Account: path!("/account") => accounts::account::AccountPage in site;
+    SignIn: path!("/sign-in") => accounts::sign_in::SignInPage in site;
+    Join: path!("/join/:secret") => accounts::join::JoinPage in site;
+    Setup: path!("/setup/:secret") => accounts::setup::SetupPage in site;
+
+    Users: path!("/admin/users") => admin::users::UsersPage in site, Admin People "Users";
+    Sources: path!("/admin/sources") => admin::sources::SourcesPage in site, Admin Bars "Sources";
+    Storage: path!("/admin/storage") => admin::storage::StoragePage in site, Admin Doc "Storage";
+    AuditLog: path!("/admin/audit") => admin::audit::AuditLogPage in site, Admin Shield "Audit log";
+
+    Overview: path!("/i/:slug") => overview::page::OverviewPage, Main Overview "Overview";
+    Hypotheses: path!("/i/:slug/hypotheses") => hypotheses::page::HypothesesPage in investigation, Main Flask "Hypotheses";
+    Timeline: path!("/i/:slug/timeline") => timeline::page::TimelinePageView in analyses, Main Clock "Timeline";
+    PostMortem: path!("/i/:slug/post-mortem") => post_mortem::page::PostMortemPageView in reports, Main Doc "Post-mortem";
+    Leadership: path!("/i/:slug/leadership") => kafka::leadership::LeadershipPageView in analyses, Kafka Bars "Leadership";
+    QueueMap: path!("/i/:slug/queue-map") => kafka::request_path::QueueMapPageView in analyses, Kafka Path "Request path";
+    ConsumerGroups: path!("/i/:slug/consumer-groups") => kafka::consumer_groups::ConsumerGroupsView in analyses, Kafka Groups "Consumer groups";
+    ThreadDumps: path!("/i/:slug/thread-dumps") => thread_dumps::page::ThreadDumpsPage in investigation, Tools Threads "Thread dumps";
+    Playbooks: path!("/i/:slug/playbooks") => playbooks::page::PlaybooksPage in reports, Tools Checks "Playbook checks";
+    Traps: path!("/i/:slug/traps") => traps::page::TrapsPage in reports, Tools Warn "Traps";
+    People: path!("/i/:slug/people") => people::page::PeoplePage in site, Footer People "People";
+    Brief: path!("/i/:slug/brief") => post_mortem::brief::BriefPageView in reports;
+    Stream: path!("/i/:slug/s/:stream") => streams::page::StreamPageView in investigation;
+    Item: path!("/i/:slug/:id") => items::page::ItemPageView in investigation;
+}
+
+/// One type for every page, so that the router's generic code is compiled once.
+#[derive(Clone, Copy)]
+struct Page {
+    segments: fn() -> Arc<dyn PossibleRouteMatch + Send + Sync>,
+    view: fn() -> LocalBoxFuture<'static, AnyView>,
+    preload: fn() -> LocalBoxFuture<'static, ()>,
+    /// The wasm module that holds the page's code; empty for the main module.
+    #[cfg(feature = "ssr")]
+    part: &'static str,
+}
+
+impl ChooseView for Page {
+    fn choose(self) -> impl Future<Output = AnyView> {
+        (self.view)()
+    }
+
+    fn preload(&self) -> impl Future<Output = ()> {
+        (self.preload)()
+    }
+}
+
+/// Shows the page that matches the current URL.
+pub(crate) fn current_page() -> impl IntoView {
+    // `SsrMode::Async` waits for the data on the server, so pages are complete without JavaScript.
+    let route = |page: &Page| NestedRoute::new((page.segments)(), *page).ssr_mode(SsrMode::Async);
+    let routes = StaticVec::from(PAGES.iter().map(route).collect::<Vec<_>>());
+    let children = RouteChildren::to_children(|| routes);
+    Routes(RoutesProps::builder().fallback(NotFoundPage).children(children).build())
+}
+
+/// A group of links in a sidebar. `Site` and `Admin` appear outside incidents.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Menu {
+    Site,
+    Admin,
+    Main,
+    Kafka,
+    Tools,
+    Footer,
+}
+
+impl Menu {
+    /// The icon, label and URL of each page in this menu, for the incident named by `slug`.
+    pub(crate) fn links(self, slug: &str) -> Vec<(Icon, &'static str, String)> {
+        let links = LINKS.iter().filter(|(menu, ..)| *menu == self);
+        links.map(|&(_, icon, label, path)| (icon, label, path.replace(":slug", slug))).collect()
+    }
+}
+
+async fn load(module: LocalBoxFuture<'static, Result<(), SplitLoaderError>>) {
+    let is_hydrating =
+        Owner::current_shared_context().is_some_and(|context| context.during_hydration());
+    if module.await.is_err() && is_hydrating {
+        // Keep the server-rendered page instead of showing an error.
+        bypass_router();
+        std::future::pending::<()>().await;
+    }
 }
 
 /// Makes links load full pages, because the router cannot navigate before its first page.
@@ -119,17 +190,15 @@ pub struct Parts(pub std::sync::Arc<std::collections::BTreeMap<String, Vec<Strin
 impl Parts {
     /// The files that the page at `path` needs beyond the main module.
     pub fn of(&self, path: &str) -> &[String] {
-        let part = match path.split('/').skip(1).collect::<Vec<_>>().as_slice() {
-            ["" | "new" | "search" | "account" | "sign-in"]
-            | ["join" | "setup" | "admin", _]
-            | ["i", _, "people"] => "site",
-            ["i", _, "timeline" | "leadership" | "queue-map" | "consumer-groups"] => "analyses",
-            ["i", _, "post-mortem" | "brief" | "playbooks" | "traps"] => "reports",
-            ["i", _, _] | ["i", _, "s", _] => "investigation",
-            _ => return &[],
-        };
-        self.0.get(part).map_or(&[], Vec::as_slice)
+        let page = find_page(path).and_then(|index| PAGES.get(index));
+        page.and_then(|page| self.0.get(page.part)).map_or(&[], Vec::as_slice)
     }
+}
+
+/// The position in the table of the page that the router shows at `path`.
+#[cfg(feature = "ssr")]
+fn find_page(path: &str) -> Option<usize> {
+    PAGES.iter().position(|page| (page.segments)().test(path).is_some_and(|it| it.is_complete()))
 }
 
 #[cfg(all(test, feature = "ssr"))]
@@ -137,23 +206,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_page_names_the_part_that_its_route_is_in() {
-        let parts = ["investigation", "analyses", "reports", "site"]
-            .map(|part| (part.to_owned(), vec![part.to_owned()]));
-        let parts = Parts(std::sync::Arc::new(parts.into_iter().collect()));
-        let cases = [
-            ("/i/x", ""),
-            ("/i/x/E-1", "investigation"),
-            ("/i/x/s/metrics", "investigation"),
-            ("/i/x/hypotheses", "investigation"),
-            ("/i/x/timeline", "analyses"),
-            ("/i/x/brief", "reports"),
-            ("/join/secret", "site"),
-            ("/", "site"),
-            ("/sign-in", "site"),
-        ];
-        for (path, part) in cases {
-            assert_eq!(parts.of(path).concat(), part, "{path}");
+    fn no_page_is_hidden_by_an_earlier_one() {
+        for (index, page) in PAGES.iter().enumerate() {
+            let mut segments = Vec::new();
+            (page.segments)().generate_path(&mut segments);
+            // A parameter's name serves as its value.
+            let names = segments.iter().map(|segment| segment.as_raw_str());
+            let path = format!("/{}", names.collect::<Vec<_>>().join("/"));
+            assert_eq!(find_page(&path), Some(index), "{path}");
         }
+    }
+
+    #[test]
+    fn every_page_preloads_its_module() {
+        let cases = [
+            ("site", "/ /new /search /account /sign-in /join/x /setup/x /i/x/people"),
+            ("site", "/admin/users /admin/sources /admin/storage /admin/audit"),
+            ("investigation", "/i/x/E-1 /i/x/s/metrics /i/x/hypotheses /i/x/thread-dumps"),
+            ("analyses", "/i/x/timeline /i/x/leadership /i/x/queue-map /i/x/consumer-groups"),
+            ("reports", "/i/x/post-mortem /i/x/brief /i/x/playbooks /i/x/traps"),
+            ("", "/i/x /missing"),
+        ];
+        let files = cases.iter().map(|(part, _)| (part.to_string(), vec![part.to_string()]));
+        let parts = Parts(Arc::new(files.collect()));
+        let mut untested: Vec<_> = (0..PAGES.len()).collect();
+        for (part, paths) in cases {
+            for path in paths.split(' ') {
+                assert_eq!(parts.of(path).concat(), part, "{path}");
+                untested.retain(|index| Some(*index) != find_page(path));
+            }
+        }
+        assert!(untested.is_empty(), "no case for the pages at positions {untested:?}");
     }
 }

@@ -566,7 +566,7 @@ test("every server function is in this table", async () => {
 });
 
 test("every route and page is in this table", async () => {
-  const sources = await Promise.all(["server/src/http/mod.rs", "app/src/lib.rs"].map((file) => readFile(new URL(`../../${file}`, import.meta.url), "utf8")));
+  const sources = await Promise.all(["server/src/http/mod.rs", "app/src/routes.rs"].map((file) => readFile(new URL(`../../${file}`, import.meta.url), "utf8")));
   const routes = [...sources.join().matchAll(/(?:\.route|path!)\(\s*"([^"]+)"/g)].map(([, route]) => route);
   assert.ok(routes.includes("/healthz") && routes.includes("/sign-in"));
   const paths = [...[...reads, [uploadPath]].map(([path]) => `/i/slug${path}`), ...siteRoutes.map(([path]) => path)];

@@ -2,8 +2,8 @@
 
 use super::account_menu::theme_items;
 use super::commands::{add_items, incident_items, status_items};
-use super::sidebar::{FOOTER_PAGES, KAFKA_PAGES, MAIN_PAGES, TOOL_PAGES};
 use crate::live::Live;
+use crate::routes::Menu;
 use crate::ui::chip::status_label;
 use crate::ui::field::hidden;
 use crate::ui::menu::MenuItem;
@@ -62,9 +62,10 @@ fn item_link(page: PageContext, item: &Chip) -> MenuItem {
 }
 
 fn list_commands(page: PageContext) -> Vec<MenuItem> {
-    let pages = [MAIN_PAGES, KAFKA_PAGES, TOOL_PAGES, FOOTER_PAGES].into_iter().flatten();
-    let mut items: Vec<_> =
-        pages.map(|(_, name, path)| MenuItem::link(name, page.path(path))).collect();
+    let pages = [Menu::Main, Menu::Kafka, Menu::Tools, Menu::Footer]
+        .into_iter()
+        .flat_map(|menu| menu.links(&page.slug().to_string()));
+    let mut items: Vec<_> = pages.map(|(_, label, href)| MenuItem::link(label, href)).collect();
     for (key, name) in page.streams.get() {
         items.push(MenuItem::link(&format!("{name} stream"), page.path(&format!("s/{key}"))));
     }

@@ -1,11 +1,11 @@
 //! Frames for the pages outside an incident.
 
 use super::account_menu::AccountMenu;
-use super::sidebar::{nav_link, sidebar_toggle};
+use super::sidebar::{menu_links, sidebar_toggle};
 use crate::live::Live;
+use crate::routes::Menu;
 use crate::ui::error::ErrorPanel;
 use crate::ui::focus::focus_after_navigation;
-use crate::ui::icon::Icon;
 use crate::ui::raw_text::PageTitle;
 use crate::ui::toast::ToastRegion;
 use api::error::ApiError;
@@ -24,15 +24,10 @@ pub(crate) fn SiteFrame(
     focus_after_navigation();
     let live = use_context::<Live>().unwrap_or_default();
     Effect::new(move |_| live.leave());
-    let link =
-        |symbol, name: &'static str, href: &str| nav_link(symbol, name.into_any(), href.to_owned());
     let admin = matches!(me.actor.via, AuthMethod::Account { admin: true }).then(|| {
         view! {
             <div class="nav-heading">"Administration"</div>
-            {link(Icon::People, "Users", "/admin/users")}
-            {link(Icon::Bars, "Sources", "/admin/sources")}
-            {link(Icon::Doc, "Storage", "/admin/storage")}
-            {link(Icon::Shield, "Audit log", "/admin/audit")}
+            {menu_links(Menu::Admin, "")}
         }
     });
     view! {
@@ -40,8 +35,7 @@ pub(crate) fn SiteFrame(
         <div class="shell">
             <nav class="sidebar" id="sidebar" aria-label="Site" popover="auto">
                 <div class="brand"><b>"Inquest"</b></div>
-                {link(Icon::Overview, "Incidents", "/")}
-                {link(Icon::Search, "Search", "/search")}
+                {menu_links(Menu::Site, "")}
                 {admin}
                 <div class="nav-footer"><AccountMenu me demo/></div>
             </nav>

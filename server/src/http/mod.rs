@@ -106,7 +106,7 @@ pub(crate) fn build_router(
     };
 
     let routes = Router::new()
-        // People: pages and their server functions (app/src/lib.rs, app/src/api)
+        // People: pages and their server functions (app/src/routes.rs, app/src/api)
         .leptos_routes_with_context(&state, pages, context.clone(), document.clone())
         .fallback(move |request: Request| not_found(request, context, document))
         .route("/sign-in/sso", get(sso::start).layer(Extension(provider.clone())))
