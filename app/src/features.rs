@@ -1,4 +1,8 @@
 //! One module per feature, each with its pages.
+//!
+//! Imports among features form no cycle. `charts`, `files` and `query` are near the bottom, the
+//! kinds of item build on them, and `items`, `streams` and `overview` compose those into pages.
+//! What features on the same level share belongs in `ui`.
 
 pub(crate) mod accounts;
 pub(crate) mod actions;

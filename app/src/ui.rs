@@ -1,5 +1,6 @@
 //! The component set. It imports no feature.
 
+pub(crate) mod absence;
 pub mod asof;
 pub mod chip;
 pub(crate) mod count;
@@ -11,6 +12,7 @@ pub mod field;
 pub(crate) mod focus;
 pub mod form;
 pub(crate) mod icon;
+pub(crate) mod item;
 pub(crate) mod menu;
 pub mod outcome;
 pub(crate) mod page;

@@ -6,6 +6,7 @@
 
 mod crates;
 mod docs;
+mod features;
 mod files;
 mod words;
 

@@ -19,7 +19,8 @@ pub mod panels {
             result::has_result,
         };
         use crate::features::findings::quick_form::FindingForm;
-        use crate::features::query::history::{render_runs, render_short_outcome};
+        use crate::features::query::history::render_runs;
+        use crate::ui::outcome::render_short_outcome;
         use crate::ui::stream_context::StreamContext;
         use evidence::query::Query;
         use ledger::id::{EvidenceId, QuestionId};
@@ -115,7 +116,7 @@ pub mod panels {
         pub use crate::features::evidence::lines::{LinesView, LinesViewProps};
     }
     pub mod absence {
-        pub use crate::features::evidence::absence::{
+        pub use crate::ui::absence::{
             explain_absence as absence_view, render_absence_status as absence_mark,
         };
         use evidence::query::Query;

@@ -4,7 +4,7 @@ pub mod panels {
     pub mod findings {
         pub use crate::features::findings::details::render_finding as finding_view;
         pub use crate::features::findings::list::{Findings, FindingsProps};
-        pub use crate::features::items::details::render_evidence_list as evidence_table;
+        pub use crate::ui::item::details::render_evidence_list as evidence_table;
     }
     pub mod finding_forms {
         use crate::ui::menu::MenuItem;
@@ -34,7 +34,7 @@ pub mod panels {
         }
     }
     pub mod falls {
-        pub use crate::features::findings::retract::{
+        pub use crate::ui::item::retraction::{
             describe_lost_support as lost_words, render_retraction as beside_view,
             render_retraction_warning as marked_view,
         };
@@ -49,7 +49,7 @@ pub mod panels {
 
         #[component]
         pub fn AffirmForm(claims: Vec<AnyId>) -> impl IntoView {
-            crate::features::findings::retract::render_reaffirm_link(&claims, "button")
+            crate::ui::item::retraction::render_reaffirm_link(&claims, "button")
         }
     }
     pub mod retractions {

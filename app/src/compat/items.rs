@@ -13,10 +13,10 @@ pub mod panels {
         use super::small::Comments;
         pub use crate::features::findings::details::render_finding_page as finding_page;
         pub use crate::features::findings::retractions::render_retraction_page as retraction_page;
-        pub use crate::features::items::details::{render_cited_by as cited_by_view, stream_link};
         use crate::features::items::note::render_note;
         pub use crate::features::items::question::render_question_page as question_page;
         pub use crate::features::timeline::item::entry_page as moment_page;
+        pub use crate::ui::item::details::{render_cited_by as cited_by_view, stream_link};
         use crate::ui::stream_context::StreamContext;
         use ledger::view::note::ParagraphPage;
         use leptos::prelude::*;
@@ -29,10 +29,10 @@ pub mod panels {
     }
     pub mod small {
         use crate::features::findings::details::render_fix;
-        pub use crate::features::items::annotations::render_corroboration as streams_view;
         use crate::features::items::{
             annotations::pin_menu_item, comments::CommentThread, context::can_write,
         };
+        pub use crate::ui::item::annotations::render_corroboration as streams_view;
         use crate::ui::menu::MenuItem;
         use ledger::id::{AnyId, FindingId};
         use ledger::view::{chip::Chips, finding::FixView, note::CommentView};

@@ -2,9 +2,9 @@
 
 pub mod panels {
     pub mod note {
-        use crate::features::findings::retract::{render_retraction, render_retraction_warning};
         use crate::features::note::composer::can_add;
         use crate::features::note::list::RunningNote;
+        use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
         use crate::ui::page::PageContext;
         use ledger::id::AnyId;
         use ledger::view::chip::Chips;

@@ -1,6 +1,5 @@
 //! Stored query results and attachments.
 
-pub(crate) mod absence;
 pub(crate) mod attachments;
 pub(crate) mod card;
 pub(crate) mod comparison;

@@ -5,5 +5,4 @@ pub(crate) mod details;
 pub(crate) mod dialogs;
 pub(crate) mod list;
 pub(crate) mod quick_form;
-pub(crate) mod retract;
 pub(crate) mod retractions;

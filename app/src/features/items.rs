@@ -1,10 +1,7 @@
 //! The page and the drawer of each ID.
 
-pub(crate) mod annotations;
 pub(crate) mod body;
 pub(crate) mod comments;
-pub(crate) mod context;
-pub(crate) mod details;
 pub(crate) mod drawer;
 pub(crate) mod note;
 pub(crate) mod page;

@@ -9,3 +9,4 @@ pub(crate) mod paste;
 pub(crate) mod pending;
 pub(crate) mod prepared;
 pub(crate) mod refusal;
+pub(crate) mod warnings;

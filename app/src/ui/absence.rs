@@ -25,7 +25,7 @@ pub fn explain_absence(absence: Absence, chips: Signal<Chips>) -> AnyView {
     render_absence(absence, chips, None)
 }
 
-pub(super) fn render_absence(
+pub(crate) fn render_absence(
     absence: Absence,
     chips: Signal<Chips>,
     action: Option<AnyView>,

@@ -1,7 +1,7 @@
 //! The outcome of a query. Missing data and failures never look like a zero.
 
 use super::icon::Icon;
-use super::status::{Tone, label};
+use super::status::{Tone, badge, label};
 use crate::format::{NBSP, query_end_words};
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
@@ -35,4 +35,19 @@ pub fn OutcomeBadge(shown: ResultDisplay) -> impl IntoView {
         (" ", flag(Tone::Warning, Icon::Warn, &format!("Partial: {}", shown.missing.join("; "))))
     });
     (outcome, partial)
+}
+
+/// An outcome without its explanation, to fit a row.
+pub(crate) fn render_short_outcome(mut shown: ResultDisplay) -> AnyView {
+    let is_partial = !std::mem::take(&mut shown.missing).is_empty();
+    let partial = is_partial.then(|| badge(Tone::Warning, Icon::Warn, "Partial"));
+    let truncated =
+        shown.truncated.is_some().then(|| badge(Tone::Warning, Icon::Warn, "Truncated"));
+    let outcome = match shown.sign {
+        ResultKind::CouldNotAsk => badge(Tone::Danger, Icon::No, "Query failed"),
+        ResultKind::Ended { .. } => badge(Tone::Neutral, Icon::Stop, "No result"),
+        ResultKind::TrueZero => badge(Tone::Success, Icon::Ok, "Verified zero"),
+        _ => view! { <span class="meta"><OutcomeBadge shown/></span> }.into_any(),
+    };
+    (outcome, partial, truncated).into_any()
 }

@@ -6,13 +6,13 @@ use super::related::{
 };
 use super::summary::{next_steps, render_menu, render_outcome};
 use crate::api::actions::ConfirmAction;
-use crate::features::findings::retract::render_retraction_warning;
 use crate::features::hypotheses::list::render_earlier_texts;
-use crate::features::items::details::render_cited_by;
 use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
+use crate::ui::item::details::render_cited_by;
+use crate::ui::item::retraction::render_retraction_warning;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;

@@ -1,10 +1,10 @@
 //! The provenance of a piece of evidence.
 
-use crate::features::items::details::{Properties, stream_link};
 use crate::features::query::refusal::describe_range;
 use crate::format::millis;
 use crate::ui::chip::id_chip;
 use crate::ui::count::{grouped, grouped_len};
+use crate::ui::item::details::{Properties, stream_link};
 use evidence::query::{Ask, Query};
 use ledger::event::Material;
 use ledger::text::one_line;

@@ -2,7 +2,6 @@
 
 use super::details::{find_run, render_query};
 use crate::api::results::DiagnoseEmpty;
-use crate::features::items::context::{can_write, scope_form_name};
 use crate::features::query::fields::Fields;
 use crate::features::query::prepared::PreparedQuery;
 use crate::features::query::refusal::describe_range;
@@ -10,6 +9,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::item::context::{can_write, scope_form_name};
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;

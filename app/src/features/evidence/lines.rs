@@ -1,7 +1,7 @@
 //! Search hits as log lines. Each can be cited, as in `E-28:4`.
 
-use crate::features::items::details::Properties;
 use crate::ui::count::shown_of;
+use crate::ui::item::details::Properties;
 use evidence::reading::{Line, Total};
 use ledger::id::EvidenceId;
 use leptos::prelude::*;

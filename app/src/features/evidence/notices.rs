@@ -1,13 +1,13 @@
 //! Everything that limits how far a result can be trusted.
 
-use super::absence::render_absence;
 use super::details::find_run;
-use crate::features::findings::retract::render_retraction;
-use crate::features::items::context::can_write;
 use crate::features::query::refusal::render_reason;
 use crate::format::query_end_words;
+use crate::ui::absence::render_absence;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
+use crate::ui::item::context::can_write;
+use crate::ui::item::retraction::render_retraction;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use evidence::reading::RemarkLevel;

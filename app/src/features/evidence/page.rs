@@ -3,8 +3,8 @@
 use super::card::ResultCard;
 use super::details::{find_run, render_provenance, render_query};
 use super::reruns::render_reruns;
-use crate::features::items::details::{render_cited_by, render_evidence_list, render_section};
 use crate::features::timeline::under_chart::WhatHappened;
+use crate::ui::item::details::{render_cited_by, render_evidence_list, render_section};
 use api::results::ResultLinks;
 use evidence::query::Ask;
 use ledger::view::evidence::EvidencePage;

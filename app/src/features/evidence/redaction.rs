@@ -1,11 +1,11 @@
 //! Permanently removes a secret or personal data from an incident.
 
 use crate::api::redaction::{LookForText, Redact};
-use crate::features::items::details::render_section;
 use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::error::FormError;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::form::{FormOutcome, FormResponse, form_error};
+use crate::ui::item::details::render_section;
 use crate::ui::page::PageContext;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};

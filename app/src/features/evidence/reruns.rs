@@ -1,8 +1,8 @@
 //! Compares a result with its reruns.
 
-use crate::features::items::details::render_section;
-use crate::features::query::history::render_short_outcome;
 use crate::ui::chip::Chip;
+use crate::ui::item::details::render_section;
+use crate::ui::outcome::render_short_outcome;
 use crate::ui::time::short_time;
 use ledger::view::chip::Chips;
 use ledger::view::evidence::EvidencePage;

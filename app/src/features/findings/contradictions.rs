@@ -1,11 +1,11 @@
 //! Claims that cannot all be true. A contradiction stays open until it is explained.
 
-use super::retract::{render_retraction, render_retraction_warning};
-use crate::features::items::context::{can_write, item_url};
-use crate::features::items::details::{render_cited_by, render_section, stream_link};
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
+use crate::ui::item::context::{can_write, item_url};
+use crate::ui::item::details::{render_cited_by, render_section, stream_link};
+use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, empty_state, status};

@@ -1,17 +1,17 @@
 //! A finding in full.
 
 use super::list::list_actions;
-use super::retract::{render_retraction, render_retraction_warning};
 use super::retractions::render_save_trap;
-use crate::features::evidence::absence::explain_absence;
-use crate::features::items::annotations::render_corroboration;
-use crate::features::items::context::can_write;
-use crate::features::items::details::{
-    Properties, render_cited_by, render_evidence_list, render_section, stream_link,
-};
+use crate::ui::absence::explain_absence;
 use crate::ui::chip::chip_list;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::Icon;
+use crate::ui::item::annotations::render_corroboration;
+use crate::ui::item::context::can_write;
+use crate::ui::item::details::{
+    Properties, render_cited_by, render_evidence_list, render_section, stream_link,
+};
+use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::menu::menu;
 use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, status};

@@ -1,9 +1,9 @@
 //! Findings as rows with a menu.
 
-use crate::features::evidence::absence::render_absence_status;
-use crate::features::items::context::{can_write, item_url};
+use crate::ui::absence::render_absence_status;
 use crate::ui::chip::Chip;
 use crate::ui::icon::Icon;
+use crate::ui::item::context::{can_write, item_url};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, empty_state, status};

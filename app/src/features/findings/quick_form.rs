@@ -1,9 +1,9 @@
 //! Turns a result into a finding with one line of text.
 
 use crate::api::write::RecordFinding;
-use crate::features::items::context::scope_form_name;
 use crate::ui::field::{RadioGroup, hidden, options};
 use crate::ui::form::{CommandForm, count_successes};
+use crate::ui::item::context::scope_form_name;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use ledger::id::{EvidenceId, HypothesisId, QuestionId};

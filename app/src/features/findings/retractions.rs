@@ -1,14 +1,14 @@
 //! The table of retractions, and one retraction in full. Both name streams, never people.
 
-use super::retract::render_reaffirm_link;
-use crate::features::items::context::can_write;
-use crate::features::items::details::{
-    Properties, render_evidence_list, render_item_list, render_section, stream_link,
-};
 use crate::format::span;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
+use crate::ui::item::context::can_write;
+use crate::ui::item::details::{
+    Properties, render_evidence_list, render_item_list, render_section, stream_link,
+};
+use crate::ui::item::retraction::render_reaffirm_link;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;

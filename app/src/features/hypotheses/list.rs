@@ -2,12 +2,12 @@
 
 use super::summary::{status_badge, status_label};
 use super::test_results::render_tests;
-use crate::features::findings::retract::{render_retraction, render_retraction_warning};
-use crate::features::items::annotations::render_corroboration;
-use crate::features::items::details::render_cited_by;
 use crate::live::live_view;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
+use crate::ui::item::annotations::render_corroboration;
+use crate::ui::item::details::render_cited_by;
+use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::stream_context::StreamContext;

@@ -1,9 +1,9 @@
 //! Predictions and their outcomes.
 
-use crate::features::items::details::render_cited_by;
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
+use crate::ui::item::details::render_cited_by;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::stream_context::StreamContext;

@@ -1,9 +1,9 @@
 //! The comments on an item.
 
-use super::context::scope_form_name;
 use crate::api::document::Comment;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
+use crate::ui::item::context::scope_form_name;
 use crate::ui::prose::Prose;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;

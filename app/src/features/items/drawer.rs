@@ -1,9 +1,9 @@
 //! The content of the drawer that an ID chip opens.
 
 use super::body::ItemBody;
-use super::context::InDrawer;
 use crate::api::streams::ItemData;
 use crate::live::Live;
+use crate::ui::item::context::InDrawer;
 use crate::ui::page::PageContext;
 use ledger::id::AnyId;
 use leptos::context::Provider;

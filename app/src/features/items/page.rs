@@ -1,14 +1,14 @@
 //! The permanent page of any ID, such as `/i/<slug>/E-17`.
 
 use super::body::{ItemBody, name_item};
-use super::context::item_url;
 use crate::api::streams::{ItemData, read_item};
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
-use crate::features::traps::warnings::PreloadedWarnings;
+use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::icon::{Icon, icon};
+use crate::ui::item::context::item_url;
 use crate::ui::page::{PageContext, use_slug};
 use api::error::ApiError;
 use api::records::Page;

@@ -1,14 +1,14 @@
 //! A question with its answers and queries.
 
-use super::context::can_write;
-use super::details::{
-    Properties, render_evidence_list, render_item_list, render_section, stream_link,
-};
 use crate::features::query::history::render_runs;
 use crate::features::questions::forms::QuestionForms;
 use crate::features::questions::row::resolution_label;
 use crate::ui::chip::Chip;
 use crate::ui::dialog::dialog_button;
+use crate::ui::item::context::can_write;
+use crate::ui::item::details::{
+    Properties, render_evidence_list, render_item_list, render_section, stream_link,
+};
 use crate::ui::prose::Prose;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;

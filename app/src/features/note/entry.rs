@@ -1,9 +1,9 @@
 //! One row of the running note.
 
-use crate::features::findings::retract::{render_retraction, render_retraction_warning};
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
+use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};

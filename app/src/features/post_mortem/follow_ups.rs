@@ -1,9 +1,9 @@
 //! The list of follow-ups, and the page of one.
 
 use crate::api::document::CloseFollowUp;
-use crate::features::findings::retract::render_retraction_warning;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
+use crate::ui::item::retraction::render_retraction_warning;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use ledger::view::chip::Chips;

@@ -2,7 +2,7 @@
 
 use crate::ui::chip::Chip;
 use crate::ui::icon::Icon;
-use crate::ui::outcome::OutcomeBadge;
+use crate::ui::outcome::render_short_outcome;
 use crate::ui::pager::Pager;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::status::{Tone, badge, empty_state};
@@ -13,7 +13,6 @@ use evidence::query::SourceKind;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::paging::Paging;
-use ledger::view::parts::{ResultDisplay, ResultKind};
 use ledger::view::stream::TryRow;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
@@ -121,19 +120,4 @@ fn render_label(row: &TryRow) -> AnyView {
         None => row.title.clone(),
     };
     view! { <span class="truncate">{title}</span> }.into_any()
-}
-
-/// An outcome without its explanation, to fit a row.
-pub(crate) fn render_short_outcome(mut shown: ResultDisplay) -> AnyView {
-    let is_partial = !std::mem::take(&mut shown.missing).is_empty();
-    let partial = is_partial.then(|| badge(Tone::Warning, Icon::Warn, "Partial"));
-    let truncated =
-        shown.truncated.is_some().then(|| badge(Tone::Warning, Icon::Warn, "Truncated"));
-    let outcome = match shown.sign {
-        ResultKind::CouldNotAsk => badge(Tone::Danger, Icon::No, "Query failed"),
-        ResultKind::Ended { .. } => badge(Tone::Neutral, Icon::Stop, "No result"),
-        ResultKind::TrueZero => badge(Tone::Success, Icon::Ok, "Verified zero"),
-        _ => view! { <span class="meta"><OutcomeBadge shown/></span> }.into_any(),
-    };
-    (outcome, partial, truncated).into_any()
 }

@@ -1,11 +1,11 @@
 //! The "Known trap" notices in the query editor and on evidence.
 
+use super::fields::{Draft, Fields};
 use crate::api::traps::{check_draft, read_trap_warnings};
-use crate::features::items::context::can_write;
-use crate::features::query::fields::{Draft, Fields};
 use crate::live::live_view;
 use crate::ui::error::describe;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::item::context::can_write;
 use crate::ui::query_string::with_param;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::use_clock;

@@ -15,7 +15,7 @@ use crate::features::query::examples::Examples;
 use crate::features::query::fields::{Draft, Fields};
 use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
-use crate::features::traps::warnings::PreloadedWarnings;
+use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};

@@ -1,8 +1,8 @@
 //! The health, queue and limits of a source.
 
-use crate::features::items::details::Properties;
 use crate::format::millis;
 use crate::ui::icon::Icon;
+use crate::ui::item::details::Properties;
 use crate::ui::status::{Tone, status};
 use api::records::{Health, SourceCard};
 use leptos::prelude::*;

@@ -3,9 +3,9 @@
 use super::category::{render_category, render_milestones};
 use super::rows::edit_items;
 use crate::api::document::Pin;
-use crate::features::findings::retract::{render_retraction, render_retraction_warning};
-use crate::features::items::details::{render_cited_by, render_evidence_list, stream_link};
 use crate::live::live_view;
+use crate::ui::item::details::{render_cited_by, render_evidence_list, stream_link};
+use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::stream_context::StreamContext;

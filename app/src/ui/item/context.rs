@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 /// Provided as context by the drawer.
 #[derive(Clone, Copy)]
-pub(super) struct InDrawer;
+pub(crate) struct InDrawer;
 
 pub(crate) fn is_in_drawer() -> bool {
     use_context::<InDrawer>().is_some()

@@ -1,6 +1,6 @@
 //! The notices on a retracted claim and on the items that depend on it.
 
-use crate::features::items::context::can_write;
+use super::context::can_write;
 use crate::format::span;
 use crate::ui::chip::{Chip, chip_list};
 use crate::ui::dialog::dialog_button;
