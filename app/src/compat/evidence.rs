@@ -15,11 +15,11 @@ pub mod panels {
     pub mod cell {
         use super::result::Answer;
         use crate::features::evidence::{
-            absence::explain_absence, menu::build_rerun, notices::render_problems,
-            result::has_result,
+            menu::build_rerun, notices::render_problems, result::has_result,
         };
         use crate::features::findings::quick_form::FindingForm;
         use crate::features::query::history::render_runs;
+        use crate::ui::absence::explain_absence;
         use crate::ui::outcome::render_short_outcome;
         use crate::ui::stream_context::StreamContext;
         use evidence::query::Query;

@@ -29,10 +29,9 @@ pub mod panels {
     }
     pub mod small {
         use crate::features::findings::details::render_fix;
-        use crate::features::items::{
-            annotations::pin_menu_item, comments::CommentThread, context::can_write,
-        };
+        use crate::features::items::comments::CommentThread;
         pub use crate::ui::item::annotations::render_corroboration as streams_view;
+        use crate::ui::item::{annotations::pin_menu_item, context::can_write};
         use crate::ui::menu::MenuItem;
         use ledger::id::{AnyId, FindingId};
         use ledger::view::{chip::Chips, finding::FixView, note::CommentView};
