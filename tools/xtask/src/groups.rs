@@ -1,5 +1,4 @@
-//! The groups of `cargo xtask test`, in the order in which they run: quick and frequent failures
-//! first.
+//! The groups of `cargo xtask test`, in the order in which they run.
 
 use std::fs;
 use std::path::PathBuf;
@@ -30,6 +29,9 @@ const POSTGRES_SUITES: &[&str] = &[
 
 /// One for each release.
 const COMPATIBILITY_CHECKS: [&str; 2] = ["tests/compat/check.py", "tests/compat/b425576/check.py"];
+
+/// Checks for the browser use the profile of its build, and so share its compiled macros.
+const AS_SHIPPED: [&str; 4] = ["--target", "wasm32-unknown-unknown", "--profile", "wasm"];
 
 /// One group of checks, which can be run alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,14 +66,14 @@ impl Group {
     pub const ALL: [Self; 11] = [
         Self::Fmt,
         Self::Js,
-        Self::Clippy,
-        Self::Doc,
-        Self::Pure,
         Self::Site,
         Self::Unit,
         Self::Integration,
         Self::Browser,
         Self::Postgres,
+        Self::Clippy,
+        Self::Doc,
+        Self::Pure,
         Self::Lab,
     ];
 
@@ -108,6 +110,35 @@ impl Group {
         matches!(self, Self::Unit | Self::Integration | Self::Browser | Self::Postgres | Self::Lab)
     }
 
+    /// Compilation that uses the processor time which this group leaves idle, and the first group
+    /// that needs it. Optimizing the wasm takes a single core, and browser tests often wait.
+    fn work_ahead(
+        self,
+        workspace: &Workspace,
+        groups: &[Self],
+    ) -> Result<Option<(Self, Command)>, Failure> {
+        let (later, arguments): (&[Self], &[&str]) = match self {
+            Self::Site => (&[Self::Unit], &["test", "--no-run"]),
+            Self::Browser => (
+                &[Self::Clippy, Self::Doc, Self::Pure],
+                &["xtask", "test", "clippy", "doc", "pure"],
+            ),
+            _ => return Ok(None),
+        };
+        let Some(&first) =
+            later.first().filter(|_| later.iter().all(|group| groups.contains(group)))
+        else {
+            return Ok(None);
+        };
+        if self == Self::Browser {
+            // Cargo would otherwise make this build wait for the lints.
+            workspace.build_server()?;
+        }
+        let mut work = Command::new("nice");
+        work.args(["-n", "19", "cargo"]).args(arguments).current_dir(&workspace.root);
+        Ok(Some((first, work)))
+    }
+
     fn check(self, workspace: &Workspace) -> Result<(), Failure> {
         let cargo =
             |arguments: &[&str], next: &str| step::run(workspace.cargo().args(arguments), next);
@@ -129,8 +160,8 @@ impl Group {
                     "--features",
                     "hydrate",
                 ];
-                let wasm = ["--target", "wasm32-unknown-unknown", "--", "-D", "warnings"];
-                step::run(workspace.cargo().args(browser).args(wasm), next)
+                let deny = ["--", "-D", "warnings"];
+                step::run(workspace.cargo().args(browser).args(AS_SHIPPED).args(deny), next)
             }
             Self::Doc => step::run(
                 workspace
@@ -139,16 +170,11 @@ impl Group {
                     .env("RUSTDOCFLAGS", "-D warnings"),
                 "fix the documentation named above",
             ),
-            Self::Pure => cargo(
-                &[
-                    "check",
-                    "--package",
-                    "evidence",
-                    "--package",
-                    "ledger",
-                    "--target",
-                    "wasm32-unknown-unknown",
-                ],
+            Self::Pure => step::run(
+                workspace
+                    .cargo()
+                    .args(["check", "--package", "evidence", "--package", "ledger"])
+                    .args(AS_SHIPPED),
                 "keep input, output, clocks and randomness out of these two crates",
             ),
             Self::Unit => {
@@ -172,7 +198,7 @@ impl Group {
                     let mut check = Command::new("python3");
                     check
                         .arg(script)
-                        .arg(workspace.target.join("debug/inquest"))
+                        .arg(workspace.build_server()?)
                         .current_dir(&workspace.root);
                     step::run(
                         &mut check,
@@ -223,15 +249,18 @@ fn check_all(
 ) -> (usize, Vec<&'static str>) {
     let (mut passed, mut failed) = (0, Vec::new());
     thread::scope(|scope| {
-        let mut compiler = None;
+        let mut ahead: Option<(Group, ScopedJoinHandle<'_, _>)> = None;
         for &group in groups {
-            // Optimizing the wasm takes minutes on a single core, so it runs beside the lints.
-            if group == Group::Clippy && groups.contains(&Group::Site) {
-                compiler = Some(scope.spawn(|| wasm::build(workspace, Profile::Release).is_ok()));
-            }
             let outcome = steps.run(group.name(), || {
-                // If that build failed, the check repeats it and reports the error.
-                drop(compiler.take_if(|_| group == Group::Site).map(ScopedJoinHandle::join));
+                // If that work failed, the group repeats it and reports the error.
+                drop(
+                    ahead
+                        .take_if(|(needed_by, _)| *needed_by == group)
+                        .map(|(_, work)| work.join()),
+                );
+                if let Some((needed_by, mut work)) = group.work_ahead(workspace, groups)? {
+                    ahead = Some((needed_by, scope.spawn(move || work.output())));
+                }
                 group.check(workspace)
             });
             match outcome {
@@ -272,8 +301,7 @@ fn run_node_tests(workspace: &Workspace, database: &str, files: &[PathBuf]) -> R
 
 /// Builds the server and tells `command` where it is.
 pub fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, Failure> {
-    step::run(workspace.cargo().arg("build"), step::FIX_BUILD)?;
-    command.env("INQUEST_BIN", workspace.target.join("debug").join("inquest"));
+    command.env("INQUEST_BIN", workspace.build_server()?);
     Ok(command)
 }
 
@@ -313,8 +341,7 @@ mod tests {
     fn an_unknown_group_is_refused_with_the_names_that_exist() {
         let failure = Group::from_name("units").unwrap_err().to_string();
         assert!(
-            failure.contains("units is not one of them")
-                && failure.contains("fmt js clippy doc pure site unit"),
+            failure.contains("units is not one of them") && failure.contains("fmt js site unit"),
             "{failure}"
         );
     }

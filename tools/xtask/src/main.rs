@@ -18,6 +18,7 @@ mod workspace;
 
 use std::os::unix::process::CommandExt as _;
 use std::process::{Command, ExitCode};
+use std::thread;
 
 use crate::groups::Group;
 use crate::step::{Failure, Steps};
@@ -32,7 +33,7 @@ usage: cargo xtask COMMAND
   build                 set up and build one self-contained release binary
   test [GROUP ...]      set up the tests and run every group, or only those named
        [--keep-going]   continue after a group fails
-                        groups: fmt js clippy doc pure site unit integration browser postgres lab
+                        groups: fmt js site unit integration browser postgres clippy doc pure lab
   unit [NAME]           run the Rust tests whose name contains NAME
   site [--release]      rebuild only the web assets
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
@@ -98,14 +99,19 @@ fn main() -> ExitCode {
 fn run(steps: &mut Steps, demo_arguments: &[String]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
-    site(steps, &workspace, Profile::Development)?;
-    steps.run("server", || {
-        step::run(workspace.cargo().args(["build", "--package", "server"]), step::FIX_BUILD)
+    // Each build ends in a chain of crates that keeps only one core busy.
+    steps.run("server and web assets", || {
+        thread::scope(|scope| {
+            let server = scope.spawn(|| workspace.build_server().map(drop));
+            let site = wasm::build(&workspace, Profile::Development)
+                .and_then(|()| web::build(&workspace, Profile::Development));
+            server.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).and(site)
+        })
     })?;
     steps.report();
 
     let data = workspace.root.join("inquest-data").join("demo");
-    let mut demo = Command::new(workspace.target.join("debug").join("inquest"));
+    let mut demo = Command::new(workspace.build_server()?);
     demo.arg("demo").arg("--data").arg(&data);
     if !demo_arguments
         .iter()

@@ -44,8 +44,10 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     let io_failure = |reason: io::Error| {
         Failure::new("update app/web/dist", reason, "check who owns the folder, then try again")
     };
-    step::run(workspace.cargo().args(["build", "--package", "wasm-link"]), FIX_BUILD)?;
-    let linker = workspace.target.join("debug").join("wasm-link");
+    // Cargo locks each profile's folder, and the server may be compiling in the default one.
+    let build_linker = ["build", "--package", "wasm-link", "--profile", "wasm-dev"];
+    step::run(workspace.cargo().args(build_linker), FIX_BUILD)?;
+    let linker = workspace.target.join("wasm-dev").join("wasm-link");
 
     // The stamp is written last, so an interrupted build is repeated.
     let stamp_file = staging.join("stamp");

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::OnceLock;
 
 use crate::step::{self, Failure};
 
@@ -12,6 +13,7 @@ pub struct Workspace {
     pub root: PathBuf,
     /// Cargo's build output folder.
     pub target: PathBuf,
+    server: OnceLock<PathBuf>,
 }
 
 impl Workspace {
@@ -43,6 +45,7 @@ impl Workspace {
         Some(Self {
             root: manifest.parent()?.to_owned(),
             target: executable.parent()?.parent()?.to_owned(),
+            server: OnceLock::new(),
         })
     }
 
@@ -51,6 +54,14 @@ impl Workspace {
         let mut cargo = Command::new("cargo");
         cargo.current_dir(&self.root);
         cargo
+    }
+
+    /// Builds the development server on the first call, and returns its path.
+    pub fn build_server(&self) -> Result<&Path, Failure> {
+        if self.server.get().is_none() {
+            step::run(self.cargo().arg("build"), step::FIX_BUILD)?;
+        }
+        Ok(self.server.get_or_init(|| self.target.join("debug").join("inquest")))
     }
 
     /// The folder of the npm package.
