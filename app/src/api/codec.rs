@@ -1,8 +1,7 @@
 //! Decodes responses with the browser's JSON parser. Deserializing from a parsed object takes half
 //! as much wasm code per type as deserializing from text.
 
-#[cfg(feature = "hydrate")]
-use leptos_server::codee::Decoder;
+use leptos_server::codee::{Decoder, Encoder};
 /// Codec for the data embedded in a server-rendered page.
 pub use leptos_server::codee::string::JsonSerdeWasmCodec as PageJson;
 use serde::Serialize;
@@ -48,4 +47,25 @@ pub fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, String> {
 #[cfg(not(feature = "hydrate"))]
 pub fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_json::from_str(text).map_err(|error| error.to_string())
+}
+
+/// Like [`PageJson`], but the server, which only writes this data, contains no code to read it.
+pub(crate) struct EmbeddedJson;
+
+impl<T: Serialize> Encoder<T> for EmbeddedJson {
+    type Error = serde_json::Error;
+    type Encoded = String;
+
+    fn encode(value: &T) -> Result<String, Self::Error> {
+        PageJson::encode(value)
+    }
+}
+
+impl<T: DeserializeOwned> Decoder<T> for EmbeddedJson {
+    type Error = String;
+    type Encoded = str;
+
+    fn decode(text: &str) -> Result<T, String> {
+        if cfg!(feature = "hydrate") { from_json(text) } else { Err("not in a browser".to_owned()) }
+    }
 }
