@@ -20,7 +20,7 @@ mod upload;
 pub use crate::compat::http::*;
 pub use assets::build_id;
 
-use api::backend::Backend;
+use api::services::Services;
 use app::App;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
@@ -94,7 +94,7 @@ pub(crate) fn build_router(
     let engine_build = engine.build.clone();
     let parts = assets::parts(&leptos.site_pkg_dir);
     let context = move || {
-        provide_context(Arc::new(engine.clone()) as Arc<dyn Backend>);
+        provide_context(Arc::new(engine.clone()) as Arc<dyn Services>);
         provide_context(parts.clone());
     };
     let (pages, _) =
@@ -106,7 +106,7 @@ pub(crate) fn build_router(
     };
 
     let routes = Router::new()
-        // People: pages and their server functions (app/src/lib.rs, app/src/api)
+        // People: pages and their server functions (app/src/routes.rs, app/src/api)
         .leptos_routes_with_context(&state, pages, context.clone(), document.clone())
         .fallback(move |request: Request| not_found(request, context, document))
         .route("/sign-in/sso", get(sso::start).layer(Extension(provider.clone())))
