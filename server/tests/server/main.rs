@@ -9,6 +9,7 @@
 
 mod bundle;
 mod cli;
+mod connector;
 mod demo;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/b425576/public_paths.rs"]

@@ -7,7 +7,6 @@ use analysis::playbooks::{Playbook, StreamRole, Test};
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
-use evidence::query::SourceKind;
 use ledger::command::{Command, CommandResult, NewRefuter};
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::may::{Act, may};
@@ -88,15 +87,15 @@ impl Engine {
     /// Prefers a stream with the right kind of source, then one without a source, then one that has
     /// an owner.
     fn find_stream_for(&self, state: &State, role: StreamRole) -> Option<StreamKey> {
-        let wanted = match role {
-            StreamRole::Metrics => Some(SourceKind::Prometheus),
-            StreamRole::Logs => Some(SourceKind::Search),
-            StreamRole::Manual => None,
-        };
         let best = state.streams.iter().min_by_key(|stream| {
-            let kind =
-                stream.source.as_ref().and_then(|name| Some(self.find_source(name).ok()?.kind));
-            (kind != wanted, kind.is_some(), stream.owner.is_none())
+            let source = stream.source.as_ref().and_then(|name| self.find_source(name).ok());
+            let fits = match (role, &source) {
+                (StreamRole::Metrics, Some(source)) => source.descriptor().has_metrics(),
+                (StreamRole::Logs, Some(source)) => source.descriptor().has_documents(),
+                (StreamRole::Manual, None) => true,
+                _ => false,
+            };
+            (!fits, source.is_some(), stream.owner.is_none())
         });
         best.map(|stream| stream.key.clone())
     }

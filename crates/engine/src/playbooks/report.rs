@@ -12,7 +12,6 @@ use analysis::playbooks::{
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
-use evidence::query::SourceKind;
 use ledger::actor::Actor;
 use ledger::command::Command;
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
@@ -64,7 +63,7 @@ impl Engine {
         let streams = state.streams.iter().filter_map(|stream| {
             let source = self.find_source(stream.source.as_ref()?).ok()?;
             may(state, actor, Act::GetHelp(&stream.key)).ok()?;
-            (source.kind == SourceKind::Prometheus && !source.recording)
+            (source.descriptor().has_metrics() && !source.recording)
                 .then(|| (stream.key.clone(), stream.name.clone()))
         });
         streams.collect()
