@@ -7,7 +7,6 @@ pub use decode::{Decoder, gunzip};
 pub use framing::find_json;
 
 use crate::Options;
-use crate::details::Details;
 use crate::time::TimeReader;
 use evidence::entries::LogRecord;
 use evidence::skipped::Skipped;
@@ -139,7 +138,6 @@ pub(crate) struct Input<'a> {
     pub times: TimeReader,
     pub skipped: Skipped,
     pub warnings: Vec<String>,
-    pub details: Details,
 }
 
 impl<'a> Input<'a> {
@@ -158,7 +156,6 @@ impl<'a> Input<'a> {
             options,
             skipped: Skipped::default(),
             warnings: Vec::new(),
-            details: Details::default(),
         })
     }
 

@@ -1,8 +1,11 @@
-//! The kinds of file that Inquest tells apart.
+//! The kinds of file that have a [`Report`](crate::Report) variant.
 
+use crate::readers::{self, Reader, UnknownFileKind};
+use crate::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
 use serde::Serialize;
 use std::str::FromStr;
 
+/// This enum cannot grow: a file of any other [`Reader`] is `Text`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FileKind {
@@ -37,39 +40,38 @@ impl FileKind {
 
     /// The identifier on the command line, in JSON and in the ledger.
     pub fn name(self) -> &'static str {
-        self.describe().0
+        self.reader().name
     }
 
     pub fn label(self) -> &'static str {
-        self.describe().1
+        self.reader().label
     }
 
-    fn describe(self) -> (&'static str, &'static str) {
+    pub(crate) fn of(reader: Reader) -> Option<Self> {
+        Self::SELECTABLE.into_iter().chain([Self::Binary]).find(|kind| kind.reader() == reader)
+    }
+
+    pub(crate) fn reader(self) -> Reader {
         match self {
-            Self::ThreadDump => ("thread-dump", "Thread dump"),
-            Self::Topics => ("topics", "Topic description"),
-            Self::Groups => ("groups", "Consumer groups"),
-            Self::LeaderElection => ("leader-election", "Leader election"),
-            Self::RequestLog => ("request-log", "Request log"),
-            Self::GcLog => ("gc-log", "GC log"),
-            Self::BrokerLog => ("broker-log", "Broker log"),
-            Self::Log => ("log", "Log"),
-            Self::Entries => ("entries", "Chat, alerts or table"),
-            Self::Text => ("text", "Plain text"),
-            Self::Binary => ("binary", "Binary file"),
+            Self::ThreadDump => thread_dump::READER,
+            Self::Topics => topics::READER,
+            Self::Groups => groups::READER,
+            Self::LeaderElection => election::READER,
+            Self::RequestLog => request_log::READER,
+            Self::GcLog => gc_log::READER,
+            Self::BrokerLog => log::BROKER_READER,
+            Self::Log => log::READER,
+            Self::Entries => entries::READER,
+            Self::Text => readers::TEXT,
+            Self::Binary => readers::BINARY,
         }
     }
 }
-
-#[derive(Debug, thiserror::Error)]
-#[error("\"{0}\" is not a file kind; use one of {names}", names = FileKind::SELECTABLE.map(FileKind::name).join(", "))]
-pub struct UnknownFileKind(String);
 
 impl FromStr for FileKind {
     type Err = UnknownFileKind;
 
     fn from_str(name: &str) -> Result<Self, Self::Err> {
-        let known = Self::SELECTABLE.into_iter().find(|kind| kind.name() == name);
-        known.ok_or_else(|| UnknownFileKind(name.to_owned()))
+        Self::of(name.parse()?).ok_or_else(|| UnknownFileKind(name.to_owned()))
     }
 }

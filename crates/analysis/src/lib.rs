@@ -2,33 +2,25 @@
 //! results.
 //!
 //! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
-//! lines decide its [`FileKind`], and that kind's reader builds a [`Report`].
+//! lines choose one of the [`readers`], and that reader builds an [`Analysis`].
 
 pub mod comparison;
-mod details;
+mod compat;
 pub mod diagnosis;
-pub mod election;
-pub mod entries;
-mod failure;
-pub mod gc_log;
-pub mod groups;
 mod histogram;
 pub mod input;
 mod kind;
-pub mod log;
-
 pub mod playbooks;
-mod readers;
+pub mod readers;
 mod report;
-pub mod request_log;
 mod text;
-pub mod thread_dump;
 mod time;
-pub mod topics;
 pub mod viewer;
 
+#[doc(hidden)]
+pub use compat::*;
 pub use histogram::Histogram;
 pub use input::InputReport;
-pub use kind::{FileKind, UnknownFileKind};
-pub use readers::{Options, analyze};
+pub use kind::FileKind;
+pub use readers::{Options, Reader, UnknownFileKind, analyze, analyze_as};
 pub use report::{Analysis, Report, Section, SectionContent};

@@ -1,10 +1,85 @@
-//! Detects the kind of a file and runs its reader.
+//! The file formats. Each is a module that declares a [`Reader`], and an entry in [`READERS`].
+
+pub mod election;
+pub mod entries;
+mod failure;
+pub mod gc_log;
+pub mod groups;
+pub mod log;
+pub mod request_log;
+pub mod thread_dump;
+pub mod topics;
 
 use crate::input::{Input, Sample};
+use crate::report::Content;
 use crate::{Analysis, FileKind, Report};
-use crate::{election, entries, failure, gc_log, groups, log, request_log, thread_dump, topics};
 use evidence::time::{Micros, Zone};
+use serde::{Serialize, Serializer};
 use std::io::{self, Read};
+use std::str::FromStr;
+
+/// The readers that a user can choose. The first that detects a file reads it, so specific formats
+/// come before general ones.
+pub const READERS: &[Reader] = &[
+    thread_dump::READER,
+    topics::READER,
+    groups::READER,
+    election::READER,
+    request_log::READER,
+    gc_log::READER,
+    log::BROKER_READER,
+    log::READER,
+    entries::READER,
+    TEXT,
+];
+
+pub(crate) const TEXT: Reader = Reader {
+    name: "text",
+    label: "Plain text",
+    detect: |_| true,
+    read: |input| input.read_lines(|_| Ok(())).map(|()| None),
+};
+pub(crate) const BINARY: Reader = Reader { name: "binary", label: "Binary file", ..TEXT };
+
+/// A file format. It is compared, parsed and serialized by its name.
+#[derive(Clone, Copy, Debug)]
+pub struct Reader {
+    /// The identifier on the command line, in JSON and in the ledger.
+    pub name: &'static str,
+    pub label: &'static str,
+    detect: fn(&Sample<'_>) -> bool,
+    /// Returns `None` if the file has nothing in this format.
+    read: fn(&mut Input<'_>) -> io::Result<Option<Content>>,
+}
+
+impl PartialEq for Reader {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Serialize for Reader {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.name.serialize(serializer)
+    }
+}
+
+#[derive(Debug, thiserror::Error)]
+#[error("\"{0}\" is not a file kind; use one of {names}", names = list_names().join(", "))]
+pub struct UnknownFileKind(pub(crate) String);
+
+impl FromStr for Reader {
+    type Err = UnknownFileKind;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        let known = READERS.iter().find(|reader| reader.name == name);
+        known.copied().ok_or_else(|| UnknownFileKind(name.to_owned()))
+    }
+}
+
+pub fn list_names() -> Vec<&'static str> {
+    READERS.iter().map(|reader| reader.name).collect()
+}
 
 #[derive(Clone, Debug, Default)]
 pub struct Options {
@@ -18,60 +93,54 @@ pub struct Options {
     pub zone: Option<Zone>,
 }
 
-type Detect = fn(&Sample<'_>) -> bool;
-/// Returns `None` if the file has nothing of its kind.
-type Reader = fn(&mut Input<'_>) -> io::Result<Option<Report>>;
-
-/// The first match wins, so specific formats come before general ones.
-const READERS: &[(FileKind, Detect, Reader)] = &[
-    (FileKind::ThreadDump, thread_dump::detect, thread_dump::read),
-    (FileKind::Topics, topics::detect, topics::read),
-    (FileKind::Groups, groups::detect, groups::read),
-    (FileKind::LeaderElection, election::detect, election::read),
-    (FileKind::RequestLog, request_log::detect, request_log::read),
-    (FileKind::GcLog, gc_log::detect, gc_log::read),
-    (FileKind::BrokerLog, log::detect_broker, log::read),
-    (FileKind::Entries, entries::detect, entries::read),
-    (FileKind::Log, log::detect, log::read),
-];
-
 /// Decodes a file, detects its kind unless `options` names one, and parses it.
 ///
 /// # Errors
 /// Fails only if `source` does. Problems with the content are part of the result.
 pub fn analyze(mut source: impl Read, options: &Options) -> io::Result<Analysis> {
-    analyze_input(Input::open(&mut source, options)?, options)
+    analyze_as(options.kind.map(FileKind::reader), &mut source, options)
 }
 
-fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis> {
-    let mut kind = options.kind.unwrap_or_else(|| detect(&input.sample()));
-    let failure = find_failure(kind, &input.sample());
-    if failure.is_some() && matches!(kind, FileKind::Log | FileKind::BrokerLog) {
-        kind = FileKind::Text;
+/// Like [`analyze`], but `chosen` takes the place of [`Options::kind`] and can be any reader.
+///
+/// # Errors
+/// Fails only if `source` does.
+pub fn analyze_as(
+    chosen: Option<Reader>,
+    source: &mut dyn Read,
+    options: &Options,
+) -> io::Result<Analysis> {
+    let mut input = Input::open(source, options)?;
+    let mut reader = chosen.unwrap_or_else(|| detect(&input.sample()));
+    let is_general = [log::READER, log::BROKER_READER, TEXT].contains(&reader);
+    // A user who says that the file is a log or text is believed.
+    let failure =
+        if is_general && chosen.is_some() { None } else { failure::find(&input.sample()) };
+    if failure.is_some() && is_general {
+        reader = TEXT;
     }
     // SIGQUIT writes a thread dump into the log, possibly far below the sample.
-    if options.kind.is_none() && kind != FileKind::ThreadDump {
+    if chosen.is_none() && reader != thread_dump::READER {
         input.pause_at(thread_dump::TITLE);
     }
-    let mut report = read(kind, &mut input)?;
+    let mut content = (reader.read)(&mut input)?;
     if input.resume(thread_dump::OUTSIDE_DUMP)
-        && let Some(dumps) = read(FileKind::ThreadDump, &mut input)?
+        && let Some(dumps) = (thread_dump::READER.read)(&mut input)?
     {
-        (kind, report) = (FileKind::ThreadDump, Some(dumps));
+        (reader, content) = (thread_dump::READER, Some(dumps));
     }
-    let details = std::mem::take(&mut input.details);
     let (input, mut warnings) = input.finish();
     if let Some(cause) = failure {
-        match report {
+        match &content {
             None => {
                 warnings.insert(0, "The command failed, so the file shows no result.".to_owned());
-                let analysis = Analysis::new(FileKind::Text, Report::Text {}, input, warnings);
+                let analysis = Analysis::new(TEXT, None, input, warnings);
                 return Ok(Analysis {
                     summary: format!("The command failed: {cause}"),
                     ..analysis
                 });
             }
-            Some(Report::Topics(_)) => {
+            Some(Content { report: Report::Topics(_), .. }) => {
                 warnings.insert(
                     0,
                     format!("The command failed, so the result may be incomplete: {cause}"),
@@ -80,29 +149,60 @@ fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis
             Some(_) => {}
         }
     }
-    if report.is_none() {
-        if options.kind.is_some_and(|kind| kind != FileKind::Text) {
-            warnings.insert(0, format!("The file could not be read as \"{}\".", kind.label()));
+    if content.is_none() {
+        if chosen.is_some_and(|reader| reader != TEXT) {
+            warnings.insert(0, format!("The file could not be read as \"{}\".", reader.label));
         }
-        kind = if input.is_binary() { FileKind::Binary } else { FileKind::Text };
+        reader = if input.is_binary() { BINARY } else { TEXT };
     }
-    Ok(Analysis::new(kind, report.unwrap_or(Report::Text {}), input, warnings)
-        .with_details(details))
+    Ok(Analysis::new(reader, content, input, warnings))
 }
 
-/// A user who names the kind of a log or text overrides this.
-fn find_failure(kind: FileKind, sample: &Sample<'_>) -> Option<String> {
-    let is_general = matches!(kind, FileKind::Log | FileKind::BrokerLog | FileKind::Text);
-    if is_general && sample.options.kind.is_some() { None } else { failure::find(sample) }
+fn detect(sample: &Sample<'_>) -> Reader {
+    READERS.iter().copied().find(|reader| (reader.detect)(sample)).unwrap_or(TEXT)
 }
 
-fn detect(sample: &Sample<'_>) -> FileKind {
-    READERS.iter().find(|(_, detect, _)| detect(sample)).map_or(FileKind::Text, |reader| reader.0)
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::report::{Present, Section, row};
 
-fn read(kind: FileKind, input: &mut Input<'_>) -> io::Result<Option<Report>> {
-    match READERS.iter().find(|reader| reader.0 == kind) {
-        Some((_, _, read)) => read(input),
-        None => input.read_lines(|_| Ok(())).map(|()| None),
+    #[derive(Debug, Default, Serialize)]
+    struct Restarts {
+        pods: Vec<String>,
+    }
+
+    impl Present for Restarts {
+        fn summarize(&self) -> String {
+            format!("{} pods restarted.", self.pods.len())
+        }
+
+        fn build_sections(&self) -> Vec<Section<'_>> {
+            vec![Section::table("Pods", ["Name"], self.pods.iter().map(|pod| row![*pod]))]
+        }
+    }
+
+    fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
+        let mut restarts = Restarts::default();
+        input.read_lines(|line| {
+            let pod = line.content().strip_prefix("restarted ").ok_or("without a restart")?;
+            restarts.pods.push(pod.to_owned());
+            Ok(())
+        })?;
+        Ok(Some(Content::new(restarts)))
+    }
+
+    #[test]
+    fn a_reader_needs_no_file_kind_or_report_variant() {
+        let reader = Reader { name: "restarts", label: "Restarts", detect: |_| false, read };
+        let mut text = "restarted a\nother\nrestarted b\n".as_bytes();
+        let analysis = analyze_as(Some(reader), &mut text, &Options::default()).unwrap();
+        assert!(analysis.is_recognized());
+        assert_eq!(analysis.build_sections()[0].title, "Pods");
+        let json = serde_json::to_value(&analysis).unwrap();
+        assert_eq!(json["kind"], "restarts");
+        assert_eq!(json["summary"], "2 pods restarted.");
+        assert_eq!(json["pods"], serde_json::json!(["a", "b"]));
+        assert_eq!(json["input"]["lines_skipped"], 1);
     }
 }

@@ -1,17 +1,27 @@
 //! The result of reading a file, and its presentation as tables and charts.
 
-use crate::details::Details;
+use crate::readers::{BINARY, Reader, TEXT};
+use crate::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
 use crate::text::format_count;
 use crate::{FileKind, Histogram, InputReport};
-use crate::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
 use evidence::number::Number;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::Micros;
-use serde::Serialize;
+use serde::ser::Error;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
+use std::any::Any;
+use std::fmt::Debug;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Analysis {
+    #[serde(rename = "kind")]
+    pub reader: Reader,
+    /// `Text` if `reader` has no variant.
+    #[serde(skip)]
     pub kind: FileKind,
     /// The main result, in a sentence or two.
     pub summary: String,
@@ -21,9 +31,10 @@ pub struct Analysis {
     #[serde(flatten)]
     pub report: Report,
     #[serde(flatten)]
-    pub(crate) details: Details,
+    details: Option<Details>,
 }
 
+/// The results that other crates use by type. This enum and its types cannot grow.
 #[derive(Clone, Debug, Serialize)]
 #[serde(untagged)]
 pub enum Report {
@@ -35,28 +46,73 @@ pub enum Report {
     GcLog(gc_log::GcLog),
     Log(log::Log),
     Entries(entries::Entries),
-    /// No reader recognized the content.
+    /// Plain text, or the result of a reader without a variant.
     Text {},
 }
 
-pub(crate) trait Present {
+/// A reader's result. Its fields become part of the JSON of the [`Analysis`].
+pub(crate) trait Present: ToJson + Any + Debug + Send + Sync + RefUnwindSafe {
     fn summarize(&self) -> String;
 
+    /// The latest time that the file mentions.
+    fn last_time(&self) -> Option<Micros> {
+        None
+    }
+
     /// The most useful section comes first.
-    fn build_sections(&self) -> Vec<Section<'_>>;
+    fn build_sections(&self) -> Vec<Section<'_>> {
+        Vec::new()
+    }
+}
+
+/// [`Serialize`] for trait objects.
+pub(crate) trait ToJson {
+    fn to_json(&self) -> serde_json::Result<Value>;
+}
+
+impl<T: Serialize> ToJson for T {
+    fn to_json(&self) -> serde_json::Result<Value> {
+        serde_json::to_value(self)
+    }
+}
+
+/// Whatever a reader found that [`Report`] has no place for.
+#[derive(Clone, Debug)]
+struct Details(Arc<dyn Present>);
+
+impl Serialize for Details {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        ToJson::to_json(&*self.0).map_err(S::Error::custom)?.serialize(serializer)
+    }
+}
+
+/// What a reader returns.
+pub(crate) struct Content {
+    pub report: Report,
+    details: Option<Details>,
+}
+
+impl Content {
+    pub fn new(result: impl Present) -> Self {
+        Self { report: Report::Text {}, details: Some(Details(Arc::new(result))) }
+    }
+
+    /// The report is presented first.
+    pub fn with_report(self, report: Report) -> Self {
+        Self { report, ..self }
+    }
+}
+
+impl From<Report> for Content {
+    fn from(report: Report) -> Self {
+        Self { report, details: None }
+    }
 }
 
 impl Report {
     /// The latest time that the file mentions.
     pub fn last_time(&self) -> Option<Micros> {
-        match self {
-            Self::ThreadDumps(report) => report.dumps.last()?.taken_at,
-            Self::RequestLog(report) => report.last,
-            Self::GcLog(report) => report.last,
-            Self::Log(report) => report.last,
-            Self::Entries(report) => report.last,
-            Self::Topics(_) | Self::Groups(_) | Self::Election(_) | Self::Text {} => None,
-        }
+        self.as_present()?.last_time()
     }
 
     fn as_present(&self) -> Option<&dyn Present> {
@@ -76,24 +132,48 @@ impl Report {
 
 impl Analysis {
     pub(crate) fn new(
-        kind: FileKind,
-        report: Report,
+        reader: Reader,
+        content: Option<Content>,
         input: InputReport,
         warnings: Vec<String>,
     ) -> Self {
-        let summary = match (report.as_present(), input.lines) {
-            (Some(report), _) => report.summarize(),
-            (None, _) if input.is_binary() => "The file is not text.".to_owned(),
-            (None, 0) => "The file is empty.".to_owned(),
-            (None, lines) => format!("{} of text.", format_count(lines, "line")),
+        let summary = match input.lines {
+            _ if content.is_some() => String::new(),
+            _ if input.is_binary() => "The file is not text.".to_owned(),
+            0 => "The file is empty.".to_owned(),
+            lines => format!("{} of text.", format_count(lines, "line")),
         };
-        Self { kind, summary, warnings, input, report, details: Details::default() }
+        let Content { report, details } = content.unwrap_or_else(|| Report::Text {}.into());
+        let kind = FileKind::of(reader).unwrap_or(FileKind::Text);
+        let mut analysis = Self { reader, kind, summary, warnings, input, report, details };
+        let found: String = analysis.results().map(Present::summarize).collect();
+        analysis.summary += &found;
+        analysis
+    }
+
+    /// Whether a reader found more than plain text or binary data.
+    pub fn is_recognized(&self) -> bool {
+        ![TEXT, BINARY].contains(&self.reader)
+    }
+
+    /// The latest time that the file mentions.
+    pub fn last_time(&self) -> Option<Micros> {
+        self.results().filter_map(Present::last_time).max()
+    }
+
+    /// The result that was passed to [`Content::new`], if it is a `T`.
+    pub(crate) fn details<T: Present>(&self) -> Option<&T> {
+        let details: &dyn Any = &*self.details.as_ref()?.0;
+        details.downcast_ref()
+    }
+
+    fn results(&self) -> impl Iterator<Item = &dyn Present> {
+        self.report.as_present().into_iter().chain(self.details.as_ref().map(|it| &*it.0))
     }
 
     /// The tables and charts that have data.
     pub fn build_sections(&self) -> Vec<Section<'_>> {
-        let mut sections =
-            self.report.as_present().map(Present::build_sections).unwrap_or_default();
+        let mut sections: Vec<_> = self.results().flat_map(Present::build_sections).collect();
         sections.retain(|section| match &section.content {
             SectionContent::Table(table) => !table.rows.is_empty(),
             SectionContent::Chart(histogram) => histogram.buckets().count() > 1,

@@ -2,7 +2,7 @@
 
 use crate::Options;
 use crate::input::{Input, Line};
-use crate::log::Level;
+use crate::readers::log::Level;
 use crate::text::truncate;
 use evidence::time::Micros;
 use std::collections::VecDeque;

@@ -9,7 +9,7 @@ mod text;
 
 use crate::parsing::scan_body;
 use crate::{Engine, is_redacted, zones};
-use analysis::{Analysis, Options, analyze};
+use analysis::{Analysis, Options, analyze_as};
 use api::error::ApiError;
 use evidence::capture_time;
 use evidence::time::{Micros, read_zone};
@@ -57,10 +57,10 @@ impl<'a> StoredFile<'a> {
     }
 
     fn build_options(&self, state: &State) -> Options {
-        let Corrections { kind, zone } = Corrections::find(state, self.record.id);
+        let zone = Corrections::find(state, self.record.id).zone;
         let recorded_at = self.record.recorded.at;
         Options {
-            kind: kind.parse().ok(),
+            kind: None,
             name: format!("{} {}", self.title, self.name),
             recorded_at,
             zone: read_zone(&zone, |name| zones::zone(name, recorded_at))
@@ -84,14 +84,16 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<Arc<Analysis>, ApiError> {
         let file = StoredFile::find(state, id)?;
+        let corrections = Corrections::find(state, id);
+        let reader = corrections.kind.parse().ok();
         let parse = async {
             let options = file.build_options(state);
             scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
-                analyze(body, &options).map(Arc::new)
+                analyze_as(reader, body, &options).map(Arc::new)
             })
             .await
         };
-        self.0.analyses.get_or_parse(ledger, state, id, Corrections::find(state, id), parse).await
+        self.0.analyses.get_or_parse(ledger, state, id, corrections, parse).await
     }
 
     /// Analyzes every readable file and pasted text that is not retracted, oldest first.

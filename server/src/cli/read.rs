@@ -3,7 +3,8 @@
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use analysis::input::gunzip;
-use analysis::{FileKind, Options, analyze};
+use analysis::readers::list_names;
+use analysis::{Options, Reader, analyze_as};
 use clap::Args;
 use evidence::kind::{Kind, read_any};
 use evidence::time::{Zone, read_zone};
@@ -44,9 +45,7 @@ Examples:
 
 Exit codes: 0 parsed, 1 input unreadable, 2 not of that kind; `reason` or `warnings` says why.")]
 pub(super) struct Arguments {
-    /// auto, thread-dump, topics, groups, leader-election, request-log, gc-log, broker-log, log,
-    /// entries or text; for a response, prometheus or search
-    #[arg(value_parser = parse_kind)]
+    #[arg(value_parser = parse_kind, help = describe_kinds())]
     kind: InputKind,
     /// File to read; - is standard input
     #[arg(default_value = "-")]
@@ -66,7 +65,7 @@ pub(super) struct Arguments {
 enum InputKind {
     Response(Kind),
     /// `None` detects the kind.
-    File(Option<FileKind>),
+    File(Option<Reader>),
 }
 
 pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
@@ -76,18 +75,18 @@ pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
     }
 }
 
-fn read_file(arguments: &Arguments, kind: Option<FileKind>) -> Result<u8, CliError> {
+fn read_file(arguments: &Arguments, reader: Option<Reader>) -> Result<u8, CliError> {
     let Arguments { file, zone, .. } = arguments;
     let name = file.file_name().unwrap_or_default().display().to_string();
-    let options = Options { kind, name, recorded_at: Clock::system().now(), zone: zone.clone() };
+    let options =
+        Options { kind: None, name, recorded_at: Clock::system().now(), zone: zone.clone() };
     let analysis = match file.to_str() {
-        Some("-") => analyze(io::stdin().lock(), &options),
-        _ => fs::File::open(file).and_then(|file| analyze(file, &options)),
+        Some("-") => analyze_as(reader, &mut io::stdin().lock(), &options),
+        _ => fs::File::open(file).and_then(|mut file| analyze_as(reader, &mut file, &options)),
     };
     let analysis = analysis.map_err(|error| explain_unreadable(file, &error))?;
     print_json(&analysis)?;
-    let is_recognized =
-        kind == Some(analysis.kind) || !matches!(analysis.kind, FileKind::Text | FileKind::Binary);
+    let is_recognized = reader == Some(analysis.reader) || analysis.is_recognized();
     Ok(if is_recognized { EXIT_SUCCESS } else { EXIT_CHECK_FAILED })
 }
 
@@ -134,8 +133,14 @@ fn explain_unreadable(file: &Path, error: &io::Error) -> CliError {
     )
 }
 
+fn describe_kinds() -> String {
+    let mut names = list_names();
+    let last = names.pop().unwrap_or_default();
+    format!("auto, {} or {last}; for a response, prometheus or search", names.join(", "))
+}
+
 fn parse_kind(text: &str) -> Result<InputKind, String> {
-    match (text, text.parse::<Kind>(), text.parse::<FileKind>()) {
+    match (text, text.parse::<Kind>(), text.parse::<Reader>()) {
         ("auto", ..) => Ok(InputKind::File(None)),
         (_, Ok(kind), _) => Ok(InputKind::Response(kind)),
         (.., Ok(kind)) => Ok(InputKind::File(Some(kind))),

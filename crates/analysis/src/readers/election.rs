@@ -1,7 +1,8 @@
 //! The output of `kafka-leader-election`.
 
+use super::Reader;
 use crate::input::{Input, LineResult, Sample};
-use crate::report::{Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, before, copy_field, format_count, starts_with_any};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -22,14 +23,17 @@ pub struct Election {
     pub errors: BTreeMap<String, usize>,
 }
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader =
+    Reader { name: "leader-election", label: "Leader election", detect, read };
+
+fn detect(sample: &Sample<'_>) -> bool {
     sample.contents().any(|line| starts_with_any(line, &[ELECTED, UNCHANGED, FAILED]))
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut election = Election::default();
     input.read_lines(|line| election.read_line(line.content().trim()))?;
-    Ok((election != Election::default()).then_some(Report::Election(election)))
+    Ok((election != Election::default()).then_some(Report::Election(election).into()))
 }
 
 impl Election {

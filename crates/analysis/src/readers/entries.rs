@@ -1,7 +1,8 @@
 //! Chat exports, alert lists and tables with a time column.
 
+use super::Reader;
 use crate::input::{Input, Sample, find_json};
-use crate::report::{Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, row};
 use crate::time::{describe_span, extend_span};
 use evidence::entries::{Entry, Unread, scan_entries};
 use evidence::reading::Line;
@@ -27,7 +28,10 @@ pub struct Entries {
     pub preview: Vec<Entry>,
 }
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader =
+    Reader { name: "entries", label: "Chat, alerts or table", detect, read };
+
+pub(super) fn detect(sample: &Sample<'_>) -> bool {
     if sample.times.parser.is_json_log(sample.text) {
         return false;
     }
@@ -39,7 +43,7 @@ pub(crate) fn detect(sample: &Sample<'_>) -> bool {
         }
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let text = input.read_document()?;
     let mut report = Entries::default();
     let scanned =
@@ -65,6 +69,7 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
             entries_skipped: overview.left_out,
             ..report
         })
+        .into()
     }))
 }
 
@@ -73,7 +78,7 @@ fn find_syntax_error(json: &str) -> Option<serde_json::Error> {
 }
 
 /// The first entries of a file that is about to be read line by line.
-pub(crate) fn preview(input: &Input<'_>) -> Vec<Line> {
+pub(super) fn preview(input: &Input<'_>) -> Vec<Line> {
     if input.times.parser.is_json_log(input.peek()) {
         let records = (1..).zip(input.peek().lines()).flat_map(|(index, line)| {
             input.times.parser.parse_json(line).into_iter().map(move |record| Line {
@@ -109,6 +114,10 @@ impl Present for Entries {
             self.format,
             describe_span(self.first, self.last)
         )
+    }
+
+    fn last_time(&self) -> Option<Micros> {
+        self.last
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {

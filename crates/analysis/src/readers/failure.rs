@@ -1,7 +1,7 @@
 //! Recognizes the error that a command printed instead of its result.
 
+use super::log::has_time_and_level;
 use crate::input::Sample;
-use crate::log::has_time_and_level;
 use crate::text::{after, contains_any, copy_field, starts_with_any};
 
 /// Longer output has a result besides the error.
@@ -37,7 +37,7 @@ const CLIENT_LOG: &[&str] = &[
 ];
 
 /// Returns the cause, unless the text is a log that merely contains such an error.
-pub(crate) fn find(sample: &Sample<'_>) -> Option<String> {
+pub(super) fn find(sample: &Sample<'_>) -> Option<String> {
     let cause = find_kafka_error(sample).or_else(|| find_other_error(sample))?;
     let is_log = sample
         .lines()

@@ -3,11 +3,10 @@
 mod legacy;
 mod stops;
 
-pub(crate) use stops::Stops;
-
+use super::Reader;
 use crate::Histogram;
 use crate::input::{Input, Line, LineResult, Sample};
-use crate::report::{Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, before, contains_any, copy_field, format_count, word_after};
 use crate::time::{describe_span, extend_span};
 use evidence::time::Micros;
@@ -80,14 +79,16 @@ fn names_collection(line: &str) -> bool {
     after(line, "GC(").is_some_and(|rest| before(rest, ") ").parse::<u64>().is_ok())
 }
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader = Reader { name: "gc-log", label: "GC log", detect, read };
+
+fn detect(sample: &Sample<'_>) -> bool {
     sample.has_share(30, is_gc_line)
         || sample.has_share(5, |line| line.contains(" secs]"))
         || sample.contents().any(names_collection)
             && sample.has_share(50, |line| is_gc_line(line) || is_untagged_line(line))
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut parser = Parser::default();
     input.read_lines(|line| parser.read_line(line))?;
     parser.legacy.finish();
@@ -95,12 +96,12 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     parser.log.longest_safepoint_ms =
         parser.stops.longest_safepoint.as_ref().map(|it| it.duration_ms);
     let is_uptime = parser.log.over_time.as_ref().is_some_and(Histogram::is_uptime);
-    input.details.stops = Some(parser.stops.finish(is_uptime));
+    let stops = parser.stops.finish(is_uptime);
     if parser.is_gc_log && parser.log.pauses == 0 {
         input.warn("ZGC logs its pauses only with -Xlog:gc*, and other collectors with -Xlog:gc.");
     }
     parser.log.total_pause_ms = round_ms(parser.log.total_pause_ms);
-    Ok(parser.is_gc_log.then_some(Report::GcLog(parser.log)))
+    Ok(parser.is_gc_log.then(|| Content::new(stops).with_report(Report::GcLog(parser.log))))
 }
 
 #[derive(Default)]
@@ -272,6 +273,10 @@ impl Present for GcLog {
             );
         }
         summary
+    }
+
+    fn last_time(&self) -> Option<Micros> {
+        self.last
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {

@@ -3,14 +3,16 @@
 mod parser;
 mod table;
 
-pub(crate) use parser::{detect, read};
-
+use super::Reader;
 use crate::report::{Present, Section, row};
 use crate::text::format_count;
 use crate::{FileKind, Options, Report, analyze};
+use parser::{detect, read};
 use serde::{Serialize, Serializer};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+
+pub(crate) const READER: Reader = Reader { name: "groups", label: "Consumer groups", detect, read };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Groups {

@@ -3,16 +3,19 @@
 mod detect;
 mod level;
 mod rebalances;
+mod versions;
 
-pub(crate) use detect::{detect, has_time_and_level};
+pub(super) use detect::has_time_and_level;
 pub use level::Level;
 pub use rebalances::{GroupRebalances, Rebalance};
+pub(crate) use versions::KafkaVersions;
 
+use super::{Reader, entries};
+use crate::Histogram;
 use crate::input::{Input, Line, LineResult, Sample, find_json};
-use crate::report::{Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, contains_any, format_count};
 use crate::time::{describe_span, extend_span};
-use crate::{Histogram, entries};
 use evidence::time::Micros;
 use rebalances::{MAX_EVENTS, PREPARING, Tracker};
 use serde::Serialize;
@@ -51,7 +54,17 @@ pub struct BrokerStart {
     pub line: u32,
 }
 
-pub(crate) fn detect_broker(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader = Reader { name: "log", label: "Log", detect, read };
+
+pub(crate) const BROKER_READER: Reader =
+    Reader { name: "broker-log", label: "Broker log", detect: detect_broker, read };
+
+/// The rows of a table may have times too.
+fn detect(sample: &Sample<'_>) -> bool {
+    !entries::detect(sample) && detect::is_log(sample)
+}
+
+fn detect_broker(sample: &Sample<'_>) -> bool {
     sample.has_share(30, |line| is_from_broker(line) && sample.times.has_time(line))
         || sample.text.contains(PREPARING) && find_json(sample.text).is_none()
 }
@@ -74,17 +87,16 @@ fn is_from_broker(line: &str) -> bool {
     contains_any(line, MARKERS) && !contains_any(line, CLIENT_MARKERS)
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut log = Log { preview: entries::preview(input), ..Log::default() };
     let parser = input.times.parser;
     let lacks_year = input.peek().lines().any(|line| parser.lacks_year(line));
     let mut state = State { is_json: parser.is_json_log(input.peek()), ..State::default() };
-    let mut versions = crate::details::KafkaVersions::default();
+    let mut versions = KafkaVersions::default();
     input.read_lines(|line| {
         versions.read_line(line);
         log.read_line(line, &mut state)
     })?;
-    input.details.kafka_versions = versions;
     input.warnings.extend(log.describe_missing_levels());
     input.warnings.extend(parser.describe_ambiguous_date());
     let span = log.first.zip(log.last).map(|(first, last)| last.secs() - first.secs());
@@ -105,7 +117,8 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
         log.warnings_and_errors.extend_to(at);
         log.groups.iter_mut().for_each(|group| group.over_time.extend_to(at));
     }
-    Ok((log.entries > 0 || !log.groups.is_empty()).then_some(Report::Log(log)))
+    let is_log = log.entries > 0 || !log.groups.is_empty();
+    Ok(is_log.then(|| Content::new(versions).with_report(Report::Log(log))))
 }
 
 #[derive(Default)]
@@ -232,6 +245,10 @@ impl Present for Log {
             );
         }
         summary
+    }
+
+    fn last_time(&self) -> Option<Micros> {
+        self.last
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {

@@ -1,8 +1,9 @@
 //! The slowest requests in a Kafka request log, and the stages in which they spent their time.
 
+use super::Reader;
 use crate::Histogram;
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
-use crate::report::{Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, copy_field, format_count};
 use crate::time::{describe_span, extend_span};
 use evidence::kafka::{LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests};
@@ -89,14 +90,17 @@ impl Request {
     }
 }
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader =
+    Reader { name: "request-log", label: "Request log", detect, read };
+
+fn detect(sample: &Sample<'_>) -> bool {
     // An empty request log needs an explanation: it reflects the log level, not a lack of requests.
     let name = sample.options.name.to_lowercase();
     sample.text.contains(REQUEST_MARKER)
         || sample.text.trim().is_empty() && name.contains("request") && name.contains("log")
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let is_empty = input.peek().trim().is_empty();
     let mut parser = Parser::default();
     parser.log.over_time = Histogram::of_maxima(false);
@@ -111,7 +115,7 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     }
     log.slowest = parser.slowest.into_values().flatten().collect();
     log.slowest.sort_by(|a, b| b.total_ms.total_cmp(&a.total_ms));
-    Ok((is_empty || log.requests > 0).then_some(Report::RequestLog(log)))
+    Ok((is_empty || log.requests > 0).then_some(Report::RequestLog(log).into()))
 }
 
 #[derive(Default)]
@@ -237,6 +241,10 @@ impl Present for RequestLog {
             slowest.total_ms,
             stage.unwrap_or_default()
         )
+    }
+
+    fn last_time(&self) -> Option<Micros> {
+        self.last
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {

@@ -19,8 +19,9 @@ pub use series::Series;
 pub use stack::{Stack, shorten_frame};
 pub use thread::{Activity, ThreadState};
 
+use super::Reader;
 use crate::input::{Input, Sample};
-use crate::report::{Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, row};
 use crate::text::format_count;
 use collector::Collector;
 use evidence::time::Micros;
@@ -68,11 +69,14 @@ pub struct Dump {
     pub stacks: Vec<StackGroup>,
 }
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader =
+    Reader { name: "thread-dump", label: "Thread dump", detect, read };
+
+fn detect(sample: &Sample<'_>) -> bool {
     json::detect(sample.text) || text::detect(sample.contents())
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut collector = Collector::default();
     if input.peek().contains("Unknown diagnostic command") {
         input.warn("jcmd reported an unknown command. Before JDK 21, use Thread.print -l.");
@@ -86,7 +90,7 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     }
     let (dumps, warnings) = collector.finish();
     input.warnings.extend(warnings);
-    Ok((!dumps.is_empty()).then_some(Report::ThreadDumps(ThreadDumps { dumps })))
+    Ok((!dumps.is_empty()).then_some(Report::ThreadDumps(ThreadDumps { dumps }).into()))
 }
 
 impl Dump {
@@ -184,6 +188,10 @@ impl Present for ThreadDumps {
             [dump] => format!("{}. {}", format_count(dump.threads, "thread"), dump.describe()),
             dumps => Series(dumps.iter().collect()).describe(),
         }
+    }
+
+    fn last_time(&self) -> Option<Micros> {
+        self.dumps.last()?.taken_at
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {

@@ -1,7 +1,8 @@
 //! Partition leadership from `kafka-topics --describe` or rpk.
 
+use super::Reader;
 use crate::input::{Input, OVER_LIMIT, Sample, find_json};
-use crate::report::{Present, Report, Section};
+use crate::report::{Content, Present, Report, Section};
 use crate::text::contains_any;
 use evidence::kafka::{Distribution, KnownBrokers, Listing, count_announced_partitions};
 use serde::{Serialize, Serializer};
@@ -16,13 +17,16 @@ pub struct Topics {
     pub distribution: Distribution,
 }
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(crate) const READER: Reader =
+    Reader { name: "topics", label: "Topic description", detect, read };
+
+fn detect(sample: &Sample<'_>) -> bool {
     let text = sample.contents().collect::<Vec<_>>().join("\n");
     // A chat message may quote a listing.
     find_json(&text).is_none() && Listing::parse(&text).is_some()
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut text = String::new();
     let is_describe = input.peek().contains("Partition:");
     input.read_lines(|line| {
@@ -47,9 +51,8 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
             );
         }
     }
-    Ok(Some(Report::Topics(Topics {
-        distribution: listing.distribution(&KnownBrokers::default()),
-    })))
+    let distribution = listing.distribution(&KnownBrokers::default());
+    Ok(Some(Report::Topics(Topics { distribution }).into()))
 }
 
 impl Serialize for Topics {

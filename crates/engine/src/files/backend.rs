@@ -3,7 +3,7 @@
 use super::{StoredFile, dump_series, report};
 use crate::refusal::refuse;
 use crate::{Engine, zones};
-use analysis::FileKind;
+use analysis::Reader;
 use api::backend::{Backend, Session};
 use api::error::ApiError;
 use api::files::{FileReport, FileSettings, Files};
@@ -85,7 +85,7 @@ fn parse_settings(
 ) -> Result<Vec<(Attribute, String)>, String> {
     let (kind, zone) = (settings.kind.trim(), settings.zone.trim());
     if !kind.is_empty() {
-        kind.parse::<FileKind>().map_err(|error| error.to_string())?;
+        kind.parse::<Reader>().map_err(|error| error.to_string())?;
     }
     read_zone(zone, |name| zones::zone(name, now))
         .ok_or_else(|| format!("\"{zone}\" is not a time zone such as +02:00 or Europe/Berlin"))?;

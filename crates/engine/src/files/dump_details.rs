@@ -1,7 +1,7 @@
 //! The stacks and pools of the selected thread dump.
 
 use super::dump_series::StoredDump;
-use analysis::thread_dump::{self, Series, StackGroup, shorten_frame};
+use analysis::readers::thread_dump::{self, Series, StackGroup, shorten_frame};
 use api::thread_dumps::{Activity, DumpDetails, FramePrediction, MarkedStack, PoolRow, StackRow};
 use ledger::state::State;
 

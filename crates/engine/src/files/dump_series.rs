@@ -1,7 +1,7 @@
 //! Groups an incident's thread dumps into series, and compares the dumps of one.
 
 use super::{StoredFile, captured_at, dump_details};
-use analysis::thread_dump::{ContendedLock, Dump, Series, shorten_frame};
+use analysis::readers::thread_dump::{ContendedLock, Dump, Series, shorten_frame};
 use analysis::{Analysis, Report};
 use api::thread_dumps::{DumpCard, DumpComparison, LockSummary};
 use evidence::time::Micros;

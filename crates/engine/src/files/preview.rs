@@ -10,10 +10,7 @@ use evidence::reading::{Table, Total};
 
 /// The summary, followed by the warnings.
 pub(crate) fn describe(analysis: &Analysis) -> String {
-    let mut sentences = match analysis.report {
-        Report::Text {} => Vec::new(),
-        _ => vec![analysis.summary.clone()],
-    };
+    let mut sentences = Vec::from_iter(analysis.is_recognized().then(|| analysis.summary.clone()));
     if analysis.input.assumed_utc {
         sentences.push("Times without a zone are read as UTC.".to_owned());
     }
@@ -50,9 +47,9 @@ pub(crate) fn build_content(analysis: &Analysis) -> ResultContent {
 /// Whether the CSV download lists the file's timestamped entries instead of [`find_table`].
 pub(crate) fn exports_entries(analysis: &Analysis) -> bool {
     match &analysis.report {
-        Report::Log(_) | Report::Entries(_) | Report::Text {} => true,
+        Report::Log(_) | Report::Entries(_) => true,
         Report::GcLog(log) => log.first.is_some() || log.pauses == 0,
-        _ => false,
+        _ => !analysis.is_recognized(),
     }
 }
 

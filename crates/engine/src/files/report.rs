@@ -1,7 +1,8 @@
 //! Converts an analysis to the record that the file view shows.
 
 use super::{Corrections, captured_at};
-use analysis::{Analysis, FileKind, Histogram, Section};
+use analysis::readers::READERS;
+use analysis::{Analysis, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};
 use ledger::state::{Evidence, State};
@@ -13,7 +14,7 @@ pub(super) fn build(state: &State, record: &Evidence, analysis: &Analysis) -> Fi
     let Corrections { kind, zone } = Corrections::find(state, record.id);
     let (input, taken_at) = (&analysis.input, captured_at(state, record));
     let facts = [
-        Some(analysis.kind.label().to_owned()),
+        Some(analysis.reader.label.to_owned()),
         input.gzip.then(|| "gzip".to_owned()),
         input.encoding.filter(|name| *name != "UTF-8").map(str::to_owned),
         (input.lines > 0).then(|| format!("{} of {} lines read", input.lines_read, input.lines)),
@@ -22,7 +23,7 @@ pub(super) fn build(state: &State, record: &Evidence, analysis: &Analysis) -> Fi
         taken_at.map(|at| format!("taken {} UTC", at.day_time())),
     ];
     FileReport {
-        kind: analysis.kind.name().to_owned(),
+        kind: analysis.reader.name.to_owned(),
         facts: facts.into_iter().flatten().collect(),
         summary: analysis.summary.clone(),
         warnings: analysis.warnings.clone(),
@@ -33,9 +34,7 @@ pub(super) fn build(state: &State, record: &Evidence, analysis: &Analysis) -> Fi
             zone,
             taken_at: taken_at.map(Micros::rfc3339).unwrap_or_default(),
         },
-        kinds: FileKind::SELECTABLE
-            .map(|kind| (kind.name().to_owned(), kind.label().to_owned()))
-            .into(),
+        kinds: READERS.iter().map(|it| (it.name.to_owned(), it.label.to_owned())).collect(),
     }
 }
 

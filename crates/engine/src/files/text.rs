@@ -4,7 +4,7 @@ use super::StoredFile;
 use crate::Engine;
 use crate::parsing::scan_body;
 use crate::refusal::refuse;
-use analysis::log::Level;
+use analysis::readers::log::Level;
 use analysis::viewer::{Filter, read_page};
 use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
@@ -26,7 +26,7 @@ impl Engine {
     ) -> Result<TextPage, ApiError> {
         let file = StoredFile::find(state, id)?;
         let analysis = self.analyze_file(ledger, state, id).await?;
-        let end = analysis.report.last_time().unwrap_or(file.record.recorded.at);
+        let end = analysis.last_time().unwrap_or(file.record.recorded.at);
         let (options, start) = (file.build_options(state), filter.line);
         let filter = parse_filter(filter, end).map_err(|reason| {
             refuse("could not filter the lines", reason, "Correct it, or leave it empty.")

@@ -1,6 +1,7 @@
 //! The share of time that the application was paused, and its longest stop for any reason.
 
 use super::{Pause, round_ms};
+use crate::report::Present;
 use evidence::time::Micros;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -12,7 +13,7 @@ const MAX_MINUTES: usize = 500_000;
 const LISTED_MINUTES: usize = 5;
 
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Stops {
+pub(super) struct Stops {
     /// Its `name` is the JVM's operation, or empty if the log omits that.
     longest_safepoint: Option<Pause>,
     /// From the first pause to the last, if they are at least a minute apart.
@@ -78,9 +79,9 @@ fn describe_time(at: Option<Micros>, uptime_secs: Option<impl Display>) -> Optio
     clock.or(uptime_secs.map(|secs| format!("{secs} s of uptime")))
 }
 
-impl Stops {
+impl Present for Stops {
     /// The sentences that continue the summary, each with a space before it.
-    pub fn describe(&self) -> String {
+    fn summarize(&self) -> String {
         let mut text = String::new();
         if let Some(percent) = self.paused_percent {
             let worst = self.worst_minutes.first().filter(|it| it.paused_percent > percent);

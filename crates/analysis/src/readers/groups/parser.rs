@@ -2,8 +2,8 @@
 
 use super::table::{Header, Row, is_rule, remove_pipes};
 use super::{Group, Groups, Member, PartitionOffset};
-use crate::Report;
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
+use crate::report::{Content, Report};
 use crate::text::{after, copy_field, starts_with_any};
 use std::collections::BTreeMap;
 use std::io;
@@ -15,7 +15,7 @@ const NOT_A_ROW: &str = "outside a table, or incomplete";
 const NOTICES: &[&str] = &["Consumer group '", "Consumer group `", "Warning: Consumer group "];
 const ERRORS: &[&str] = &["Error: Executing consumer group command", "Error: Consumer group "];
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(super) fn detect(sample: &Sample<'_>) -> bool {
     sample.contents().any(|line| {
         Header::parse(line).is_some()
             || starts_with_any(line, NOTICES)
@@ -28,7 +28,7 @@ fn is_piped_header(line: &str) -> bool {
     line.contains('|') && Header::parse(line.trim()).is_some()
 }
 
-pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+pub(super) fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut parser = Parser { current: UNNAMED.to_owned(), ..Parser::default() };
     input.read_lines(|line| parser.read_line(line))?;
     if parser.groups.values().any(|draft| draft.is_repeated) {
@@ -39,7 +39,7 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
     }
     let groups = parser.groups.into_iter().map(|(name, draft)| draft.finish(name)).collect();
     let groups = Groups { groups, errors: parser.errors };
-    Ok((parser.tables > 0 || groups != Groups::default()).then_some(Report::Groups(groups)))
+    Ok((parser.tables > 0 || groups != Groups::default()).then_some(Report::Groups(groups).into()))
 }
 
 #[derive(Default)]

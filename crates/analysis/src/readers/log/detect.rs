@@ -10,7 +10,7 @@ const MIN_SURROUNDING_ENTRIES: usize = 3;
 /// What the Go runtime prints before its goroutines.
 const GO_PREAMBLE: &[&str] = &["panic: ", "fatal error: ", "SIG", "[signal ", "PC="];
 
-pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+pub(super) fn is_log(sample: &Sample<'_>) -> bool {
     let lines: Vec<Line<'_>> = sample.lines().collect();
     if is_diagnostic_output(&lines) {
         return false;
