@@ -2,8 +2,8 @@
 
 use crate::readers::{BINARY, Reader, TEXT};
 use crate::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
-use crate::text::format_count;
 use crate::{FileKind, Histogram, InputReport};
+use evidence::display::format_count;
 use evidence::number::Number;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::Micros;

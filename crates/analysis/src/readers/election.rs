@@ -3,7 +3,8 @@
 use super::Reader;
 use crate::input::{Input, LineResult, Sample};
 use crate::report::{Content, Present, Report, Section, row};
-use crate::text::{after, before, copy_field, format_count, starts_with_any};
+use crate::text::{after, before, copy_field, starts_with_any};
+use evidence::display::format_count;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::io;

@@ -5,9 +5,9 @@ mod table;
 
 use super::Reader;
 use crate::report::{Present, Section, row};
-use crate::text::format_count;
 use crate::{FileKind, Options, Report, analyze};
 use parser::{detect, read};
+use evidence::display::format_count;
 use serde::{Serialize, Serializer};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
