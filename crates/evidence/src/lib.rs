@@ -37,6 +37,7 @@ pub mod reading;
 pub mod reduce;
 #[cfg(feature = "readers")]
 pub mod request;
+pub mod scanner;
 #[cfg(feature = "readers")]
 pub mod search;
 mod shape;

@@ -2,8 +2,8 @@
 //! understood.
 
 use evidence::reading::Reading;
+use evidence::scanner::{self, TokenKind};
 
-const WHITESPACE: [char; 4] = [' ', '\t', '\r', '\n'];
 const DEFAULT_ROW_LIMIT: u64 = 1_000;
 const MAX_ROW_LIMIT: u64 = 10_000;
 
@@ -79,16 +79,16 @@ pub(crate) fn list_indices(text: &str) -> Result<Vec<String>> {
 /// Splits a query at its top-level pipes, dropping comments.
 pub(crate) fn split_commands(text: &str) -> Result<Vec<String>> {
     let (mut commands, mut command, mut depth) = (Vec::new(), String::new(), 0);
-    let mut rest = skip_blanks(text)?;
-    while !rest.is_empty() {
-        let (token, after) = read_token(rest).ok_or("an unclosed quote")?;
-        depth += i32::from(token == Token::Symbol('(')) - i32::from(token == Token::Symbol(')'));
+    let mut is_after_blank = false;
+    for written in scanner::esql(text) {
+        let token = read_token(written)?;
         match token {
-            Token::Symbol('|') if depth == 0 => commands.push(std::mem::take(&mut command)),
-            _ => command.extend(rest.strip_suffix(after)),
+            Some(Token::Symbol('|')) if depth == 0 => commands.push(std::mem::take(&mut command)),
+            Some(_) => command.extend([if is_after_blank { " " } else { "" }, written.text]),
+            None => {}
         }
-        rest = skip_blanks(after)?;
-        command.extend((rest.len() < after.len()).then_some(' '));
+        depth += i32::from(written.text == "(") - i32::from(written.text == ")");
+        is_after_blank = token.is_none();
     }
     commands.push(command);
     Ok(commands.iter().map(|command| command.trim().to_owned()).collect())
@@ -110,69 +110,22 @@ fn read_expression(mut tokens: &[Token<'_>]) -> Result<String> {
 }
 
 fn tokenize(text: &str) -> Result<Vec<Token<'_>>> {
-    let mut tokens = Vec::new();
-    let mut rest = skip_blanks(text)?;
-    while !rest.is_empty() {
-        let (token, after) = read_token(rest).ok_or("an unclosed quote")?;
-        tokens.push(token);
-        rest = skip_blanks(after)?;
-    }
-    Ok(tokens)
+    scanner::esql(text).filter_map(|token| read_token(token).transpose()).collect()
 }
 
-/// Skips whitespace and comments.
-fn skip_blanks(mut text: &str) -> Result<&str> {
-    loop {
-        text = text.trim_start_matches(WHITESPACE);
-        if text.starts_with("//") {
-            text = text.split_once(['\r', '\n']).map_or("", |(_, rest)| rest);
-        } else if let Some(comment) = text.strip_prefix("/*") {
-            // Where a nested comment ends depends on the rest of the query.
-            let is_flat = |(body, _): &(&str, &str)| !body.contains("/*") && !body.ends_with('/');
-            text =
-                comment.split_once("*/").filter(is_flat).ok_or("a nested or unclosed comment")?.1;
-        } else {
-            return Ok(text);
+/// `None` for whitespace and comments.
+fn read_token(token: scanner::Token<'_>) -> Result<Option<Token<'_>>> {
+    let text = token.text;
+    Ok(match token.kind {
+        TokenKind::Space | TokenKind::Comment => None,
+        TokenKind::Word => Some(Token::Word(text)),
+        TokenKind::Identifier => Some(Token::Identifier),
+        TokenKind::Symbol => text.chars().next().map(Token::Symbol),
+        TokenKind::Quoted => {
+            let quotes = if text.starts_with(r#"""""#) { 3 } else { 1 };
+            text.get(quotes..text.len() - quotes).map(Token::Quoted)
         }
-    }
-}
-
-fn read_token(text: &str) -> Option<(Token<'_>, &str)> {
-    if let Some(string) = text.strip_prefix(r#"""""#) {
-        let end = string.find(r#"""""#)?;
-        // The content may end with up to two quotes.
-        let quotes =
-            string.get(end + 3..)?.bytes().take(2).take_while(|byte| *byte == b'"').count();
-        let (content, rest) = string.split_at(end + quotes);
-        return Some((Token::Quoted(content), rest.get(3..)?));
-    }
-    let mut chars = text.chars();
-    match chars.next()? {
-        '"' => read_string(chars.as_str()),
-        '`' => Some((Token::Identifier, chars.as_str().split_once('`')?.1)),
-        symbol @ ('|' | '(' | ')' | ',') => Some((Token::Symbol(symbol), chars.as_str())),
-        _ => {
-            let ends_word = |(at, char): &(usize, char)| {
-                WHITESPACE.contains(char)
-                    || "|(),\"`".contains(*char)
-                    || matches!(text.get(*at..at + 2), Some("//" | "/*"))
-            };
-            let (word, rest) = text.split_at(
-                text.char_indices().skip(1).find(ends_word).map_or(text.len(), |(at, _)| at),
-            );
-            Some((Token::Word(word), rest))
-        }
-    }
-}
-
-/// `text` starts after the opening quote.
-fn read_string(text: &str) -> Option<(Token<'_>, &str)> {
-    let mut chars = text.char_indices();
-    loop {
-        match chars.next()? {
-            (at, '"') => return Some((Token::Quoted(text.get(..at)?), chars.as_str())),
-            (_, '\\') => drop(chars.next()),
-            _ => {}
-        }
-    }
+        _ if text.starts_with("/*") => return Err("a nested or unclosed comment"),
+        _ => return Err("an unclosed quote"),
+    })
 }

@@ -5,15 +5,8 @@ pub(crate) mod esql;
 pub(crate) mod promql;
 pub(crate) mod terms;
 
-use regex::Regex;
-
 /// Escapes text for use between double quotes, which works alike in all the languages.
 pub(crate) fn escape(text: &str) -> String {
     let quoted = serde_json::Value::from(text).to_string();
     quoted.get(1..quoted.len() - 1).unwrap_or_default().to_owned()
-}
-
-#[expect(clippy::unwrap_used, reason = "fixed patterns, which the catalog's tests compile")]
-pub(crate) fn compile(pattern: &'static str) -> Regex {
-    Regex::new(pattern).unwrap()
 }

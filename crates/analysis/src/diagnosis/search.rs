@@ -7,7 +7,7 @@ mod faults;
 mod fields;
 mod filter;
 mod index;
-mod scanner;
+mod spans;
 mod time;
 
 use super::prober::{Prober, give_up};

@@ -2,6 +2,7 @@
 //! instead of using the PromQL parser.
 
 use crate::query::Ask;
+use crate::scanner::{self, Token, TokenKind};
 
 const MAX_TITLE_CHARS: usize = 80;
 const MAX_FILTERS: usize = 2;
@@ -212,35 +213,9 @@ fn is_name(token: &str) -> bool {
 }
 
 /// Splits PromQL into words, strings and punctuation, and drops comments.
-fn tokenize(mut rest: &str) -> impl Iterator<Item = &str> {
-    let is_word = |letter: char| letter.is_alphanumeric() || "_:.".contains(letter);
-    let tokens = std::iter::from_fn(move || {
-        rest = rest.trim_start();
-        let length = match rest.chars().next()? {
-            quote @ ('"' | '\'' | '`') => find_string_end(rest, quote),
-            '#' => rest.find('\n'),
-            '=' | '!' => rest.find(|letter| !"=!~".contains(letter)),
-            first if is_word(first) => rest.find(|letter| !is_word(letter)),
-            first => Some(first.len_utf8()),
-        };
-        let token;
-        (token, rest) = rest.split_at(length.unwrap_or(rest.len()));
-        Some(token)
-    });
-    tokens.filter(|token| !token.starts_with('#'))
-}
-
-fn find_string_end(text: &str, quote: char) -> Option<usize> {
-    let mut letters = text.char_indices().skip(1);
-    while let Some((position, letter)) = letters.next() {
-        if letter == quote {
-            return Some(position + 1);
-        }
-        if letter == '\\' {
-            letters.next();
-        }
-    }
-    None
+fn tokenize(text: &str) -> impl Iterator<Item = &str> {
+    let is_code = |token: &Token<'_>| !matches!(token.kind, TokenKind::Space | TokenKind::Comment);
+    scanner::promql(text).filter(is_code).map(|token| token.text)
 }
 
 #[cfg(test)]

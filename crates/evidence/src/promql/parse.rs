@@ -6,11 +6,11 @@
 use super::SyntaxError;
 use super::literals::{check_durations, unquote};
 use crate::query::MAX_QUERY_CHARS;
+use crate::scanner::{self, Token, TokenKind};
 use promql_parser::label::MatchOp;
 use promql_parser::parser::{self, Expr, MatrixSelector};
 use promql_parser::util::escape_string;
 use regex_syntax::ast::ErrorKind;
-use std::str::CharIndices;
 
 /// Together with [`MAX_OPERATORS`], this bounds the depth of the tree, which is walked recursively.
 const MAX_NESTING: usize = 64;
@@ -75,25 +75,16 @@ struct Scan {
 impl Scan {
     fn run(text: &str) -> Result<Self, SyntaxError> {
         let mut scan = Self::default();
-        let mut chars = text.char_indices();
-        while let Some((at, char)) = chars.next() {
-            let added = match char {
-                '#' => {
-                    chars.find(|(_, char)| matches!(char, '\n' | '\r'));
-                    scan.add_char(at, '\n')
+        for Token { kind, text, start: at } in scanner::promql(text) {
+            let added = match kind {
+                TokenKind::Comment => Ok(()),
+                TokenKind::Quoted => scan.add_string(at, text),
+                TokenKind::Invalid => {
+                    Err(format!("the string that begins with {text:.1} is never closed"))
                 }
-                '"' | '\'' | '`' => {
-                    match find_closing_quote(&mut chars, char).and_then(|end| text.get(at..=end)) {
-                        Some(literal) => scan.add_string(at, literal),
-                        None => Err(format!("the string that begins with {char} is never closed")),
-                    }
-                }
-                // MetricsQL escapes any character in a name. The parser rejects the backslash.
-                '\\' => {
-                    chars.next();
-                    scan.add_char(at, char)
-                }
-                _ => scan.add_char(at, char),
+                // An escaped bracket opens nothing. The parser rejects the backslash.
+                _ if text.starts_with('\\') => scan.add_char(at, '\\'),
+                _ => text.chars().try_for_each(|char| scan.add_char(at, char)),
             };
             added.map_err(|message| error(message, Some(at)))?;
         }
@@ -176,16 +167,6 @@ fn is_invalid_in_go(error: &regex_syntax::ast::Error) -> bool {
         ErrorKind::ClassUnclosed => !error.pattern().contains(']'),
         ErrorKind::RepetitionMissing => !error.pattern().contains('{'),
         _ => false,
-    }
-}
-
-fn find_closing_quote(chars: &mut CharIndices<'_>, quote: char) -> Option<usize> {
-    loop {
-        match chars.next()? {
-            (at, char) if char == quote => return Some(at),
-            (_, '\\') if quote != '`' => drop(chars.next()),
-            _ => {}
-        }
     }
 }
 

@@ -24,6 +24,7 @@ mod readings;
 mod reduce;
 mod replicas;
 mod requests;
+mod scanners;
 mod search_responses;
 mod search_samples;
 mod stalls;

@@ -2,7 +2,7 @@
 
 use super::checks::match_all;
 use super::condition::{Condition, Dialect, Operator, escape_word};
-use super::scanner::{Span, scan};
+use super::spans::{Span, locate};
 use crate::diagnosis::Planned;
 use crate::diagnosis::prober::{TOO_LARGE, give_up};
 use evidence::kql::Kql;
@@ -155,7 +155,7 @@ impl<'a> Filter<'a> {
         budget: &mut Budget,
     ) -> Planned<Option<Vec<Leaf>>> {
         let whole = clause.pointer("/query_string/query").and_then(Value::as_str);
-        let Some((whole, spans)) = whole.and_then(|text| Some((text, scan(text, self.dialect)?)))
+        let Some((whole, spans)) = whole.and_then(|text| Some((text, locate(text, self.dialect)?)))
         else {
             return Ok(None);
         };

@@ -1,23 +1,8 @@
 //! Locates the conditions in a query string or KQL, so that one can be replaced in the user's text.
 
 use super::condition::{Condition, Dialect, Operator};
-use regex::Regex;
+use evidence::scanner::{self, Token, TokenKind, unquote};
 use std::ops::Range;
-use std::sync::LazyLock;
-
-const LUCENE_TOKEN: &str = r#"(?xs)
-    (?<open>\() | (?<close>\)(?:\^[\d.]+)?) | (?<not>[-!]) | (?<join>\+|&&|\|\|)
-  | (?<field>(?:\\.|[^\s():"\\\[{/<>])+) \s*:
-  | (?<value> [<>=]*"(?:\\.|[^"\\])*"[~^\d.]* | [\[{][^\]}]*[\]}] | /(?:\\.|[^/\\])*/
-      | (?:\\.|[^\s()"\\])+ )"#;
-const KQL_TOKEN: &str = r#"(?xs)
-    (?<open>\() | (?<close>\)) | (?<nested>\{)
-  | (?<field>"(?:\\.|[^"\\])*" | (?:\\.|[^\s(){}:<>"\\])+) \s*(?::|(?<comparison>[<>]=?))
-  | (?<value>"(?:\\.|[^"\\])*" | (?:\\.|[^\s(){}:<>"\\])+)"#;
-
-#[expect(clippy::unwrap_used, reason = "fixed patterns, compiled by the tests")]
-static TOKENS: LazyLock<[Regex; 2]> =
-    LazyLock::new(|| [LUCENE_TOKEN, KQL_TOKEN].map(|pattern| Regex::new(pattern).unwrap()));
 
 /// The position of a condition in the text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -38,45 +23,55 @@ pub(super) struct Spans {
 
 /// Omits negated conditions, which cannot empty a result by matching nothing. Returns `None` for
 /// KQL with a nested query.
-pub(super) fn scan(text: &str, dialect: Dialect) -> Option<Spans> {
-    let [lucene, kql] = &*TOKENS;
-    let is_kql = dialect == Dialect::Kql;
+pub(super) fn locate(text: &str, dialect: Dialect) -> Option<Spans> {
+    let tokens = if dialect == Dialect::Kql { scanner::kql(text) } else { scanner::lucene(text) };
+    let mut tokens = tokens.filter(|token| token.kind != TokenKind::Space).peekable();
     let (mut spans, mut groups) = (Vec::<Span>::new(), Vec::<Span>::new());
     let (mut next, mut closed) = (Span::default(), Vec::new());
-    for token in (if is_kql { kql } else { lucene }).captures_iter(text) {
-        let (whole, is) = (token.get(0)?, |kind| token.name(kind).is_some());
-        let word = if is_kql { whole.as_str().to_uppercase() } else { whole.as_str().to_owned() };
-        if is("nested") {
-            return None;
-        } else if is("not") || word == "NOT" {
-            next.is_negated = !next.is_negated;
-        } else if is("open") {
-            groups.push(Span { value: whole.range(), ..next.clone() });
-        } else if is("close") {
-            if let Some(mut group) = groups.pop().filter(|group| !group.is_negated) {
-                group.value.end = whole.end();
-                closed.push(group);
+    while let Some(token) = tokens.next() {
+        let mut value = token.span();
+        while let Some(suffix) = tokens.next_if(|after| continues(&token, after, value.end)) {
+            value.end = suffix.span().end;
+        }
+        match (token.kind, token.text) {
+            (TokenKind::Operator, name) => {
+                next.is_negated ^= matches!(name, "-" | "!") || name.eq_ignore_ascii_case("not");
             }
-            next = groups.last().cloned().unwrap_or_default();
-        } else if let Some(field) = token.name("field") {
-            next.field = Some(field.range());
-            next.comparison = token.name("comparison").map(|found| found.as_str().to_owned());
-        } else if !is("join") && word != "AND" && word != "OR" {
-            match spans.last_mut() {
-                // In KQL, adjacent words are one value.
-                Some(last)
-                    if is_kql
-                        && slice(text, &(last.value.end..whole.start())).trim().is_empty() =>
-                {
-                    last.value.end = whole.end();
+            (TokenKind::Symbol, "{") => return None,
+            (TokenKind::Symbol, "(") => groups.push(Span { value, ..next.clone() }),
+            (TokenKind::Symbol, ")") => {
+                if let Some(mut group) = groups.pop().filter(|group| !group.is_negated) {
+                    group.value.end = value.end;
+                    closed.push(group);
                 }
-                _ => spans.push(Span { value: whole.range(), ..next }),
+                next = groups.last().cloned().unwrap_or_default();
             }
-            next = groups.last().cloned().unwrap_or_default();
+            _ => match tokens.next_if(is_separator) {
+                Some(separator) => {
+                    next.field = Some(value);
+                    next.comparison = (separator.text != ":").then(|| separator.text.to_owned());
+                }
+                None => {
+                    spans.push(Span { value, ..next });
+                    next = groups.last().cloned().unwrap_or_default();
+                }
+            },
         }
     }
     spans.retain(|span| !span.is_negated);
     Some(Spans { conditions: spans, groups: closed })
+}
+
+fn is_separator(token: &Token<'_>) -> bool {
+    token.kind == TokenKind::Symbol && token.text.starts_with([':', '<', '>'])
+}
+
+/// Whether `after` belongs to the Lucene value that starts with `first`, as in `>="a"` or `"a b"~2`.
+fn continues(first: &Token<'_>, after: &Token<'_>, end: usize) -> bool {
+    let is_comparison =
+        || first.kind == TokenKind::Word && first.text.trim_matches(['<', '>', '=']).is_empty();
+    after.start == end
+        && (after.kind == TokenKind::Modifier || after.kind == TokenKind::Quoted && is_comparison())
 }
 
 impl Span {
@@ -117,22 +112,12 @@ fn slice<'a>(text: &'a str, range: &Range<usize>) -> &'a str {
     text.get(range.clone()).unwrap_or_default()
 }
 
-fn unquote(written: &str) -> String {
-    let quoted = written.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-    let mut letters = quoted.unwrap_or(written).chars();
-    let read_letter = || match letters.next()? {
-        '\\' => letters.next(),
-        letter => Some(letter),
-    };
-    std::iter::from_fn(read_letter).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn isolate(text: &str, dialect: Dialect) -> Vec<String> {
-        scan(text, dialect).unwrap().conditions.iter().map(|span| span.isolate(text)).collect()
+        locate(text, dialect).unwrap().conditions.iter().map(|span| span.isolate(text)).collect()
     }
 
     #[test]

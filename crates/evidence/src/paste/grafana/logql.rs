@@ -2,6 +2,7 @@
 //! both under `expr`.
 
 use super::get_text;
+use crate::scanner::{self, TokenKind};
 use serde_json::Value;
 
 /// Pipeline stages, line filters and functions that PromQL does not have.
@@ -36,24 +37,11 @@ fn is_in_logs_mode(pane: &Value) -> bool {
 
 /// The expression without whitespace and comments, and with one `"` for each string.
 fn extract_code(query: &Value) -> String {
-    let mut letters = get_text(query, "expr").unwrap_or_default().chars();
-    let mut code = String::new();
-    while let Some(letter) = letters.next() {
-        match letter {
-            '"' | '\'' | '`' => {
-                while let Some(inner) = letters.next().filter(|inner| *inner != letter) {
-                    if inner == '\\' && letter != '`' {
-                        letters.next();
-                    }
-                }
-                code.push('"');
-            }
-            '#' => {
-                letters.find(|letter| *letter == '\n');
-            }
-            _ if letter.is_whitespace() => {}
-            _ => code.push(letter),
-        }
-    }
-    code
+    let tokens = scanner::promql(get_text(query, "expr").unwrap_or_default());
+    let code = tokens.map(|token| match token.kind {
+        TokenKind::Quoted | TokenKind::Invalid => "\"",
+        TokenKind::Space | TokenKind::Comment => "",
+        _ => token.text,
+    });
+    code.collect()
 }

@@ -2,16 +2,18 @@
 
 use crate::paste::{Result, Untranslatable};
 use crate::query::MAX_QUERY_CHARS;
+use crate::scanner::{self, Token, TokenKind};
+use std::str::Chars;
 
 /// Bounds the recursion.
 const MAX_DEPTH: usize = 32;
 
 const KEYWORDS: [&str; 3] = ["and", "or", "not"];
 
-/// Characters that end an unquoted literal.
+/// Characters that an unquoted literal has to escape.
 const DELIMITERS: [char; 8] = ['(', ')', '{', '}', ':', '<', '>', '"'];
 
-/// Comparison operators with their Query DSL names, longest first.
+/// Comparison operators with their Query DSL names.
 const COMPARISONS: [(&str, &str); 4] = [("<=", "lte"), (">=", "gte"), ("<", "lt"), (">", "gt")];
 
 /// Bounds the size of the tree, in which a value list repeats its field name for every value.
@@ -52,14 +54,17 @@ pub(super) fn parse(text: &str) -> Result<Expr> {
     if text.chars().count() > MAX_QUERY_CHARS {
         return Err(format!("it is longer than {MAX_QUERY_CHARS} characters").into());
     }
-    let mut parser = Parser { rest: text, depth: 0 };
+    let tokens: Vec<_> = scanner::kql(text).filter(|it| it.kind != TokenKind::Space).collect();
+    let mut parser = Parser { text, tokens: &tokens, depth: 0 };
     let expr = parser.parse_or(None)?;
-    if parser.rest.trim().is_empty() { Ok(expr) } else { Err(parser.expected("\"and\" or \"or\"")) }
+    if parser.tokens.is_empty() { Ok(expr) } else { Err(parser.expected("\"and\" or \"or\"")) }
 }
 
 /// The `field` argument of its methods is set inside a value list: `field:(a or b)`.
 struct Parser<'a> {
-    rest: &'a str,
+    text: &'a str,
+    /// The remaining tokens, without spaces.
+    tokens: &'a [Token<'a>],
     depth: usize,
 }
 
@@ -131,22 +136,30 @@ impl Parser<'_> {
     }
 
     fn parse_literal(&mut self) -> Result<Literal> {
-        if self.take("\"") {
-            return self.parse_quoted();
-        }
-        // A keyword on its own is a value, as in `state:OR`.
-        let starts_with_operator =
-            strip_any_keyword(self.rest).is_some_and(|after| !ends_literal(after));
-        if starts_with_operator || ends_literal(self.rest) {
-            return Err(self.expected("a value"));
-        }
+        let [token, rest @ ..] = self.tokens else { return Err(self.expected("a value")) };
+        let is_before_word = rest.first().is_some_and(|next| next.kind == TokenKind::Word);
+        let literal = match token.kind {
+            TokenKind::Quoted => read_quoted(token.text),
+            TokenKind::Word => self.read_unquoted(token)?,
+            // A keyword on its own is a value, as in `state:OR`.
+            TokenKind::Operator if !is_before_word => self.read_unquoted(token)?,
+            TokenKind::Invalid => return Err("a quote is not closed".into()),
+            _ => return Err(self.expected("a value")),
+        };
+        self.tokens = rest;
+        Ok(literal)
+    }
+
+    fn read_unquoted(&self, token: &Token<'_>) -> Result<Literal> {
         let (mut segments, mut segment) = (Vec::new(), String::new());
-        while !ends_literal(self.rest)
-            && let Some(char) = self.next_char()
-        {
+        let mut chars = token.text.chars();
+        while let Some(char) = chars.next() {
             match char {
                 '*' => segments.push(std::mem::take(&mut segment)),
-                '\\' => segment.push(self.parse_unquoted_escape()?),
+                '\\' => segment.push(take_unquoted_escape(&mut chars).ok_or_else(|| {
+                    let at = token.span().end - chars.as_str().len();
+                    self.expected_at("a special character after the backslash", at)
+                })?),
                 _ => segment.push(char),
             }
         }
@@ -154,80 +167,63 @@ impl Parser<'_> {
         Ok(Literal { segments, is_quoted: false })
     }
 
-    fn parse_quoted(&mut self) -> Result<Literal> {
-        let mut text = String::new();
-        loop {
-            match self.next_char().ok_or("a quote is not closed")? {
-                '"' => return Ok(Literal { segments: vec![text], is_quoted: true }),
-                '\\' => text.push(self.take_escape(&['"']).unwrap_or('\\')),
-                char => text.push(char),
-            }
-        }
-    }
-
-    fn parse_unquoted_escape(&mut self) -> Result<char> {
-        let comes_next = |keyword: &&str| {
-            self.rest.get(..keyword.len()).is_some_and(|word| word.eq_ignore_ascii_case(keyword))
-        };
-        let is_verbatim = self.rest.starts_with('*') || KEYWORDS.iter().any(comes_next);
-        let escaped = if is_verbatim { self.next_char() } else { self.take_escape(&DELIMITERS) };
-        escaped.ok_or_else(|| self.expected("a special character after the backslash"))
-    }
-
-    /// Consumes the escape sequence after a backslash, if it is valid.
-    fn take_escape(&mut self, special: &[char]) -> Option<char> {
-        let (escaped, length) = match self.rest.chars().next()? {
-            't' => ('\t', 1),
-            'r' => ('\r', 1),
-            'n' => ('\n', 1),
-            'u' => (char::from_u32(u32::from_str_radix(self.rest.get(1..5)?, 16).ok()?)?, 5),
-            char if char == '\\' || special.contains(&char) => (char, 1),
-            _ => return None,
-        };
-        self.rest = self.rest.get(length..)?;
-        Some(escaped)
-    }
-
-    fn next_char(&mut self) -> Option<char> {
-        let mut chars = self.rest.chars();
-        let char = chars.next();
-        self.rest = chars.as_str();
-        char
-    }
-
-    /// Skips white space, then consumes `symbol` if it comes next.
     fn take(&mut self, symbol: &str) -> bool {
-        self.rest = self.rest.trim_start();
-        self.rest.strip_prefix(symbol).inspect(|rest| self.rest = rest).is_some()
+        self.take_token(TokenKind::Symbol, symbol)
     }
 
     fn take_keyword(&mut self, keyword: &str) -> bool {
-        strip_keyword(self.rest.trim_start(), keyword).inspect(|rest| self.rest = rest).is_some()
+        self.take_token(TokenKind::Operator, keyword)
+    }
+
+    /// Consumes the token if it comes next.
+    fn take_token(&mut self, kind: TokenKind, text: &str) -> bool {
+        let next = self.tokens.split_first();
+        next.filter(|(token, _)| token.kind == kind && token.text.eq_ignore_ascii_case(text))
+            .inspect(|(_, rest)| self.tokens = rest)
+            .is_some()
     }
 
     fn expected(&self, what: &str) -> Untranslatable {
-        match self.rest.trim() {
+        self.expected_at(what, self.tokens.first().map_or(self.text.len(), |token| token.start))
+    }
+
+    fn expected_at(&self, what: &str, at: usize) -> Untranslatable {
+        match self.text.get(at..).unwrap_or_default().trim() {
             "" => format!("expected {what} at the end").into(),
             rest => format!("expected {what} before \"{rest:.20}\"").into(),
         }
     }
 }
 
-/// An unquoted literal may contain spaces. It ends at a delimiter, or at a space followed by a keyword.
-fn ends_literal(rest: &str) -> bool {
-    let next = rest.trim_start();
-    next.is_empty()
-        || next.starts_with(DELIMITERS)
-        || (next.len() < rest.len() && strip_any_keyword(next).is_some())
+fn read_quoted(written: &str) -> Literal {
+    let mut chars = written.get(1..written.len() - 1).unwrap_or_default().chars();
+    let read_char = || match chars.next()? {
+        '\\' => take_escape(&mut chars, &['"']).or(Some('\\')),
+        char => Some(char),
+    };
+    Literal { segments: vec![std::iter::from_fn(read_char).collect()], is_quoted: true }
 }
 
-fn strip_any_keyword(text: &str) -> Option<&str> {
-    KEYWORDS.iter().find_map(|keyword| strip_keyword(text, keyword))
+fn take_unquoted_escape(chars: &mut Chars<'_>) -> Option<char> {
+    let rest = chars.as_str();
+    let comes_next = |keyword: &&str| {
+        rest.get(..keyword.len()).is_some_and(|word| word.eq_ignore_ascii_case(keyword))
+    };
+    let is_verbatim = rest.starts_with('*') || KEYWORDS.iter().any(comes_next);
+    if is_verbatim { chars.next() } else { take_escape(chars, &DELIMITERS) }
 }
 
-fn strip_keyword<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
-    let (word, rest) = text.split_at_checked(keyword.len())?;
-    let is_whole_word =
-        rest.chars().next().is_none_or(|next| next.is_whitespace() || matches!(next, '(' | ')'));
-    (is_whole_word && word.eq_ignore_ascii_case(keyword)).then_some(rest)
+/// Consumes the escape sequence after a backslash, if it is valid.
+fn take_escape(chars: &mut Chars<'_>, special: &[char]) -> Option<char> {
+    let rest = chars.as_str();
+    let (escaped, length) = match rest.chars().next()? {
+        't' => ('\t', 1),
+        'r' => ('\r', 1),
+        'n' => ('\n', 1),
+        'u' => (char::from_u32(u32::from_str_radix(rest.get(1..5)?, 16).ok()?)?, 5),
+        char if char == '\\' || special.contains(&char) => (char, 1),
+        _ => return None,
+    };
+    *chars = rest.get(length..)?.chars();
+    Some(escaped)
 }
