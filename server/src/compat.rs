@@ -4,6 +4,13 @@ pub use ::engine::{self, auth, drawing, ids, system_ledger as house};
 pub use ::sources::{self, clock, config};
 pub use ::store::{self, bodies, bundle};
 
+pub(crate) mod demo_names {
+    pub use crate::demo::{
+        ReplayError as Untold, ReplayedBlob as ToldBody, ReplayedIncident as Told,
+        SyntaxError as Unclear, build_incident as told,
+    };
+}
+
 pub(crate) mod http {
     pub use ::assets::chart_script as drawing_code;
 }

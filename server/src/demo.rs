@@ -7,8 +7,11 @@
 mod replay;
 mod story;
 
-pub use replay::{Told, ToldBody, Untold, command_id};
-pub use story::{Entry, Place, Script, Unclear};
+pub use replay::{ReplayError, ReplayedBlob, ReplayedIncident, command_id};
+pub use story::{Entry, Place, Script, SyntaxError};
+
+#[doc(hidden)]
+pub use crate::compat::demo_names::*;
 
 use api::records::DemoPerson;
 use engine::Engine;
@@ -51,7 +54,7 @@ const EXTRAS: [Script; 3] = [
 
 /// Name and content of each file attached to the incident.
 const ATTACHMENTS: [(&str, &[u8]); 4] = [
-    ("fleet-2.png", include_bytes!("../demo/pictures/fleet-2.png")),
+    ("fleet-2.png", include_bytes!("../demo/images/fleet-2.png")),
     ("broker-a-1.txt", include_bytes!("../demo/dumps/broker-a-1.txt")),
     ("broker-a-2.txt", include_bytes!("../demo/dumps/broker-a-2.txt")),
     ("broker-a-3.txt", include_bytes!("../demo/dumps/broker-a-3.txt")),
@@ -86,10 +89,10 @@ pub enum DemoError {
     Recording(#[from] RecordingError),
     /// A script has a syntax error.
     #[error(transparent)]
-    Unclear(#[from] Unclear),
+    Unclear(#[from] SyntaxError),
     /// A script failed during replay.
     #[error(transparent)]
-    Untold(#[from] Untold),
+    Untold(#[from] ReplayError),
     #[error(transparent)]
     Config(#[from] sources::config::ConfigError),
     #[error(transparent)]
@@ -168,7 +171,7 @@ pub fn recording_bytes() -> usize {
 ///
 /// # Errors
 /// Fails if a script is invalid or does not match the recording.
-pub fn told() -> Result<Told, DemoError> {
+pub fn build_incident() -> Result<ReplayedIncident, DemoError> {
     let recording = recording()?;
     let mut entries = Vec::new();
     for script in SCRIPTS {
@@ -218,7 +221,7 @@ async fn install(engine: &Engine) -> Result<(), DemoError> {
     if existing.is_some() && engine.store.head(&ledger).await?.seq > 0 {
         return Ok(());
     }
-    let incident = tokio::task::spawn_blocking(told)
+    let incident = tokio::task::spawn_blocking(build_incident)
         .await
         .map_err(|error| DemoError::Packed(std::io::Error::other(error)))??;
     // Store blobs first: an event must never reference a blob that is not on disk.
@@ -233,7 +236,11 @@ async fn install(engine: &Engine) -> Result<(), DemoError> {
     }
 }
 
-async fn store_blob(engine: &Engine, ledger: &LedgerId, blob: ToldBody) -> Result<(), DemoError> {
+async fn store_blob(
+    engine: &Engine,
+    ledger: &LedgerId,
+    blob: ReplayedBlob,
+) -> Result<(), DemoError> {
     let known = BlobIdentity { body: blob.body, salt: blob.salt };
     let mut writer = engine.bodies.begin_known(ledger, known, &blob.media_type).await?;
     writer.write(&blob.bytes).await?;

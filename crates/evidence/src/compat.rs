@@ -4,6 +4,18 @@ use crate::reading::{Data, Headline, Outcome, Reading};
 use crate::time::{LocalError, Micros, Zone};
 
 #[cfg(feature = "readers")]
+pub(crate) mod entries {
+    pub use crate::entries::EntriesError as Unread;
+
+    #[doc(hidden)]
+    impl Unread {
+        pub fn todo(&self) -> &'static str {
+            self.hint()
+        }
+    }
+}
+
+#[cfg(feature = "readers")]
 pub(crate) mod kafka {
     pub use crate::kafka::ranking::rank;
     use crate::kafka::{Coverage, Distribution, Leadership, ReplicaHealth, Totals};
@@ -47,6 +59,39 @@ pub(crate) mod kafka {
 
         fn assume_complete(&self) -> Distribution {
             Distribution::new(self.clone(), Coverage::default(), ReplicaHealth::default())
+        }
+    }
+
+    pub use crate::kafka::{
+        CandidateCauses as Separating, LeadershipMetric as Wanted, LeadershipSeries as Led,
+        QueryFilter as Only, Unavailability as Out,
+    };
+
+    #[doc(hidden)]
+    impl Wanted {
+        pub fn words(self) -> &'static str {
+            self.label()
+        }
+    }
+
+    #[doc(hidden)]
+    impl Out {
+        pub fn words(self) -> &'static str {
+            self.label()
+        }
+    }
+
+    #[doc(hidden)]
+    impl crate::kafka::Missing {
+        pub fn words(self) -> &'static str {
+            self.label()
+        }
+    }
+
+    #[doc(hidden)]
+    impl crate::kafka::Signal {
+        pub fn words(&self) -> String {
+            self.label()
         }
     }
 

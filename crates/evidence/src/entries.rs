@@ -13,6 +13,8 @@ mod short_date;
 mod table;
 mod timestamp;
 
+#[doc(hidden)]
+pub use crate::compat::entries::*;
 pub use links::slack_channel;
 pub use log::LogTimeParser;
 pub use overview::Overview;
@@ -51,7 +53,7 @@ const ORIGINS: [&str; 12] = [
 
 /// Why no entries could be extracted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unread {
+pub enum EntriesError {
     /// No time was found.
     #[error("it contains no recognisable timestamps")]
     Untimed,
@@ -60,9 +62,9 @@ pub enum Unread {
     Unsure(String),
 }
 
-impl Unread {
+impl EntriesError {
     /// How the user can fix the input.
-    pub fn todo(&self) -> &'static str {
+    pub fn hint(&self) -> &'static str {
         match self {
             Self::Untimed => {
                 "Write times like 2026-09-10 13:18, 10.09.2026 13:18, Sep 10 13:18:05 or 1789046280 and add it again."
@@ -177,12 +179,16 @@ const READERS: [(&str, &str, Reader); 4] = [
 /// Parses a text. A date without a year resolves to its last occurrence before `recorded`.
 ///
 /// # Errors
-/// [`Unread`] if the text has no timestamps or its dates are ambiguous.
-pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
+/// [`EntriesError`] if the text has no timestamps or its dates are ambiguous.
+pub fn entries(text: &str, recorded: Micros) -> Result<Entries, EntriesError> {
     let mut entries = Vec::new();
     let Overview { form, left_out, .. } =
         scan_entries(text, recorded, |entry| entries.push(entry))?;
-    if entries.is_empty() { Err(Unread::Untimed) } else { Ok(Entries { form, entries, left_out }) }
+    if entries.is_empty() {
+        Err(EntriesError::Untimed)
+    } else {
+        Ok(Entries { form, entries, left_out })
+    }
 }
 
 /// Like [`entries`], but passes each entry to `visit`, so that memory does not grow with their
@@ -194,7 +200,7 @@ pub fn scan_entries(
     text: &str,
     recorded: Micros,
     mut visit: impl FnMut(Entry),
-) -> Result<Overview, Unread> {
+) -> Result<Overview, EntriesError> {
     let text = text.trim_start_matches('\u{feff}');
     let LogTimeParser(parser) = LogTimeParser::new(text, recorded);
     let read = READERS.into_iter().find_map(|(form, unit, read)| {
@@ -206,7 +212,7 @@ pub fn scan_entries(
     read.filter(|overview| overview.count > 0 || !overview.warnings.is_empty()).ok_or_else(|| {
         parser
             .find_ambiguous_date(text)
-            .map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned()))
+            .map_or(EntriesError::Untimed, |day| EntriesError::Unsure(day.to_owned()))
     })
 }
 

@@ -6,8 +6,6 @@
 //! Without the `readers` feature, only the queue map remains, which the browser renders.
 
 #[cfg(feature = "readers")]
-mod ask;
-#[cfg(feature = "readers")]
 mod brokers;
 #[cfg(feature = "readers")]
 mod conditions;
@@ -27,6 +25,8 @@ mod listing;
 mod metrics;
 #[cfg(feature = "readers")]
 mod per_broker;
+#[cfg(feature = "readers")]
+mod queries;
 mod queue_map;
 #[cfg(feature = "readers")]
 pub(crate) mod ranking;
@@ -53,8 +53,6 @@ mod topics;
 #[doc(hidden)]
 pub use crate::compat::kafka::*;
 #[cfg(feature = "readers")]
-pub use ask::{Only, Wanted, build_queries, is_moves_query, query_for};
-#[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
 #[cfg(feature = "readers")]
 pub use conditions::{Condition, Conditions};
@@ -65,17 +63,20 @@ pub use distribution::{Difference, Distribution, Remedy, ReplicaHealth, Totals};
 #[cfg(feature = "readers")]
 pub use groups::{Subscriptions, subscriptions, subscriptions_in};
 #[cfg(feature = "readers")]
-pub use leadership::{Broker, Leadership, Move, Out, Step, leadership, moved, steps};
+pub use leadership::{Broker, Leadership, Move, Step, Unavailability, leadership, moved, steps};
 #[cfg(feature = "readers")]
 pub use listing::Listing;
 #[cfg(feature = "readers")]
-pub use metrics::{Led, Origin, has_leader_counts, origin_of};
+pub use metrics::{LeadershipSeries, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
 pub use per_broker::reduce_to_measurement;
+#[cfg(feature = "readers")]
+pub use queries::{LeadershipMetric, QueryFilter, build_queries, is_moves_query, query_for};
 pub use queue_map::{
-    Agreement, BrokerSamples, Check, ClientLatency, Conclusion, EXPORTER_RULES, MORE_REQUESTS,
-    Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow, SampleShortfall,
-    ScrapeTimes, Separating, SlowStage, Spread, Stage, StageCell, State, Tag, Verdict, queue_map,
+    Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,
+    MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow,
+    SampleShortfall, ScrapeTimes, SlowStage, Spread, Stage, StageCell, State, Tag, Verdict,
+    queue_map,
 };
 #[cfg(feature = "readers")]
 pub use queue_map::{Episode, EpisodeSearch, RequestQueryKind, RequestSelection};

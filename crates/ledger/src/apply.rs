@@ -23,10 +23,10 @@ mod entry;
 mod hypothesis;
 mod lifecycle;
 mod links;
-mod moment;
 mod prediction;
 mod retraction;
 mod source;
+mod timeline_entry;
 mod touched;
 mod trap;
 
@@ -372,11 +372,11 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::FINDINGS)
         }
         Event::MendChecked { finding, holds, why, cites } => {
-            let mended = get_mut(&mut state.findings, finding)?
+            let fix = get_mut(&mut state.findings, finding)?
                 .mended
                 .as_mut()
-                .ok_or_else(|| format!("{finding} was never mended"))?;
-            mended.checked = Some((stamp.clone(), *holds, why.clone()));
+                .ok_or_else(|| format!("{finding} has no recorded fix"))?;
+            fix.checked = Some((stamp.clone(), *holds, why.clone()));
             link_all(state, (*finding).into(), cites);
             Ok(Touched::FINDINGS)
         }
@@ -425,7 +425,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
                 text: text.clone(),
                 cites: cites.clone(),
             }));
-            Ok(Touched::STAND)
+            Ok(Touched::STATUS_SUMMARY)
         }
         Event::StandWritten { text, cites } => {
             state.stand.push(Arc::new(AuthoredText {
@@ -433,7 +433,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
                 text: text.clone(),
                 cites: cites.clone(),
             }));
-            Ok(Touched::STAND)
+            Ok(Touched::STATUS_SUMMARY)
         }
         Event::UpdateDue { at } => {
             state.update_due = *at;
@@ -484,7 +484,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         }
         Event::MomentAdded { .. }
         | Event::MomentCorrected { .. }
-        | Event::MilestoneNamed { .. } => moment::apply(state, stamp, event),
+        | Event::MilestoneNamed { .. } => timeline_entry::apply(state, stamp, event),
     }
 }
 

@@ -36,12 +36,13 @@ pub use crate::compat::command::*;
 pub enum Command {
     /// Valid only on an empty ledger. The actor becomes the coordinator.
     OpenIncident(NewIncident),
-    /// Updates the fields that are `Some`.
+    /// Updates the fields that are `Some`. Use [`Self::EditIncident`] to save a whole form.
     DescribeIncident {
         title: Option<String>,
         onset: Option<Micros>,
         description: Option<String>,
     },
+    /// Changes only the status. Use [`Self::Resolve`] to resolve with a summary.
     ChangeState {
         state: IncidentState,
         why: String,
@@ -62,7 +63,8 @@ pub enum Command {
         role: Role,
     },
     /// Makes another member the coordinator. The previous coordinator becomes an investigator and
-    /// takes over the successor's source streams.
+    /// takes over the successor's source streams. Kept for released clients; use
+    /// [`Self::TransferCommand`].
     HandOver {
         to: ActorId,
     },
@@ -176,7 +178,8 @@ pub enum Command {
     },
     /// Records or verifies a fix for a finding.
     Mend(FixCommand),
-    /// Retracts a finding, hypothesis, timeline entry or piece of evidence.
+    /// Retracts a finding, hypothesis, timeline entry or piece of evidence. Prefer
+    /// [`Self::RetractWithReasons`], which also accepts findings as reasons.
     RetractClaim {
         claim: AnyId,
         /// The refuting evidence: at least one item, already executed.
@@ -325,6 +328,7 @@ pub enum Command {
         role: Option<Role>,
     },
     /// Makes `to` the coordinator. Their source streams go to `streams_to` or become unowned.
+    /// Supersedes [`Self::HandOver`].
     TransferCommand {
         to: ActorId,
         streams_to: Option<ActorId>,
@@ -342,20 +346,22 @@ pub enum Command {
         mode: SourceMode,
         why: String,
     },
-    /// Resolves the incident as of `at`, which defaults to now.
+    /// Resolves the incident as of `at`, which defaults to now. Unlike [`Self::ChangeState`], it
+    /// also writes the summary and clears the next step and the next update.
     Resolve {
         summary: String,
         at: Option<Micros>,
     },
-    /// Replaces the incident's details. The onset is kept if omitted.
+    /// Replaces the incident's details, and records only those that differ. The onset is kept if
+    /// omitted. Use [`Self::DescribeIncident`] to change single fields.
     EditIncident {
         title: String,
         onset: Option<Micros>,
         description: String,
         call_link: String,
     },
-    /// Like [`Self::RetractClaim`], but a reason can also be a finding, which stands for its
-    /// evidence.
+    /// Supersedes [`Self::RetractClaim`]. A reason is evidence, or a finding, which is replaced by
+    /// its evidence.
     RetractWithReasons {
         claim: AnyId,
         reasons: Vec<AnyId>,

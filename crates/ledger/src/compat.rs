@@ -67,6 +67,9 @@ pub(crate) mod text {
 
 impl crate::apply::Touched {
     #[doc(hidden)]
+    pub const STAND: Self = Self::STATUS_SUMMARY;
+
+    #[doc(hidden)]
     pub const fn meets(self, other: Self) -> bool {
         self.intersects(other)
     }
@@ -152,7 +155,7 @@ pub(crate) mod timeline {
 }
 
 pub(crate) mod view {
-    pub use crate::view::{describe_result as shown, item as thing};
+    pub use crate::view::{describe_result as shown, item as thing, war_room as room};
 }
 
 pub(crate) mod view_changes {
@@ -185,6 +188,10 @@ pub(crate) mod view_parts {
         ResultKind as Sign, RetractedDependency as Fall, RetractionSummary as Beside,
         RetractionWarning as Marked,
     };
+}
+
+pub(crate) mod view_stream {
+    pub use crate::view::stream::RunRow as TryRow;
 }
 
 pub(crate) mod view_timeline {

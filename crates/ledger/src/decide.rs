@@ -26,13 +26,13 @@ mod edit;
 mod hypothesis;
 mod incident;
 mod member;
-mod moment;
 mod note;
 mod prediction;
 mod question;
 mod retraction;
 mod source;
 mod source_mode;
+mod timeline_entry;
 mod trap;
 mod visibility;
 mod watch;
@@ -255,7 +255,7 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
                 rerun: *rerun_of,
                 control: *control_of,
             };
-            source::ask(
+            source::request_query(
                 context,
                 &source::QueryRequest {
                     stream,
@@ -350,8 +350,8 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::ReviseParagraph { paragraph, bases, text } => {
             note::revise_paragraph(context, *paragraph, bases, text)
         }
-        Command::AddMoments { moments } => moment::add_moments(context, moments),
-        Command::Moment(command) => moment::decide(context, command),
+        Command::AddMoments { moments } => timeline_entry::add_moments(context, moments),
+        Command::Moment(command) => timeline_entry::decide(context, command),
     }
 }
 

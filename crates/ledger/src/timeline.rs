@@ -154,7 +154,7 @@ impl Item {
 /// corrected entry.
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
-    let fallen = |id: AnyId| state.fallen.contains_key(&id);
+    let is_retracted = |id: AnyId| state.fallen.contains_key(&id);
     let mut items =
         Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.moments.values() {
@@ -177,7 +177,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
                 cites: &moment.cites,
             }),
             text: text.to_owned(),
-            fallen: fallen(moment.id.into()),
+            fallen: is_retracted(moment.id.into()),
             said,
         };
         if axis == Axis::Recorded {
@@ -214,7 +214,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
                 cites: &action.cites,
             }),
             text: action.text.clone(),
-            fallen: fallen(action.id.into()),
+            fallen: is_retracted(action.id.into()),
             said: corrected.map_or(Revision::Once, |_| Revision::Anew),
         })
     });

@@ -30,11 +30,11 @@ pub mod parts;
 pub mod post_mortem;
 pub mod prediction;
 pub mod question;
-pub mod room;
 pub mod row;
 pub mod stream;
 pub mod timeline;
 pub mod timeline_list;
+pub mod war_room;
 pub mod workspace;
 
 pub use context::describe_result;

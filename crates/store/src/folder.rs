@@ -82,7 +82,7 @@ impl DataFolder {
 
     /// If the disk is full, frees the reserved space until the result is dropped, so that the
     /// database can be opened.
-    pub async fn make_room(&self) -> impl Send + use<> {
+    pub async fn free_space_if_full(&self) -> impl Send + use<> {
         let is_full = self.check_writable().await.is_err_and(|error| is_disk_full(&error));
         if is_full { self.release_reserve().await } else { None }
     }

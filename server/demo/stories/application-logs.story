@@ -1,15 +1,15 @@
 # The publisher's log store is overloaded, so this stream runs one narrow query at a time.
-application-logs asks app-logs by demo-application-logs
+application-logs queries app-logs by demo-application-logs
 
 2026-09-10T07:36:00Z join
 
-2026-09-10T07:46:00Z see Q-1
+2026-09-10T07:46:00Z mark-seen Q-1
 
-2026-09-10T07:46:20Z take Q-1
+2026-09-10T07:46:20Z assign Q-1
 
-2026-09-10T07:47:20Z see Q-2
+2026-09-10T07:47:20Z mark-seen Q-2
 
-2026-09-10T07:50:30Z try for Q-1
+2026-09-10T07:50:30Z unsent for Q-1
     from 2026-09-02T00:00:00Z to 2026-09-10T07:00:00Z
     index app-logs-*
     dsl {"size": 0, "query": {"term": {"event": "batch_failed"}}, "aggs": {"took": {"terms": {"field": "duration_ms"}}}}
@@ -52,7 +52,7 @@ application-logs asks app-logs by demo-application-logs
     Every failed batch hits its timeout exactly: 120 s at first, and 240 s since it was raised on 8
     September.
 
-2026-09-10T08:04:00Z take Q-2
+2026-09-10T08:04:00Z assign Q-2
 
 2026-09-10T08:07:00Z run E-11 for Q-2
     from 2026-09-02T17:00:00Z to 2026-09-02T18:00:00Z
@@ -89,9 +89,9 @@ application-logs asks app-logs by demo-application-logs
     lines 5
     lucene event:reconciliation
 
-2026-09-10T16:10:00Z see Q-19
+2026-09-10T16:10:00Z mark-seen Q-19
 
-2026-09-10T16:11:00Z take Q-19
+2026-09-10T16:11:00Z assign Q-19
 
 2026-09-10T16:52:00Z run E-80 for Q-19
     from 2026-09-10T15:33:00Z to 2026-09-10T16:51:00Z
@@ -114,7 +114,7 @@ application-logs asks app-logs by demo-application-logs
     reasoning 60 sequential messages at 2 s each use up a 120 s timeout. The worst day had 1.74
     deliveries per message (E-18).
 
-2026-09-10T17:24:20Z see Q-22
+2026-09-10T17:24:20Z mark-seen Q-22
 
 2026-09-10T17:50:30Z run E-99 for Q-22
     from 2026-09-10T17:30:00Z to 2026-09-10T17:50:00Z
@@ -131,7 +131,7 @@ application-logs asks app-logs by demo-application-logs
     lines 5
     lucene event:deployed
 
-2026-09-11T08:20:00Z see Q-28
+2026-09-11T08:20:00Z mark-seen Q-28
 
 2026-09-11T09:01:00Z run E-104 for Q-28
     from 2026-09-11T07:45:00Z to 2026-09-11T09:00:00Z

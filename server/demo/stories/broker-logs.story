@@ -1,11 +1,11 @@
 # The Broker logs stream queries Elasticsearch.
-broker-logs asks broker-logs by demo-broker-logs
+broker-logs queries broker-logs by demo-broker-logs
 
 2026-09-10T07:35:00Z join
 
-2026-09-10T07:51:00Z see Q-5
+2026-09-10T07:51:00Z mark-seen Q-5
 
-2026-09-10T07:53:00Z take Q-5
+2026-09-10T07:53:00Z assign Q-5
 
 2026-09-10T08:08:00Z run E-12 for Q-5
     from 2026-09-03T00:00:00Z to 2026-09-07T23:59:59Z
@@ -32,9 +32,9 @@ broker-logs asks broker-logs by demo-broker-logs
 2026-09-10T12:59:00Z complete F-4
     reasoning The same query finds warnings and errors after the node failure (E-30).
 
-2026-09-10T13:06:30Z see Q-8
+2026-09-10T13:06:30Z mark-seen Q-8
 
-2026-09-10T13:08:00Z take Q-8
+2026-09-10T13:08:00Z assign Q-8
 
 2026-09-10T13:27:30Z run E-38 for Q-8
     from 2026-09-10T13:18:00Z to 2026-09-10T13:26:00Z
@@ -59,7 +59,7 @@ broker-logs asks broker-logs by demo-broker-logs
     lines 5
     lucene host.name:"kafka-node-5"
 
-2026-09-10T13:40:30Z see Q-13
+2026-09-10T13:40:30Z mark-seen Q-13
 
 2026-09-10T13:41:30Z run E-46 for Q-13
     from 2026-09-02T00:00:00Z to 2026-09-02T23:59:59Z
@@ -119,7 +119,7 @@ broker-logs asks broker-logs by demo-broker-logs
 2026-09-10T14:15:00Z close Q-16 as unproven
     Brokers log group changes (E-65) but not client IDs (E-64), so the logs cannot answer this.
 
-2026-09-10T17:24:40Z see Q-23
+2026-09-10T17:24:40Z mark-seen Q-23
 
 2026-09-10T17:50:10Z run E-97 for Q-23
     from 2026-09-10T17:30:00Z to 2026-09-10T17:50:00Z

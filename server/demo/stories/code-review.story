@@ -3,9 +3,9 @@ code-review by demo-code-review
 
 2026-09-10T07:37:00Z join
 
-2026-09-10T07:54:00Z see Q-3
+2026-09-10T07:54:00Z mark-seen Q-3
 
-2026-09-10T07:54:30Z take Q-3
+2026-09-10T07:54:30Z assign Q-3
 
 2026-09-10T08:30:00Z code E-23 for Q-3 repository publisher commit release-2026.09 path src/Batch/Send.cs
     A timed-out batch logs a cancellation and never reads its delivery reports
@@ -31,9 +31,9 @@ code-review by demo-code-review
     cancellation instead of the real error.
     could-not-check Library versions that changed without a commit.
 
-2026-09-10T14:27:00Z see Q-17
+2026-09-10T14:27:00Z mark-seen Q-17
 
-2026-09-10T14:28:00Z take Q-17
+2026-09-10T14:28:00Z assign Q-17
 
 2026-09-10T14:40:00Z code E-68 for Q-17 repository kafka commit 2.6.0 path core/src/main/scala/kafka/server/DelayedOperation.scala
     Kafka 2.6.0: a handler skips a delayed operation that is locked
@@ -63,4 +63,4 @@ code-review by demo-code-review
 
 2026-09-10T18:03:52Z rate H-5 on E-25 rating very_consistent
 
-2026-09-10T18:08:00Z see Q-26
+2026-09-10T18:08:00Z mark-seen Q-26

@@ -20,7 +20,7 @@ coordinator by demo-coordinator
 
 2026-09-10T07:32:00Z due 2026-09-10T09:30:00Z
 
-2026-09-10T07:40:00Z pass
+2026-09-10T07:40:00Z start-pass
     Is it the producer?
 
 2026-09-10T07:41:00Z question Q-1 to application-logs component publisher
@@ -63,7 +63,7 @@ coordinator by demo-coordinator
     1.6 to 1.85M batches failed each day from 3 to 7 September, all in one data centre. Consumers
     fell up to 40 hours behind. E-6 E-4 E-14 E-8
 
-2026-09-10T09:08:00Z stand
+2026-09-10T09:08:00Z summary
     **Producer regression is ruled out.** Publishers wait minutes while brokers report at most 7.5
     s. F-6 F-3
 
@@ -74,70 +74,70 @@ coordinator by demo-coordinator
 
 2026-09-10T09:10:30Z close Q-3 as answered
 
-2026-09-10T09:12:00Z moment M-1 at 2026-06-11T00:00:00Z as day on E-2
+2026-09-10T09:12:00Z entry M-1 at 2026-06-11T00:00:00Z as day on E-2
     Cluster upgraded from Kafka 2.x to 3.7.0
 
 2026-09-10T09:12:00Z set M-1
     entry_type change
 
-2026-09-10T09:13:00Z moment M-2 at 2026-09-02T17:43:00Z kind change as minute of responders on E-2
+2026-09-10T09:13:00Z entry M-2 at 2026-09-02T17:43:00Z kind change as minute of responders on E-2
     Hardware migration concentrated leadership on two brokers
 
-2026-09-10T09:14:00Z moment M-3 at 2026-09-02T17:46:00Z as minute of application-logs on E-11
+2026-09-10T09:14:00Z entry M-3 at 2026-09-02T17:46:00Z as minute of application-logs on E-11
     Every publisher batch began timing out at 120 s
 
 2026-09-10T09:14:00Z set M-3
     title Impact began
     entry_type impact
 
-2026-09-10T09:15:00Z moment M-4 at 2026-09-03T00:00:00Z until 2026-09-07T23:59:00Z as about of application-logs on E-6 E-4 E-8
+2026-09-10T09:15:00Z entry M-4 at 2026-09-03T00:00:00Z until 2026-09-07T23:59:00Z as about of application-logs on E-6 E-4 E-8
     1.6 to 1.85M batches failed each day, with no broker errors
 
 2026-09-10T09:15:00Z set M-4
     entry_type impact
 
-2026-09-10T09:16:00Z moment M-5 at 2026-09-04T10:20:00Z as minute of metrics on E-17
+2026-09-10T09:16:00Z entry M-5 at 2026-09-04T10:20:00Z as minute of metrics on E-17
     One broker left the cluster until the next morning
 
 2026-09-10T09:16:00Z set M-5
     title Broker out
     entry_type impact
 
-2026-09-10T09:17:00Z moment M-6 at 2026-09-05T08:00:00Z as minute of application-logs on E-15
+2026-09-10T09:17:00Z entry M-6 at 2026-09-05T08:00:00Z as minute of application-logs on E-15
     Upstream queue cleared; about 36 hours of events never reached Kafka
 
 2026-09-10T09:17:00Z set M-6
     entry_type impact
 
-2026-09-10T09:18:00Z moment M-7 at 2026-09-07T15:50:00Z as minute of application-logs on E-16
+2026-09-10T09:18:00Z entry M-7 at 2026-09-07T15:50:00Z as minute of application-logs on E-16
     Moved the hot topic off the stalled broker; failures fell 15×
 
 2026-09-10T09:18:00Z set M-7
     title Hot topic moved
     entry_type mitigation
 
-2026-09-10T09:19:00Z moment M-8 at 2026-09-08T18:30:00Z until 2026-09-08T20:10:00Z as minute of metrics on E-19
+2026-09-10T09:19:00Z entry M-8 at 2026-09-08T18:30:00Z until 2026-09-08T20:10:00Z as minute of metrics on E-19
     Broker stalled during CPU bursts from a co-located workload
 
 2026-09-10T09:19:00Z set M-8
     title Stall
     entry_type impact
 
-2026-09-10T09:20:00Z moment M-9 at 2026-09-09T19:00:00Z until 2026-09-09T21:20:00Z as minute of metrics on E-21
+2026-09-10T09:20:00Z entry M-9 at 2026-09-09T19:00:00Z until 2026-09-09T21:20:00Z as minute of metrics on E-21
     Broker stalled again during CPU bursts
 
 2026-09-10T09:20:00Z set M-9
     title Stall
     entry_type impact
 
-2026-09-10T12:31:00Z moment M-10 at 2026-09-10T07:16:00Z until 2026-09-10T12:30:00Z as minute of responders on E-26
+2026-09-10T12:31:00Z entry M-10 at 2026-09-10T07:16:00Z until 2026-09-10T12:30:00Z as minute of responders on E-26
     Three rebalances started and stopped; each triggered a short stall
 
 2026-09-10T12:31:00Z set M-10
     title Three rebalances
     entry_type mitigation
 
-2026-09-10T12:52:00Z moment M-11 at 2026-09-10T12:45:00Z as minute of metrics on E-27 E-28 E-29
+2026-09-10T12:52:00Z entry M-11 at 2026-09-10T12:45:00Z as minute of metrics on E-27 E-28 E-29
     Storage controller failed: 2 brokers down, 14 partitions offline
 
 2026-09-10T12:52:00Z set M-11
@@ -161,10 +161,10 @@ coordinator by demo-coordinator
 2026-09-10T13:01:00Z end-pass
     believed The producer code is unchanged (F-6). Batches hit a timeout (F-2) while brokers report
     at most 7.5 s (F-3).
-    fell Producer regression (R-1).
+    retracted Producer regression (R-1).
     next Find the missing time, and test the CPU bursts (H-2).
 
-2026-09-10T13:02:00Z pass
+2026-09-10T13:02:00Z start-pass
     Where does the time go?
 
 2026-09-10T13:03:00Z question Q-7 to metrics component broker-a
@@ -177,7 +177,7 @@ coordinator by demo-coordinator
 2026-09-10T13:04:00Z question Q-8 to broker-logs component broker-a
     What queue time does the request log show during a stall?
 
-2026-09-10T13:20:00Z moment M-12 at 2026-09-10T13:18:00Z open as minute of metrics on E-32
+2026-09-10T13:20:00Z entry M-12 at 2026-09-10T13:18:00Z open as minute of metrics on E-32
     broker-a blocked with no CPU or disk pressure
 
 2026-09-10T13:20:00Z set M-12
@@ -192,7 +192,7 @@ coordinator by demo-coordinator
     believed broker-a stops reading its sockets (E-32), so its metrics miss most of the wait.
     next Find what blocks the request handlers and network threads.
 
-2026-09-10T13:25:00Z pass
+2026-09-10T13:25:00Z start-pass
     What is starving the broker?
 
 2026-09-10T13:25:30Z paragraph N-5
@@ -215,10 +215,10 @@ coordinator by demo-coordinator
 
 2026-09-10T13:47:30Z end-pass
     believed Each of the 8 replication consumers reads 4,742 partitions (F-11).
-    fell The missing configuration line (R-2).
+    retracted The missing configuration line (R-2).
     next Predict how wide fetches stall a broker, then check.
 
-2026-09-10T13:48:00Z pass
+2026-09-10T13:48:00Z start-pass
     Predicting the stall
 
 2026-09-10T13:49:00Z question Q-14 to metrics metric kafka_topic_partition_leader
@@ -259,7 +259,7 @@ coordinator by demo-coordinator
     Ruled out: a second fleet collapsing (R-5), restarted consumers (R-4) and newly added partitions
     (R-3). Still suspicious: 8 consumers that each read 4,742 partitions. F-11
 
-2026-09-10T14:15:00Z moment M-13 at 2026-09-10T14:10:00Z as minute of responders on E-61 E-62 E-63
+2026-09-10T14:15:00Z entry M-13 at 2026-09-10T14:10:00Z as minute of responders on E-61 E-62 E-63
     Took three thread dumps on broker-a
 
 2026-09-10T14:15:00Z set M-13
@@ -267,10 +267,10 @@ coordinator by demo-coordinator
 
 2026-09-10T14:17:45Z end-pass
     believed Both predictions matched: the broker ranking (F-16) and the stack frame (F-17).
-    fell A second fleet collapsing (R-5), restarted consumers (R-4), newly added partitions (R-3).
+    retracted A second fleet collapsing (R-5), restarted consumers (R-4), newly added partitions (R-3).
     next Read the locking code.
 
-2026-09-10T14:18:00Z pass
+2026-09-10T14:18:00Z start-pass
     Thread dumps
 
 2026-09-10T14:19:00Z question Q-17 to code-review
@@ -294,7 +294,7 @@ coordinator by demo-coordinator
 2026-09-10T14:57:30Z demote H-2
     The bursts triggered both evening stalls but do not sustain one. F-19
 
-2026-09-10T15:06:00Z stand
+2026-09-10T15:06:00Z summary
     **broker-a is stalled by a lock convoy.** Its handlers queue on the lock of one wide fetch. F-20
     F-16 F-17
 
@@ -303,14 +303,14 @@ coordinator by demo-coordinator
 
 2026-09-10T15:08:00Z due 2026-09-10T17:30:00Z
 
-2026-09-10T15:56:00Z moment M-14 at 2026-09-10T15:31:00Z until 2026-09-10T15:49:00Z kind change as minute of responders on E-75 E-74
+2026-09-10T15:56:00Z entry M-14 at 2026-09-10T15:31:00Z until 2026-09-10T15:49:00Z kind change as minute of responders on E-75 E-74
     Node restored and leaders rebalanced; broker-a recovered
 
 2026-09-10T15:56:00Z set M-14
     title Leaders rebalanced
     entry_type mitigation
 
-2026-09-10T15:57:00Z correct M-12 at 2026-09-10T13:18:00Z until 2026-09-10T15:49:00Z as minute of metrics on E-32 E-74
+2026-09-10T15:57:00Z correct-entry M-12 at 2026-09-10T13:18:00Z until 2026-09-10T15:49:00Z as minute of metrics on E-32 E-74
     broker-a blocked with no CPU or disk pressure
 
 2026-09-10T16:02:00Z question Q-19 to application-logs component publisher
@@ -337,7 +337,7 @@ coordinator by demo-coordinator
 2026-09-10T16:36:00Z question Q-20 to responders component publisher
     Does scaling publishers from 11 to 30 increase throughput?
 
-2026-09-10T16:57:00Z moment M-15 at 2026-09-10T16:48:00Z as minute of application-logs on E-81
+2026-09-10T16:57:00Z entry M-15 at 2026-09-10T16:48:00Z as minute of application-logs on E-81
     Last failed batch
 
 2026-09-10T16:57:00Z set M-15
@@ -346,10 +346,10 @@ coordinator by demo-coordinator
 
 2026-09-10T17:15:00Z end-pass
     believed Requests queue on the lock of a wide fetch (F-20). More publishers do not help (F-24).
-    fell The empty request queue (R-6), CPU bursts as the cause (R-7).
+    retracted The empty request queue (R-6), CPU bursts as the cause (R-7).
     next Stop the 8 consumers and measure.
 
-2026-09-10T17:16:00Z pass
+2026-09-10T17:16:00Z start-pass
     Testing mitigations
 
 2026-09-10T17:18:00Z paragraph N-9
@@ -380,7 +380,7 @@ coordinator by demo-coordinator
 2026-09-10T17:22:00Z question Q-23 to broker-logs
     Did any broker log a WARN or an ERROR between 17:30 and 17:50?
 
-2026-09-10T17:44:00Z moment M-16 at 2026-09-10T17:41:14Z until 2026-09-10T17:42:55Z as second of responders on E-89
+2026-09-10T17:44:00Z entry M-16 at 2026-09-10T17:41:14Z until 2026-09-10T17:42:55Z as second of responders on E-89
     All 8 replication consumers stopped
 
 2026-09-10T17:44:00Z set M-16
@@ -406,7 +406,7 @@ coordinator by demo-coordinator
     **Downstream consumers fell up to 40 hours behind.** Failed batches peaked at 1.85M a day. E-8
     E-4
 
-2026-09-10T17:58:00Z stand
+2026-09-10T17:58:00Z summary
     **No failures since 16:48.** Throughput is up 2.8× with the replication consumers stopped. F-27
 
 2026-09-10T17:59:00Z due 2026-09-11T09:30:00Z
@@ -479,7 +479,7 @@ coordinator by demo-coordinator
 2026-09-10T18:07:00Z set H-6
     title Sharding prevents the convoy
 
-2026-09-11T08:10:00Z moment M-17 at 2026-09-11T08:06:00Z kind change as minute of application-logs on E-103
+2026-09-11T08:10:00Z entry M-17 at 2026-09-11T08:06:00Z kind change as minute of application-logs on E-103
     Rewritten producer deployed: batches 4× larger, no errors
 
 2026-09-11T08:12:00Z question Q-27 to metrics metric cluster:messages_in:rate1m
@@ -496,32 +496,32 @@ coordinator by demo-coordinator
 2026-09-11T09:14:00Z question Q-29 to metrics metric cluster:messages_in:rate1m
     Does raising linger reduce requests?
 
-2026-09-11T09:16:30Z stand
+2026-09-11T09:16:30Z summary
     **No failures overnight.** Stopping the replication consumers cleared a broker lock
     convoy. F-27
 
 2026-09-11T09:16:30Z set
     next_step Shard the replication job before restarting it. Q-26
 
-2026-09-11T09:16:45Z moment M-18 at 2026-09-10T15:50:00Z until 2026-09-10T17:41:00Z as about of metrics on E-112
+2026-09-11T09:16:45Z entry M-18 at 2026-09-10T15:50:00Z until 2026-09-10T17:41:00Z as about of metrics on E-112
     broker-d blocked
 
 2026-09-11T09:16:45Z set M-18
     entry_type impact
 
-2026-09-11T09:17:00Z nothing-due
+2026-09-11T09:17:00Z clear-due
 
 2026-09-11T09:17:00Z end-pass
     believed Wide fetches caused the convoy (F-27).
     next Shard the replication job.
 
-2026-09-11T09:18:00Z part summary
+2026-09-11T09:18:00Z section summary
     From 2 to 10 September, the publisher could not reliably deliver events to Kafka. A replication
     job that read thousands of partitions at once was stalling the busiest broker (F-11, F-20).
     Stopping the job restored throughput within three minutes (F-27). Publishing is healthy again,
     but replication stays off until the job is redesigned.
 
-2026-09-11T09:18:00Z part impact
+2026-09-11T09:18:00Z section impact
     - From 3 to 7 September, 1.6 to 1.85 million batches failed each day (E-6, E-4).
     - Downstream consumers ran 2 to 40 hours behind (E-10, E-8).
     - About 36 hours of events never reached Kafka and were re-sent from the database (E-15).

@@ -1,11 +1,11 @@
 # The Metrics stream queries Prometheus.
-metrics asks prometheus-main by demo-metrics
+metrics queries prometheus-main by demo-metrics
 
 2026-09-10T07:34:00Z join
 
-2026-09-10T07:49:00Z see Q-4
+2026-09-10T07:49:00Z mark-seen Q-4
 
-2026-09-10T07:52:00Z take Q-4
+2026-09-10T07:52:00Z assign Q-4
 
 2026-09-10T07:56:00Z run E-5 for Q-4
     at 2026-09-10T07:55:00Z
@@ -68,18 +68,18 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T12:55:00Z finding F-7 on E-19 E-20 E-21 E-22
     CPU bursts from a co-located workload are the root cause.
 
-2026-09-10T12:58:00Z see Q-6
+2026-09-10T12:58:00Z mark-seen Q-6
 
-2026-09-10T13:06:00Z see Q-7
+2026-09-10T13:06:00Z mark-seen Q-7
 
-2026-09-10T13:07:00Z take Q-7
+2026-09-10T13:07:00Z assign Q-7
 
 2026-09-10T13:19:30Z run E-32 for Q-7
     from 2026-09-10T13:00:00Z to 2026-09-10T13:19:00Z
     step 60s
     promql kafka_network_processor_idle_percent{pod="broker-a",listener="client"}
 
-2026-09-10T13:20:30Z try for Q-7
+2026-09-10T13:20:30Z unsent for Q-7
     at 2026-09-10T13:20:00Z
     promql histogram_quantile(0.75, sum by (pod, le) (rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m])) > 10
 
@@ -110,9 +110,9 @@ metrics asks prometheus-main by demo-metrics
     Only the client listener on broker-a is starved. Its 8 network threads are blocked, not busy
     (E-36).
 
-2026-09-10T13:28:00Z see Q-9
+2026-09-10T13:28:00Z mark-seen Q-9
 
-2026-09-10T13:28:20Z see Q-10
+2026-09-10T13:28:20Z mark-seen Q-10
 
 2026-09-10T13:29:00Z run E-39
     at 2026-09-10T13:28:00Z
@@ -132,7 +132,7 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T13:36:00Z amend F-11 as slip
     Each of the 8 replication consumers reads 4,742 partitions across 285 topics.
 
-2026-09-10T13:41:00Z take Q-11
+2026-09-10T13:41:00Z assign Q-11
 
 2026-09-10T13:43:00Z run E-47 for Q-11
     at 2026-09-02T00:00:00Z
@@ -154,9 +154,9 @@ metrics asks prometheus-main by demo-metrics
     at 2026-09-02T00:00:00Z
     promql 100 * (1 - count(kafka_topic_partition_leader) / 4742)
 
-2026-09-10T13:52:00Z see Q-14
+2026-09-10T13:52:00Z mark-seen Q-14
 
-2026-09-10T13:52:30Z take Q-14
+2026-09-10T13:52:30Z assign Q-14
 
 2026-09-10T13:52:40Z predict P-1 of H-4
     about Partitions led and FetchFollower local time per broker at 13:30
@@ -197,7 +197,7 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T13:58:30Z score P-1 as hit on E-55 E-57
     The ranking matches on all 8 brokers.
 
-2026-09-10T14:00:00Z take Q-10
+2026-09-10T14:00:00Z assign Q-10
 
 2026-09-10T14:01:00Z run E-60 for Q-10
     from 2026-09-02T00:00:00Z to 2026-09-10T12:00:00Z
@@ -243,13 +243,13 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T14:55:00Z retract R-7 of F-7 by E-70 E-72
     broker-a was blocked for 90 minutes with no CPU pressure.
 
-2026-09-10T14:55:30Z look Q-6 observed yes on E-70 E-72
+2026-09-10T14:55:30Z test-result Q-6 observed yes on E-70 E-72
     broker-a was blocked for 90 minutes with no CPU pressure.
 
 2026-09-10T14:56:00Z finding F-19 on E-19 E-20 E-21 E-22 E-72
     CPU bursts are only a trigger. They coincide with both evening stalls but not with today's.
 
-2026-09-10T14:58:00Z see Q-18
+2026-09-10T14:58:00Z mark-seen Q-18
 
 2026-09-10T15:52:00Z run E-74
     from 2026-09-10T15:40:00Z to 2026-09-10T15:51:00Z
@@ -314,9 +314,9 @@ metrics asks prometheus-main by demo-metrics
     expected Throughput at least doubles within five minutes, and local time on broker-d
     falls to about 1 ms.
 
-2026-09-10T17:24:00Z see Q-21
+2026-09-10T17:24:00Z mark-seen Q-21
 
-2026-09-10T17:24:30Z take Q-21
+2026-09-10T17:24:30Z assign Q-21
 
 2026-09-10T17:26:00Z run E-88 for Q-21
     at 2026-09-10T17:25:00Z
@@ -426,7 +426,7 @@ metrics asks prometheus-main by demo-metrics
 
 2026-09-10T17:58:43Z rate H-5 on E-5 rating neutral
 
-2026-09-11T08:30:00Z see Q-27
+2026-09-11T08:30:00Z mark-seen Q-27
 
 2026-09-11T09:02:00Z run E-105 for Q-27
     at 2026-09-11T09:00:00Z
@@ -435,7 +435,7 @@ metrics asks prometheus-main by demo-metrics
 2026-09-11T09:04:00Z finding F-29 answers Q-27 on E-105
     The rewritten producer still sends 1.06 messages per produce request.
 
-2026-09-11T09:10:00Z run E-107 for Q-24 again E-92
+2026-09-11T09:10:00Z run E-107 for Q-24 rerun-of E-92
     from 2026-09-10T17:40:00Z to 2026-09-10T17:49:00Z
     step 60s
     promql cluster:produce_totaltimems:p99_max

@@ -3,26 +3,26 @@ responders by demo-responders
 
 2026-09-10T07:33:00Z join
 
-2026-09-10T07:47:00Z statement E-1 by the initial report said 2026-09-10T07:30:00Z relayed
+2026-09-10T07:47:00Z statement E-1 by the initial report stated 2026-09-10T07:30:00Z relayed
     Batches started failing after a recent producer commit.
 
-2026-09-10T07:48:00Z statement E-2 by Ops on-call said 2026-09-10T07:25:00Z first-hand
+2026-09-10T07:48:00Z statement E-2 by Ops on-call stated 2026-09-10T07:25:00Z first-hand
     We upgraded to 3.7.0 on 11 June and had lag incidents in June and August. A hardware migration
     moved leadership on 2 September at 17:43.
 
 2026-09-10T07:50:00Z finding F-1 on E-1
     The producer regressed in a recent commit.
 
-2026-09-10T12:30:00Z statement E-26 by Ops on-call said 2026-09-10T12:30:00Z first-hand
+2026-09-10T12:30:00Z statement E-26 by Ops on-call stated 2026-09-10T12:30:00Z first-hand
     We started three multi-terabyte rebalances from 07:16 and stopped each when the stall returned.
 
-2026-09-10T13:05:00Z statement E-31 by Ops on-call said 2026-09-10T12:50:00Z first-hand
+2026-09-10T13:05:00Z statement E-31 by Ops on-call stated 2026-09-10T12:50:00Z first-hand
     The storage controller on node 5 failed. broker-i and broker-j are down until it is replaced.
 
 2026-09-10T13:20:00Z hunch H-3
     The node with the failed storage controller may be involved.
 
-2026-09-10T13:25:40Z picture E-37 named fleet-2.png
+2026-09-10T13:25:40Z image E-37 named fleet-2.png
     Produce traffic of the second fleet
     shows Requests per second from fleet-2, 2 to 4 September. The rate drops from over 5,000 to
     about 900 on the evening of 2 September.
@@ -30,19 +30,19 @@ responders by demo-responders
 2026-09-10T13:26:00Z finding F-10 on E-37
     Traffic from a second producer fleet collapsed on 2 September.
 
-2026-09-10T13:33:00Z statement E-44 by a replication engineer said 2026-09-10T13:31:00Z relayed
+2026-09-10T13:33:00Z statement E-44 by a replication engineer stated 2026-09-10T13:31:00Z relayed
     The replication consumers were restarted or changed on 2 September.
 
 2026-09-10T13:34:00Z finding F-12 on E-44
     The replication consumers were restarted or changed on 2 September.
 
-2026-09-10T13:37:00Z statement E-45 by Ops on-call said 2026-09-10T13:36:00Z relayed
+2026-09-10T13:37:00Z statement E-45 by Ops on-call stated 2026-09-10T13:36:00Z relayed
     Partitions were added a month ago, and the replication job's wildcard picked them up.
 
 2026-09-10T13:38:00Z finding F-13 on E-45
     Partitions added a month ago widened the wildcard subscription.
 
-2026-09-10T13:57:30Z statement E-59 by Ops on-call said 2026-09-10T13:57:00Z first-hand
+2026-09-10T13:57:30Z statement E-59 by Ops on-call stated 2026-09-10T13:57:00Z first-hand
     The replication job reads none of the topics that gained partitions.
 
 2026-09-10T13:58:00Z retract R-3 of F-13 by E-52 E-54 E-59
@@ -51,12 +51,12 @@ responders by demo-responders
 2026-09-10T14:04:00Z retract R-4 of F-12 by E-47 E-48
     All 8 groups are unchanged since the oldest sample.
 
-2026-09-10T14:05:00Z see Q-15
+2026-09-10T14:05:00Z mark-seen Q-15
 
 2026-09-10T14:06:00Z retract R-5 of F-10 by E-60
     That was a replay job finishing. Traffic matches the pre-incident baseline.
 
-2026-09-10T14:06:30Z take Q-15
+2026-09-10T14:06:30Z assign Q-15
 
 2026-09-10T14:08:30Z predict P-2 of H-4
     about Three thread dumps of broker-a, ten seconds apart
@@ -84,15 +84,15 @@ responders by demo-responders
 2026-09-10T14:17:30Z score P-2 as hit on E-61 E-62 E-63
     33, 32 and 30 of 36 handlers are in the predicted frame.
 
-2026-09-10T15:53:00Z statement E-75 by Ops on-call said 2026-09-10T15:50:00Z first-hand
+2026-09-10T15:53:00Z statement E-75 by Ops on-call stated 2026-09-10T15:50:00Z first-hand
     Node 5 came back at 15:31. We ran a preferred-leader election and reassigned leaders until
     15:49. No data was moved.
 
-2026-09-10T16:37:00Z see Q-20
+2026-09-10T16:37:00Z mark-seen Q-20
 
-2026-09-10T16:38:00Z take Q-20
+2026-09-10T16:38:00Z assign Q-20
 
-2026-09-10T17:01:00Z statement E-82 for Q-20 by Ops on-call said 2026-09-10T17:00:00Z first-hand
+2026-09-10T17:01:00Z statement E-82 for Q-20 by Ops on-call stated 2026-09-10T17:00:00Z first-hand
     Publishers went from 11 to 20 at 16:40 and to 30 at 16:55. Nothing else was changed.
 
 2026-09-10T17:01:30Z done A-1 at 2026-09-10T16:40:00Z
@@ -100,12 +100,12 @@ responders by demo-responders
 2026-09-10T17:02:00Z answer Q-20 on E-82
     Scaled to 20 at 16:40 and to 30 at 16:55. Metrics will measure the effect.
 
-2026-09-10T17:43:10Z statement E-89 by Ops on-call said 2026-09-10T17:43:00Z first-hand
+2026-09-10T17:43:10Z statement E-89 by Ops on-call stated 2026-09-10T17:43:00Z first-hand
     We stopped the 8 replication consumers between 17:41:14 and 17:42:55.
 
 2026-09-10T17:43:30Z done A-2 at 2026-09-10T17:41:14Z
 
-2026-09-10T17:47:30Z statement E-90 by Ops on-call said 2026-09-10T17:47:00Z relayed
+2026-09-10T17:47:30Z statement E-90 by Ops on-call stated 2026-09-10T17:47:00Z relayed
     Produce p99 stayed between 354 and 368 ms through 17:43, then fell.
 
 2026-09-10T18:10:00Z link E-102 url https://grafana.example.org/d/replication/lag?from=1789059600000&to=1789063200000

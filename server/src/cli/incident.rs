@@ -63,8 +63,8 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     | Command::Recover { storage, .. }
     | Command::Delete { storage, .. }) = &arguments.command;
     // These commands are how an operator frees a full disk, and opening SQLite needs some space.
-    let _room = match DataFolder::existing(storage.folder()) {
-        Ok(folder) => Some(folder.make_room().await),
+    let _freed = match DataFolder::existing(storage.folder()) {
+        Ok(folder) => Some(folder.free_space_if_full().await),
         Err(_) => None,
     };
     let engine = open_engine(storage).await?;

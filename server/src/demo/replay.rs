@@ -29,18 +29,18 @@ use traps::{QueryResult, Tree};
 
 /// The incident produced by a replay.
 #[derive(Debug)]
-pub struct Told {
+pub struct ReplayedIncident {
     /// The sealed events, which share one command ID.
     pub records: Vec<Record>,
     /// The state after all events.
     pub state: State,
     /// The blobs that the events reference.
-    pub bodies: Vec<ToldBody>,
+    pub bodies: Vec<ReplayedBlob>,
 }
 
 /// An evidence blob produced by a replay.
 #[derive(Clone, Debug)]
-pub struct ToldBody {
+pub struct ReplayedBlob {
     pub body: BodyId,
     /// Prepended to the bytes when computing the digest.
     pub salt: [u8; 32],
@@ -50,7 +50,7 @@ pub struct ToldBody {
 
 /// A replay error.
 #[derive(Debug, thiserror::Error)]
-pub enum Untold {
+pub enum ReplayError {
     /// The entry's command was refused.
     #[error("{} line {}: {}: {}. {}", place.file, place.line, refusal.what, refusal.why, refusal.todo)]
     Refused { place: Place, refusal: Box<Refusal> },
@@ -66,7 +66,7 @@ pub enum Untold {
     /// The recording has no response for the query.
     #[error("{} line {}: the answer to this query is not recorded; record it with `cargo xtask lab record`", place.file, place.line)]
     NotRecorded { place: Place },
-    /// A `try` entry passed query validation, or a `run` entry failed it.
+    /// An `unsent` entry passed query validation, or a `run` entry failed it.
     #[error("{} line {}: {why}", place.file, place.line)]
     Check { place: Place, why: String },
     /// An event exceeds the record size limit.
@@ -83,9 +83,10 @@ pub fn replay(
     mut entries: Vec<Entry>,
     recording: &Recording,
     sources: &Sources,
-) -> Result<Told, Untold> {
+) -> Result<ReplayedIncident, ReplayError> {
     entries.sort_by_key(|entry| entry.at);
-    let incident = Told { records: Vec::new(), state: State::default(), bodies: Vec::new() };
+    let incident =
+        ReplayedIncident { records: Vec::new(), state: State::default(), bodies: Vec::new() };
     let mut replayer = Replayer { ledger, recording, sources, incident };
     for entry in entries {
         replayer.apply_entry(entry)?;
@@ -97,11 +98,11 @@ struct Replayer<'a> {
     ledger: &'a LedgerId,
     recording: &'a Recording,
     sources: &'a Sources,
-    incident: Told,
+    incident: ReplayedIncident,
 }
 
 impl Replayer<'_> {
-    fn apply_entry(&mut self, entry: Entry) -> Result<(), Untold> {
+    fn apply_entry(&mut self, entry: Entry) -> Result<(), ReplayError> {
         let place = entry.place;
         let at = self.incident.state.at.max(entry.at);
         let actor = Actor {
@@ -110,13 +111,13 @@ impl Replayer<'_> {
             via: AuthMethod::Account { admin: false },
         };
         let command = self.complete(&entry)?;
-        let refused = |refusal| Untold::Refused { place, refusal: Box::new(refusal) };
+        let refused = |refusal| ReplayError::Refused { place, refusal: Box::new(refusal) };
         let permit = may(&self.incident.state, &actor, Act::Write(&command)).map_err(refused)?;
         let events = decide(&self.incident.state, &permit, &command, at).map_err(refused)?.events;
         self.write(place, &actor.id, at, &events)?;
         let makes = summarize_events(&self.incident.state, &events).ids.first().copied();
         if makes != entry.makes {
-            return Err(Untold::OtherId { place, says: entry.makes, makes });
+            return Err(ReplayError::OtherId { place, says: entry.makes, makes });
         }
         match (command, makes) {
             (Command::AskQuery { source, query, .. }, Some(AnyId::EvidenceId(evidence)))
@@ -129,14 +130,14 @@ impl Replayer<'_> {
     }
 
     /// Fills in the command fields that depend on the state or the sources.
-    fn complete(&mut self, entry: &Entry) -> Result<Command, Untold> {
+    fn complete(&mut self, entry: &Entry) -> Result<Command, ReplayError> {
         let place = entry.place;
         let mut command = entry.command.clone();
         match &mut command {
             Command::AskQuery { source, query, policy, .. } => {
                 self.sources
                     .check(source, query)
-                    .map_err(|refused| Untold::Check { place, why: refused.reason.what })?;
+                    .map_err(|refused| ReplayError::Check { place, why: refused.reason.what })?;
                 let card = self.sources.cards().into_iter().find(|card| card.name == *source);
                 let limits = card.map_or_else(Vec::new, |card| card.policy);
                 *policy = limits
@@ -149,7 +150,7 @@ impl Replayer<'_> {
                 match self.sources.check(source, query) {
                     Err(refused) => *reason = refused.reason,
                     Ok(()) => {
-                        return Err(Untold::Check {
+                        return Err(ReplayError::Check {
                             place,
                             why: "this try would have been sent".to_owned(),
                         });
@@ -185,14 +186,16 @@ impl Replayer<'_> {
     }
 
     /// Parses the recorded response of a query into series.
-    fn load_series(&self, place: Place, evidence: EvidenceId) -> Result<Vec<Series>, Untold> {
+    fn load_series(&self, place: Place, evidence: EvidenceId) -> Result<Vec<Series>, ReplayError> {
         let Some(EvidenceKind::Run(run)) =
             self.incident.state.evidence.get(&evidence).map(|found| &found.what)
         else {
             return Ok(Vec::new());
         };
-        let recorded =
-            self.recording.find(&run.source, &run.query).ok_or(Untold::NotRecorded { place })?;
+        let recorded = self
+            .recording
+            .find(&run.source, &run.query)
+            .ok_or(ReplayError::NotRecorded { place })?;
         let max_series = sources::config::Policy::default().max_series;
         let reading = parse_response(
             &run.query,
@@ -212,9 +215,9 @@ impl Replayer<'_> {
         source: &str,
         query: &Query,
         at: Micros,
-    ) -> Result<(), Untold> {
+    ) -> Result<(), ReplayError> {
         let recording = self.recording;
-        let recorded = recording.find(source, query).ok_or(Untold::NotRecorded { place })?;
+        let recorded = recording.find(source, query).ok_or(ReplayError::NotRecorded { place })?;
         let known = recording.sources().iter().find(|known| known.name == source);
         let source_build = known.map_or_else(String::new, |known| known.build.clone());
         let max_series = sources::config::Policy::default().max_series;
@@ -256,7 +259,7 @@ impl Replayer<'_> {
             media_type: media_type.to_owned(),
             cut: false,
         };
-        self.incident.bodies.push(ToldBody {
+        self.incident.bodies.push(ReplayedBlob {
             body,
             salt,
             media_type: media_type.to_owned(),
@@ -271,7 +274,7 @@ impl Replayer<'_> {
         actor: &ActorId,
         at: Micros,
         events: &[Event],
-    ) -> Result<(), Untold> {
+    ) -> Result<(), ReplayError> {
         for event in events {
             let seq = self.incident.state.seq + 1;
             let envelope = Envelope {
@@ -284,7 +287,7 @@ impl Replayer<'_> {
                 command: command_id(),
             };
             let record = seal(envelope, event, derive_bytes("nonce", &seq.to_string()))
-                .map_err(|too_large| Untold::TooLarge { place, too_large })?;
+                .map_err(|too_large| ReplayError::TooLarge { place, too_large })?;
             apply(&mut self.incident.state, &decode(&record));
             self.incident.records.push(record);
         }

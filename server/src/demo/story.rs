@@ -61,7 +61,7 @@ struct Author {
 /// A syntax error in a script.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{} line {}: {what}", place.file, place.line)]
-pub struct Unclear {
+pub struct SyntaxError {
     pub place: Place,
     /// The error message.
     pub what: String,
@@ -70,13 +70,13 @@ pub struct Unclear {
 /// Looks up an attachment by file name.
 pub type FileLookup<'a> = &'a dyn Fn(&str) -> Option<&'static [u8]>;
 
-pub fn parse(script: Script, files: FileLookup<'_>) -> Result<Vec<Entry>, Unclear> {
+pub fn parse(script: Script, files: FileLookup<'_>) -> Result<Vec<Entry>, SyntaxError> {
     let mut author = None;
     let mut entries = Vec::new();
     let mut lines = script.text.lines().enumerate().peekable();
     while let Some((index, line)) = lines.next() {
         let place = Place { file: script.file, line: index + 1 };
-        let syntax_error = |what: String| Unclear { place, what };
+        let syntax_error = |what: String| SyntaxError { place, what };
         if line.trim().is_empty() || line.starts_with('#') {
             continue;
         }
@@ -141,7 +141,7 @@ mod tests {
     #[test]
     fn lines_of_a_text_are_joined_and_items_stay_lines() {
         let entry =
-            parse_first("c by c\n2026-09-10T13:00:00Z stand\n    One\n    two.\n    - three\n");
+            parse_first("c by c\n2026-09-10T13:00:00Z summary\n    One\n    two.\n    - three\n");
         assert_eq!(entry.command, Command::WriteStand { text: "One two.\n- three".to_owned() });
     }
 

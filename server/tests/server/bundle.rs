@@ -33,7 +33,7 @@ impl Fixture {
 
     async fn with_demo() -> Self {
         let fixture = Self::new().await;
-        let incident = demo::told().unwrap();
+        let incident = demo::build_incident().unwrap();
         let ledger = incident.records[0].ledger.clone();
         for body in &incident.bodies {
             let known = BlobIdentity { body: body.body.clone(), salt: body.salt };

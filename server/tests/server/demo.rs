@@ -19,7 +19,7 @@ use ledger::rules::{
 };
 use ledger::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::view::action::{ActionPage, action_page};
-use server::demo::{self, Told};
+use server::demo::{self, ReplayedIncident};
 use sources::clock::Clock;
 use sources::{QueryOutcome, QueryRequest, Sources, parse_response};
 use std::sync::{Arc, LazyLock};
@@ -27,7 +27,7 @@ use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tokio_util::sync::CancellationToken;
 
-static DEMO: LazyLock<Told> = LazyLock::new(|| demo::told().unwrap());
+static DEMO: LazyLock<ReplayedIncident> = LazyLock::new(|| demo::build_incident().unwrap());
 
 fn state() -> &'static State {
     &DEMO.state
@@ -104,7 +104,7 @@ fn every_event_folds() {
 #[test]
 fn replay_is_deterministic() {
     assert_eq!(
-        demo::told().unwrap().records.last().unwrap().hash,
+        demo::build_incident().unwrap().records.last().unwrap().hash,
         DEMO.records.last().unwrap().hash
     );
 }

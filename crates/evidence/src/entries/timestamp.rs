@@ -91,7 +91,10 @@ impl TimestampParser {
 
     /// Finds an ambiguous date, such as `09/10/2026`.
     pub fn find_ambiguous_date(self, text: &str) -> Option<&str> {
-        written::slashed(text).next().map(|(day, ..)| day).filter(|_| self.order.is_none())
+        written::find_slashed_dates(text)
+            .next()
+            .map(|(day, ..)| day)
+            .filter(|_| self.order.is_none())
     }
 
     /// Reads a text that is a time and nothing else.

@@ -25,7 +25,7 @@ pub struct Broker {
     /// Partitions that it leads; `None` if unknown.
     pub led: Option<u64>,
     /// Why it is unavailable, if it is.
-    pub out: Option<Out>,
+    pub out: Option<Unavailability>,
     /// Replicas held as leader or follower; `None` if unknown.
     pub replicas: Option<u64>,
     /// How many of its replicas are in sync.
@@ -36,7 +36,7 @@ pub struct Broker {
 
 /// Why a broker is unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Out {
+pub enum Unavailability {
     /// It holds replicas but is in the ISR of no online partition, so it is down or unreachable.
     InSyncNowhere,
     /// A reassignment is still adding all of its replicas.
@@ -45,8 +45,8 @@ pub enum Out {
     DidNotReport,
 }
 
-impl Out {
-    pub fn words(self) -> &'static str {
+impl Unavailability {
+    pub fn label(self) -> &'static str {
         match self {
             Self::InSyncNowhere => "not in any ISR",
             Self::BeingAdded => "replicas still being added",
@@ -80,7 +80,7 @@ impl Broker {
     pub fn name(&self) -> String {
         self.out.map_or_else(
             || self.short_name(),
-            |out| format!("{} ({})", self.short_name(), out.words()),
+            |out| format!("{} ({})", self.short_name(), out.label()),
         )
     }
 }
@@ -119,7 +119,7 @@ impl Leadership {
         for broker in
             self.brokers.iter_mut().filter(|broker| broker.led.is_none() && broker.out.is_none())
         {
-            broker.out = Some(Out::DidNotReport);
+            broker.out = Some(Unavailability::DidNotReport);
         }
         self.brokers.sort_by(|left, right| compare_names(&left.id, &right.id));
         self.named(known)
@@ -177,9 +177,9 @@ pub fn leadership(partitions: &[Partition]) -> Leadership {
     let broker = |(id, counts): (u64, PartitionCounts)| {
         let is_out = counts.replicas > 0 && counts.led == 0 && counts.in_sync == 0;
         let out = is_out.then_some(if counts.adding == counts.replicas {
-            Out::BeingAdded
+            Unavailability::BeingAdded
         } else {
-            Out::InSyncNowhere
+            Unavailability::InSyncNowhere
         });
         Broker {
             id: id.to_string(),

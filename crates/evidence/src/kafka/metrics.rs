@@ -6,9 +6,9 @@
 
 mod verify;
 
-use super::ask::{COUNTS_LABEL, REPLICAS, normalize_name};
 use super::brokers::{broker_label, has_address};
 use super::context::Context;
+use super::queries::{COUNTS_LABEL, REPLICAS, normalize_name};
 use super::roles::is_context;
 use super::scrapes::is_scrapes_query;
 use super::{Broker, KnownBrokers, Leadership, Missing, Partition};
@@ -78,7 +78,7 @@ fn counts_leaders(query: &str) -> bool {
 
 /// Leadership over time, parsed from one response.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Led {
+pub struct LeadershipSeries {
     /// The source of the metric.
     pub origin: Origin,
     pub metric: String,
@@ -168,7 +168,7 @@ struct Count {
     replicas: Option<u64>,
 }
 
-impl Led {
+impl LeadershipSeries {
     /// Like [`Self::read`], but also respects the query's window and the source's warnings about
     /// missing data.
     pub fn from_reading(query: &Query, reading: &Reading) -> Option<Self> {

@@ -1,9 +1,9 @@
 //! Reduces the response to a Leadership query to what its headline and chart show.
 
-use super::ask::{COUNTS_LABEL, REPLICAS};
 use super::brokers::has_address;
+use super::queries::{COUNTS_LABEL, REPLICAS};
 use super::roles::is_context;
-use super::{KnownBrokers, Led, origin_of};
+use super::{KnownBrokers, LeadershipSeries, origin_of};
 use crate::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
     let Data::Series { series } = &mut reading.data else { return };
     let is_leadership = series.iter().any(|one| is_auxiliary(one) || has_partition_labels(one))
         && origin_of(query).is_some();
-    if let Some(led) = is_leadership.then(|| Led::read(query, series)).flatten() {
+    if let Some(led) = is_leadership.then(|| LeadershipSeries::read(query, series)).flatten() {
         *series = count_per_broker(&led);
         reading.headline =
             Headline { unit: "partitions led".to_owned(), ..Headline::of_series(series) };
@@ -33,7 +33,7 @@ pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
     reading.outcome = Outcome::of_series(series);
 }
 
-fn count_per_broker(led: &Led) -> Vec<Series> {
+fn count_per_broker(led: &LeadershipSeries) -> Vec<Series> {
     let mut brokers: BTreeMap<(usize, String), Vec<Point>> = BTreeMap::new();
     for at in led.times() {
         for (index, broker) in
@@ -50,7 +50,7 @@ fn count_per_broker(led: &Led) -> Vec<Series> {
 }
 
 /// Why the total is unknown, if it is unknown at every time.
-fn describe_shortfall(led: &Led) -> Option<String> {
+fn describe_shortfall(led: &LeadershipSeries) -> Option<String> {
     let shortfalls = led
         .times()
         .into_iter()

@@ -11,7 +11,7 @@ pub(super) const REPLICAS: &str = "replicas";
 
 /// The measurement to query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wanted {
+pub enum LeadershipMetric {
     /// Partitions led per broker.
     Leaders,
     /// The brokers' own leader counts, for comparison with kafka_exporter.
@@ -37,9 +37,9 @@ pub enum Wanted {
     Moves,
 }
 
-impl Wanted {
+impl LeadershipMetric {
     /// The display name, for use in a sentence.
-    pub fn words(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Leaders => {
                 "partitions led (kafka_topic_partition_leader of the Kafka exporter, LeaderCount of the replica manager)"
@@ -72,7 +72,7 @@ impl Wanted {
 
 /// Filters for a query. Empty fields are ignored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Only<'a> {
+pub struct QueryFilter<'a> {
     /// A regular expression for topics. It applies only to leader metrics with a topic label.
     pub topics: &'a str,
     /// A consumer group whose subscription is the set of topics.
@@ -92,7 +92,7 @@ const MAX_PLAIN_STEP_SECS: u32 = 5;
 /// A source's metric names and the filters to apply.
 struct Source<'a> {
     names: &'a [String],
-    only: Only<'a>,
+    only: QueryFilter<'a>,
 }
 
 impl Source<'_> {
@@ -126,7 +126,7 @@ impl Source<'_> {
 
     /// The exporter's series for the selected partitions.
     fn select_partitions(&self) -> Option<String> {
-        let Only { topics, group, .. } = self.only;
+        let QueryFilter { topics, group, .. } = self.only;
         let topics =
             if topics.is_empty() { String::new() } else { format!("topic=~{}", quote(topics)) };
         let leaders = self.select_first(&topics, |name| name.ends_with(LEADER))?;
@@ -240,12 +240,17 @@ impl Source<'_> {
 
     /// Adds the context for judging a signal: the broker's uptime and, for a latency, its baseline
     /// and trend.
-    fn add_signal_context(&self, wanted: Wanted, signal: &str, step_secs: Option<u32>) -> String {
+    fn add_signal_context(
+        &self,
+        wanted: LeadershipMetric,
+        signal: &str,
+        step_secs: Option<u32>,
+    ) -> String {
         let is_selector = !signal.ends_with(')');
         let over = |span: &str| {
             if is_selector { format!("{signal}[{span}]") } else { format!("{signal}[{span}:1m]") }
         };
-        let worst = if wanted == Wanted::ProcessorIdle { "min" } else { "max" };
+        let worst = if wanted == LeadershipMetric::ProcessorIdle { "min" } else { "max" };
         let measured = match step_secs.filter(|secs| *secs > MAX_PLAIN_STEP_SECS) {
             Some(secs) => format!(
                 "{worst} without () ({worst}_over_time({}) or {signal})",
@@ -258,7 +263,7 @@ impl Source<'_> {
             self.select("process_start_time_seconds", "")
         );
         let mut parts = vec![measured, Role::Uptime.tag(&uptime)];
-        if wanted == Wanted::FollowerLocalTime {
+        if wanted == LeadershipMetric::FollowerLocalTime {
             let (history, recent) = (over("6h"), over("1m"));
             parts.push(
                 Role::Baseline
@@ -296,21 +301,23 @@ impl Source<'_> {
 /// Leaders are read from both kafka_exporter and the brokers where both exist. `step_secs` is
 /// `None` for an instant.
 pub fn build_queries(
-    wanted: Wanted,
+    wanted: LeadershipMetric,
     names: &[String],
-    only: Only<'_>,
+    only: QueryFilter<'_>,
     step_secs: Option<u32>,
 ) -> Vec<String> {
     let source = Source { names, only };
     let Some(query) = query_for(wanted, names, only) else { return Vec::new() };
     match wanted {
-        Wanted::Leaders if source.build_leaders_query().is_some() => {
+        LeadershipMetric::Leaders if source.build_leaders_query().is_some() => {
             std::iter::once(query).chain(source.build_broker_counts_query()).collect()
         }
-        Wanted::FollowerLocalTime | Wanted::ProcessorIdle | Wanted::RequestQueue => {
+        LeadershipMetric::FollowerLocalTime
+        | LeadershipMetric::ProcessorIdle
+        | LeadershipMetric::RequestQueue => {
             vec![source.add_signal_context(wanted, &query, step_secs)]
         }
-        Wanted::Scrapes => vec![source.add_scrape_counts(query, step_secs)],
+        LeadershipMetric::Scrapes => vec![source.add_scrape_counts(query, step_secs)],
         _ => vec![query],
     }
 }
@@ -319,27 +326,31 @@ pub fn build_queries(
 ///
 /// Leader queries include brokers that lead nothing where possible, so that they do not appear
 /// absent.
-pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<String> {
+pub fn query_for(
+    wanted: LeadershipMetric,
+    names: &[String],
+    only: QueryFilter<'_>,
+) -> Option<String> {
     let source = Source { names, only };
     let select_by_suffix = |end: &str| source.select_first("", |name| name.ends_with(end));
     match wanted {
-        Wanted::Partitions => {
+        LeadershipMetric::Partitions => {
             source.build_leaders_query().and_then(|leaders| source.add_exporter_context(leaders))
         }
-        Wanted::Leaders => {
+        LeadershipMetric::Leaders => {
             let counted = source.build_leaders_query().and_then(|leaders| {
                 source.add_exporter_context(format!("count_values(\"broker\", {leaders})"))
             });
             counted.or_else(|| source.build_broker_counts_query())
         }
-        Wanted::BrokerCounts => source.build_broker_counts_query(),
-        Wanted::RequestQueue => source.select_value(
+        LeadershipMetric::BrokerCounts => source.build_broker_counts_query(),
+        LeadershipMetric::RequestQueue => source.select_value(
             "requestchannel_requestqueuesize",
             "requestchannel_value",
             "RequestQueueSize",
         ),
-        Wanted::Names => select_by_suffix("kafka_broker_info"),
-        Wanted::FollowerLocalTime => source
+        LeadershipMetric::Names => select_by_suffix("kafka_broker_info"),
+        LeadershipMetric::FollowerLocalTime => source
             .select_first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
                 name.ends_with("requestmetrics_localtimems")
             })
@@ -355,7 +366,7 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                     name.ends_with("requestmetrics_75thpercentile")
                 })
             }),
-        Wanted::Scrapes => {
+        LeadershipMetric::Scrapes => {
             // The leadership series end when scrapes fail, so a job is recognised by what it
             // exported within the last hour.
             let job = |metric: String| format!("group by (job) (last_over_time({metric}[1h]))");
@@ -372,7 +383,7 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                 )
             })
         }
-        Wanted::NoLeader => {
+        LeadershipMetric::NoLeader => {
             let offline = source.select_value(
                 "kafkacontroller_offlinepartitionscount",
                 "kafkacontroller_value",
@@ -385,7 +396,7 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                 Some(format!("sum(max by (topic) ({all})) - sum(clamp_max(max by (topic, partition) ({led}) + 1, 1))"))
             })
         }
-        Wanted::Followers => source
+        LeadershipMetric::Followers => source
             .select_value(
                 "replicamanager_underreplicatedpartitions",
                 "replicamanager_value",
@@ -403,7 +414,7 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                     "count_values(\"broker\", {leaders} and on (topic, partition) {under_replicated} == 1)"
                 ))
             }),
-        Wanted::Moves => {
+        LeadershipMetric::Moves => {
             let reassigning = source.select_value(
                 "replicamanager_reassigningpartitions",
                 "replicamanager_value",
@@ -437,7 +448,7 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                 .collect();
             (!operands.is_empty()).then(|| operands.join(" or "))
         }
-        Wanted::ProcessorIdle => source
+        LeadershipMetric::ProcessorIdle => source
             .select_first("", |name| {
                 name.contains("processor") && name.contains("idle") && !name.contains("handler")
             })

@@ -34,7 +34,7 @@ pub use export::EXPORTER_RULES;
 pub use neighbours::{Agreement, Neighbour};
 #[cfg(feature = "readers")]
 pub use query::{RequestQueryKind, RequestSelection};
-pub use questions::{Check, Separating};
+pub use questions::{CandidateCauses, Check};
 pub use readings::RequestMetrics;
 pub use spread::Spread;
 pub use stages::SlowStage;
@@ -42,7 +42,7 @@ pub use states::{State, Tag};
 
 use crate::time::Window;
 use assessment::{Assessment, find_worst};
-use questions::Left;
+use questions::OpenQuestion;
 use readings::BrokerMetrics;
 use serde::{Deserialize, Serialize};
 
@@ -263,7 +263,7 @@ pub struct QueueMap {
     /// The brokers with samples in the healthy window only.
     pub silent: Vec<String>,
     /// Questions to ask next.
-    pub separating: Option<Separating>,
+    pub separating: Option<CandidateCauses>,
     /// Caveats.
     pub remarks: Vec<String>,
     /// JMX exporter rules for the missing metrics.
@@ -341,12 +341,12 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
     );
     let summary = text::summarize(shown, &conclusion, other);
     let open_question = match (shown.first_stage(), cluster.client) {
-        (Some(first), _) => Some(Left::Stage(first)),
+        (Some(first), _) => Some(OpenQuestion::Stage(first)),
         _ if summary.is_some() => None,
-        (None, None) => Some(Left::Clients),
+        (None, None) => Some(OpenQuestion::Clients),
         (None, Some(client)) => (client.moved() == Some(true)
             && stages::has_slower_total(&shown.rows) == Some(false))
-        .then_some(Left::Outside),
+        .then_some(OpenQuestion::Outside),
     };
     let summary = summary.unwrap_or_else(|| text::summarize_unchanged(shown, cluster.client));
     let (peers_by, peers) = stages::compare_peers(shown, brokers);
@@ -369,7 +369,8 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
         neighbours: shown.neighbours.clone(),
         peers_by,
         peers,
-        separating: open_question.map(|question| questions::separating(question, broker)),
+        separating: open_question
+            .map(|question| questions::list_candidate_causes(question, broker)),
         remarks: text::list_remarks(shown, brokers),
         export: shown.comparison.list_missing_rules(&shown.rows, &shown.states),
     }

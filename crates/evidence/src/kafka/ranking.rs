@@ -148,7 +148,7 @@ impl Ranking {
     /// Describes the comparison and its limitations.
     pub fn sentence(&self, signal: &Signal) -> String {
         let n = self.rows.len();
-        let signal_name = signal.words();
+        let signal_name = signal.label();
         let Some(rho) = self.spearman else {
             return match n {
                 0 if self.has_addresses => {

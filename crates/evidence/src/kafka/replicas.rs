@@ -46,7 +46,7 @@ impl Missing {
     }
 
     /// The term for such partitions.
-    pub fn words(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Offline => "no leader",
             Self::UnderReplicated => "under-replicated",

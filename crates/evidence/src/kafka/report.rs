@@ -1,6 +1,6 @@
 //! Sentences and tables for a [`Distribution`], shared by pages, CSV files and exports.
 
-use super::{Broker, Distribution, Out, Remedy, Samples, Shortfall, Totals};
+use super::{Broker, Distribution, Remedy, Samples, Shortfall, Totals, Unavailability};
 use crate::number::Number;
 use crate::reading::{Cell, Column, ColumnRole, Table};
 use std::collections::BTreeMap;
@@ -29,9 +29,11 @@ impl Distribution {
             sentences
                 .extend((!names.is_empty()).then(|| format!("{title}: {}.", names.join("; "))));
         };
-        list("Not in any ISR", &|broker| broker.out == Some(Out::InSyncNowhere));
-        list("Replicas still being added", &|broker| broker.out == Some(Out::BeingAdded));
-        list("Did not report", &|broker| broker.out == Some(Out::DidNotReport));
+        list("Not in any ISR", &|broker| broker.out == Some(Unavailability::InSyncNowhere));
+        list("Replicas still being added", &|broker| {
+            broker.out == Some(Unavailability::BeingAdded)
+        });
+        list("Did not report", &|broker| broker.out == Some(Unavailability::DidNotReport));
         list("Not in the cluster", &|broker| self.departed.contains(&broker.id));
         sentences.extend(
             self.coverage.shortfall.map(|reason| format!("Not enough data for a total: {reason}.")),

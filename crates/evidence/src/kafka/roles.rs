@@ -1,7 +1,7 @@
 //! Context series: what a query fetches beside its measurement, so that one response is enough to
 //! judge it.
 
-use super::ask::add_label;
+use super::queries::add_label;
 use crate::reading::Series;
 
 const LABEL: &str = "inquest_role";

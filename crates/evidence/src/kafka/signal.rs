@@ -67,7 +67,7 @@ impl Signal {
     }
 
     /// Its name, with its unit in parentheses.
-    pub fn words(&self) -> String {
+    pub fn label(&self) -> String {
         match self {
             Self::FollowerLocalTime => "FetchFollower local time (ms)".to_owned(),
             Self::ProcessorIdle => "idle share of network processors".to_owned(),

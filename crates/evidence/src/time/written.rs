@@ -50,8 +50,8 @@ impl DateOrder {
     /// Infers the order from fields above 12. Returns `None` if there are none or they conflict.
     pub fn of(text: &str) -> Option<Self> {
         match (
-            slashed(text).any(|(_, first, _)| first > 12),
-            slashed(text).any(|(_, _, second)| second > 12),
+            find_slashed_dates(text).any(|(_, first, _)| first > 12),
+            find_slashed_dates(text).any(|(_, _, second)| second > 12),
         ) {
             (true, false) => Some(Self::DayFirst),
             (false, true) => Some(Self::MonthFirst),
@@ -61,7 +61,7 @@ impl DateOrder {
 }
 
 /// Finds dates like `09/10/2026`, yielding each with its first and second field.
-pub(crate) fn slashed(text: &str) -> impl Iterator<Item = (&str, u32, u32)> {
+pub(crate) fn find_slashed_dates(text: &str) -> impl Iterator<Item = (&str, u32, u32)> {
     let words = text.split(|ch: char| !ch.is_ascii_digit() && ch != '/');
     words.filter_map(|word| {
         let (first, rest) = number(word, 1..=2)?;

@@ -3,7 +3,8 @@
 
 use crate::support::load;
 use evidence::entries::{
-    Entries, Entry, Unread, entries, of_lines, of_sentence, of_series, of_table, slack_channel,
+    Entries, EntriesError, Entry, entries, of_lines, of_sentence, of_series, of_table,
+    slack_channel,
 };
 use evidence::number::Number;
 use evidence::reading::{Data, Point, Series};
@@ -213,7 +214,7 @@ fn logs_are_parsed_by_line_and_thread_dumps_are_rejected() {
         "[]",
         "a,b\n1,2",
     ] {
-        assert_eq!(entries(input, RECORDED), Err(Unread::Untimed), "{input}");
+        assert_eq!(entries(input, RECORDED), Err(EntriesError::Untimed), "{input}");
     }
 }
 
@@ -320,7 +321,7 @@ fn an_ambiguous_date_is_refused_unless_another_resolves_it() {
     let table = |second: &str| {
         entries(&format!("time,what\n09/10/2026 13:18,it blocks\n{second} 08:00,calm"), RECORDED)
     };
-    assert_eq!(table("09/11/2026"), Err(Unread::Unsure("09/10/2026".to_owned())));
+    assert_eq!(table("09/11/2026"), Err(EntriesError::Unsure("09/10/2026".to_owned())));
     let first = |second: &str| table(second).map(|parsed| parsed.entries[0].at.day());
     assert_eq!(first("09/13/2026"), Ok("10 Sep 2026".to_owned()));
     assert_eq!(first("13/10/2026"), Ok("9 Oct 2026".to_owned()));

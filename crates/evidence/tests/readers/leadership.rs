@@ -2,9 +2,9 @@
 //! report.
 
 use evidence::kafka::{
-    Judgement, KnownBrokers, Leadership, Led, Move, Only, Origin, Out, Signal, Wanted,
-    describe_scrapes, moved, origin_of, partitions, query_for, rank, reduce_to_measurement,
-    scrapes, spearman, steps, worst_per_broker,
+    Judgement, KnownBrokers, Leadership, LeadershipMetric, LeadershipSeries, Move, Origin,
+    QueryFilter, Signal, Unavailability, describe_scrapes, moved, origin_of, partitions, query_for,
+    rank, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
 };
 use evidence::number::Number;
 use evidence::promql;
@@ -63,7 +63,7 @@ const COUNTED: &str = r#"sort_desc(count_values("broker", kafka_topic_partition_
 
 #[test]
 fn the_even_share_includes_all_ten_brokers() {
-    let led = Led::read(COUNTED, &counted()).expect("counts");
+    let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts");
     let found = led.at(AT, &known());
     assert_eq!((found.led(), found.brokers.len()), (4_742, 10));
     assert_eq!(found.balanced().map(|balanced| balanced.round()), Some(474.0));
@@ -71,7 +71,7 @@ fn the_even_share_includes_all_ten_brokers() {
     let out: Vec<_> = found
         .brokers
         .iter()
-        .filter(|broker| broker.out == Some(Out::DidNotReport))
+        .filter(|broker| broker.out == Some(Unavailability::DidNotReport))
         .map(|broker| broker.name())
         .collect();
     assert_eq!(out, ["broker-i, id 9 (did not report)", "broker-j, id 10 (did not report)"]);
@@ -79,7 +79,7 @@ fn the_even_share_includes_all_ten_brokers() {
 
 #[test]
 fn the_order_of_leadership_is_the_order_of_the_stall_eight_of_eight() {
-    let found = Led::read(COUNTED, &counted()).expect("counts").at(AT, &known());
+    let found = LeadershipSeries::read(COUNTED, &counted()).expect("counts").at(AT, &known());
     let signal = Signal::of(
         r#"histogram_quantile(0.75, rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m]))"#,
     );
@@ -133,7 +133,7 @@ fn joined(address: fn(u64) -> String, label: &str, name: fn(u64) -> String) -> u
     let signal: Vec<Series> =
         (1..=8).map(|id| series(&[(label, &name(id))], &[(AT, "1")])).collect();
     let (_, values) = worst_per_broker(&Signal::RequestQueue, &signal, AT).expect("brokers");
-    let led = Led::read(COUNTED, &counted()).expect("counts").at(AT, &known);
+    let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts").at(AT, &known);
     rank(&led, &Signal::RequestQueue, &values, &known).rows.len()
 }
 
@@ -165,14 +165,19 @@ fn brokers_that_share_a_host_are_neither_joined_by_it_nor_counted_twice() {
     let known = KnownBrokers::read(&[info(1), info(2)]);
     assert_eq!(known.id("one.example:7071"), None);
     let count = |port: &str| series(&[("instance", &format!("one.example:{port}"))], &[(AT, "5")]);
-    let led = Led::read("kafka_server_replicamanager_leadercount", &[count("7071"), count("7072")])
-        .expect("counts");
+    let led = LeadershipSeries::read(
+        "kafka_server_replicamanager_leadercount",
+        &[count("7071"), count("7072")],
+    )
+    .expect("counts");
     assert_eq!(led.at(AT, &known).brokers.len(), 2);
 }
 
 #[test]
 fn names_that_nothing_joins_are_not_guessed() {
-    let found = Led::read(COUNTED, &counted()).expect("counts").at(AT, &KnownBrokers::default());
+    let found = LeadershipSeries::read(COUNTED, &counted())
+        .expect("counts")
+        .at(AT, &KnownBrokers::default());
     let (_, values) = worst_per_broker(&Signal::FollowerLocalTime, &stalls(), AT).expect("brokers");
     let ranking = rank(&found, &Signal::FollowerLocalTime, &values, &KnownBrokers::default());
     assert_eq!((ranking.rows.len(), ranking.apart.len(), ranking.spearman), (0, 16, None));
@@ -181,7 +186,9 @@ fn names_that_nothing_joins_are_not_guessed() {
 
 #[test]
 fn pods_that_end_with_the_id_are_joined_without_help() {
-    let found = Led::read(COUNTED, &counted()).expect("counts").at(AT, &KnownBrokers::default());
+    let found = LeadershipSeries::read(COUNTED, &counted())
+        .expect("counts")
+        .at(AT, &KnownBrokers::default());
     let values: Vec<_> =
         (1..=8).map(|id| (format!("prod-kafka-{id}"), Number::count(100 - id))).collect();
     assert_eq!(
@@ -232,7 +239,7 @@ fn every_usual_name_is_known_and_nothing_else_is_read_as_counts() {
         assert_eq!(origin(query), None, "{query}");
     }
     let total = [series(&[], &[(AT, "4742")])];
-    assert_eq!(Led::read("count(kafka_topic_partition_leader)", &total), None);
+    assert_eq!(LeadershipSeries::read("count(kafka_topic_partition_leader)", &total), None);
 }
 
 #[test]
@@ -242,10 +249,11 @@ fn a_missing_sample_is_a_gap_not_zero() {
         series(&[("pod", "broker-a")], &[(AT, "981"), (later, "1649")]),
         series(&[("pod", "broker-i")], &[(AT, "980")]),
     ];
-    let led = Led::read("kafka_server_replicamanager_leadercount", &pods).expect("counts");
+    let led =
+        LeadershipSeries::read("kafka_server_replicamanager_leadercount", &pods).expect("counts");
     let found = led.at(later, &KnownBrokers::default());
     let pairs: Vec<_> = found.brokers.iter().map(|broker| (broker.led, broker.out)).collect();
-    assert_eq!(pairs, [(Some(1_649), None), (None, Some(Out::DidNotReport))]);
+    assert_eq!(pairs, [(Some(1_649), None), (None, Some(Unavailability::DidNotReport))]);
     assert_eq!(
         (led.nearest(AT.plus_secs(100)), led.nearest(AT.plus_secs(-1))),
         (Some(AT), Some(AT))
@@ -254,7 +262,7 @@ fn a_missing_sample_is_a_gap_not_zero() {
 
 #[test]
 fn a_live_broker_omitted_by_the_exporter_leads_zero() {
-    let found = Led::read(COUNTED, &counted()[..7]).expect("counts").at(AT, &known());
+    let found = LeadershipSeries::read(COUNTED, &counted()[..7]).expect("counts").at(AT, &known());
     let h = found.brokers.iter().find(|broker| broker.id == "8").expect("broker 8");
     assert_eq!((h.led, h.out), (Some(0), None));
 }
@@ -271,8 +279,10 @@ fn one_reading_names_the_brokers_that_are_down_and_those_that_lead_nothing() {
     };
     let answer: Vec<Series> = counted().into_iter().take(7).chain((1..=10).map(info)).collect();
     let names = ["kafka_topic_partition_leader", "kafka_broker_info"].map(str::to_owned);
-    let query = query_for(Wanted::Leaders, &names, Only::default()).expect("a query");
-    let found = Led::read(&query, &answer).expect("counts").at(AT, &KnownBrokers::default());
+    let query =
+        query_for(LeadershipMetric::Leaders, &names, QueryFilter::default()).expect("a query");
+    let found =
+        LeadershipSeries::read(&query, &answer).expect("counts").at(AT, &KnownBrokers::default());
     let led: Vec<Option<u64>> = found.brokers.iter().map(|broker| broker.led).collect();
     assert_eq!(
         led,
@@ -312,7 +322,8 @@ fn headline_and_chart_of_a_reading_have_partitions_led_and_neither_addresses_nor
         )
     };
     let names = ["kafka_topic_partition_leader", "kafka_broker_info"].map(str::to_owned);
-    let query = query_for(Wanted::Leaders, &names, Only::default()).expect("a query");
+    let query =
+        query_for(LeadershipMetric::Leaders, &names, QueryFilter::default()).expect("a query");
     let led = reading(&query, counted().into_iter().take(7).chain((1..=10).map(info)).collect());
     assert_eq!(led.headline.phrase(), "10 series, 0 to 864 partitions led");
     let Data::Series { series: brokers } = led.data else { panic!("no series") };
@@ -335,7 +346,7 @@ fn counts_alone_stay_as_the_source_has_them() {
 
 #[test]
 fn a_response_with_only_leaders_is_flagged() {
-    let led = Led::read(COUNTED, &counted()).expect("counts");
+    let led = LeadershipSeries::read(COUNTED, &counted()).expect("counts");
     let says = |known: &KnownBrokers| {
         led.at(AT, known).sentence().contains("brokers that lead nothing are not in this metric")
     };
@@ -351,20 +362,27 @@ fn broker_metrics_give_follower_counts() {
     let names =
         ["kafka_server_replicamanager_leadercount", "kafka_server_replicamanager_partitioncount"]
             .map(str::to_owned);
-    let query = query_for(Wanted::Leaders, &names, Only::default()).expect("a query");
-    let led = Led::read(&query, &[one(&[], "980"), lost, one(&[("counts", "replicas")], "2940")])
-        .expect("counts");
+    let query =
+        query_for(LeadershipMetric::Leaders, &names, QueryFilter::default()).expect("a query");
+    let led = LeadershipSeries::read(
+        &query,
+        &[one(&[], "980"), lost, one(&[("counts", "replicas")], "2940")],
+    )
+    .expect("counts");
     let found = led.at(AT, &KnownBrokers::default());
     let numbers: Vec<_> =
         found.brokers.iter().map(|broker| (broker.led, broker.following(), broker.out)).collect();
-    assert_eq!(numbers, [(Some(980), Some(1_960), None), (None, None, Some(Out::DidNotReport))]);
+    assert_eq!(
+        numbers,
+        [(Some(980), Some(1_960), None), (None, None, Some(Unavailability::DidNotReport))]
+    );
 }
 
 #[test]
 fn a_broker_that_leads_only_other_topics_leads_none_of_the_chosen() {
     let leader =
         |topic: &str, id: &str| series(&[("topic", topic), ("partition", "0")], &[(AT, id)]);
-    let mut led = Led::read(
+    let mut led = LeadershipSeries::read(
         "kafka_topic_partition_leader",
         &[leader("core.events", "1"), leader("audit", "2")],
     )
@@ -384,8 +402,8 @@ fn leaders_of_partitions_are_counted_and_what_moved_is_found() {
         )
     };
     let raw = [leader("0", "1", "1"), leader("1", "1", "2"), leader("2", "2", "2")];
-    let led =
-        Led::read("kafka_topic_partition_leader{topic=\"core.events\"}", &raw).expect("leaders");
+    let led = LeadershipSeries::read("kafka_topic_partition_leader{topic=\"core.events\"}", &raw)
+        .expect("leaders");
     let (before, after) =
         (led.at(AT, &KnownBrokers::default()), led.at(AT.plus_secs(60), &KnownBrokers::default()));
     let changes: Vec<_> = steps(&before, &after)
@@ -416,7 +434,7 @@ fn case_36_a_partition_that_leaves_the_metric_while_its_topic_stays_has_lost_its
         leader("t", "1", &[before]),
         leader("deleted", "0", &[before]),
     ];
-    let led = Led::read("kafka_topic_partition_leader", &answer).expect("leaders");
+    let led = LeadershipSeries::read("kafka_topic_partition_leader", &answer).expect("leaders");
     let (first, second) =
         (led.partitions_at(before).expect("first"), led.partitions_at(after).expect("second"));
     let lost = Move { topic: "t", partition: 1, from: Some("9"), to: None };
@@ -443,7 +461,7 @@ fn a_partition_that_only_one_output_of_kafka_topics_has_did_not_move() {
 fn queries_use_the_metric_names_of_the_source() {
     let names = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
     let ask = |wanted, has: &[&str], topics, group| {
-        query_for(wanted, &names(has), Only { topics, group, series: "" })
+        query_for(wanted, &names(has), QueryFilter { topics, group, series: "" })
     };
     let measurement = |query: Option<String>| Some(query?.split(" or ").next()?.to_owned());
     let exporter = [
@@ -452,47 +470,54 @@ fn queries_use_the_metric_names_of_the_source() {
         "kafka_server_replicamanager_leadercount",
     ];
     assert_eq!(
-        measurement(ask(Wanted::Leaders, &exporter, "core.*", "replicator-1")).as_deref(),
+        measurement(ask(LeadershipMetric::Leaders, &exporter, "core.*", "replicator-1")).as_deref(),
         Some(
             "count_values(\"broker\", max by (topic, partition) (kafka_topic_partition_leader{topic=~\"core.*\"} and on (topic, partition) \
              kafka_consumergroup_lag{consumergroup=\"replicator-1\"}))"
         )
     );
     assert_eq!(
-        measurement(ask(Wanted::Leaders, &["kafka_server_ReplicaManager_Value"], "", ""))
+        measurement(ask(LeadershipMetric::Leaders, &["kafka_server_ReplicaManager_Value"], "", ""))
             .as_deref(),
         Some("kafka_server_ReplicaManager_Value{name=\"LeaderCount\"}")
     );
     assert_eq!(
-        ask(Wanted::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""),
+        ask(LeadershipMetric::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""),
         None
     );
     // Scrape health does not depend on the topic filter.
     assert!(
-        ask(Wanted::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "").is_some()
+        ask(LeadershipMetric::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "")
+            .is_some()
     );
-    assert_eq!(ask(Wanted::Leaders, &["up"], "", ""), None);
+    assert_eq!(ask(LeadershipMetric::Leaders, &["up"], "", ""), None);
     assert_eq!(
-        measurement(ask(Wanted::Partitions, &exporter, "core.*", "")).as_deref(),
+        measurement(ask(LeadershipMetric::Partitions, &exporter, "core.*", "")).as_deref(),
         Some("max by (topic, partition) (kafka_topic_partition_leader{topic=~\"core.*\"})")
     );
     let queue = "kafka_network_requestchannel_requestqueuesize";
-    assert_eq!(ask(Wanted::RequestQueue, &["up", queue], "", "").as_deref(), Some(queue));
+    assert_eq!(ask(LeadershipMetric::RequestQueue, &["up", queue], "", "").as_deref(), Some(queue));
     assert_eq!(
-        ask(Wanted::FollowerLocalTime, &["kafka_network_requestmetrics_75thpercentile"], "", "")
-            .as_deref(),
+        ask(
+            LeadershipMetric::FollowerLocalTime,
+            &["kafka_network_requestmetrics_75thpercentile"],
+            "",
+            ""
+        )
+        .as_deref(),
         Some(
             "kafka_network_requestmetrics_75thpercentile{name=\"LocalTimeMs\",request=\"FetchFollower\"}"
         )
     );
-    let hostile = ask(Wanted::Leaders, &exporter, "a\"} or up{x=\"", "").expect("a query");
+    let hostile =
+        ask(LeadershipMetric::Leaders, &exporter, "a\"} or up{x=\"", "").expect("a query");
     assert_eq!(promql::metric_names(&hostile), ["kafka_topic_partition_leader"]);
     let named = ["kafka_topic_partition_leader", "kafka_broker_info"];
     for query in [
-        ask(Wanted::Leaders, &exporter, "", ""),
-        ask(Wanted::Leaders, &exporter[1..], "", ""),
-        ask(Wanted::Leaders, &named, "", ""),
-        ask(Wanted::Partitions, &named, "", ""),
+        ask(LeadershipMetric::Leaders, &exporter, "", ""),
+        ask(LeadershipMetric::Leaders, &exporter[1..], "", ""),
+        ask(LeadershipMetric::Leaders, &named, "", ""),
+        ask(LeadershipMetric::Partitions, &named, "", ""),
     ] {
         let query = query.expect("a query");
         assert!(origin_of(&query).is_some() && promql::check(&query).is_ok(), "{query}");
@@ -527,27 +552,30 @@ const SHARED: [&str; 6] = [
 #[test]
 fn a_reading_of_one_cluster_narrows_every_selector() {
     let wanted = [
-        Wanted::Leaders,
-        Wanted::Partitions,
-        Wanted::FollowerLocalTime,
-        Wanted::ProcessorIdle,
-        Wanted::RequestQueue,
-        Wanted::Scrapes,
-        Wanted::NoLeader,
-        Wanted::Followers,
-        Wanted::Moves,
+        LeadershipMetric::Leaders,
+        LeadershipMetric::Partitions,
+        LeadershipMetric::FollowerLocalTime,
+        LeadershipMetric::ProcessorIdle,
+        LeadershipMetric::RequestQueue,
+        LeadershipMetric::Scrapes,
+        LeadershipMetric::NoLeader,
+        LeadershipMetric::Followers,
+        LeadershipMetric::Moves,
     ];
     let (own, shared) = (OWN.map(str::to_owned), SHARED.map(str::to_owned));
     let cases = wanted
         .iter()
         .map(|wanted| (*wanted, &own[..]))
         .chain(wanted.iter().map(|wanted| (*wanted, &shared[..])));
-    for (wanted, names) in
-        cases.filter(|(wanted, names)| *wanted != Wanted::Partitions || names.len() == own.len())
-    {
-        let query =
-            query_for(wanted, names, Only { series: "cluster=\"prod\"", ..Only::default() })
-                .expect("a query");
+    for (wanted, names) in cases.filter(|(wanted, names)| {
+        *wanted != LeadershipMetric::Partitions || names.len() == own.len()
+    }) {
+        let query = query_for(
+            wanted,
+            names,
+            QueryFilter { series: "cluster=\"prod\"", ..QueryFilter::default() },
+        )
+        .expect("a query");
         // Every metric has this prefix, except two in the scrapes query.
         let selectors =
             query.matches("kafka_").count() + 2 * query.matches("scrape_duration_seconds").count();
@@ -581,24 +609,27 @@ fn signals_that_share_a_metric_are_selected_and_recognised_by_label() {
     let names = SHARED.map(str::to_owned);
     let cases = [
         (
-            Wanted::ProcessorIdle,
+            LeadershipMetric::ProcessorIdle,
             "kafka_network_SocketServer_Value{name=\"NetworkProcessorAvgIdlePercent\"}",
             Signal::ProcessorIdle,
         ),
         (
-            Wanted::RequestQueue,
+            LeadershipMetric::RequestQueue,
             "kafka_network_RequestChannel_Value{name=\"RequestQueueSize\"}",
             Signal::RequestQueue,
         ),
     ];
     for (wanted, query, signal) in cases {
         assert_eq!(
-            (query_for(wanted, &names, Only::default()).as_deref(), Signal::of(query)),
+            (query_for(wanted, &names, QueryFilter::default()).as_deref(), Signal::of(query)),
             (Some(query), signal)
         );
     }
     let offline = "max(kafka_controller_KafkaController_Value{name=\"OfflinePartitionsCount\"})";
-    assert_eq!(query_for(Wanted::NoLeader, &names, Only::default()).as_deref(), Some(offline));
+    assert_eq!(
+        query_for(LeadershipMetric::NoLeader, &names, QueryFilter::default()).as_deref(),
+        Some(offline)
+    );
 }
 
 #[test]
@@ -622,12 +653,14 @@ fn minus_one_means_leaderless() {
     for (query, answer) in
         [("kafka_topic_partition_leader", &partitions[..]), (COUNTED, &counts[..])]
     {
-        let found = Led::read(query, answer).expect("leaders").at(AT, &KnownBrokers::default());
+        let found = LeadershipSeries::read(query, answer)
+            .expect("leaders")
+            .at(AT, &KnownBrokers::default());
         let led: Vec<_> =
             found.brokers.iter().map(|broker| (broker.id.as_str(), broker.led)).collect();
         assert_eq!((led, found.no_leader), (vec![("1", Some(1))], Some(2)), "{query}");
     }
-    let led = Led::read("kafka_topic_partition_leader", &partitions).expect("leaders");
+    let led = LeadershipSeries::read("kafka_topic_partition_leader", &partitions).expect("leaders");
     assert_eq!(led.partitions_at(AT).expect("partitions")[1].leader, None);
 }
 
@@ -637,7 +670,9 @@ fn pods_of_one_name_in_two_clusters_are_noticed() {
         series(&[("pod", "kafka-0"), ("strimzi_io_cluster", cluster)], &[(at, "980")])
     };
     let doubled = |answer: &[Series]| {
-        Led::read("kafka_server_replicamanager_leadercount", answer).expect("counts").doubled
+        LeadershipSeries::read("kafka_server_replicamanager_leadercount", answer)
+            .expect("counts")
+            .doubled
     };
     assert_eq!(doubled(&[count("prod", AT), count("test", AT)]).as_deref(), Some("kafka-0"));
     assert_eq!(
@@ -707,9 +742,12 @@ fn case_36_an_exporter_timeout_leaves_leadership_unknown() {
     assert_eq!((found[0].median_secs, found[0].longest_secs), (Some(0.5), Some(10.0)));
     assert!(describe_scrapes(&found).contains("could not be asked"));
     // The scrapes query mentions the leader metric but does not count leaders.
-    let query =
-        query_for(Wanted::Scrapes, &["kafka_topic_partition_leader".to_owned()], Only::default())
-            .expect("a query");
+    let query = query_for(
+        LeadershipMetric::Scrapes,
+        &["kafka_topic_partition_leader".to_owned()],
+        QueryFilter::default(),
+    )
+    .expect("a query");
     assert!(origin_of(&query).is_none() && promql::check(&query).is_ok(), "{query}");
 }
 
@@ -722,7 +760,7 @@ fn racks_come_from_labels_or_user_input() {
         in_rack("kafka-1", "r1", "100"),
         in_rack("kafka-2", "r2", "200"),
     ];
-    let led = Led::read("kafka_server_replicamanager_leadercount", &all)
+    let led = LeadershipSeries::read("kafka_server_replicamanager_leadercount", &all)
         .expect("counts")
         .at(AT, &KnownBrokers::default());
     let rows = |leadership: &Leadership| -> Vec<Vec<String>> {
@@ -745,7 +783,7 @@ fn racks_come_from_labels_or_user_input() {
 /// Brokers A and I share a node, and I is offline. The even share of two brokers is 948 of 4,742.
 #[test]
 fn the_summary_and_the_table_agree_on_node_load() {
-    let (found, _) = Led::read(COUNTED, &counted())
+    let (found, _) = LeadershipSeries::read(COUNTED, &counted())
         .expect("counts")
         .at(AT, &known())
         .grouped("n1: broker-a, broker-i");

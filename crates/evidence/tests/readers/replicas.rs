@@ -1,7 +1,9 @@
 //! Metrics for offline partitions, under-replicated partitions and leadership moves.
 
 use evidence::entries::of_series;
-use evidence::kafka::{Missing, Only, Wanted, is_moves_query, largest, origin_of, query_for};
+use evidence::kafka::{
+    LeadershipMetric, Missing, QueryFilter, is_moves_query, largest, origin_of, query_for,
+};
 use evidence::number::Number;
 use evidence::promql;
 use evidence::reading::{Point, Series};
@@ -19,11 +21,11 @@ fn series(labels: &[(&str, &str)], points: &[(i64, &str)]) -> Series {
     Series::new(labels, points.iter().map(point).collect(), 0)
 }
 
-fn ask(wanted: Wanted, names: &[&str]) -> Option<String> {
+fn ask(wanted: LeadershipMetric, names: &[&str]) -> Option<String> {
     query_for(
         wanted,
         &names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>(),
-        Only::default(),
+        QueryFilter::default(),
     )
 }
 
@@ -39,13 +41,17 @@ fn replica_queries_are_valid_and_recognised() {
         "kafka_server_replicamanager_underreplicatedpartitions",
     ];
     let cases = [
-        (Wanted::NoLeader, &exporter[..], Missing::Offline),
-        (Wanted::NoLeader, &brokers[..], Missing::Offline),
-        (Wanted::Followers, &exporter[..], Missing::UnderReplicated),
-        (Wanted::Followers, &brokers[..], Missing::UnderReplicated),
-        (Wanted::Followers, &["kafka_server_ReplicaManager_Value"][..], Missing::UnderReplicated),
+        (LeadershipMetric::NoLeader, &exporter[..], Missing::Offline),
+        (LeadershipMetric::NoLeader, &brokers[..], Missing::Offline),
+        (LeadershipMetric::Followers, &exporter[..], Missing::UnderReplicated),
+        (LeadershipMetric::Followers, &brokers[..], Missing::UnderReplicated),
         (
-            Wanted::Followers,
+            LeadershipMetric::Followers,
+            &["kafka_server_ReplicaManager_Value"][..],
+            Missing::UnderReplicated,
+        ),
+        (
+            LeadershipMetric::Followers,
             &["kafka_server_replicamanager_underminisrpartitioncount"][..],
             Missing::UnderMinIsr,
         ),
@@ -59,7 +65,7 @@ fn replica_queries_are_valid_and_recognised() {
         );
         assert_eq!(origin_of(&query), None, "it names leaders and does not count them: {query}");
     }
-    assert_eq!(ask(Wanted::NoLeader, &["up"]), None);
+    assert_eq!(ask(LeadershipMetric::NoLeader, &["up"]), None);
     assert_eq!(Missing::of("kafka_server_replicamanager_leadercount"), None);
     assert_eq!(
         Missing::of("rate(kafka_server_replicamanager_underreplicatedpartitions[5m])"),
@@ -89,7 +95,7 @@ fn moves_become_timeline_entries() {
         "kafka_server_replicamanager_reassigningpartitions",
         "kafka_topic_partition_leader",
     ];
-    let query = ask(Wanted::Moves, &names).expect("a query");
+    let query = ask(LeadershipMetric::Moves, &names).expect("a query");
     assert!(
         promql::check(&query).is_ok() && origin_of(&query).is_none() && is_moves_query(&query),
         "{query}"

@@ -22,7 +22,7 @@ impl Touched {
     /// Passes and paragraphs.
     pub const NOTE: Self = Self(1 << 7);
     /// The impact statement and the status summary.
-    pub const STAND: Self = Self(1 << 8);
+    pub const STATUS_SUMMARY: Self = Self(1 << 8);
     /// Timeline entries.
     pub const MOMENTS: Self = Self(1 << 9);
     /// Hypotheses, refuters and raters.

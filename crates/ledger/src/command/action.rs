@@ -15,7 +15,7 @@ pub enum ActionCommand {
         /// The expected effect. Can be added until the action is done.
         effect: Option<Effect>,
     },
-    /// Sets the expected effect.
+    /// Sets the expected effect. Use [`Self::ChooseMetric`] if the action may already be done.
     Expect { action: ActionId, effect: Effect },
     /// Approves or declines an action.
     Decide {

@@ -31,7 +31,10 @@ pub(super) struct QueryPurpose {
     pub control: Option<EvidenceId>,
 }
 
-pub(super) fn ask(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<Decision, Refusal> {
+pub(super) fn request_query(
+    context: &Context<'_>,
+    request: &QueryRequest<'_>,
+) -> Result<Decision, Refusal> {
     check_source(context, request.stream, request.source)?;
     check_query(context, request.query)?;
     action::check_has_ended(context, request.source, request.query)?;

@@ -9,7 +9,7 @@ use crate::rules::{Absence, absence_of, hit_rate};
 use crate::state::{FollowUp, State};
 use crate::text::{escape_markdown, one_line};
 use crate::view::context::claim_text;
-use crate::view::room::median;
+use crate::view::war_room::median;
 use evidence::display::format_duration;
 use std::collections::BTreeSet;
 

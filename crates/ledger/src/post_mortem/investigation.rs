@@ -10,7 +10,7 @@ use crate::text::{code_span, escape_markdown};
 use crate::view::action_list::describe_status;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
-use crate::view::room::median;
+use crate::view::war_room::median;
 use evidence::display::format_duration;
 
 pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {

@@ -104,11 +104,11 @@ pub(super) fn key_figures(state: &State, authored: &[(&str, &str)]) -> Section {
         (Milestone::Resolved, "resolve"),
         (Milestone::Detected, "detect"),
     ];
-    let room = MAX_KEY_FIGURES.saturating_sub(authored.len()).max(1);
+    let free_slots = MAX_KEY_FIGURES.saturating_sub(authored.len()).max(1);
     // An incident that was resolved in one step has no separate mitigation.
     let skipped = usize::from(time_of(Milestone::Mitigated) == time_of(Milestone::Resolved));
     let mut rows: Vec<_> =
-        wanted.into_iter().skip(skipped).filter_map(duration).take(room).collect();
+        wanted.into_iter().skip(skipped).filter_map(duration).take(free_slots).collect();
     rows.extend(authored.iter().map(|(value, label)| [*label, *value].map(escape_markdown)));
     section(KEY_FIGURES, "Key figures", table(["Measure", "Value"], rows))
 }

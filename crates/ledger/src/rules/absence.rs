@@ -46,7 +46,7 @@ impl Absence {
 /// the component, so a control for one component proves nothing about another.
 pub fn absence_of(state: &State, id: EvidenceId) -> Option<Absence> {
     let found = state.evidence.get(&id)?;
-    let (run, answered) = answered(&found.what)?;
+    let (run, answered) = find_answer(&found.what)?;
     if !matches!(answered.summary.outcome, Outcome::Zero | Outcome::NoData) {
         return None;
     }
@@ -76,7 +76,7 @@ fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceI
     let peers = state.shapes.get(&run.shape_key())?;
     let peers = peers.iter().filter(|peer| **peer != id && !state.is_probe(**peer));
     let controls = peers.filter_map(|peer| {
-        let (other, answered) = answered(&state.evidence.get(peer)?.what)?;
+        let (other, answered) = find_answer(&state.evidence.get(peer)?.what)?;
         let found = answered.summary.outcome == Outcome::Value;
         let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
         let is_active = !state.fallen.contains_key(&AnyId::from(*peer));
@@ -90,7 +90,7 @@ fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceI
     controls.max().map(|(_, peer, found)| (peer, found))
 }
 
-fn answered(what: &EvidenceKind) -> Option<(&Run, &Answered)> {
+fn find_answer(what: &EvidenceKind) -> Option<(&Run, &Answered)> {
     let EvidenceKind::Run(run) = what else { return None };
     match &run.progress {
         Progress::Answered(answered) => Some((run, answered)),

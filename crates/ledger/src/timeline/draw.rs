@@ -97,8 +97,8 @@ pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>
             let place = Place {
                 x: LEFT_MARGIN + mark.x,
                 y: y + LANE_PADDING / 2.0 + rows(mark.row) + ROW_HEIGHT / 2.0,
-                room: room_after(mark, lane, layout.width),
-                room_before: room_before(mark, lane),
+                space: space_after(mark, lane, layout.width),
+                space_before: space_before(mark, lane),
             };
             painter.draw(&mut layers, mark, place);
         }
@@ -174,18 +174,18 @@ struct Place {
     x: f64,
     y: f64,
     /// The width from `x` that the mark and its label may use.
-    room: f64,
+    space: f64,
     /// The free width to the left of `x`.
-    room_before: f64,
+    space_before: f64,
 }
 
-fn room_after(mark: &Mark, lane: &Lane, lane_width: f64) -> f64 {
+fn space_after(mark: &Mark, lane: &Lane, lane_width: f64) -> f64 {
     let later = lane.marks.iter().filter(|other| other.row == mark.row && other.x > mark.x);
     later.map(|other| other.x - LABEL_CLEARANCE).fold(lane_width + RIGHT_MARGIN, f64::min) - mark.x
 }
 
 /// Leaves space for the longest possible label of each earlier mark.
-fn room_before(mark: &Mark, lane: &Lane) -> f64 {
+fn space_before(mark: &Mark, lane: &Lane) -> f64 {
     let earlier = lane.marks.iter().filter(|other| other.row == mark.row && other.x < mark.x);
     let ends = earlier.map(|other| other.x + other.width + MAX_LABEL_WIDTH + LABEL_CLEARANCE);
     mark.x - ends.fold(0.0, f64::max)
@@ -278,8 +278,8 @@ fn write_label(out: &mut String, text: &str, item: &Item, width: f64, place: Pla
     let (padding, gap) = (6.0, 11.0);
     let bar_width = if item.precision == Precision::Between { 0.0 } else { width };
     let positions = [
-        (fit_label(text, place.room_before - gap), -gap, r#" text-anchor="end""#),
-        (fit_label(text, place.room - width - gap), width + gap, ""),
+        (fit_label(text, place.space_before - gap), -gap, r#" text-anchor="end""#),
+        (fit_label(text, place.space - width - gap), width + gap, ""),
         (fit_label(text, bar_width - 2.0 * padding), padding, ""),
     ];
     // The last position wins a tie.

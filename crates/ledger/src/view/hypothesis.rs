@@ -13,7 +13,7 @@ use crate::view::parts::{
     CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count,
 };
 use crate::view::prediction::{self, Predictions, predictions};
-use crate::view::room::median;
+use crate::view::war_room::median;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

@@ -15,8 +15,8 @@ use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use crate::view::note_feed::{NoteFeed, build_feed};
 use crate::view::parts::Attribution;
 use crate::view::question::{QuestionRow, question_row};
-use crate::view::room::{WrittenView, version_view, written_view};
 use crate::view::timeline_list::{StripEntry, timeline_strip};
+use crate::view::war_room::{WrittenView, version_view, written_view};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

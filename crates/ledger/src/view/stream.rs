@@ -19,6 +19,9 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+#[doc(hidden)]
+pub use crate::compat::view_stream::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamCard {
     pub key: StreamKey,
@@ -62,14 +65,14 @@ pub struct StreamPage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chain {
     pub question: Option<QuestionId>,
-    pub latest: TryRow,
+    pub latest: RunRow,
     /// Newest first.
-    pub earlier: Vec<TryRow>,
+    pub earlier: Vec<RunRow>,
 }
 
 /// A query run, an unsent query or other evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TryRow {
+pub struct RunRow {
     /// `None` for an unsent query, which is not evidence.
     pub id: Option<EvidenceId>,
     pub by: Attribution,
@@ -225,7 +228,7 @@ pub(super) fn chains(
     keep: impl Fn(&StreamKey, Option<QuestionId>) -> bool,
 ) -> Vec<Chain> {
     let state = context.state;
-    let mut groups: BTreeMap<ChainKey, Vec<(u64, TryRow)>> = BTreeMap::new();
+    let mut groups: BTreeMap<ChainKey, Vec<(u64, RunRow)>> = BTreeMap::new();
     for record in state.evidence.values().filter(|record| keep(&record.stream, record.question)) {
         groups
             .entry(chain_key(state, record))
@@ -234,7 +237,7 @@ pub(super) fn chains(
     }
     for attempt in state.tries.iter().filter(|attempt| keep(&attempt.stream, attempt.question)) {
         let key = attempt.question.map_or(ChainKey::Unsent(attempt.stamp.seq), ChainKey::Question);
-        groups.entry(key).or_default().push((attempt.stamp.seq, try_row(context, attempt)));
+        groups.entry(key).or_default().push((attempt.stamp.seq, unsent_row(context, attempt)));
     }
     let mut chains: Vec<(u64, Chain)> =
         groups.into_iter().filter_map(|(key, rows)| build_chain(key, rows)).collect();
@@ -242,7 +245,7 @@ pub(super) fn chains(
     chains.into_iter().map(|(_, chain)| chain).collect()
 }
 
-fn build_chain(key: ChainKey, mut rows: Vec<(u64, TryRow)>) -> Option<(u64, Chain)> {
+fn build_chain(key: ChainKey, mut rows: Vec<(u64, RunRow)>) -> Option<(u64, Chain)> {
     rows.sort_by_key(|(seq, _)| *seq);
     let of = count(rows.len());
     for ((_, row), number) in rows.iter_mut().zip(1..) {
@@ -279,7 +282,7 @@ fn chain_key(state: &State, record: &Evidence) -> ChainKey {
     }
 }
 
-pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
+pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> RunRow {
     let run = match &record.what {
         EvidenceKind::Run(run) => Some(run),
         EvidenceKind::Material { .. } => None,
@@ -288,7 +291,7 @@ pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryR
         Progress::Answered(answered) => Some(answered),
         Progress::Pending | Progress::Ended { .. } => None,
     });
-    TryRow {
+    RunRow {
         id: Some(record.id),
         by: context.attribution(&record.recorded),
         source: run.map(|run| run.source.clone()).unwrap_or_default(),
@@ -305,8 +308,8 @@ pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryR
     }
 }
 
-pub(super) fn try_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> TryRow {
-    TryRow {
+pub(super) fn unsent_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> RunRow {
+    RunRow {
         id: None,
         by: context.attribution(&attempt.stamp),
         source: attempt.source.clone(),

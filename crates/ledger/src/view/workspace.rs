@@ -8,7 +8,7 @@ use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::finding::{FindingView, collect_ids, finding_view};
 use crate::view::paging::{PageRequest, Paging};
 use crate::view::question::{QuestionRow, question_row};
-use crate::view::stream::{StreamCard, TryRow, evidence_row, stream_card, try_row};
+use crate::view::stream::{RunRow, StreamCard, evidence_row, stream_card, unsent_row};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -21,7 +21,7 @@ pub struct Workspace {
     pub findings: Vec<FindingView>,
     pub finding_paging: Paging,
     /// Query runs, unsent queries and other evidence, newest first.
-    pub history: Vec<TryRow>,
+    pub history: Vec<RunRow>,
     pub history_paging: Paging,
     pub latest: Option<EvidenceId>,
     /// The latest evidence that the viewer added.
@@ -84,13 +84,13 @@ fn select_history(
     context: &ViewContext<'_>,
     key: &StreamKey,
     page: PageRequest,
-) -> (Vec<TryRow>, Paging) {
+) -> (Vec<RunRow>, Paging) {
     let evidence = (context.state.evidence.values().rev())
         .filter(|record| record.stream == *key && !context.state.is_probe(record.id));
     let unsent = context.state.tries.iter().rev().filter(|attempt| attempt.stream == *key);
     let paging = page.locate(evidence.clone().count() + unsent.clone().count());
     let evidence = evidence.map(|record| (record.recorded.seq, evidence_row(context, record)));
-    let unsent = unsent.map(|attempt| (attempt.stamp.seq, try_row(context, attempt)));
+    let unsent = unsent.map(|attempt| (attempt.stamp.seq, unsent_row(context, attempt)));
     let mut rows: Vec<_> =
         evidence.take(paging.range.end).chain(unsent.take(paging.range.end)).collect();
     rows.sort_by_key(|(seq, _)| Reverse(*seq));

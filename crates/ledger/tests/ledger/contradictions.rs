@@ -5,7 +5,7 @@ use evidence::reading::Outcome;
 use ledger::command::{Command, NewRefuter};
 use ledger::id::{AnyId, ContradictionId, HypothesisId, QuestionId};
 use ledger::rules::{HypothesisState, state_of};
-use ledger::view::room::war_room;
+use ledger::view::war_room::war_room;
 
 const X1: ContradictionId = ContradictionId(1);
 

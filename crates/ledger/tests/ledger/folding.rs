@@ -13,9 +13,9 @@ use ledger::view::hypothesis::hypotheses_page;
 use ledger::view::item::item_page;
 use ledger::view::matrix::matrix;
 use ledger::view::overview::build_overview;
-use ledger::view::room::war_room;
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
+use ledger::view::war_room::war_room;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 

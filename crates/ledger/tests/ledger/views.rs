@@ -16,9 +16,9 @@ use ledger::view::item::item_page;
 use ledger::view::note::{Author, note};
 use ledger::view::parts::ResultKind;
 use ledger::view::question::{QuestionState, question_page};
-use ledger::view::room::{WarRoom, war_room};
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
+use ledger::view::war_room::{WarRoom, war_room};
 
 fn id(text: &str) -> AnyId {
     text.parse().expect("an id")
@@ -28,7 +28,7 @@ fn header_of(fixture: &Fixture, who: &str) -> Header {
     header(&fixture.state, &names(), &who.into()).expect("an open incident")
 }
 
-fn room_of(fixture: &Fixture) -> WarRoom {
+fn build_war_room(fixture: &Fixture) -> WarRoom {
     war_room(&fixture.state, &names(), &ActorId::from("carla"))
 }
 
@@ -133,7 +133,7 @@ fn direct_and_indirect_dependents_of_a_retraction_are_flagged() {
         [Some(None), Some(None), Some(Some(id("F-2")))]
     );
     assert_eq!(
-        room_of(&fixture).stand.expect("written").marked.expect("marked").falls[0].through,
+        build_war_room(&fixture).stand.expect("written").marked.expect("marked").falls[0].through,
         Some(id("F-2"))
     );
 }
@@ -415,9 +415,9 @@ fn a_chart_title_prefers_finding_then_question_then_query() {
 fn pending_runs_appear_on_the_stream_card() {
     let mut fixture = Fixture::open();
     let run = fixture.submit_query();
-    assert_eq!(room_of(&fixture).streams[0].pending[0].id, run);
+    assert_eq!(build_war_room(&fixture).streams[0].pending[0].id, run);
     fixture.execute(&person("max"), Command::CancelQuery { evidence: run });
-    assert_eq!(room_of(&fixture).streams[0].pending, []);
+    assert_eq!(build_war_room(&fixture).streams[0].pending, []);
 }
 
 #[test]
@@ -437,7 +437,7 @@ fn the_median_of_an_even_count_averages_the_middle_values() {
             },
         );
     }
-    assert_eq!(room_of(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
+    assert_eq!(build_war_room(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
 }
 
 #[test]
@@ -446,7 +446,7 @@ fn the_war_room_shows_the_newest_part_of_a_long_note() {
     for number in 0..100 {
         fixture.execute(&person("max"), write(&format!("line {number}")));
     }
-    let note = room_of(&fixture).note;
+    let note = build_war_room(&fixture).note;
     assert_eq!((note.older, note.passes[0].entries[0].text.0.as_str()), (80, "line 80"));
 }
 
@@ -492,7 +492,7 @@ fn only_existing_ids_have_a_page() {
 
 #[test]
 fn a_war_room_round_trips_through_json() {
-    let room = room_of(&with_retraction());
+    let room = build_war_room(&with_retraction());
     let wire = serde_json::to_string(&room).expect("a view is JSON");
     assert_eq!(serde_json::from_str::<WarRoom>(&wire).expect("a view"), room);
 }

@@ -33,10 +33,10 @@ const OPTION_NAMES: [&str; 34] = [
     "metric",
     "as",
     "for",
-    "again",
+    "rerun-of",
     "unanswered",
     "by",
-    "said",
+    "stated",
     "first-hand",
     "relayed",
     "repository",
@@ -81,24 +81,26 @@ pub(super) fn parse(
     let parser =
         EntryParser { author, options: Options::read(words.collect(), &OPTION_NAMES)?, body };
     let command = match verb {
-        "statement" | "code" | "link" | "paste" | "file" | "picture" => {
+        "statement" | "code" | "link" | "paste" | "file" | "image" => {
             parser.parse_material(verb)?
         }
-        "open" | "join" | "pass" | "state" | "severity" | "due" | "nothing-due" => {
+        "open" | "join" | "start-pass" | "state" | "severity" | "due" | "clear-due" => {
             parser.parse_incident(verb)?
         }
-        "question" | "see" | "take" | "reassign" | "answer" | "close" => {
+        "question" | "mark-seen" | "assign" | "reassign" | "answer" | "close" => {
             parser.parse_question(verb)?
         }
-        "run" | "try" | "cancel" => parser.parse_query_command(verb)?,
+        "run" | "unsent" | "cancel" => parser.parse_query_command(verb)?,
         "action" | "approve" | "decline" | "done" | "confirm" | "measure" => {
             parser.parse_action(verb)?
         }
-        "predict" | "score" | "contradiction" | "explain" => parser.parse_proof(verb)?,
+        "predict" | "score" | "contradiction" | "explain" => {
+            parser.parse_prediction_or_contradiction(verb)?
+        }
         "finding" | "complete" | "amend" | "retract" => parser.parse_claim(verb)?,
-        "hunch" | "hypothesis" | "refuter" | "look" | "rate" | "relate" | "demote" | "cause"
-        | "expect" => parser.parse_hypothesis(verb)?,
-        "end-pass" | "part" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
+        "hunch" | "hypothesis" | "refuter" | "test-result" | "rate" | "relate" | "demote"
+        | "cause" | "expect" => parser.parse_hypothesis(verb)?,
+        "end-pass" | "section" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
         "set" => parser.parse_attributes()?,
         "pin-chart" => parser.parse_chart_pin()?,
         _ => parser.parse_note(verb)?,
@@ -138,7 +140,7 @@ impl EntryParser<'_> {
         Ok(match verb {
             "open" => self.parse_open()?,
             "join" => Command::Join { role: Role::Investigator },
-            "pass" => Command::StartPass { title: why },
+            "start-pass" => Command::StartPass { title: why },
             "state" => Command::ChangeState {
                 state: parse_variant::<IncidentState>(self.options.word("")?)?,
                 why,
@@ -189,8 +191,8 @@ impl EntryParser<'_> {
                 component: self.options.optional("component")?,
                 metric: self.options.optional("metric")?,
             },
-            "see" => Command::SeeQuestion { question: id()? },
-            "take" => Command::TakeQuestion { question: id()? },
+            "mark-seen" => Command::SeeQuestion { question: id()? },
+            "assign" => Command::TakeQuestion { question: id()? },
             "reassign" => Command::ReassignQuestion {
                 question: id()?,
                 stream: StreamKey(self.options.value("to")?),
@@ -223,7 +225,7 @@ impl EntryParser<'_> {
                 query,
                 policy: String::new(),
                 question,
-                rerun_of: self.options.optional("again")?,
+                rerun_of: self.options.optional("rerun-of")?,
                 control_of: self.options.optional("control-of")?,
                 expects: None,
             }
@@ -247,7 +249,7 @@ impl EntryParser<'_> {
         let material = match verb {
             "statement" => Material::Statement {
                 who: self.options.words("by").join(" "),
-                said_at: self.options.time("said")?,
+                said_at: self.options.time("stated")?,
                 first_hand: match (self.options.has("first-hand"), self.options.has("relayed")) {
                     (true, false) => true,
                     (false, true) => false,
@@ -262,7 +264,7 @@ impl EntryParser<'_> {
             },
             "link" => Material::Link { url: word("url")?, why: required("why")? },
             "file" => Material::File { name: word("named")? },
-            "picture" => Material::Picture { shows: required("shows")? },
+            "image" => Material::Picture { shows: required("shows")? },
             _ => Material::Paste,
         };
         let is_title = |line: &&str| {
@@ -348,7 +350,7 @@ impl EntryParser<'_> {
             "hunch" => Command::NoteHunch { text },
             "hypothesis" => Command::ProposeHypothesis { hunch: None, text, refuters: refuters()? },
             "refuter" => Command::AddRefuters { hypothesis: named("")?, refuters: refuters()? },
-            "look" => Command::LookFor {
+            "test-result" => Command::LookFor {
                 question: self.options.value("")?,
                 observed: parse_variant(self.options.word("observed")?)?,
                 evidence: self.options.evidence("on")?,
@@ -435,8 +437,7 @@ impl EntryParser<'_> {
         })
     }
 
-    /// Parses predictions and contradictions.
-    fn parse_proof(&self, verb: &str) -> Result<Command, String> {
+    fn parse_prediction_or_contradiction(&self, verb: &str) -> Result<Command, String> {
         let text = join_lines(self.body);
         Ok(match verb {
             "predict" => {
@@ -468,7 +469,7 @@ impl EntryParser<'_> {
         let text = join_lines(self.body);
         Ok(match verb {
             "impact" => Command::WriteImpact { text },
-            "stand" => Command::WriteStand { text },
+            "summary" => Command::WriteStand { text },
             "paragraph" => Command::WriteParagraph { text },
             "revise" => Command::ReviseParagraph {
                 paragraph: self.options.value("")?,
@@ -479,7 +480,7 @@ impl EntryParser<'_> {
                 milestone: parse_variant(text.trim())?,
                 moment: Some(self.options.value("")?),
             }),
-            "moment" | "correct" => {
+            "entry" | "correct-entry" => {
                 let until =
                     self.options.has("until").then(|| self.options.time("until")).transpose()?;
                 let precision = parse_variant::<Precision>(self.options.word("as")?)?;
@@ -504,7 +505,7 @@ impl EntryParser<'_> {
                     },
                     ..NewMoment::at(occurred, text)
                 };
-                if verb == "moment" {
+                if verb == "entry" {
                     Command::AddMoments { moments: vec![moment] }
                 } else {
                     Command::Moment(MomentCommand::Correct {

@@ -8,15 +8,15 @@ use std::str::FromStr;
 /// Each option name with the words that follow it. Positional words have the empty name.
 pub(super) struct Options<'a>(Vec<(&'a str, Vec<&'a str>)>);
 
-/// Reads the first line of a script: `metrics asks prometheus-main by demo-metrics`, or
+/// Reads the first line of a script: `metrics queries prometheus-main by demo-metrics`, or
 /// `coordinator by demo-coordinator`.
 pub(super) fn parse_author(line: &str) -> Result<Author, String> {
-    let options = Options::read(line.split_whitespace().collect(), &["asks", "by"])?;
+    let options = Options::read(line.split_whitespace().collect(), &["queries", "by"])?;
     let name = options.word("")?;
     Ok(Author {
         actor: ActorId(options.word("by")?.to_owned()),
         stream: (name != "coordinator").then(|| StreamKey(name.to_owned())),
-        source: options.words("asks").first().map(|source| (*source).to_owned()),
+        source: options.words("queries").first().map(|source| (*source).to_owned()),
     })
 }
 

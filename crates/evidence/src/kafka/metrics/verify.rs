@@ -1,17 +1,17 @@
 //! Decides whether the leader counts in a Prometheus response add up to the whole cluster.
 
-use super::{Led, Origin, parse_count};
+use super::{LeadershipSeries, Origin, parse_count};
 use crate::kafka::brokers::compare_names;
 use crate::kafka::context::CLUSTER;
 use crate::kafka::roles::Role;
 use crate::kafka::{
-    Broker, Coverage, Distribution, KnownBrokers, Leadership, Out, ReplicaHealth, Samples,
-    Shortfall,
+    Broker, Coverage, Distribution, KnownBrokers, Leadership, ReplicaHealth, Samples, Shortfall,
+    Unavailability,
 };
 use crate::time::Micros;
 use std::collections::BTreeSet;
 
-impl Led {
+impl LeadershipSeries {
     /// The counts at one of [`Self::times`], checked for completeness.
     pub fn distribution(&self, at: Micros, known: &KnownBrokers) -> Distribution {
         let known = if self.known.is_empty() { known } else { &self.known };
@@ -34,7 +34,7 @@ impl Led {
 
 /// One response at one time.
 struct Check<'a> {
-    response: &'a Led,
+    response: &'a LeadershipSeries,
     at: Micros,
     known: &'a KnownBrokers,
 }
@@ -241,7 +241,7 @@ fn sum(brokers: &[Broker]) -> u64 {
 }
 
 fn discard_sample(broker: &mut Broker) {
-    (broker.led, broker.out) = (None, Some(Out::DidNotReport));
+    (broker.led, broker.out) = (None, Some(Unavailability::DidNotReport));
 }
 
 /// Replaces pod and instance names with broker ids where they are known, so that a broker has one

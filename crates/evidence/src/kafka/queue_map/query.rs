@@ -159,7 +159,7 @@ impl RequestMetrics {
         let step_secs =
             if let Ask::PromqlRange { step_secs, .. } = query.ask { step_secs } else { 0 };
         let mut metrics = Self::read_window(series, query.window, step_secs)
-            .asked_for(promql::listed(query.ask.text(), "request"));
+            .with_queried_requests(promql::listed(query.ask.text(), "request"));
         metrics.is_subset = RequestQueryKind::classify(query) != Some(RequestQueryKind::Complete);
         metrics
     }

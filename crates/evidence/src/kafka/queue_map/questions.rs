@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 /// Candidate explanations and the questions that distinguish them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Separating {
+pub struct CandidateCauses {
     /// For example, "they wait for a lock".
     pub explanations: Vec<String>,
     pub checks: Vec<Check>,
@@ -139,7 +139,7 @@ const CLIENTS: Table = (
 
 /// The question that remains open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Left {
+pub(super) enum OpenQuestion {
     /// Why this is the first slow stage.
     Stage(Stage),
     /// Whether clients are delayed at all, given that no stage is slower.
@@ -148,13 +148,13 @@ pub(super) enum Left {
     Outside,
 }
 
-pub(super) fn separating(left: Left, broker: &str) -> Separating {
+pub(super) fn list_candidate_causes(left: OpenQuestion, broker: &str) -> CandidateCauses {
     let (explanations, rows) = match left {
-        Left::Stage(Stage::RequestQueue | Stage::Local) => HANDLERS,
-        Left::Stage(Stage::Remote) => PURGATORY,
-        Left::Stage(Stage::ResponseQueue | Stage::Send) => PROCESSORS,
-        Left::Clients => CLIENTS,
-        Left::Outside => OUTSIDE,
+        OpenQuestion::Stage(Stage::RequestQueue | Stage::Local) => HANDLERS,
+        OpenQuestion::Stage(Stage::Remote) => PURGATORY,
+        OpenQuestion::Stage(Stage::ResponseQueue | Stage::Send) => PROCESSORS,
+        OpenQuestion::Clients => CLIENTS,
+        OpenQuestion::Outside => OUTSIDE,
     };
     let texts =
         |texts: &[&str]| -> Vec<String> { texts.iter().map(|text| (*text).to_owned()).collect() };
@@ -163,7 +163,7 @@ pub(super) fn separating(left: Left, broker: &str) -> Separating {
         by_hand: *by_hand,
         expects: texts(expects),
     };
-    Separating { explanations: texts(explanations), checks: rows.iter().map(check).collect() }
+    CandidateCauses { explanations: texts(explanations), checks: rows.iter().map(check).collect() }
 }
 
 #[cfg(test)]

@@ -455,7 +455,7 @@ fn without_any_timer_the_map_shows_the_queue_and_the_idle_threads() {
         );
         let all =
             [idle, gauge("kafka_network_requestchannel_requestqueuesize", &[("pod", "a")], length)];
-        metrics(&all).asked_for(["Produce".to_owned()])
+        metrics(&all).with_queried_requests(["Produce".to_owned()])
     };
     let map = queue_map(None, &with(0.0, 500.0), Some(&with(0.95, 2.0)), None).unwrap();
     assert_eq!((map.first, verdicts(&map, "Produce")), (None, vec![Verdict::NotExported; 5]));
@@ -734,7 +734,7 @@ fn a_missed_completion_shows_in_the_tail_of_offset_commits() {
 
 #[test]
 fn a_request_that_was_asked_for_and_has_no_timer_is_shown_as_not_exported() {
-    let asked = metrics(&healthy()).asked_for(["OffsetCommit".to_owned()]);
+    let asked = metrics(&healthy()).with_queried_requests(["OffsetCommit".to_owned()]);
     let map = queue_map(None, &asked, Some(&metrics(&healthy())), None).unwrap();
     assert_eq!(verdicts(&map, "OffsetCommit"), [Verdict::NotExported; 5]);
 }

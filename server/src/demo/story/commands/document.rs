@@ -12,14 +12,14 @@ impl EntryParser<'_> {
         };
         Ok(match verb {
             "end-pass" => {
-                let names = ["believed", "fell", "next"];
+                let names = ["believed", "retracted", "next"];
                 Command::EndPass(PassEnd {
                     believed: required(&names, "believed")?,
-                    fell: optional(&names, "fell").unwrap_or_default(),
+                    fell: optional(&names, "retracted").unwrap_or_default(),
                     next: optional(&names, "next").unwrap_or_default(),
                 })
             }
-            "part" => Command::Document(DocumentCommand::Write {
+            "section" => Command::Document(DocumentCommand::Write {
                 part: parse_variant(self.options.word("")?)?,
                 text: join_lines(self.body),
             }),
