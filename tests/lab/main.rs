@@ -27,17 +27,20 @@ fn run_scripts(scripts: &str, start: fn(&Path) -> Result<Lab, LabError>) {
     let files = fs::read_dir(scripts)
         .expect("the scripts can be listed")
         .map(|entry| entry.expect("the scripts can be listed").path());
+    let report = folder.path().join("report.txt");
     // The servers' addresses let the script put something between that alters an answer.
     let status = Command::new("node")
-        .arg("--test")
+        .args(["--test", "--test-reporter=spec", "--test-reporter-destination=stdout"])
+        .args(["--test-reporter=spec", "--test-reporter-destination"])
+        .arg(&report)
         .args(files.filter(|path| path.to_string_lossy().ends_with(".test.mjs")))
         .env("INQUEST_CONFIG", &config)
         .env("LAB_PROMETHEUS", &lab.prometheus_url)
         .env("LAB_SEARCH", &lab.search_url)
         .status()
         .expect("node runs");
-    assert!(
-        status.success(),
-        "the investigation did not go as it should; the lines above say where"
-    );
+    // Cargo prints this message last, after the output of the other test.
+    let report = fs::read_to_string(report).unwrap_or_default();
+    let failures = report.split_once("failing tests:").map_or(report.as_str(), |(_, rest)| rest);
+    assert!(status.success(), "tests in {scripts} failed ({status}):{failures}");
 }

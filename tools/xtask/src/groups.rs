@@ -287,11 +287,14 @@ pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
     )
 }
 
+/// The `spec` reporter repeats the failures at the end, which is the part of a log that CI keeps.
+pub const NODE_TEST_ARGS: [&str; 2] = ["--test", "--test-reporter=spec"];
+
 fn run_node_tests(workspace: &Workspace, database: &str, files: &[PathBuf]) -> Result<(), Failure> {
     let mut node = with_server(workspace, Command::new("node"))?;
     // Tests spend half their time waiting, so use every CPU instead of Node's default of one fewer.
     let concurrency = thread::available_parallelism().map_or(1, std::num::NonZero::get);
-    node.arg("--test")
+    node.args(NODE_TEST_ARGS)
         .arg(format!("--test-concurrency={concurrency}"))
         .args(files)
         .env("INQUEST_TEST_DATABASE", database)

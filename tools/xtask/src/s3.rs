@@ -16,7 +16,8 @@ pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     steps.run("s3", || {
         let weed = find_seaweedfs(&workspace)?;
         let mut node = groups::with_server(&workspace, Command::new("node"))?;
-        node.args(["--test", "tests/s3/s3.test.mjs"])
+        node.args(groups::NODE_TEST_ARGS)
+            .arg("tests/s3/s3.test.mjs")
             .env("INQUEST_WEED", weed)
             .current_dir(&workspace.root);
         step::run(&mut node, "fix the tests named above")
