@@ -101,22 +101,16 @@ test("Go's escapes and whitespace do not change the stored payload", async () =>
   assert.equal((await api.call(`/incidents/${incident}`)).title, "Errors (3 alerts)");
 });
 
-test("resolving alerts takes one write for every 500, and time in proportion", async (context) => {
-  const millis = [];
+test("resolving alerts takes one write for every 500", async () => {
   for (const count of [500, 5_000]) {
     const alerts = repeat(count, (index) => alert({ pod: `web-${index}` }, { fingerprint: index.toString(16) }));
     const { incident } = await notify(`resolve ${count}`, alerts);
-    const start = performance.now();
     await notify(`resolve ${count}`, alerts.map((one) => ({ ...one, status: "resolved", endsAt })));
-    millis.push(performance.now() - start);
     const ends = Object.values((await readState(incident)).moments).map(({ occurred }) => occurred.until);
     assert.deepEqual(ends, repeat(count, () => Date.parse(endsAt) * 1_000));
     const { records } = await api.call(`/incidents/${incident}/exports/bundle`);
     assert.equal(new Set(records.slice(-count).map(({ command }) => command)).size, count / 500);
   }
-  context.diagnostic(`500 and 5,000 alerts: ${millis.map(Math.round).join(" and ")} ms`);
-  // Quadratic growth would give a factor of 100.
-  assert.ok(millis[1] < 40 * millis[0], millis.join());
 });
 
 test("equal groups of different senders get separate incidents", async () => {

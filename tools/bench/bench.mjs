@@ -13,6 +13,7 @@ import { fileURLToPath } from "node:url";
 import { signIn } from "../../tests/browser/desk.mjs";
 import { hydrated } from "../../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../../tests/browser/support.mjs";
+import { measureAlerts } from "./alerts.mjs";
 import { measureCluster } from "./cluster.mjs";
 import { measureHistory } from "./history.mjs";
 import { measureMcp } from "./mcp.mjs";
@@ -365,6 +366,7 @@ await measureScale(note);
 await measureHistory(note);
 await measureReaders(note);
 await measureParsing(note);
+await measureAlerts(note);
 
 // The fold.
 const fold = execFileSync("cargo", ["run", "--quiet", "--release", "--package", "ledger", "--example", "fold_speed"], { cwd: root }).toString();
