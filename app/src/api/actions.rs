@@ -121,7 +121,7 @@ pub async fn action_done(
     #[server(default)] how: String,
 ) -> Result<CommandResult, ApiError> {
     let now = now()?;
-    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    let at = parse_event_time("at", &at, now)?.unwrap_or(now);
     execute(
         slug,
         command_id,
@@ -139,7 +139,7 @@ pub async fn correct_action(
     at: String,
 ) -> Result<CommandResult, ApiError> {
     let missing_time = || invalid("correct the time", "no time was given");
-    let at = parse_event_time(&at, now()?)?.ok_or_else(missing_time)?;
+    let at = parse_event_time("at", &at, now()?)?.ok_or_else(missing_time)?;
     let (backend, session) = request_context().await?;
     let command = Command::Action(ActionCommand::Correct { action, at });
     let mut saved = backend.execute_command(&session, &slug, command_id.clone(), command).await?;
@@ -196,7 +196,7 @@ pub async fn log_action(
     #[server(default)] outcome: String,
 ) -> Result<CommandResult, ApiError> {
     let (now, action) = (now()?, parse_id::<ActionId>(&action)?);
-    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    let at = parse_event_time("at", &at, now)?.unwrap_or(now);
     let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
     let values = vec![(Attribute::Outcome, outcome)];
     execute_with_attributes(slug, command_id, command, action.map(Into::into), values).await
@@ -224,7 +224,7 @@ pub async fn record_action(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     let (now, action) = (now()?, parse_id::<ActionId>(&action)?);
-    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    let at = parse_event_time("at", &at, now)?.unwrap_or(now);
     let effect = match non_blank(metric) {
         None => None,
         Some(metric) => {

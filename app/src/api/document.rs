@@ -147,7 +147,7 @@ pub async fn record_follow_up(
     #[server(default)] due: String,
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
-    let (answers, due) = (parse_id(&answers)?, parse_due_time(&due, now()?)?);
+    let (answers, due) = (parse_id(&answers)?, parse_due_time("due", &due, now()?)?);
     execute(
         slug,
         command_id,
@@ -166,7 +166,7 @@ pub async fn assign_follow_up(
     #[server(default)] due: String,
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
-    let due = parse_due_time(&due, now()?)?;
+    let due = parse_due_time("due", &due, now()?)?;
     execute(
         slug,
         command_id,

@@ -22,7 +22,7 @@ pub async fn edit_incident(
     #[server(default)] description: String,
     #[server(default)] call_link: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time(&onset, now()?)?;
+    let onset = parse_event_time("onset", &onset, now()?)?;
     execute(slug, command_id, Command::EditIncident { title, onset, description, call_link }).await
 }
 
@@ -34,7 +34,7 @@ pub async fn resolve_incident(
     summary: String,
     #[server(default)] at: String,
 ) -> Result<CommandResult, ApiError> {
-    let at = parse_event_time(&at, now()?)?;
+    let at = parse_event_time("at", &at, now()?)?;
     execute(slug, command_id, Command::Resolve { summary, at }).await
 }
 

@@ -45,7 +45,7 @@ impl IncidentForm {
             owner: None,
         });
         let streams = from_sources.chain(free).collect();
-        let onset = parse_event_time(&onset, backend.now())?;
+        let onset = parse_event_time("onset", &onset, backend.now())?;
         let command = open(NewIncident {
             title,
             severity,

@@ -6,7 +6,7 @@ use api::services::Services;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
-use evidence::time::{Micros, Window, Zone, parse_timestamp, parse_window, read_offset, read_zone};
+use evidence::time::{Micros, TimeContext, Window, parse_timestamp, read_zone};
 use evidence::timeline::{PastedEntry, parse_entries_with_authors};
 use ledger::command::{Command, CommandResult, Expectation, NewMoment, NewRefuter};
 use ledger::event::{Direction, Observed, Occurred, Precision, Provenance};
@@ -57,83 +57,35 @@ pub(super) fn non_blank(text: String) -> Option<String> {
     (!text.trim().is_empty()).then_some(text)
 }
 
-/// How far a user's clock may be ahead of the server's.
-const MAX_CLOCK_SKEW_SECS: i64 = 600;
-
 /// Browsers do not correct a clock skew this small, so times this far ahead count as now.
 const UNCORRECTED_SKEW_SECS: i64 = 5;
 
-/// Parses an optional event time. A time of day means its most recent occurrence: `13:18` in UTC,
-/// `15:18 local` in the user's zone, `15:18 +02:00` at that offset.
-pub(super) fn parse_event_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
-    let at = parse_time_before(text, now, now.plus_secs(MAX_CLOCK_SKEW_SECS))?;
-    // Zones are at most 14 hours ahead of UTC. Someone who types 15:18 at 13:20 UTC more likely
-    // means local time than yesterday.
-    let is_day_before = at.is_some_and(|at| {
-        at.day() != now.day() && at.plus_secs(86_400).0 - now.0 <= 14 * 3_600_000_000
-    });
-    if is_day_before
-        && is_time_of_day(text)
-        && !text.trim().ends_with("local")
-        && !text.contains(['+', '-'])
-    {
-        let time = text.trim().trim_end_matches("UTC").trim_end();
-        let why = format!("{time} UTC today is in the future");
-        let todo = format!("Add the day, or write {time} local if that is your own clock.");
-        return Err(Refusal::new(RefusalKind::Invalid, "could not use the time", why, todo).into());
-    }
+/// The context of typed times, with the zone that the user has chosen to see next to UTC.
+fn time_context(now: Micros) -> TimeContext {
+    let find_zone = || {
+        let name = use_context::<Parts>()?.extensions.get::<Session>()?.zone.clone()?;
+        use_context::<Arc<dyn Backend>>()?.zone(&name, now)
+    };
+    TimeContext::new(now).with_zone(find_zone())
+}
+
+/// Parses an optional event time. A time of day means its most recent occurrence.
+pub(super) fn parse_event_time(
+    field: &'static str,
+    text: &str,
+    now: Micros,
+) -> Result<Option<Micros>, ApiError> {
+    let at = time_context(now).parse_optional(field, text)?;
     Ok(at.map(|at| if at <= now.plus_secs(UNCORRECTED_SKEW_SECS) { at.min(now) } else { at }))
 }
 
 /// Parses an optional due time. A time of day means its next occurrence.
-pub(super) fn parse_due_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
-    parse_time_before(text, now, now.plus_secs(86_400))
-}
-
-/// Whether a text is a time of day alone: `18:25`, `18:25 UTC`, `18:25 local`, `18:25 +02:00`.
-fn is_time_of_day(text: &str) -> bool {
-    let time = split_offset(text).map_or(text, |(time, _)| time);
-    let time = time.trim().trim_end_matches("UTC").trim_end_matches("local").trim_end();
-    time.contains(':') && time.bytes().all(|byte| byte.is_ascii_digit() || byte == b':')
-}
-
-/// Splits the UTC offset from a time such as `18:25 +02:00`.
-fn split_offset(text: &str) -> Option<(&str, Zone)> {
-    let (time, offset) =
-        text.trim().rsplit_once(' ').filter(|(_, offset)| offset.starts_with(['+', '-']))?;
-    Some((time, Zone::fixed(read_offset(offset)?)))
-}
-
-/// Resolves a time of day to its last occurrence at or before `latest`.
-fn parse_time_before(text: &str, now: Micros, latest: Micros) -> Result<Option<Micros>, ApiError> {
-    let text = text.trim();
-    if text.is_empty() {
-        return Ok(None);
-    }
-    let invalid_time = |why: String| invalid(&format!("read the time \"{text}\""), &why);
-    if let Some(local) = text.strip_suffix("local") {
-        let missing_zone = || {
-            invalid_time("no local time zone is set; choose one in the menu under your name, or write the time in UTC".to_owned())
-        };
-        return chosen_zone(now)
-            .ok_or_else(missing_zone)?
-            .read(local, latest)
-            .map(Some)
-            .map_err(|error| invalid_time(error.to_string()));
-    }
-    let utc = text.strip_suffix("UTC").unwrap_or(text);
-    Zone::utc()
-        .read(utc, latest)
-        .or_else(|_| parse_timestamp(text, now))
-        .map(Some)
-        .map_err(|error| invalid_time(error.to_string()))
-}
-
-/// The time zone that the user has chosen to see next to UTC.
-fn chosen_zone(now: Micros) -> Option<Zone> {
-    let backend = use_backend().ok()?;
-    let session = use_context::<Parts>()?.extensions.get::<Session>().cloned()?;
-    backend.find_zone(&session.zone?, now)
+pub(super) fn parse_due_time(
+    field: &'static str,
+    text: &str,
+    now: Micros,
+) -> Result<Option<Micros>, ApiError> {
+    Ok(time_context(now).with_latest(now.plus_secs(86_400)).parse_optional(field, text)?)
 }
 
 /// Parses a timeline entry form. An empty `at` means now; an `until` of `open` means ongoing.
@@ -146,10 +98,9 @@ pub(super) fn parse_timeline_entry(
 ) -> Result<NewMoment, ApiError> {
     let clock = now()?;
     let open = until.trim().eq_ignore_ascii_case("open");
-    let at = parse_event_time(at, clock)?.unwrap_or(clock);
-    // A time of day means its first occurrence after the start.
-    let latest = if is_time_of_day(until) { at.plus_secs(86_399) } else { clock };
-    let until = if open { None } else { parse_time_before(until, clock, latest)? };
+    let at = parse_event_time("at", at, clock)?.unwrap_or(clock);
+    let has_end = !open && !until.trim().is_empty();
+    let until = has_end.then(|| time_context(clock).parse_end("until", until, at)).transpose()?;
     let occurred = Occurred { at, until, open, precision };
     Ok(NewMoment { evidence: parse_evidence_lines(evidence)?, ..NewMoment::at(occurred, text) })
 }
@@ -158,22 +109,11 @@ pub(super) fn parse_timeline_entry(
 pub(super) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
     // For an entry shorter than a day, the end is resolved from the start and may cross midnight.
     let ended = recorded.until.filter(|until| *until >= recorded.at.plus_secs(86_400));
+    let times = time_context(recorded.at);
     (
-        add_date(recorded.at, at),
-        ended.map_or_else(|| until.to_owned(), |ended| add_date(ended, until)),
+        times.add_date(recorded.at, at),
+        ended.map_or_else(|| until.to_owned(), |ended| times.add_date(ended, until)),
     )
-}
-
-fn add_date(recorded: Micros, text: &str) -> String {
-    if !is_time_of_day(text) {
-        return text.to_owned();
-    }
-    let zone = if text.trim().ends_with("local") {
-        chosen_zone(recorded)
-    } else {
-        split_offset(text).map(|(_, zone)| zone)
-    };
-    format!("{} {}", zone.map_or(recorded, |zone| zone.to_local(recorded)).day(), text.trim())
 }
 
 /// Parses an optional window. An empty `to` means now.
@@ -186,9 +126,7 @@ pub(super) fn parse_optional_window(
         return Ok(None);
     }
     let to = if to.trim().is_empty() { "now" } else { to };
-    parse_window(from, to, now).map(Some).map_err(|error| {
-        invalid(&format!("read the window \"{from}\" to \"{to}\""), &error.to_string())
-    })
+    Ok(Some(time_context(now).parse_window(from, to)?))
 }
 
 /// Returns `None` for a blank field.
@@ -432,23 +370,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_future_time_of_day_is_not_read_as_yesterday() {
-        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
-        let now = at("2026-09-10T13:20:00Z");
-        assert_eq!(parse_event_time("13:18", now), Ok(Some(at("2026-09-10T13:18:00Z"))));
-        let refused = parse_event_time("15:18", now).unwrap_err();
-        assert!(refused.to_string().contains("15:18 UTC today is in the future"), "{refused}");
-        assert_eq!(parse_event_time("2026-09-09 15:18", now), Ok(Some(at("2026-09-09T15:18:00Z"))));
-        // An explicit offset is unambiguous.
-        assert_eq!(parse_event_time("15:18 +02:00", now), Ok(Some(at("2026-09-10T13:18:00Z"))));
-        // Half an hour ago, over midnight.
-        assert_eq!(
-            parse_event_time("23:50", at("2026-09-11T00:20:00Z")),
-            Ok(Some(at("2026-09-10T23:50:00Z")))
-        );
-    }
-
-    #[test]
     fn a_corrected_time_keeps_the_recorded_date() {
         let at = |text| parse_timestamp(text, Micros(0)).unwrap();
         let now = at("2026-12-17T12:00:00Z");
@@ -457,33 +378,17 @@ mod tests {
             ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute)
         };
         let (from, to) = add_recorded_dates(recorded, "18:25", "15:55");
-        assert_eq!(parse_event_time(&from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
-        assert_eq!(parse_event_time(&to, now), Ok(Some(at("2026-09-12T15:55:00Z"))));
+        assert_eq!(parse_event_time("at", &from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
+        assert_eq!(parse_event_time("at", &to, now), Ok(Some(at("2026-09-12T15:55:00Z"))));
         // At 18:20 UTC it is the next day there.
         let (from, _) = add_recorded_dates(recorded, "03:25 +09:00", "");
-        assert_eq!(parse_event_time(&from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
-    }
-
-    #[test]
-    fn displayed_times_can_be_parsed() {
-        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
-        let read = |text| parse_event_time(text, at("2026-12-17T12:00:00Z"));
-        for text in [
-            "10 Sep 18:20",
-            "10 Sep 18:20 UTC",
-            "10 Sep 2026 18:20:00",
-            "10 Sep 2026 18:20:00 UTC",
-            "10 Sep 20:20 +02:00",
-            "10 Sep 2026 20:20:00 +02:00",
-        ] {
-            assert_eq!(read(text), Ok(Some(at("2026-09-10T18:20:00Z"))), "{text}");
-        }
+        assert_eq!(parse_event_time("at", &from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
     }
 
     #[test]
     fn a_small_clock_skew_is_clamped_to_now() {
         let now = parse_timestamp("2026-09-10T13:20:00Z", Micros(0)).unwrap();
-        assert_eq!(parse_event_time("2026-09-10T13:20:04Z", now), Ok(Some(now)));
+        assert_eq!(parse_event_time("at", "2026-09-10T13:20:04Z", now), Ok(Some(now)));
     }
 
     #[test]

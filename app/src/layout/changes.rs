@@ -4,8 +4,8 @@ use crate::features::hypotheses::list::render_state_badge;
 use crate::live::Live;
 use crate::ui::chip::Chip;
 use crate::ui::prose::InlineProse;
-use crate::ui::time::{short_time, use_wall_clock};
-use evidence::time::{Micros, TimeError, parse_timestamp};
+use crate::ui::time::{short_time, use_time_context, use_wall_clock};
+use evidence::time::{Micros, TimeFieldError};
 use ledger::id::ActorId;
 use ledger::view::changes::{ChangeRow, Changes, StateChange};
 use ledger::view::chip::Chips;
@@ -15,13 +15,13 @@ use leptos::prelude::*;
 #[component]
 pub fn ChangeList(live: Live, me: ActorId) -> impl IntoView {
     Effect::new(move |_| live.look_back());
-    let clock = use_wall_clock();
+    let (clock, times) = (use_wall_clock(), use_time_context());
     let from = RwSignal::new(live.past.at.get_untracked().map_or("now-1h".into(), Micros::rfc3339));
     let to = RwSignal::new(String::new());
-    let compare = move || -> Result<Option<Changes>, TimeError> {
-        let parse = |text: String| parse_timestamp(&text, clock.get_untracked());
-        let end = Some(to.get()).filter(|text| !text.trim().is_empty()).map(parse).transpose()?;
-        Ok(live.changes(parse(from.get())?, end, &me))
+    let compare = move || -> Result<Option<Changes>, TimeFieldError> {
+        let times = times(clock.get_untracked());
+        let end = times.parse_optional("to", &to.get())?;
+        Ok(live.changes(times.parse("from", &from.get())?, end, &me))
     };
     let list = move || match compare() {
         Ok(Some(changes)) => render_changes(changes),

@@ -11,8 +11,8 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice, status};
-use crate::ui::time::{TimeFormat, Timestamp, use_wall_clock};
-use evidence::time::{Micros, parse_timestamp};
+use crate::ui::time::{TimeFormat, Timestamp, use_time_context, use_wall_clock};
+use evidence::time::Micros;
 use ledger::history::retracted_since;
 use leptos::ev::{Event, KeyboardEvent, MouseEvent, SubmitEvent};
 use leptos::prelude::*;
@@ -169,11 +169,11 @@ fn Slider(live: Live, position: Memo<Position>, first: Micros) -> impl IntoView 
 pub(super) fn ExactTime(live: Live) -> impl IntoView {
     let value = live.past.at.get_untracked().map(Micros::rfc3339).unwrap_or_default();
     let (text, error) = (StoredValue::new(value.clone()), RwSignal::new(None));
-    let clock = use_wall_clock();
+    let (clock, times) = (use_wall_clock(), use_time_context());
     let edit = move |event| text.set_value(event_target_value(&event));
     let submit = move |event: SubmitEvent| {
         event.prevent_default();
-        match parse_timestamp(&text.get_value(), clock.get_untracked()) {
+        match times(clock.get_untracked()).parse("at", &text.get_value()) {
             Ok(time) => {
                 close_dialog(&event_target(&event));
                 live.travel(Move::To(time));

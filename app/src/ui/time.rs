@@ -1,7 +1,10 @@
 //! Timestamps and ages. Times are UTC, and ages use the server's clock.
 
+use super::page::PageContext;
 use crate::{format, glue};
-use evidence::time::{Micros, Zone};
+use evidence::time::{Micros, TimeContext, Zone};
+use ledger::event::IncidentState;
+use ledger::view::header::Header;
 use leptos::prelude::*;
 use std::time::Duration;
 
@@ -23,6 +26,22 @@ pub struct LocalZone(pub StoredValue<Option<Zone>>);
 /// Formats a time in the user's zone, if one is set.
 pub fn format_local(at: Micros, write: fn(&Zone, Micros) -> String) -> Option<String> {
     use_context::<LocalZone>()?.0.with_value(|zone| zone.as_ref().map(|zone| write(zone, at)))
+}
+
+/// Returns a function that builds the context of typed times, for the page's user and incident.
+pub(crate) fn use_time_context() -> impl Fn(Micros) -> TimeContext + Copy + Send + Sync + 'static {
+    let (zone, page) = (use_context::<LocalZone>(), use_context::<PageContext>());
+    move |now| {
+        TimeContext::new(now)
+            .with_zone(zone.and_then(|zone| zone.0.get_value()))
+            .with_incident_day(page.and_then(|page| past_onset(&page.header.read_untracked())))
+    }
+}
+
+/// Matches [`ledger::state::State::past_onset`].
+fn past_onset(header: &Header) -> Option<Micros> {
+    let is_over = header.state == IncidentState::Resolved || header.closed.is_some();
+    is_over.then(|| header.onset.unwrap_or(header.opened.at))
 }
 
 pub fn local_zone_name() -> Option<String> {

@@ -11,6 +11,24 @@ pub mod backend {
 
 pub mod plan {
     pub use crate::plan::{DEFAULT_POINTS as USUAL_POINTS, choose_step as chosen_step};
+    use crate::plan::{Plan, plan_query};
+    use evidence::time::{Micros, TimeContext, TimeError, TimeFieldError};
+
+    pub fn plan(
+        language: &str,
+        from: &str,
+        to: &str,
+        step: &str,
+        now: Micros,
+        max_points: u32,
+    ) -> Result<Plan, TimeError> {
+        plan_query(language, from, to, step, &TimeContext::new(now), max_points).map_err(|error| {
+            match error {
+                TimeFieldError::Invalid { cause, .. } => cause,
+                _ => TimeError::Moment(format!("{from} to {to}")),
+            }
+        })
+    }
 }
 
 pub mod records {

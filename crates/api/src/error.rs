@@ -1,5 +1,6 @@
 //! The error type of all API calls.
 
+use evidence::time::TimeFieldError;
 use ledger::refusal::{Refusal, RefusalKind};
 use serde::{Deserialize, Serialize};
 
@@ -76,5 +77,12 @@ impl server_fn::error::FromServerFnError for ApiError {
 
     fn from_server_fn_error(error: server_fn::error::ServerFnErrorErr) -> Self {
         Self::Unreached { detail: error.to_string() }
+    }
+}
+
+impl From<TimeFieldError> for ApiError {
+    fn from(error: TimeFieldError) -> Self {
+        let (what, todo) = ("could not read the time", "Correct it and try again.");
+        Refusal::new(RefusalKind::Invalid, what, error.to_string(), todo).into()
     }
 }

@@ -7,8 +7,7 @@ pub use crate::compat::plan::*;
 
 use evidence::display::format_count;
 use evidence::time::{
-    Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_timestamp,
-    parse_window,
+    TimeContext, TimeFieldError, Window, default_step, duration_text, parse_duration,
 };
 
 /// The target point count of a range query without an explicit step.
@@ -49,33 +48,36 @@ pub fn choose_step(window: Window, max_points: u32) -> u32 {
 /// Parses a query form. `from` defaults to an hour ago and `to` to now.
 ///
 /// # Errors
-/// [`TimeError`] if a time or the step is invalid.
-pub fn plan(
+/// Fails if a time or the step is invalid.
+pub fn plan_query(
     language: &str,
     from: &str,
     to: &str,
     step: &str,
-    now: Micros,
+    times: &TimeContext,
     max_points: u32,
-) -> Result<Plan, TimeError> {
+) -> Result<Plan, TimeFieldError> {
     let or_default = |text: &str, fallback: &'static str| {
         if text.trim().is_empty() { fallback.to_owned() } else { text.to_owned() }
     };
     let (from, to) = (or_default(from, "now-1h"), or_default(to, "now"));
     if language == "promql" && step.trim() == INSTANT {
         // An instant query uses only the end, so an invalid or later start is tolerated.
-        let end = parse_timestamp(&to, now)?;
-        let start = parse_timestamp(&from, now).map_or(end, |start| start.min(end));
+        let end = times.parse("to", &to)?;
+        let start = times.parse("from", &from).map_or(end, |start| start.min(end));
         return Ok(Plan { window: Window { start, end }, step: Step::Instant });
     }
-    let window = parse_window(&from, &to, now)?;
+    let window = times.parse_window(&from, &to)?;
     let step = match (language, step.trim()) {
         ("promql", "") => {
             Step::Every { secs: choose_step(window, max_points), chosen: true, piece_secs: None }
         }
         ("promql", text) => {
             // Accept both "60 s" and "60s".
-            let secs = |text: &str| parse_duration(&text.replace(' ', ""));
+            let secs = |text: &str| {
+                parse_duration(&text.replace(' ', ""))
+                    .map_err(|cause| TimeFieldError::Invalid { field: "step", cause })
+            };
             let (step, piece) = text
                 .split_once(IN_PIECES)
                 .map_or((text, None), |(step, piece)| (step, Some(piece)));
@@ -121,12 +123,13 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use evidence::time::Micros;
 
     /// 10 Sep 2026 17:00:00 UTC.
     const NOW: Micros = Micros(1_789_059_600_000_000);
 
     fn sentence(language: &str, from: &str, to: &str, step: &str) -> String {
-        plan(language, from, to, step, NOW, 11_000).unwrap().sentence()
+        plan_query(language, from, to, step, &TimeContext::new(NOW), 11_000).unwrap().sentence()
     }
 
     #[test]
@@ -187,7 +190,9 @@ mod tests {
 
     #[test]
     fn an_invalid_time_error_shows_an_example() {
-        let error = plan("promql", "yesterday", "now", "", NOW, 11_000).unwrap_err().to_string();
+        let error = plan_query("promql", "yesterday", "now", "", &TimeContext::new(NOW), 11_000)
+            .unwrap_err()
+            .to_string();
         assert!(error.contains("2026-09-10 13:30"), "{error}");
     }
 }

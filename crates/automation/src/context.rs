@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::records::AgentRole;
 use api::services::{Commands, Services};
 use engine::Engine;
-use evidence::time::{Micros, Window, parse_timestamp, parse_window};
+use evidence::time::{Micros, TimeContext, Window};
 use ledger::actor::{Actor, Names};
 use ledger::command::{Command, CommandResult};
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, StreamKey};
@@ -165,8 +165,17 @@ impl Context {
         }
     }
 
-    pub fn parse_time(&self, text: Option<&str>) -> Result<Option<Micros>, Problem> {
-        Ok(text.map(|text| parse_timestamp(text, self.engine().now())).transpose()?)
+    /// API callers have no local time zone.
+    pub fn times(&self) -> TimeContext {
+        TimeContext::new(self.engine().now())
+    }
+
+    pub fn parse_time(
+        &self,
+        field: &'static str,
+        text: Option<&str>,
+    ) -> Result<Option<Micros>, Problem> {
+        Ok(text.map(|text| self.times().parse(field, text)).transpose()?)
     }
 
     pub fn parse_window(
@@ -177,9 +186,7 @@ impl Context {
         match (from, to) {
             (None, None) => Ok(None),
             (None, Some(_)) => Err(Problem::invalid("`to` needs `from`")),
-            (Some(from), to) => {
-                Ok(Some(parse_window(from, to.unwrap_or("now"), self.engine().now())?))
-            }
+            (Some(from), to) => Ok(Some(self.times().parse_window(from, to.unwrap_or("now"))?)),
         }
     }
 }

@@ -5,7 +5,7 @@ use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use engine::UploadError;
-use evidence::time::TimeError;
+use evidence::time::TimeFieldError;
 use ledger::refusal::RefusalKind;
 use serde::Serialize;
 use std::fmt::Display;
@@ -167,8 +167,8 @@ impl From<UploadError> for Problem {
     }
 }
 
-impl From<TimeError> for Problem {
-    fn from(error: TimeError) -> Self {
+impl From<TimeFieldError> for Problem {
+    fn from(error: TimeFieldError) -> Self {
         Self::invalid(error)
     }
 }

@@ -33,9 +33,13 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         state: &State,
-        params: LeadershipParams,
+        mut params: LeadershipParams,
     ) -> Result<LeadershipDashboard, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
+        for time in [&mut params.at, &mut params.then] {
+            // The page itself reports a time that it cannot read.
+            self.convert_local_range(session, state, time, &mut String::new()).ok();
+        }
         self.leadership_page(&ledger, state, params).await
     }
 
@@ -55,9 +59,10 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
-        query: ConsumerGroupsQuery,
+        mut query: ConsumerGroupsQuery,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.convert_local_range(session, &state, &mut query.from, &mut query.to)?;
         self.queue_group_queries(&signed_in(session)?.actor, (&ledger, &state), &command_id, query)
             .await
     }
@@ -78,9 +83,11 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
-        form: QueueMapQueryForm,
+        mut form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
+        self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
+        self.convert_local_range(session, &state, &mut form.healthy_from, &mut form.healthy_to)?;
         Engine::take_queue_map(
             self,
             &signed_in(session)?.actor,
@@ -96,9 +103,10 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
-        form: LeadershipQueryForm,
+        mut form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
+        self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
         Engine::take_leadership(
             self,
             &signed_in(session)?.actor,

@@ -48,7 +48,7 @@ use evidence::kafka::{
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
-use evidence::time::{Micros, Window};
+use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
@@ -244,6 +244,16 @@ impl<'a> Loader<'a> {
         Self { other_clusters: find_other_clusters(self.state, id), ..*self }
     }
 
+    fn parse_time(
+        &self,
+        field: &'static str,
+        text: &str,
+        now: Micros,
+    ) -> Result<Option<Micros>, ApiError> {
+        let times = TimeContext::new(now).with_incident_day(self.state.past_onset());
+        Ok(times.parse_optional(field, text)?)
+    }
+
     /// The page's content, or `None` without leader data, and notices about readings that could not
     /// be shown.
     async fn view(
@@ -255,7 +265,7 @@ impl<'a> Loader<'a> {
         let selection = self
             .select_reading(
                 analysis::parse_id(&params.of)?,
-                analysis::parse_time(&params.at, now)?,
+                self.parse_time("minute", &params.at, now)?,
                 readings,
             )
             .await?;

@@ -1,11 +1,51 @@
-//! Looks up IANA time zones.
+//! Looks up IANA time zones, and builds the context of typed times.
 
+use crate::Engine;
+use api::backend::Session;
+use api::error::ApiError;
 use chrono::{DateTime, Offset, TimeDelta, TimeZone, Utc};
 use chrono_tz::Tz;
-use evidence::time::{Micros, Zone};
+use evidence::time::{Micros, TimeContext, Zone};
+use ledger::state::State;
 
 /// Offset transitions are computed for ten years in each direction.
 const WEEKS: i64 = 520;
+
+impl Engine {
+    /// The context of the time at which something happened.
+    pub(crate) fn event_times(&self, session: &Session) -> TimeContext {
+        let now = self.clock.now();
+        TimeContext::new(now).with_zone(session.zone.as_deref().and_then(|name| zone(name, now)))
+    }
+
+    /// The context of the time range of a query or an analysis.
+    pub(crate) fn query_times(&self, session: &Session, state: &State) -> TimeContext {
+        self.event_times(session).with_incident_day(state.past_onset())
+    }
+
+    /// Rewrites a form's range in UTC if it is in local time, for methods that take no session.
+    pub(crate) fn convert_local_range(
+        &self,
+        session: &Session,
+        state: &State,
+        from: &mut String,
+        to: &mut String,
+    ) -> Result<(), ApiError> {
+        if !from.contains("local") && !to.contains("local") {
+            return Ok(());
+        }
+        let times = self.query_times(session, state);
+        match (from.trim().is_empty(), to.trim().is_empty()) {
+            (true, _) => *to = times.parse("to", to)?.rfc3339(),
+            (_, true) => *from = times.parse("from", from)?.rfc3339(),
+            _ => {
+                let window = times.parse_window(from, to)?;
+                (*from, *to) = (window.start.rfc3339(), window.end.rfc3339());
+            }
+        }
+        Ok(())
+    }
+}
 
 /// Returns a zone with its offset transitions near `around`; `None` if the name is unknown.
 pub fn zone(name: &str, around: Micros) -> Option<Zone> {

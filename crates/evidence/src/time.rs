@@ -1,12 +1,14 @@
 //! UTC timestamps and windows, with parsing and formatting.
 
 mod parse;
+mod typed;
 pub(crate) mod written;
 mod zone;
 
 pub use parse::{
     TimeError, default_step, duration_text, parse_duration, parse_timestamp, parse_window,
 };
+pub use typed::{TimeContext, TimeFieldError};
 pub use written::{read_offset, read_zone};
 pub use zone::{LocalError, Zone};
 

@@ -317,6 +317,13 @@ pub struct Problem {
 }
 
 impl State {
+    /// When the incident began, if it is resolved or closed.
+    pub fn past_onset(&self) -> Option<Micros> {
+        let incident = self.incident.as_ref()?;
+        let is_over = incident.state == IncidentState::Resolved || incident.closed.is_some();
+        is_over.then(|| incident.onset.unwrap_or(incident.opened.at))
+    }
+
     /// The number of the current pass; 0 before the first.
     pub fn current_pass(&self) -> u32 {
         self.passes.last().map_or(0, |pass| pass.number)

@@ -35,7 +35,7 @@ pub async fn add_material(
         "code" => Material::Code { repository, commit, path, lines: parse_lines(&lines)? },
         "statement" => Material::Statement {
             who,
-            said_at: parse_event_time(&said_at, clock)?.unwrap_or(clock),
+            said_at: parse_event_time("said_at", &said_at, clock)?.unwrap_or(clock),
             first_hand: first_hand.is_some(),
         },
         _ => Material::Link { url, why: "not asked here".to_owned() },
@@ -82,6 +82,7 @@ pub async fn add_dated_paste(
     #[server(default)] question: String,
     #[server(default)] taken_at: String,
 ) -> Result<CommandResult, ApiError> {
-    let title = evidence::capture_time::append(title, parse_event_time(&taken_at, now()?)?);
+    let title =
+        evidence::capture_time::append(title, parse_event_time("taken_at", &taken_at, now()?)?);
     add_paste(slug, command_id, stream, title, text, question).await
 }

@@ -44,7 +44,7 @@ pub async fn describe_incident(
     onset: String,
     description: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time(&onset, now()?)?;
+    let onset = parse_event_time("onset", &onset, now()?)?;
     execute(
         slug,
         command_id,

@@ -50,7 +50,7 @@ pub async fn set_update_due(
     command_id: CommandId,
     at: String,
 ) -> Result<CommandResult, ApiError> {
-    let at = parse_due_time(&at, now()?)?;
+    let at = parse_due_time("at", &at, now()?)?;
     execute(slug, command_id, Command::SetUpdateDue { at }).await
 }
 

@@ -18,8 +18,8 @@ use crate::ui::outcome::OutcomeBadge;
 use crate::ui::raw_text::TextArea;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use crate::ui::time::use_clock;
-use api::plan::plan;
+use crate::ui::time::{use_clock, use_time_context};
+use api::plan::plan_query;
 use api::records::{RunStarted, SourceCard};
 use evidence::query::SourceKind;
 use evidence::time::{Micros, Window};
@@ -239,10 +239,10 @@ fn QueryText(draft: Draft, help_url: String) -> impl IntoView {
 /// The absolute time range and step that would be sent.
 #[component]
 fn PlanPreview(source: Memo<SourceCard>, draft: Draft) -> impl IntoView {
-    let clock = use_clock();
+    let (clock, times) = (use_clock(), use_time_context());
     let preview = Memo::new(move |_| {
         let Fields { language, from, to, step, .. } = draft.fields();
-        plan(&language, &from, &to, &step, clock.get(), source.read().max_points)
+        plan_query(&language, &from, &to, &step, &times(clock.get()), source.read().max_points)
             .map(|plan| plan.sentence())
             .map_err(|error| format!("Cannot run: {error}."))
     });

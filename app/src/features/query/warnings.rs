@@ -8,9 +8,9 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::can_write;
 use crate::ui::query_string::with_param;
 use crate::ui::stream_context::StreamContext;
-use crate::ui::time::use_clock;
+use crate::ui::time::{use_clock, use_time_context};
 use crate::ui::toast::Toasts;
-use api::plan::{Step, plan};
+use api::plan::{Step, plan_query};
 use api::records::SourceCard;
 use api::traps::TrapWarning;
 use ledger::id::{EvidenceId, Slug};
@@ -69,11 +69,14 @@ fn focus_editor() {
 }
 
 fn use_step(source: Memo<SourceCard>, draft: Draft) -> Memo<Option<u32>> {
-    let clock = use_clock();
+    let (clock, times) = (use_clock(), use_time_context());
     Memo::new(move |_| {
         let Fields { language, from, to, step, .. } = draft.fields();
         let max_points = source.read().max_points;
-        match plan(&language, &from, &to, &step, clock.get_untracked(), max_points).ok()?.step {
+        match plan_query(&language, &from, &to, &step, &times(clock.get_untracked()), max_points)
+            .ok()?
+            .step
+        {
             Step::Every { secs, .. } => Some(secs),
             Step::Instant | Step::None => None,
         }

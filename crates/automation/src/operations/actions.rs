@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use api::actions::MeasurementSteps;
 use api::records::EffectForm;
 use api::services::{Effects, Services};
-use evidence::time::{Window, parse_timestamp};
+use evidence::time::Window;
 use ledger::command::{ActionCommand, Command, NewMoment};
 use ledger::event::{self, Effect, Measurement, MomentKind, Occurred, Precision};
 use ledger::id::{ActionId, AnyId, EvidenceId};
@@ -89,7 +89,7 @@ async fn propose_action(context: Context, input: ProposeAction) -> Result<Receip
         None => None,
     };
     let (text, how) = (input.text, input.command);
-    let Some(at) = context.parse_time(input.done_at.as_deref())? else {
+    let Some(at) = context.parse_time("done_at", input.done_at.as_deref())? else {
         let proposal = ActionCommand::Propose { text, how, effect };
         return Ok(context.execute(Command::Action(proposal)).await?.into());
     };
@@ -230,9 +230,11 @@ enum EntryKind {
 }
 
 async fn add_timeline_entry(context: Context, input: AddTimelineEntry) -> Result<Receipt, Problem> {
+    let times = context.times();
+    let at = times.parse("at", &input.at)?;
     let occurred = Occurred {
-        at: parse_timestamp(&input.at, context.engine().now())?,
-        until: context.parse_time(input.until.as_deref())?,
+        at,
+        until: input.until.map(|until| times.parse_end("until", &until, at)).transpose()?,
         open: false,
         precision: if input.approximate { Precision::About } else { Precision::Second },
     };

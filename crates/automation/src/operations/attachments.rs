@@ -99,7 +99,10 @@ async fn attach_evidence(context: Context, input: AttachEvidence) -> Result<Rece
     };
     let command = Command::AddEvidence {
         stream: context.find_stream_key(input.stream)?,
-        title: capture_time::append(input.title, context.parse_time(input.captured_at.as_deref())?),
+        title: capture_time::append(
+            input.title,
+            context.parse_time("captured_at", input.captured_at.as_deref())?,
+        ),
         material,
         raw: None,
         question: input.question,

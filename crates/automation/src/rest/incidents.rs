@@ -11,7 +11,7 @@ use api::services::{Commands, Listing, Services};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use engine::Engine;
-use evidence::time::parse_timestamp;
+use evidence::time::TimeContext;
 use ledger::command::{Command, NewIncident, NewStream};
 use ledger::id::CommandId;
 use serde::{Deserialize, Serialize};
@@ -102,7 +102,10 @@ pub(super) async fn open_incident(
     let command = open(NewIncident {
         title: input.title,
         severity: input.severity.unwrap_or(DEFAULT_SEVERITY),
-        onset: input.onset.map(|onset| parse_timestamp(&onset, engine.now())).transpose()?,
+        onset: input
+            .onset
+            .map(|onset| TimeContext::new(engine.now()).parse("onset", &onset))
+            .transpose()?,
         description: input.description,
         labels: input.labels,
         streams: plan_streams(engine, input.sources)?,

@@ -11,7 +11,7 @@ use api::records::{TimelineImportForm, UploadToken};
 use api::services::Uploads;
 use async_trait::async_trait;
 use evidence::capture_time;
-use evidence::time::{Micros, TimeError, parse_timestamp};
+use evidence::time::{Micros, TimeError, TimeFieldError};
 use futures::StreamExt;
 use ledger::actor::Actor;
 use ledger::command::{Command, CommandResult};
@@ -61,14 +61,16 @@ pub enum UploadError {
     Api(#[from] ApiError),
 }
 
-impl NewUpload {
-    fn parse_capture_time(&self, now: Micros) -> Result<Option<Micros>, UploadError> {
-        (!self.taken_at.trim().is_empty())
-            .then(|| parse_timestamp(&self.taken_at, now))
-            .transpose()
-            .map_err(UploadError::CaptureTime)
+impl From<TimeFieldError> for UploadError {
+    fn from(error: TimeFieldError) -> Self {
+        match error {
+            TimeFieldError::Invalid { cause, .. } => Self::CaptureTime(cause),
+            _ => Self::Api(error.into()),
+        }
     }
+}
 
+impl NewUpload {
     fn to_command(&self, taken_at: Option<Micros>, raw: Option<BodyRef>) -> Command {
         let material = if self.is_image {
             Material::Picture {
@@ -205,7 +207,7 @@ impl Engine {
         chunks: ByteStream,
     ) -> Result<UploadReceipt, UploadError> {
         let (ledger, actor) = self.authenticate_upload(session, slug, upload_token).await?;
-        let taken_at = upload.parse_capture_time(self.clock.now())?;
+        let taken_at = self.event_times(session).parse_optional("taken_at", &upload.taken_at)?;
         let state = self.state(&ledger).await?;
         // Authorize before writing anything to disk.
         may(&state, &actor, Act::Write(&upload.to_command(taken_at, None)))

@@ -29,7 +29,7 @@ impl Engine {
         let form = |text: String, step: &str| {
             promql_run(stream.clone(), text, from.clone(), to.clone(), step.to_owned())
         };
-        let window = self.resolve_query(&form(LAG.to_owned(), ""), &source)?.window;
+        let window = self.resolve_query(state, &form(LAG.to_owned(), ""), &source)?.window;
         let scope = LookupScope { ledger, stream: &stream, source: &source, matchers, window };
         let names = self.list_metric_names(scope).await?;
         let prefix = names.iter().find_map(|name| name.strip_suffix(LAG)).ok_or_else(|| {

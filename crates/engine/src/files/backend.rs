@@ -11,7 +11,7 @@ use api::records::{TextFilter, TextPage};
 use api::services::Commands;
 use api::thread_dumps::DumpComparison;
 use async_trait::async_trait;
-use evidence::time::{Micros, parse_timestamp, read_zone};
+use evidence::time::{Micros, read_zone};
 use ledger::command::{Command, CommandResult};
 use ledger::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, Slug};
@@ -68,7 +68,8 @@ impl Files for Engine {
         settings: FileSettings,
     ) -> Result<CommandResult, ApiError> {
         self.authorize_read(session, slug).await?;
-        let values = parse_settings(&settings, self.clock.now()).map_err(|reason| {
+        let taken_at = self.event_times(session).parse_optional("taken_at", &settings.taken_at)?;
+        let values = parse_settings(&settings, taken_at, self.clock.now()).map_err(|reason| {
             refuse(
                 format!("could not change how {evidence} is read"),
                 reason,
@@ -82,6 +83,7 @@ impl Files for Engine {
 
 fn parse_settings(
     settings: &FileSettings,
+    taken_at: Option<Micros>,
     now: Micros,
 ) -> Result<Vec<(Attribute, String)>, String> {
     let (kind, zone) = (settings.kind.trim(), settings.zone.trim());
@@ -90,13 +92,9 @@ fn parse_settings(
     }
     read_zone(zone, |name| zones::zone(name, now))
         .ok_or_else(|| format!("\"{zone}\" is not a time zone such as +02:00 or Europe/Berlin"))?;
-    let taken_at = match settings.taken_at.trim() {
-        "" => String::new(),
-        text => parse_timestamp(text, now).map_err(|error| error.to_string())?.rfc3339(),
-    };
     Ok(vec![
         (Attribute::FileKind, kind.to_owned()),
-        (Attribute::CaptureTime, taken_at),
+        (Attribute::CaptureTime, taken_at.map(Micros::rfc3339).unwrap_or_default()),
         (Attribute::TimeZone, zone.to_owned()),
     ])
 }

@@ -8,7 +8,7 @@ use analysis::log::Level;
 use analysis::viewer::{Filter, read_page};
 use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
-use evidence::time::{Micros, Zone, parse_timestamp};
+use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 
@@ -53,13 +53,9 @@ impl Engine {
 }
 
 fn parse_filter(filter: &TextFilter, end: Micros) -> Result<Filter, String> {
-    let parse_time = |text: &str| match text.trim() {
-        "" => Ok(None),
-        text => (Zone::utc().read(text, end.plus_secs(END_MARGIN_SECS)))
-            .or_else(|_| parse_timestamp(text, end))
-            .map(Some)
-            .map_err(|error| error.to_string()),
-    };
+    let times = TimeContext::new(end).with_latest(end.plus_secs(END_MARGIN_SECS));
+    let parse_time =
+        |field, text| times.parse_optional(field, text).map_err(|error| error.to_string());
     let min_level = match filter.level.trim() {
         "" => None,
         name => Some(
@@ -70,7 +66,7 @@ fn parse_filter(filter: &TextFilter, end: Micros) -> Result<Filter, String> {
     Ok(Filter {
         search: filter.search.clone(),
         min_level,
-        from: parse_time(&filter.from)?,
-        to: parse_time(&filter.to)?,
+        from: parse_time("from", &filter.from)?,
+        to: parse_time("to", &filter.to)?,
     })
 }

@@ -16,7 +16,7 @@ use api::records::{LeadershipParams, MissingMinute, NOTHING};
 use evidence::kafka::{KnownBrokers, Stall, Totals};
 use evidence::query::Query;
 use evidence::reading::Series;
-use evidence::time::{Micros, Window, parse_timestamp};
+use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 
 /// Without a history, stalls are searched this far around the selected time.
@@ -93,7 +93,7 @@ impl Loader<'_> {
         let (topics, group) = self.resolve_topics(&params.topics).await?;
         let reading = reading.filter_topics(&topics);
         let has_topics = reading.has_topics();
-        let asked = parse_time(&params.at, now)?;
+        let asked = self.parse_time("minute", &params.at, now)?;
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
         let loader = self.limit_to_cluster(reading.id);
         let (reading, worst) = match asked {
@@ -335,7 +335,8 @@ impl Loader<'_> {
         known: &KnownBrokers,
         now: Micros,
     ) -> Result<Option<Snapshot>, ApiError> {
-        let (other_id, other_time) = (parse_id(&params.with)?, parse_time(&params.then, now)?);
+        let (other_id, other_time) =
+            (parse_id(&params.with)?, self.parse_time("then", &params.then, now)?);
         if other_id.is_none() && other_time.is_none() {
             return Ok(None);
         }
@@ -424,15 +425,6 @@ impl EvidenceChoice {
 
 pub(super) fn parse_id(text: &str) -> Result<Option<EvidenceId>, ApiError> {
     selection::parse_evidence_id(text, "leadership")
-}
-
-pub(super) fn parse_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
-    match text.trim() {
-        "" => Ok(None),
-        text => parse_timestamp(text, now)
-            .map(Some)
-            .map_err(|error| invalid_parameter("the time", &error.to_string())),
-    }
 }
 
 pub(super) fn invalid_parameter(parameter: &str, reason: &str) -> ApiError {

@@ -7,12 +7,12 @@ use crate::metric_lookup::{QUERY_METRICS, promql_run};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use api::error::ApiError;
-use api::plan::{INSTANT, Step, plan};
+use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
 use evidence::query::SourceKind;
-use evidence::time::Window;
+use evidence::time::{TimeContext, Window};
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId, StreamKey};
 use ledger::state::State;
@@ -35,7 +35,7 @@ impl Engine {
             group: form.group.trim(),
             series: parse_matchers(&form.only)?,
         };
-        let (window, step_secs) = self.resolve_window(&form, wanted, &source)?;
+        let (window, step_secs) = self.resolve_window(state, &form, wanted, &source)?;
         let scope = LookupScope {
             ledger,
             stream: &form.stream,
@@ -109,6 +109,7 @@ impl Engine {
     /// is `None` for an instant.
     fn resolve_window(
         &self,
+        state: &State,
         form: &LeadershipQueryForm,
         wanted: Wanted,
         source: &str,
@@ -119,12 +120,12 @@ impl Engine {
             Wanted::Moves => "5m",
             _ => "",
         };
-        let plan = plan(
+        let plan = plan_query(
             "promql",
             &form.from,
             &form.to,
             step,
-            self.clock.now(),
+            &TimeContext::new(self.clock.now()).with_incident_day(state.past_onset()),
             self.find_source(source)?.max_points,
         )
         .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;

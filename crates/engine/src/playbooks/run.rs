@@ -16,6 +16,7 @@ use evidence::time::{Window, default_step};
 use ledger::command::Command;
 use ledger::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::state::State;
 use ledger::text::one_line;
 use sources::LookupScope;
 
@@ -45,7 +46,7 @@ impl Engine {
         let actor = &signed_in(session)?.actor;
         self.authorize_lookup(&state, actor, &request.stream).await?;
         let source = source_of(&state, &request.stream)?;
-        let (window, form) = self.plan_checks(request, &source)?;
+        let (window, form) = self.plan_checks(session, &state, request, &source)?;
         let matchers = parse_matchers(&request.matchers)?;
         let scope = LookupScope {
             ledger: &ledger,
@@ -77,13 +78,16 @@ impl Engine {
     /// Resolves relative times once, so that all checks cover the same window.
     fn plan_checks(
         &self,
+        session: &Session,
+        state: &State,
         request: &RunChecksRequest,
         source: &str,
     ) -> Result<(Window, RunForm), ApiError> {
         let form =
             |from, to, step| promql_run(request.stream.clone(), "up".to_owned(), from, to, step);
-        let entered = form(request.from.clone(), request.to.clone(), String::new());
-        let window = self.resolve_query(&entered, source)?.window;
+        let mut entered = form(request.from.clone(), request.to.clone(), String::new());
+        self.convert_local_range(session, state, &mut entered.from, &mut entered.to)?;
+        let window = self.resolve_query(state, &entered, source)?.window;
         let points = MAX_POINTS.min(self.find_source(source)?.max_points);
         let step = default_step(window, points).max(MIN_STEP_SECS);
         Ok((window, form(window.start.rfc3339(), window.end.rfc3339(), format!("{step}s"))))

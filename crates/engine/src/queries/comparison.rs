@@ -16,7 +16,7 @@ use api::results::BaselineWindow;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Outcome, Reading};
 use evidence::search::histogram;
-use evidence::time::{Micros, Window, parse_timestamp};
+use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, Run, State};
@@ -48,7 +48,8 @@ impl Engine {
         if *window == BaselineWindow::Same {
             request.rerun_of = Some(evidence);
         } else {
-            request.query.window = move_window(original, window, self.clock.now())?;
+            let times = self.query_times(session, &state);
+            request.query.window = move_window(original, window, &times, self.clock.now())?;
             request.link = Some(RunLink::BaselineOf(evidence));
         }
         self.enqueue(actor, (&ledger, &state), command_id, request).await
@@ -143,7 +144,12 @@ fn find_evaluated(Query { ask, window }: &Query) -> Window {
     }
 }
 
-fn move_window(query: &Query, target: &BaselineWindow, now: Micros) -> Result<Window, ApiError> {
+fn move_window(
+    query: &Query,
+    target: &BaselineWindow,
+    times: &TimeContext,
+    now: Micros,
+) -> Result<Window, ApiError> {
     if has_own_times(&query.ask) {
         let hint = "Remove the times from the query, and use the time range instead.";
         return Err(refuse(OPERATION, "the query does not follow its time range", hint));
@@ -156,8 +162,7 @@ fn move_window(query: &Query, target: &BaselineWindow, now: Micros) -> Result<Wi
         BaselineWindow::PreviousDay => -DAY_SECS,
         BaselineWindow::PreviousWeek => -7 * DAY_SECS,
         BaselineWindow::StartingAt(text) => {
-            let start = parse_timestamp(text, now).map_err(|error| invalid(&error.to_string()))?;
-            start.secs() - window.start.secs()
+            times.parse("start", text)?.secs() - window.start.secs()
         }
     };
     match shift {

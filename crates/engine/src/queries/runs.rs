@@ -11,11 +11,11 @@ use crate::queries::log_search::{resolve_dsl, resolve_kql};
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
-use api::plan::{Step, plan};
+use api::plan::{Step, plan_query};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted};
 use evidence::kql::Kql;
 use evidence::query::{Ask, Query, SourceKind};
-use evidence::time::Micros;
+use evidence::time::{Micros, TimeContext};
 use ledger::actor::Actor;
 use ledger::command::{Command, Expectation, SystemCommand};
 use ledger::event::QueryEnd;
@@ -133,7 +133,7 @@ impl Engine {
         form: RunForm,
     ) -> Result<RunStarted, ApiError> {
         let source = source_of(state, &form.stream)?;
-        let query = self.resolve_query(&form, &source)?;
+        let query = self.resolve_query(state, &form, &source)?;
         let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
         let query_request = RunRequest {
             stream,
@@ -353,12 +353,18 @@ impl Engine {
 
     /// Resolves relative times and defaults. The result is exactly the query that is shown and
     /// recorded.
-    pub(crate) fn resolve_query(&self, form: &RunForm, source: &str) -> Result<Query, ApiError> {
-        let now = self.clock.now();
+    pub(crate) fn resolve_query(
+        &self,
+        state: &State,
+        form: &RunForm,
+        source: &str,
+    ) -> Result<Query, ApiError> {
+        let times = TimeContext::new(self.clock.now()).with_incident_day(state.past_onset());
         let card = self.find_source(source)?;
         // The form's preview uses the same function.
-        let plan = plan(&form.language, &form.from, &form.to, &form.step, now, card.max_points)
-            .map_err(|error| {
+        let plan =
+            plan_query(&form.language, &form.from, &form.to, &form.step, &times, card.max_points)
+                .map_err(|error| {
                 refuse("read the window and the step", error.to_string(), CORRECT_AND_RETRY)
             })?;
         let text = form.text.clone();

@@ -21,9 +21,10 @@ impl Queries for Engine {
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
-        form: RunForm,
+        mut form: RunForm,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
+        self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
         self.run(&signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 

@@ -28,7 +28,7 @@ impl Engine {
     ) -> Result<QueueMapSubmission, ApiError> {
         self.authorize_lookup(state, actor, &form.stream).await?;
         let source = source_of(state, &form.stream)?;
-        let (incident, healthy) = self.parse_map_windows(&form, &source)?;
+        let (incident, healthy) = self.parse_map_windows(state, &form, &source)?;
         let scope = LookupScope {
             ledger,
             stream: &form.stream,
@@ -72,6 +72,7 @@ impl Engine {
 
     fn parse_map_windows(
         &self,
+        state: &State,
         form: &QueueMapQueryForm,
         source: &str,
     ) -> Result<(Window, Option<Window>), ApiError> {
@@ -83,7 +84,7 @@ impl Engine {
                 to.to_owned(),
                 String::new(),
             );
-            self.resolve_query(&run, source).map(|query| query.window)
+            self.resolve_query(state, &run, source).map(|query| query.window)
         };
         let healthy = match [&form.healthy_from, &form.healthy_to].map(|end| end.trim().is_empty())
         {

@@ -28,10 +28,19 @@ pub fn format_rounded(value: f64) -> String {
     format_with_digits(value, SIGNIFICANT_DIGITS)
 }
 
-/// Like [`format_rounded`], but also rounds the digits before the point: `25,200`. For estimates.
+/// Like [`format_rounded`], but also rounds the digits before the point: `25,200`. Findings store
+/// this text.
 pub fn format_significant(value: f64) -> String {
-    let precision = SIGNIFICANT_DIGITS - 1;
-    format_rounded(format!("{value:.precision$e}").parse().unwrap_or(value))
+    if value == 0.0 || !value.is_finite() {
+        return "0".to_owned();
+    }
+    #[expect(clippy::cast_possible_truncation, reason = "the exponent of a number is small")]
+    let exponent = value.abs().log10().floor() as i32;
+    if let Ok(decimals) = usize::try_from(2 - exponent) {
+        return trim_fraction(&format!("{value:.decimals$}")).to_owned();
+    }
+    let unit = 10_f64.powi(exponent - 2);
+    format_rounded((value / unit).round() * unit)
 }
 
 pub(crate) fn format_with_digits(value: f64, digits: usize) -> String {

@@ -1,5 +1,5 @@
-//! Parses user-entered times and durations. Times without a zone are UTC; `now` is always passed
-//! in.
+//! Parses timestamps and durations as sources and links write them. Times without a zone are UTC.
+//! For a time that a user types, use [`super::TimeContext`].
 
 use super::{Micros, Window};
 use chrono::{
@@ -33,7 +33,7 @@ pub enum TimeError {
 /// The rounding direction: `now/d` is midnight as a window start, and the day's last millisecond as
 /// a window end.
 #[derive(Clone, Copy, PartialEq)]
-enum Edge {
+pub(super) enum Edge {
     Start,
     End,
 }
@@ -58,6 +58,10 @@ pub fn parse_timestamp(text: &str, now: Micros) -> Result<Micros, TimeError> {
 pub fn parse_window(from: &str, to: &str, now: Micros) -> Result<Window, TimeError> {
     let start = parse_timestamp(from, now)?;
     let end = parse_edge(to, now, Edge::End).ok_or_else(|| TimeError::Moment(shorten(to)))?;
+    order_window(start, end)
+}
+
+pub(super) fn order_window(start: Micros, end: Micros) -> Result<Window, TimeError> {
     Window::new(start, end)
         .ok_or_else(|| TimeError::Backwards { start: start.rfc3339(), end: end.rfc3339() })
 }
@@ -129,7 +133,7 @@ pub fn default_step(window: Window, max_points: u32) -> u32 {
     u32::try_from(days.saturating_mul(86_400)).unwrap_or(u32::MAX)
 }
 
-fn parse_edge(text: &str, now: Micros, edge: Edge) -> Option<Micros> {
+pub(super) fn parse_edge(text: &str, now: Micros, edge: Edge) -> Option<Micros> {
     let text = text.trim();
     if text.len() > 64 {
         return None;
@@ -279,6 +283,6 @@ fn split_zone(text: &str) -> Option<(&str, FixedOffset)> {
     Some((clock, FixedOffset::east_opt(if zone.starts_with('-') { -east } else { east })?))
 }
 
-fn shorten(text: &str) -> String {
+pub(super) fn shorten(text: &str) -> String {
     text.chars().take(64).collect()
 }

@@ -31,3 +31,4 @@ mod support;
 mod tables;
 mod timeline;
 mod times;
+mod typed_times;
