@@ -161,9 +161,7 @@ fn move_window(
         BaselineWindow::PreviousPeriod => -window.secs(),
         BaselineWindow::PreviousDay => -DAY_SECS,
         BaselineWindow::PreviousWeek => -7 * DAY_SECS,
-        BaselineWindow::StartingAt(text) => {
-            times.parse("start", text)?.secs() - window.start.secs()
-        }
+        BaselineWindow::StartingAt(text) => times.parse("from", text)?.secs() - window.start.secs(),
     };
     match shift {
         0 => Err(invalid("both time ranges would be the same")),
