@@ -7,6 +7,8 @@ use crate::ui::form::CommandSeed;
 use crate::ui::time::provide_clock;
 use api::error::ApiError;
 use api::records::Incidents;
+use futures::FutureExt;
+use futures::future::BoxFuture;
 use leptos::prelude::*;
 
 /// A page's own data, after the user, sources and clock.
@@ -27,18 +29,33 @@ pub(crate) fn in_site_frame<T>(
 where
     T: Clone + Send + Sync + 'static,
 {
-    let render = move |(site, data): (Incidents, T)| {
+    let load = move || {
+        async move {
+            let (site, data) = page.await?;
+            Ok::<_, ApiError>((site, Box::new(move |site: Incidents| body(site, data)) as Body))
+        }
+        .boxed()
+    };
+    render_when_loaded(title, Box::new(load))
+}
+
+/// A page's content without the type of its data, so that the frame is compiled once.
+type Body = Box<dyn FnOnce(Incidents) -> AnyView + Send>;
+type PageLoader = Box<dyn Fn() -> BoxFuture<'static, SitePage<Body>> + Send + Sync>;
+
+fn render_when_loaded(title: &'static str, load: PageLoader) -> AnyView {
+    let render = move |(site, body): (Incidents, Body)| {
         provide_clock(site.now);
         provide_context(CommandSeed(site.command_seed.clone()));
         let (me, demo) = (site.me.clone(), site.demo.clone());
-        view! { <SiteFrame me demo title>{untrack(|| body(site, data))}</SiteFrame> }.into_any()
+        view! { <SiteFrame me demo title>{untrack(|| body(site))}</SiteFrame> }.into_any()
     };
-    view! {
-        <Transition fallback=|| view! { <p class="page meta">"Loading…"</p> }>
-            {move || Suspend::new(async move {
-                page.await.map_or_else(|error| page_error(error).into_any(), render)
-            })}
-        </Transition>
-    }
-    .into_any()
+    let content = move || {
+        let page = load();
+        Suspend::new(
+            async move { page.await.map_or_else(|error| page_error(error).into_any(), render) },
+        )
+    };
+    let loading = || view! { <p class="page meta">"Loading…"</p> };
+    view! { <Transition fallback=loading>{content}</Transition> }.into_any()
 }
