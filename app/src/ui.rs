@@ -13,6 +13,7 @@ pub(crate) mod focus;
 pub mod form;
 pub(crate) mod icon;
 pub(crate) mod item;
+pub(crate) mod list;
 pub(crate) mod menu;
 pub mod outcome;
 pub(crate) mod page;

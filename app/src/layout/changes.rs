@@ -3,6 +3,7 @@
 use crate::features::hypotheses::list::render_state_badge;
 use crate::live::Live;
 use crate::ui::chip::Chip;
+use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::time::{short_time, use_wall_clock};
 use evidence::time::{Micros, TimeError, parse_timestamp};

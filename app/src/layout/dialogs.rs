@@ -12,6 +12,7 @@ use crate::api::write::{ChangeSeverity, ChangeState, CloseIncident, ReopenIncide
 use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{TextAreaField, TextField, hidden};
+use crate::ui::list::CollectView;
 use crate::ui::prose::Prose;
 use crate::ui::submission::Submission;
 use evidence::time::Micros;

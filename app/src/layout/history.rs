@@ -8,6 +8,7 @@ use crate::ui::dialog::{dialog_button, dialog_footer};
 use crate::ui::dom::close_dialog;
 use crate::ui::field::TextField;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice, status};

@@ -5,6 +5,7 @@ use crate::live::Live;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::{Dialog, DialogRequest, Overlays, dialog_button, dialog_url};
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, empty_state};
 use ledger::actor::Names;

@@ -6,6 +6,7 @@ use crate::live::Live;
 use crate::routes::Menu;
 use crate::ui::chip::status_label;
 use crate::ui::field::hidden;
+use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
 use ledger::view::chip::{Chip, find_items};

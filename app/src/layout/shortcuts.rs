@@ -6,6 +6,7 @@ use crate::glue::{keep_focus, storage};
 use crate::live::{Live, Move};
 use crate::ui::dialog::{Overlays, dialog_url};
 use crate::ui::dom::{closest, find, install_widgets};
+use crate::ui::list::CollectView;
 use ledger::id::EvidenceId;
 use leptos::ev::keydown;
 use leptos::prelude::*;

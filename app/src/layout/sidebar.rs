@@ -5,6 +5,7 @@ use super::navigation::{StreamEntry, use_navigation};
 use crate::routes::Menu;
 use crate::ui::dialog::{dialog_icon_button, dialog_url};
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;

@@ -1,5 +1,6 @@
 //! IDs as links. The layout adds a preview and the drawer to every link with `data-item`.
 
+use crate::ui::list::CollectView;
 use ledger::id::{AnyId, Slug};
 use ledger::view::chip::{Chips, ItemStatus};
 use leptos::prelude::*;

@@ -1,5 +1,6 @@
 //! Labelled form fields.
 
+use super::list::CollectView;
 use super::page::PageContext;
 use super::raw_text::TextArea;
 use ledger::id::StreamKey;

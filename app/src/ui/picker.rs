@@ -3,6 +3,7 @@
 use super::chip::{id_class, status_label};
 use super::field::{TextField, use_hydrated};
 use super::icon::{Icon, icon};
+use super::list::CollectView;
 use crate::live::Live;
 use ledger::view::chip::{Chip, find_items};
 use leptos::prelude::*;

@@ -1,5 +1,6 @@
 //! Tables of records with an action column.
 
+use crate::ui::list::CollectView;
 use leptos::prelude::*;
 
 /// A table that scrolls sideways on a narrow screen. Each row ends with an extra cell for actions.

@@ -1,5 +1,6 @@
 //! Tabs. Each is also a link, so they work without JavaScript.
 
+use super::list::CollectView;
 use super::query_string::with_param;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;

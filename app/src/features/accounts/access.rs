@@ -3,6 +3,7 @@
 use crate::api::account::{EndSessions, load_account_access};
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::submission::Submission;

@@ -6,6 +6,7 @@ use crate::layout::site::PlainFrame;
 use crate::ui::error::FormError;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::form::form_error;
+use crate::ui::list::CollectView;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;

@@ -8,6 +8,7 @@ use crate::api::write::RunQuery;
 use crate::features::hypotheses::dialogs::edit_text;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::query::{Ask, SourceKind};

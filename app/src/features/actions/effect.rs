@@ -3,6 +3,7 @@
 use crate::features::charts::chart::{Chart, chart_url};
 use crate::features::charts::menu::ChartMenu;
 use crate::ui::chip::chip_list;
+use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use ledger::event::{Direction, Measurement};
 use ledger::id::{ActionId, Slug};

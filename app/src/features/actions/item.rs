@@ -13,6 +13,7 @@ use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::item::details::render_cited_by;
 use crate::ui::item::retraction::render_retraction_warning;
+use crate::ui::list::CollectView;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;

@@ -7,6 +7,7 @@ use crate::features::hypotheses::predictions::score_badge;
 use crate::live::live_view;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
+use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::use_clock;

@@ -4,6 +4,7 @@ use crate::api::admin::load_audit_log;
 use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::field::{SelectField, TextField, options};
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::status::empty_state;
 use api::audit::{AuditEntry, AuditFilter, AuditPage};

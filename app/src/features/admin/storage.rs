@@ -6,6 +6,7 @@ use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::field::{TextField, hidden};
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::query_string::with_param;
 use crate::ui::reload::reloading;

@@ -8,6 +8,7 @@ use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::field::{Checkbox, TextField, hidden};
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, status};

@@ -10,6 +10,7 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::submission::Submission;

@@ -2,6 +2,7 @@
 
 use crate::ui::chip::Chip;
 use crate::ui::item::details::render_section;
+use crate::ui::list::CollectView;
 use crate::ui::outcome::render_short_outcome;
 use crate::ui::time::short_time;
 use ledger::view::chip::Chips;

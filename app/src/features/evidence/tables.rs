@@ -1,6 +1,7 @@
 //! Result tables. Unlike headlines and charts, they keep the source's exact digits.
 
 use crate::ui::count::{grouped, grouped_len};
+use crate::ui::list::CollectView;
 use api::records::SeriesRow;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use leptos::prelude::*;

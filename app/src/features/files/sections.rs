@@ -1,5 +1,6 @@
 //! The tables and charts of a file's analysis.
 
+use crate::ui::list::CollectView;
 use api::files::{BarChart, FileSection, SectionContent};
 use evidence::display::format_rounded;
 use evidence::reading::{Cell, Column, ColumnRole, Table};

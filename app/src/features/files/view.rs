@@ -7,6 +7,7 @@ use crate::live::Live;
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::{SelectField, TextField, hidden, options};
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;

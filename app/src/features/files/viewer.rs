@@ -6,6 +6,7 @@ use crate::format::count;
 use crate::ui::dom::find;
 use crate::ui::error::FormError;
 use crate::ui::field::{SelectField, TextField, options};
+use crate::ui::list::CollectView;
 use api::records::{TextFilter, TextLine, TextPage};
 use ledger::id::{EvidenceId, Slug};
 use leptos::html;

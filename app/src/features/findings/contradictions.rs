@@ -6,6 +6,7 @@ use crate::ui::icon::Icon;
 use crate::ui::item::context::{can_write, item_url};
 use crate::ui::item::details::{render_cited_by, render_section, stream_link};
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, empty_state, status};

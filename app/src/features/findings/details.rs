@@ -12,6 +12,7 @@ use crate::ui::item::details::{
     Properties, render_cited_by, render_evidence_list, render_section, stream_link,
 };
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::list::CollectView;
 use crate::ui::menu::menu;
 use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, status};

@@ -9,6 +9,7 @@ use crate::ui::item::details::{
     Properties, render_evidence_list, render_item_list, render_section, stream_link,
 };
 use crate::ui::item::retraction::render_reaffirm_link;
+use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;

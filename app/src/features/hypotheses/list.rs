@@ -8,6 +8,7 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::item::annotations::render_corroboration;
 use crate::ui::item::details::render_cited_by;
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::stream_context::StreamContext;

@@ -11,6 +11,7 @@ use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandSeed, command_id, form_error};
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::refocus::{focus_by_id, refocus_after_render};
 use crate::ui::status::{Tone, status};

@@ -1,5 +1,6 @@
 //! Explains the scores and the order of the evidence matrix.
 
+use crate::ui::list::CollectView;
 use ledger::view::matrix::{Matrix, Row};
 use leptos::prelude::*;
 

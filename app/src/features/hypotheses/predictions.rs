@@ -4,6 +4,7 @@ use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::item::details::render_cited_by;
+use crate::ui::list::CollectView;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::stream_context::StreamContext;

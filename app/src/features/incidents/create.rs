@@ -6,6 +6,7 @@ use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::error::FormError;
 use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, options};
 use crate::ui::form::{command_id, form_error};
+use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
 use api::records::{Colleague, Incidents, SourceCard};
 use leptos::html;

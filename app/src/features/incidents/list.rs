@@ -6,6 +6,7 @@ use crate::api::read;
 use crate::format::{age, capitalize, count, severity_class, state_class, state_word};
 use crate::layout::site_page::{SitePage, in_site_frame};
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, badge, empty_state, status};

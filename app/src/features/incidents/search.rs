@@ -7,6 +7,7 @@ use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::submission::Submission;

@@ -4,6 +4,7 @@ use crate::api::document::Comment;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::item::context::scope_form_name;
+use crate::ui::list::CollectView;
 use crate::ui::prose::Prose;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;

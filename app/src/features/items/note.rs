@@ -4,6 +4,7 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::item::context::can_write;
 use crate::ui::item::details::{Properties, render_cited_by, render_section};
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::list::CollectView;
 use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, notice};
 use crate::ui::time::short_time;

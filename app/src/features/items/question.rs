@@ -9,6 +9,7 @@ use crate::ui::item::context::can_write;
 use crate::ui::item::details::{
     Properties, render_evidence_list, render_item_list, render_section, stream_link,
 };
+use crate::ui::list::CollectView;
 use crate::ui::prose::Prose;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;

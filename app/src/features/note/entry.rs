@@ -4,6 +4,7 @@ use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};

@@ -7,6 +7,7 @@ use crate::ui::dialog::DialogForm;
 use crate::ui::draft::{DraftArea, has_draft};
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, count_successes};
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, notice};

@@ -7,6 +7,7 @@ use crate::features::note::list::{ExpandButton, RunningNote};
 use crate::features::questions::list::QuestionList;
 use crate::features::timeline::strip::TimelineStrip;
 use crate::ui::chip::id_chip;
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::tabs::{TabPanel, Tabs};
 use crate::ui::time::short_time;

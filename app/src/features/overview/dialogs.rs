@@ -5,6 +5,7 @@ use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::Composer;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{TextField, hidden};
+use crate::ui::list::CollectView;
 use crate::ui::prose::Prose;
 use crate::ui::raw_text::TextArea;
 use crate::ui::submission::Submission;

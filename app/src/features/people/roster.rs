@@ -3,6 +3,7 @@
 use super::tokens::describe_limits;
 use crate::format::{capitalize, role_word};
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, status};

@@ -6,6 +6,7 @@ use crate::api::read::changed_since;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::list::CollectView;
 use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
 use ledger::event::{Attribute, Part};

@@ -4,6 +4,7 @@ use crate::api::document::CloseFollowUp;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::item::retraction::render_retraction_warning;
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use ledger::view::chip::Chips;

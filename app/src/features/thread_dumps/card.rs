@@ -4,6 +4,7 @@ use crate::features::files::sections::line_url;
 use crate::format::count;
 use crate::ui::chip::id_chip;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice, status};

@@ -5,6 +5,7 @@ use super::stacks::{render_activity, render_stacks};
 use crate::features::files::sections::{limit_rows, line_url, render_table};
 use crate::ui::chip::id_chip;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, badge, status};
 use api::thread_dumps::{Activity, DumpDetails, FramePrediction, MarkedStack, PoolRow};
 use evidence::reading::Table;

@@ -12,6 +12,7 @@ use crate::layout::frame::{Tab, in_frame};
 use crate::ui::asof::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::status::empty_state;
 use api::thread_dumps::DumpComparison;

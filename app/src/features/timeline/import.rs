@@ -6,6 +6,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::dialog::DialogForm;
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::{TextField, hidden};
+use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
 use api::records::{TimestampedEntries, TimestampedRow};
 use ledger::event::MomentKind;

@@ -6,6 +6,7 @@ use crate::api::document::Pin;
 use crate::live::live_view;
 use crate::ui::item::details::{render_cited_by, render_evidence_list, stream_link};
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::stream_context::StreamContext;

@@ -8,6 +8,7 @@ use crate::ui::dialog::{dialog_button, dialog_icon_button};
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;

@@ -8,6 +8,7 @@ use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::InlineProse;
 use crate::ui::refocus::refocus_after_render;

@@ -3,6 +3,7 @@
 use super::details::stream_link;
 use crate::api::document::Pin;
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
 use crate::ui::status::{Tone, status};
 use ledger::id::AnyId;

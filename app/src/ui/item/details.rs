@@ -1,6 +1,7 @@
 //! The building blocks of an item's page and drawer.
 
 use crate::ui::chip::Chip;
+use crate::ui::list::CollectView;
 use crate::ui::outcome::render_short_outcome;
 use crate::ui::time::{TimeFormat, Timestamp};
 use evidence::time::Micros;

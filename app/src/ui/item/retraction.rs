@@ -5,6 +5,7 @@ use crate::format::span;
 use crate::ui::chip::{Chip, chip_list};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use crate::ui::time::short_time;
