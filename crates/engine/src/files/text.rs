@@ -4,11 +4,11 @@ use super::StoredFile;
 use crate::Engine;
 use crate::parsing::scan_body;
 use crate::refusal::refuse;
-use analysis::log::Level;
+use analysis::readers::log::Level;
 use analysis::viewer::{Filter, read_page};
 use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
-use evidence::time::{Micros, Zone, parse_timestamp};
+use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 
@@ -26,7 +26,7 @@ impl Engine {
     ) -> Result<TextPage, ApiError> {
         let file = StoredFile::find(state, id)?;
         let analysis = self.analyze_file(ledger, state, id).await?;
-        let end = analysis.report.last_time().unwrap_or(file.record.recorded.at);
+        let end = analysis.last_time().unwrap_or(file.record.recorded.at);
         let (options, start) = (file.build_options(state), filter.line);
         let filter = parse_filter(filter, end).map_err(|reason| {
             refuse("could not filter the lines", reason, "Correct it, or leave it empty.")
@@ -53,13 +53,9 @@ impl Engine {
 }
 
 fn parse_filter(filter: &TextFilter, end: Micros) -> Result<Filter, String> {
-    let parse_time = |text: &str| match text.trim() {
-        "" => Ok(None),
-        text => (Zone::utc().read(text, end.plus_secs(END_MARGIN_SECS)))
-            .or_else(|_| parse_timestamp(text, end))
-            .map(Some)
-            .map_err(|error| error.to_string()),
-    };
+    let times = TimeContext::new(end).with_latest(end.plus_secs(END_MARGIN_SECS));
+    let parse_time =
+        |field, text| times.parse_optional(field, text).map_err(|error| error.to_string());
     let min_level = match filter.level.trim() {
         "" => None,
         name => Some(
@@ -70,7 +66,7 @@ fn parse_filter(filter: &TextFilter, end: Micros) -> Result<Filter, String> {
     Ok(Filter {
         search: filter.search.clone(),
         min_level,
-        from: parse_time(&filter.from)?,
-        to: parse_time(&filter.to)?,
+        from: parse_time("from", &filter.from)?,
+        to: parse_time("to", &filter.to)?,
     })
 }
