@@ -66,7 +66,7 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 const LAYERS: [(&str, &[&str]); 12] = [
     ("assets", &[]),
     ("evidence", &[]),
-    ("analysis", &["evidence"]),
+    ("analysis", &["api", "charts", "evidence", "ledger"]),
     ("traps", &["evidence"]),
     ("ledger", &["evidence"]),
     ("api", &["evidence", "ledger"]),

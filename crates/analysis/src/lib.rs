@@ -14,10 +14,14 @@ pub mod gc_log;
 pub mod groups;
 mod histogram;
 pub mod input;
+pub mod kafka;
 mod kind;
 pub mod log;
 
+pub mod metric_lookup;
 pub mod playbooks;
+pub mod registry;
+pub mod selection;
 mod readers;
 mod report;
 pub mod request_log;
@@ -32,3 +36,14 @@ pub use input::InputReport;
 pub use kind::{FileKind, UnknownFileKind};
 pub use readers::{Options, analyze};
 pub use report::{Analysis, Report, Section, SectionContent};
+
+use std::sync::Arc;
+
+/// The analyses that every server has.
+fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
+    vec![
+        Arc::new(kafka::leadership::LeadershipAnalysis),
+        Arc::new(kafka::request_path::RequestPathAnalysis),
+        Arc::new(kafka::consumer_groups::ConsumerGroupsAnalysis),
+    ]
+}

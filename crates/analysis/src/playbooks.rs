@@ -8,6 +8,7 @@ mod definition;
 mod evaluate;
 mod files;
 mod library;
+mod plan;
 mod query;
 mod rules;
 mod subject;
@@ -21,6 +22,7 @@ pub use definition::{
 pub use evaluate::{Evaluation, Measurement, Status, evaluate_query, measure_query};
 pub use files::{AnalyzedFile, evaluate_files};
 pub use library::{built_in, load_file, load_folder};
+pub use plan::plan_checks;
 pub use query::{CheckQuery, metric_pattern};
 pub use rules::alerting_rules;
 

@@ -1,20 +1,22 @@
-//! Evidence selection shared by the analysis pages.
+//! Selects and reads evidence for analyses.
 
-use crate::queries::results::parse_response;
-use crate::refusal::refuse;
-use analysis::playbooks::CheckQuery;
+use crate::playbooks::CheckQuery;
+use crate::registry::{Body, refuse};
 use api::error::ApiError;
 use evidence::display::query_title;
+use evidence::dsl::bucket_secs;
+use evidence::kafka::{has_context, reduce_to_measurement};
 use evidence::query::{Ask, Query};
-use evidence::reading::{Data, Outcome, Series};
+use evidence::reading::{Data, Outcome, Reading, Series};
 use evidence::time::{Micros, Window};
+use evidence::{capture_time, reduce};
 use ledger::event::Milestone;
 use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
 
 /// The query and series count of a PromQL run that returned data.
-pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
+pub fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
     let EvidenceKind::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
@@ -26,15 +28,54 @@ pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
 }
 
 /// Parses all series without a limit: a large cluster has tens of thousands, one per partition.
-pub(super) fn series_of(record: &Evidence, bytes: &[u8]) -> Option<(Query, Vec<Series>)> {
-    let (query, reading) = parse_response(record, bytes)?;
+pub fn series_of(body: Body<'_>) -> Option<(Query, Vec<Series>)> {
+    let (query, reading) = body.response()?;
     let Data::Series { series } = reading.data else { return None };
     Some((query.clone(), series))
 }
 
+/// Removes the series that an analysis adds to its queries as context, such as sample times and
+/// baselines.
+pub fn drop_context_series((query, mut reading): (&Query, Reading)) -> (&Query, Reading) {
+    if has_context(query.ask.text()) {
+        reduce_for_chart(&mut reading, query);
+    }
+    (query, reading)
+}
+
+/// Drops context series, and counts partition leaders per broker.
+pub fn reduce_for_chart(reading: &mut Reading, query: &Query) {
+    reduce_to_measurement(reading, query.ask.text());
+}
+
+/// The query's step in seconds, if it is fixed.
+pub fn step_of(query: &Query) -> Option<u32> {
+    match &query.ask {
+        Ask::PromqlRange { step_secs, .. } => Some(*step_secs),
+        Ask::QueryDsl { text, .. } => bucket_secs(text),
+        Ask::PromqlInstant { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => None,
+    }
+}
+
+/// The capture time that was given with the upload or set later.
+pub fn captured_at(state: &State, record: &Evidence) -> Option<Micros> {
+    let EvidenceKind::Material { title, .. } = &record.what else { return None };
+    state.capture_time(record.id).or_else(|| capture_time::parse(title))
+}
+
+/// Clips series to a window.
+pub fn within(series: &[Series], window: Window) -> Vec<Series> {
+    let part = |one: &Series| Series {
+        points: reduce::within(&one.points, window).to_vec(),
+        labels: one.labels.clone(),
+        ..*one
+    };
+    series.iter().map(part).collect()
+}
+
 /// From the onset until the incident was mitigated or resolved. An unknown end is open; `None` if
 /// both are unknown.
-pub(super) fn find_impact(state: &State) -> Option<Window> {
+pub fn find_impact(state: &State) -> Option<Window> {
     let times = milestone_times(state);
     let at = |wanted: Milestone| times.iter().find(|time| time.milestone == wanted)?.at;
     let (start, end) = (at(Milestone::Onset), at(Milestone::Mitigated).or(at(Milestone::Resolved)));
@@ -43,7 +84,7 @@ pub(super) fn find_impact(state: &State) -> Option<Window> {
 }
 
 /// Keeps the times during the impact and returns `true`, unless there are none.
-pub(super) fn keep_within(times: &mut Vec<Micros>, impact: Option<Window>) -> bool {
+pub fn keep_within(times: &mut Vec<Micros>, impact: Option<Window>) -> bool {
     let is_within =
         |at: &Micros| impact.is_some_and(|impact| (impact.start..=impact.end).contains(at));
     let has_any = times.iter().any(is_within);
@@ -54,7 +95,7 @@ pub(super) fn keep_within(times: &mut Vec<Micros>, impact: Option<Window>) -> bo
 }
 
 /// The label of a piece of evidence in a selection list.
-pub(super) fn format_label(record: &Evidence) -> String {
+pub fn format_label(record: &Evidence) -> String {
     match &record.what {
         EvidenceKind::Material { title, .. } => format!("{}: {title}", record.id),
         EvidenceKind::Run(run) => {
@@ -71,7 +112,7 @@ pub(super) fn format_label(record: &Evidence) -> String {
 }
 
 /// Parses a URL parameter; `None` if it is empty.
-pub(super) fn parse_evidence_id(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiError> {
+pub fn parse_evidence_id(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiError> {
     match text.trim() {
         "" => Ok(None),
         text => {
@@ -82,6 +123,6 @@ pub(super) fn parse_evidence_id(text: &str, page: &str) -> Result<Option<Evidenc
 }
 
 /// The error for an invalid URL parameter of an analysis page.
-pub(super) fn invalid_parameter(what: &str, page: &str, why: &str) -> ApiError {
+pub fn invalid_parameter(what: &str, page: &str, why: &str) -> ApiError {
     refuse(format!("read {what} of the {page} page"), why, "Change the selection.")
 }

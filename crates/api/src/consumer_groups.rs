@@ -2,10 +2,11 @@
 
 use crate::charts::ChartCard;
 use crate::records::Choice;
-use evidence::reading::Table;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
+
+pub use crate::analyses::ResultTable as GroupsTable;
 
 /// The page's URL parameters. The server fills in empty fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,14 +43,6 @@ pub struct GroupsSnapshot {
     pub names: Vec<String>,
     /// The groups, then the members and partitions of the selected one.
     pub tables: Vec<GroupsTable>,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct GroupsTable {
-    pub title: String,
-    /// The first rows.
-    pub table: Table,
-    pub total_rows: usize,
 }
 
 /// The raw form fields for querying kafka_exporter.

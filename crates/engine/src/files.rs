@@ -11,8 +11,7 @@ use crate::parsing::scan_body;
 use crate::{Engine, is_redacted, zones};
 use analysis::{Analysis, Options, analyze};
 use api::error::ApiError;
-use evidence::capture_time;
-use evidence::time::{Micros, read_zone};
+use evidence::time::read_zone;
 use ledger::event::{Attribute, BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, EvidenceKind, State};
@@ -69,12 +68,6 @@ impl<'a> StoredFile<'a> {
     }
 }
 
-/// The capture time that was given with the upload or set later.
-pub(crate) fn captured_at(state: &State, record: &Evidence) -> Option<Micros> {
-    let EvidenceKind::Material { title, .. } = &record.what else { return None };
-    state.capture_time(record.id).or_else(|| capture_time::parse(title))
-}
-
 impl Engine {
     /// Analyzes a file or pasted text; `Missing` for any other evidence.
     pub async fn analyze_file(
@@ -91,7 +84,7 @@ impl Engine {
             })
             .await
         };
-        self.0.analyses.get_or_parse(ledger, state, id, Corrections::find(state, id), parse).await
+        self.0.files.get_or_parse(ledger, state, id, Corrections::find(state, id), parse).await
     }
 
     /// Analyzes every readable file and pasted text that is not retracted, oldest first.

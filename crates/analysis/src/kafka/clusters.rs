@@ -1,14 +1,12 @@
 //! Keeps Kafka clusters apart: their brokers may have the same names.
 
-use crate::Engine;
 use crate::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
-use crate::refusal::refuse;
+use crate::registry::{Lookup, Source, refuse};
 use crate::selection::query_of;
 use api::error::ApiError;
 use evidence::promql;
 use ledger::id::EvidenceId;
 use ledger::state::State;
-use sources::LookupScope;
 use std::collections::BTreeSet;
 
 /// Labels that tell clusters apart where one Prometheus has several.
@@ -16,22 +14,6 @@ const CLUSTER_LABELS: [&str; 6] =
     ["strimzi_io_cluster", "kafka_cluster", "cluster", "env", "namespace", "job"];
 /// How far Prometheus looks back for a sample.
 const LOOK_BACK_SECS: i64 = 300;
-
-/// The matchers of the field "Only series with", without braces around them.
-pub(super) fn parse_matchers(text: &str) -> Result<&str, ApiError> {
-    let text = text.trim();
-    let series =
-        text.strip_prefix('{').and_then(|text| text.strip_suffix('}')).unwrap_or(text).trim();
-    if series.is_empty() || promql::are_matchers(series) {
-        return Ok(series);
-    }
-    let why = format!("\"{series}\" is not a list of label matchers");
-    Err(refuse(
-        QUERY_METRICS,
-        why,
-        "Write labels with their values as in PromQL: cluster=\"prod\".",
-    ))
-}
 
 /// Finds the evidence whose queries select a different cluster than `id`.
 pub(super) fn find_other_clusters(state: &State, id: EvidenceId) -> BTreeSet<EvidenceId> {
@@ -52,28 +34,25 @@ pub(super) fn find_other_clusters(state: &State, id: EvidenceId) -> BTreeSet<Evi
     state.evidence.keys().filter(|id| text_of(id).is_some_and(is_other)).copied().collect()
 }
 
-impl Engine {
-    /// Refuses if the series of these metrics come from several clusters. Labels that the scope's
+    /// Refuses if the series of these metrics come from several clusters. Labels that the lookup's
     /// matchers name are not checked.
-    pub(super) async fn check_one_cluster(
-        &self,
-        scope: LookupScope<'_>,
+    pub(crate) async fn check_one_cluster(
+ source: &dyn Source,
+ lookup: Lookup<'_>,
         metrics: &[String],
     ) -> Result<(), ApiError> {
-        let (source, selector) = (scope.source, format!("up{{{}}}", scope.matchers));
+        let selector = format!("up{{{}}}", lookup.matchers);
         for label in CLUSTER_LABELS {
             if metrics.is_empty() || promql::has_matcher_on(&selector, label) {
                 continue;
             }
-            let clusters = self
-                .sources
-                .list_label_values(scope.looking_back(LOOK_BACK_SECS), label, metrics)
+            let clusters = source.list_label_values(lookup.looking_back(LOOK_BACK_SECS), label, metrics)
                 .await;
             let clusters = clusters.map_err(|reason| refuse_failed_lookup(source, reason))?;
             if let [first, _, ..] = clusters.as_slice() {
                 let why = format!(
-                    "{source} has several clusters, which would be counted as one: {label} is {}",
-                    clusters.join(", ")
+                    "{} has several clusters, which would be counted as one: {label} is {}",
+                    source.name(), clusters.join(", ")
                 );
                 let hint = format!(
                     "Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster."
@@ -83,4 +62,3 @@ impl Engine {
         }
         Ok(())
     }
-}

@@ -2,29 +2,31 @@
 
 mod exporter;
 mod present;
-mod query;
+mod queries;
 
-use crate::Engine;
-use crate::clusters::find_other_clusters;
-use crate::exports::charts::parse_evidence;
-use crate::files::captured_at;
-use crate::selection::{find_impact, format_label, parse_evidence_id, query_of};
-use analysis::Report;
-use analysis::groups::Group;
+pub use queries::run_queries;
+
+use crate::kafka::clusters::find_other_clusters;
+use crate::registry::{Analysis, Body, Context, Source, with_details};
+use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
+use crate::Report;
+use crate::groups::Group;
+use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::charts::ChartCard;
-use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams};
+use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
-use api::records::Choice;
+use api::records::{Choice, RunStarted};
+use async_trait::async_trait;
 use evidence::display::format_value;
 use evidence::time::Micros;
 use ledger::event::Pin;
-use ledger::id::{AnyId, EvidenceId, LedgerId};
+use ledger::id::{AnyId, EvidenceId};
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::view::chip::chip;
 use std::cmp::Reverse;
 
 /// Starts the view of a pinned chart of this page.
-pub(crate) const GROUPS_VIEW: &str = "groups=";
+pub(super) const GROUPS_VIEW: &str = "groups=";
 
 /// The groups in one piece of evidence.
 struct Reading {
@@ -39,14 +41,47 @@ struct Reading {
     warnings: Vec<String>,
 }
 
-impl Engine {
-    pub(crate) async fn consumer_groups_page(
+pub(crate) struct ConsumerGroupsAnalysis;
+
+#[async_trait]
+impl Analysis for ConsumerGroupsAnalysis {
+    fn describe(&self) -> Descriptor {
+        Descriptor::new("consumer_groups", "Consumer groups", "Lag and members of each group.")
+            .unlisted()
+    }
+
+    async fn run_queries(
         &self,
-        ledger: &LedgerId,
-        state: &State,
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let QueryRequest { stream, from, to, matchers: only, .. } = request;
+        Ok(vec![run_queries(source, &ConsumerGroupsQuery { stream, from, to, only }).await?])
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let params = ConsumerGroupsParams { of: params.get("of"), group: params.get("group") };
+        with_details(&analyze(context, params).await?)
+    }
+
+    async fn build_pinned_card(&self, context: &dyn Context, pin: &Pin) -> Option<ChartCard> {
+        let record = context.evidence().state().evidence.get(&pin.evidence);
+        let record = record.filter(|_| pin.view.starts_with(GROUPS_VIEW))?;
+        let reading = read_groups(context, record).await.ok()?;
+        reading.charts().into_iter().find(|card| card.links.pin == *pin)
+    }
+}
+
+pub async fn analyze(
+        context: &dyn Context,
         params: ConsumerGroupsParams,
     ) -> Result<ConsumerGroupsPage, ApiError> {
-        let (choices, with_lag) = self.list_group_evidence(ledger, state).await;
+        let state = context.evidence().state();
+        let (choices, with_lag) = list_group_evidence(context).await;
         let newest = choices.first().map(|choice| choice.id);
         let requested = parse_evidence_id(&params.of, "consumer groups")?;
         let selected = requested.or(with_lag).or(newest);
@@ -57,13 +92,13 @@ impl Engine {
         let Some(id) = selected else { return Ok(page) };
         let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
         page.params.of = id.to_string();
-        match self.read_groups(ledger, state, record).await {
+        match read_groups(context, record).await {
             Ok(reading) => {
                 let requested = reading.groups.iter().find(|group| group.name == params.group);
                 if let Some(group) = requested.or(reading.groups.first()) {
                     page.params.group.clone_from(&group.name);
                     let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
-                    let peak = self.describe_peak(ledger, state, history, &reading).await;
+                    let peak = describe_peak(context, history, &reading).await;
                     snapshot.summary.extend(peak.map(|peak| format!(" {peak}")));
                     page.snapshot = Some(snapshot);
                 }
@@ -79,25 +114,13 @@ impl Engine {
         Ok(page)
     }
 
-    pub(crate) async fn build_groups_card(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        pin: &Pin,
-    ) -> Option<ChartCard> {
-        let reading =
-            self.read_groups(ledger, state, state.evidence.get(&pin.evidence)?).await.ok()?;
-        reading.charts().into_iter().find(|card| card.links.pin == *pin)
-    }
-
     /// Newest first. Failed queries are included, so that older data never stands in for them.
     /// Also returns the newest evidence that shows lag, unless a later query for lag has no data.
     async fn list_group_evidence(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
+        context: &dyn Context,
     ) -> (Vec<Choice>, Option<EvidenceId>) {
-        let mut files = self.analyze_files(ledger, state).await;
+        let state = context.evidence().state();
+        let mut files = context.analyze_files().await;
         files.retain(|(_, analysis)| matches!(analysis.report, Report::Groups(_)));
         let records = state.primary_evidence().rev().filter(|record| {
             is_active(state, record.id)
@@ -122,17 +145,15 @@ impl Engine {
     /// The highest lag in the history, if it exceeds what the reading shows. Lag has often drained
     /// by the time of a snapshot.
     async fn describe_peak(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
+        context: &dyn Context,
         history: Option<EvidenceId>,
         reading: &Reading,
     ) -> Option<String> {
-        let (id, impact) = (history?, find_impact(state));
+        let (id, impact) = (history?, find_impact(context.evidence().state()));
         let read =
-            move |record: &Evidence, bytes: &[u8]| exporter::find_peak(record, bytes, impact);
+            move |body: Body<'_>| exporter::find_peak(body, impact);
         let (group, at, lag) =
-            parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await.ok()?;
+            context.evidence().parse(id, read).await.ok()?;
         let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
         (lag > shown as f64).then(|| {
             let (lag, at) = (format_value(lag, ""), at.day_time());
@@ -142,18 +163,16 @@ impl Engine {
 
     /// Sorts the groups by lag, the most first.
     async fn read_groups(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
+        context: &dyn Context,
         record: &Evidence,
     ) -> Result<Reading, ApiError> {
-        let id = record.id;
+        let (id, state) = (record.id, context.evidence().state());
         let mut reading = if let EvidenceKind::Run(_) = record.what {
             let impact = find_impact(state);
-            let read = move |record: &Evidence, bytes: &[u8]| exporter::read(record, bytes, impact);
-            parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await?
+            let read = move |body: Body<'_>| exporter::read(body, impact);
+            context.evidence().parse(id, read).await?
         } else {
-            let analysis = self.analyze_file(ledger, state, id).await?;
+            let analysis = context.analyze_file(id).await?;
             let Report::Groups(output) = &analysis.report else { return Err(ApiError::Missing) };
             let captured = captured_at(state, record);
             Reading {
@@ -171,7 +190,6 @@ impl Engine {
         reading.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
         Ok(reading)
     }
-}
 
 /// The newest evidence of lag over time in the selected evidence's cluster.
 fn find_history(state: &State, selected: Option<EvidenceId>) -> Option<EvidenceId> {

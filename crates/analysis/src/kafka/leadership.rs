@@ -1,5 +1,4 @@
-//! The Leadership page. It selects and loads recorded evidence for the analyses in
-//! [`evidence::kafka`], and queries no source.
+//! Partition leadership per broker, beside the signals that show a stall.
 
 mod analysis;
 mod cards;
@@ -12,35 +11,36 @@ mod headline;
 mod history;
 mod kinds;
 mod marks;
+mod queries;
 mod ranked;
 mod reading;
 mod scrapes;
 mod sections;
 mod shifts;
-mod take;
 #[cfg(test)]
 mod tests;
 mod views;
 mod worst_time;
 
-pub(super) use self::cards::build_card;
-pub(super) use self::chart::ranking_option;
+pub use self::chart::document_chart;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
-pub(super) use self::kinds::is_analysis_input;
 use self::kinds::{
     counts_leaderless, counts_missing_followers, is_broker_info, is_scrape_health, is_signal,
     is_text, shows_stalls,
 };
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
-pub(super) use self::views::{View, Views};
-use crate::clusters::find_other_clusters;
-use crate::exports::charts::parse_evidence;
-use crate::queries::results::step_of;
-use crate::selection::{format_label, query_of, series_of};
+pub use self::queries::{is_available, run_queries};
+pub use self::views::{View, build_dashboard, load_view};
+use crate::kafka::clusters::find_other_clusters;
+use crate::registry::{Analysis, Body, Context, EvidenceStore, Source, with_details};
+use crate::selection::{captured_at, format_label, query_of, series_of, step_of};
+use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
+use api::charts::ChartCard;
 use api::error::ApiError;
-use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection};
+use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted};
+use async_trait::async_trait;
 use evidence::kafka::{
     Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
     largest, origin_of, stalls, worst_per_broker,
@@ -49,11 +49,11 @@ use evidence::number::Number;
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::id::{AnyId, EvidenceId, LedgerId};
+use ledger::event::Pin;
+use ledger::id::{AnyId, EvidenceId};
 use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use store::blobs::BlobStore;
 
 /// How many of the newest pasted texts are checked for tool output.
 const MAX_PASTES: usize = 20;
@@ -67,16 +67,74 @@ const MIN_HISTORY_SAMPLES: usize = 3;
 /// Tables are truncated on the page, but not in CSV downloads.
 const MAX_ROWS: usize = 100;
 
+pub(crate) struct LeadershipAnalysis;
+
+#[async_trait]
+impl Analysis for LeadershipAnalysis {
+    fn describe(&self) -> Descriptor {
+        Descriptor::new("leadership", "Leadership", "How many partitions each broker leads.")
+            .option("topics", "Topics (regex)")
+            .unlisted()
+    }
+
+    async fn run_queries(
+        &self,
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let QueryRequest { stream, from, to, matchers: only, options } = request;
+        let (what, topics, group) = ("overview".to_owned(), options.get("topics"), String::new());
+        let form = LeadershipQueryForm { stream, what, topics, group, only, from, to };
+        Ok(vec![run_queries(source, &form).await?])
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let params = LeadershipParams {
+            of: params.get("of"),
+            // In a URL, `at` selects an earlier state of the whole incident.
+            at: params.get("minute"),
+            topics: params.get("topics"),
+            signal: params.get("signal"),
+            beside: params.get("beside"),
+            names: params.get("names"),
+            over: params.get("over"),
+            with: params.get("with"),
+            then: params.get("then"),
+            groups: params.get("groups"),
+        };
+        with_details(&build_dashboard(context, params).await?)
+    }
+
+    async fn build_default_card(&self, context: &dyn Context) -> (Option<ChartCard>, String) {
+        cards::build_card(context.evidence(), None).await
+    }
+
+    async fn build_pinned_card(&self, context: &dyn Context, pin: &Pin) -> Option<ChartCard> {
+        let store = context.evidence();
+        let is_ours = match pin.view.as_str() {
+            "" => kinds::is_snapshot(store.state(), pin.evidence),
+            view => !view.starts_with(super::consumer_groups::GROUPS_VIEW),
+        };
+        if is_ours { cards::build_card(store, Some(pin)).await.0 } else { None }
+    }
+
+    fn is_input(&self, record: &Evidence) -> bool {
+        kinds::is_analysis_input(record)
+    }
+}
+
 /// Builds the page and the data behind its charts and tables. The page reports the defaults it
 /// used.
 async fn page(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
+    store: &dyn EvidenceStore,
     params: LeadershipParams,
     now: Micros,
 ) -> Result<(LeadershipPage, Option<View>), ApiError> {
-    let loader = Loader::new(bodies, ledger, state);
+    let (loader, state) = (Loader::new(store), store.state());
     let readings = loader.list_readings().await;
     let submitted = params.clone();
     let ((view, mut sentences), input_error) = match loader.view(params, &readings, now).await {
@@ -86,7 +144,7 @@ async fn page(
         view => (view?, None),
     };
     let dumps = match &view {
-        Some(view) => dumps_near(bodies, ledger, state, view.analysis.snapshot.at, None).await,
+        Some(view) => dumps_near(store, view.analysis.snapshot.at, None).await,
         None => Vec::new(),
     };
     let dump_findings = find_dependent_findings(state, &dumps);
@@ -192,12 +250,11 @@ pub(super) struct StallEvidence {
 /// Finds the stalls in a window, preferring the evidence that covers the most brokers for longest.
 /// Evidence in `other_clusters` is ignored.
 pub(super) async fn stalls_in(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
+    store: &dyn EvidenceStore,
     other_clusters: &BTreeSet<EvidenceId>,
     window: Window,
 ) -> Option<StallEvidence> {
+    let state = store.state();
     let score = |record: &Arc<Evidence>| {
         let is_candidate = is_active(state, record.id)
             && !other_clusters.contains(&record.id)
@@ -211,7 +268,7 @@ pub(super) async fn stalls_in(
         state.primary_evidence().filter_map(score).collect();
     let mut without_stalls = None;
     for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
-        let Ok((query, series)) = parse_evidence(bodies, ledger, state, id, series_of).await else {
+        let Ok((query, series)) = store.parse(id, series_of).await else {
             continue;
         };
         let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
@@ -227,16 +284,15 @@ pub(super) async fn stalls_in(
 
 /// The evidence of an incident.
 struct Loader<'a> {
-    bodies: &'a dyn BlobStore,
-    ledger: &'a LedgerId,
+    store: &'a dyn EvidenceStore,
     state: &'a State,
     /// Evidence from clusters other than the selected reading's.
     other_clusters: BTreeSet<EvidenceId>,
 }
 
 impl<'a> Loader<'a> {
-    fn new(bodies: &'a dyn BlobStore, ledger: &'a LedgerId, state: &'a State) -> Self {
-        Self { bodies, ledger, state, other_clusters: BTreeSet::new() }
+    fn new(store: &'a dyn EvidenceStore) -> Self {
+        Self { store, state: store.state(), other_clusters: BTreeSet::new() }
     }
 
     /// Returns a loader limited to the reading's cluster.
@@ -273,16 +329,14 @@ impl<'a> Loader<'a> {
     }
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
-        let taken_at = crate::files::captured_at(self.state, self.state.evidence.get(&id)?);
-        parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            LeadershipReading::read(record, bytes, taken_at)
-        })
+        let taken_at = captured_at(self.state, self.state.evidence.get(&id)?);
+        self.store.parse(id, move |body| LeadershipReading::read(body, taken_at))
         .await
         .ok()
     }
 
     async fn load_series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
-        parse_evidence(self.bodies, self.ledger, self.state, id, series_of).await.ok()
+        self.store.parse(id, series_of).await.ok()
     }
 
     /// Evidence with leader counts, newest first. Pinned evidence comes before that, unless the
@@ -314,10 +368,10 @@ impl<'a> Loader<'a> {
                 }
                 EvidenceKind::Material { .. } if pastes < MAX_PASTES && is_text(record) => {
                     pastes += 1;
-                    let is_listing = |_: &Evidence, bytes: &[u8]| {
-                        Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(())
+                    let is_listing = |body: Body<'_>| {
+                        Listing::recognizes(&String::from_utf8_lossy(body.bytes)).then_some(())
                     };
-                    parse_evidence(self.bodies, self.ledger, self.state, record.id, is_listing)
+                    self.store.parse(record.id, is_listing)
                         .await
                         .is_ok()
                 }

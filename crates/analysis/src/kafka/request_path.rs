@@ -1,63 +1,78 @@
-//! Builds the queue map page from recorded evidence. Viewing it sends no query.
+//! Where a broker's requests spend their time, against a healthy window.
 
 mod clients;
 mod loader;
+mod queries;
 mod runs;
-mod take;
 
-use crate::Engine;
-use crate::clusters::find_other_clusters;
-use crate::leadership::{StallEvidence, dumps_near, stalls_in};
+pub use queries::{describe_runs, run_queries};
+
+use crate::kafka::clusters::find_other_clusters;
+use crate::kafka::leadership::{StallEvidence, dumps_near, stalls_in};
+use crate::registry::{Analysis, Context, EvidenceStore, Source, with_details};
 use crate::selection::{find_impact, format_label, invalid_parameter};
+use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::error::ApiError;
-use api::records::{Choice, QueueMapPage, QueueMapParams};
+use api::records::{Choice, QueueMapPage, QueueMapParams, QueueMapQueryForm, RunStarted};
+use async_trait::async_trait;
 use clients::may_be_client_latency;
 use evidence::kafka::{Check, Episode, QueueMap, Stall, describe_stalls, queue_map};
 use evidence::time::{Micros, Window};
 use ledger::event::Material;
-use ledger::id::{AnyId, EvidenceId, LedgerId, QuestionId, StreamKey};
+use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::view::chip::{Chips, chip};
 use loader::{Candidate, LoadedWindow, Loader, WindowPair};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use store::blobs::BlobStore;
 
 const PAGE: &str = "request path";
 /// The most results offered as client latency.
 const MAX_CLIENT_CHOICES: usize = 40;
 
-impl Engine {
-    /// The Request path page, and the episodes that its text describes. The caller must have
-    /// authorized access to the incident.
-    pub async fn analyze_request_path(
+pub(crate) struct RequestPathAnalysis;
+
+#[async_trait]
+impl Analysis for RequestPathAnalysis {
+    fn describe(&self) -> Descriptor {
+        Descriptor::new("request_path", "Request path", "Where requests spend their time.")
+            .option("healthy_from", "Baseline start")
+            .option("healthy_to", "Baseline end")
+            .unlisted()
+    }
+
+    async fn run_queries(
         &self,
-        ledger: &LedgerId,
-        state: &State,
-        params: QueueMapParams,
-    ) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
-        analyze(self.bodies.as_ref(), ledger, state, params).await
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let QueryRequest { stream, from, to, matchers: only, options } = request;
+        let (healthy_from, healthy_to) = (options.get("healthy_from"), options.get("healthy_to"));
+        let requests = Vec::new();
+        let form = QueueMapQueryForm { stream, from, to, healthy_from, healthy_to, only, requests };
+        run_queries(source, &form).await.map(queries::merge_refusals)
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let [of, healthy, broker, client, client_healthy] =
+            ["of", "healthy", "broker", "client", "client_healthy"].map(|name| params.get(name));
+        let params = QueueMapParams { of, healthy, broker, client, client_healthy };
+        with_details(&analyze(context.evidence(), params).await?.0)
     }
 }
 
-/// Builds the page. Windows that `ask` leaves open are chosen here and reported in the page's own
-/// `ask`.
-pub(super) async fn page(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
-    ask: QueueMapParams,
-) -> Result<QueueMapPage, ApiError> {
-    Ok(analyze(bodies, ledger, state, ask).await?.0)
-}
-
-async fn analyze(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
+/// Builds the page, and lists the episodes that its text describes. Windows that `ask` leaves open
+/// are chosen here and reported in the page's own `ask`.
+pub async fn analyze(
+    store: &dyn EvidenceStore,
     ask: QueueMapParams,
 ) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
-    let loader = Loader { bodies, ledger, state };
+    let state = store.state();
+    let loader = Loader { store, state };
     let candidates = loader.list_candidates();
     let mut page = build_empty_page(state, &candidates, ask);
     if let Some(status) = loader.describe_unavailable(&page.ask) {
@@ -167,12 +182,12 @@ async fn add_related_items(
     incident: &LoadedWindow,
     map: &QueueMap,
 ) {
-    let Loader { bodies, ledger, state } = *loader;
+    let Loader { store, state } = *loader;
     let checks = map.separating.as_ref().map_or(&[][..], |separating| &separating.checks);
     page.filed = find_filed_questions(state, checks);
     page.people = choose_manual_stream(state, checks);
     page.stream = state.evidence.get(&incident.id).map(|record| record.stream.clone());
-    page.dumps = dumps_near(bodies, ledger, state, incident.window.start, Some(&map.broker)).await;
+    page.dumps = dumps_near(store, incident.window.start, Some(&map.broker)).await;
     if let Some((id, stalls)) = describe_other_stalls(loader, incident).await {
         page.about.push_str(&format!(" At other times: {stalls}"));
         page.cites.push(id);
@@ -188,10 +203,10 @@ async fn describe_other_stalls(
     loader: &Loader<'_>,
     incident: &LoadedWindow,
 ) -> Option<(EvidenceId, String)> {
-    let Loader { bodies, ledger, state } = *loader;
+    let Loader { store, state } = *loader;
     let always = Window { start: Micros(0), end: Micros(i64::MAX) };
     let StallEvidence { id, stalls, .. } =
-        stalls_in(bodies, ledger, state, &find_other_clusters(state, incident.id), always).await?;
+        stalls_in(store, &find_other_clusters(state, incident.id), always).await?;
     let others: Vec<Stall> =
         stalls.into_iter().filter(|stall| !stall.window.overlaps(incident.window)).collect();
     (!others.is_empty()).then(|| (id, describe_stalls(&others)))

@@ -5,11 +5,12 @@ use crate::queries::results::parse_measurement;
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
+use analysis::selection::within;
 use api::error::ApiError;
 use api::records::EffectForm;
 use evidence::query::{Ask, SourceKind};
 use evidence::reading::{Data, Series};
-use evidence::reduce::{self, Spread, is_single_series, spread, spread_without_range};
+use evidence::reduce::{Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
 use ledger::event::{Effect, Measurement};
 use ledger::id::{EvidenceId, LedgerId};
@@ -125,16 +126,6 @@ fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
 /// Returns no series for other kinds of data.
 pub fn series_of(data: Data) -> Vec<Series> {
     if let Data::Series { series } = data { series } else { Vec::new() }
-}
-
-/// Clips series to a window.
-pub(crate) fn within(series: &[Series], window: Window) -> Vec<Series> {
-    let part = |one: &Series| Series {
-        points: reduce::within(&one.points, window).to_vec(),
-        labels: one.labels.clone(),
-        ..*one
-    };
-    series.iter().map(part).collect()
 }
 
 /// Returns a function that names a series, omitting the labels shared by all series of both
@@ -260,7 +251,7 @@ mod tests {
             let default = default.map(|name| {
                 (name.to_owned(), "a-value-that-all-of-them-have-in-common".to_owned())
             });
-            [("__name__".to_owned(), "up".to_owned()), ("pod".to_owned(), format!("kafka-{pod}"))]
+            [("__name__".to_owned(), "up".to_owned()), ("pod".to_owned(), format!("web-{pod}"))]
                 .into_iter()
                 .chain(default)
                 .collect()
@@ -283,7 +274,7 @@ mod tests {
         let (before, after) = compare(&all[..1], &all[1..]);
         assert_eq!(
             describe_change(&before, &after),
-            r#"no series has data in both windows; no data after: `{pod="kafka-0"}`; no data before: `{pod="kafka-1"}`"#
+            r#"no series has data in both windows; no data after: `{pod="web-0"}`; no data before: `{pod="web-1"}`"#
         );
     }
 
@@ -293,9 +284,9 @@ mod tests {
         let (before, after) = compare(&all, &all[1..]);
         assert_eq!(
             before.series.into_keys().collect::<Vec<_>>(),
-            [r#"{pod="kafka-0"}"#, r#"{pod="kafka-1"}"#]
+            [r#"{pod="web-0"}"#, r#"{pod="web-1"}"#]
         );
-        assert_eq!(after.series.into_keys().collect::<Vec<_>>(), [r#"{pod="kafka-1"}"#]);
+        assert_eq!(after.series.into_keys().collect::<Vec<_>>(), [r#"{pod="web-1"}"#]);
     }
 
     #[test]

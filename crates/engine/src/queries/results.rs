@@ -5,13 +5,12 @@ use crate::files::{Corrections, StoredFile, preview};
 use crate::parsing::{parse_body, scan_body};
 use crate::{Engine, failed};
 use analysis::input::Decoder;
+use analysis::selection::{drop_context_series, reduce_for_chart, step_of};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
-use evidence::dsl::bucket_secs;
-use evidence::kafka::reduce_to_measurement;
 use evidence::number::Number;
-use evidence::query::{Ask, Query};
+use evidence::query::Query;
 use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table};
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
@@ -148,17 +147,12 @@ pub(crate) fn parse_response<'a>(
     ))
 }
 
-/// Like [`parse_response`], without the context series that leadership queries add, such as sample
-/// times and baselines.
+/// The response after [`drop_context_series`].
 pub(crate) fn parse_measurement<'a>(
     record: &'a Evidence,
     bytes: &[u8],
 ) -> Option<(&'a Query, Reading)> {
-    let (query, mut reading) = parse_response(record, bytes)?;
-    if evidence::kafka::has_context(query.ask.text()) {
-        evidence::kafka::reduce_to_measurement(&mut reading, query.ask.text());
-    }
-    Some((query, reading))
+    parse_response(record, bytes).map(drop_context_series)
 }
 
 fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
@@ -173,7 +167,7 @@ fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
         _ => Vec::new(),
     };
     // The rest describes the chart, which may show only part of the result.
-    reduce_to_measurement(&mut reading, query.ask.text());
+    reduce_for_chart(&mut reading, query);
     let chart = has_chart(&reading.data);
     match reading.data {
         Data::Nothing => ResultContent::Nothing,
@@ -246,15 +240,6 @@ fn series_row(series: &Series, query: &Query) -> SeriesRow {
         odd: series.points.iter().filter(|point| !point.value.value().is_finite()).count() as u64,
         gaps: (evidence::reduce::reduce(series, usize::MAX, step_secs).len() as u64)
             .saturating_sub(1),
-    }
-}
-
-/// The query's step in seconds, if it is fixed.
-pub(crate) fn step_of(query: &Query) -> Option<u32> {
-    match &query.ask {
-        Ask::PromqlRange { step_secs, .. } => Some(*step_secs),
-        Ask::QueryDsl { text, .. } => bucket_secs(text),
-        Ask::PromqlInstant { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => None,
     }
 }
 

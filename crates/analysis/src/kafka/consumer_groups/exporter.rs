@@ -1,9 +1,9 @@
 //! Reads consumer groups from kafka_exporter's series.
 
 use super::Reading;
-use crate::queries::results::parse_response;
+use crate::registry::Body;
 use crate::selection::{keep_within, query_of, series_of};
-use analysis::groups::{Group, PartitionOffset};
+use crate::groups::{Group, PartitionOffset};
 use evidence::promql;
 use evidence::query::Ask;
 use evidence::reading::{Data, Series};
@@ -47,11 +47,10 @@ pub(super) fn is_history(record: &Evidence) -> bool {
 
 /// The group, time and value of the highest lag in a history, during the impact if it covers that.
 pub(super) fn find_peak(
-    record: &Evidence,
-    bytes: &[u8],
+    body: Body<'_>,
     impact: Option<Window>,
 ) -> Option<(String, Micros, f64)> {
-    let (_, series) = series_of(record, bytes)?;
+    let (_, series) = series_of(body)?;
     let times = list_times(&series, impact);
     let points = series.iter().flat_map(|one| one.points.iter().map(move |point| (one, point)));
     let (one, point) = points
@@ -80,14 +79,14 @@ fn find_worst_time(series: &[Series], impact: Option<Window>) -> Option<Micros> 
 }
 
 /// Reads the groups at the time of a response that has the most lag during the impact.
-pub(super) fn read(record: &Evidence, bytes: &[u8], impact: Option<Window>) -> Option<Reading> {
-    let (query, response) = parse_response(record, bytes)?;
+pub(super) fn read(body: Body<'_>, impact: Option<Window>) -> Option<Reading> {
+    let (query, response) = body.response()?;
     let Data::Series { series } = &response.data else { return None };
     let at = find_worst_time(series, impact)?;
     let mut has_conflicts = false;
     let [lags, offsets, members] =
         [LAG, OFFSET, MEMBERS].map(|metric| read_metric(series, metric, at, &mut has_conflicts));
-    let (id, text) = (record.id, query.ask.text());
+    let (id, text) = (body.record.id, query.ask.text());
     let omissions = response.truncated.iter().chain(&response.missing);
     let mut warnings: Vec<String> =
         omissions.map(|reason| format!("{id} is incomplete: {reason}.")).collect();

@@ -1,7 +1,7 @@
 //! The summary, charts and tables of the Consumer groups page.
 
 use super::{GROUPS_VIEW, Reading};
-use analysis::groups::Group;
+use crate::groups::Group;
 use api::charts::{ChartCard, ChartLinks};
 use api::consumer_groups::{GroupsSnapshot, GroupsTable};
 use charts::inline::{Bar, BarChart, Status, Tone};

@@ -9,7 +9,6 @@ use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
 use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
-use crate::failed;
 use crate::selection::{self, query_of};
 use api::error::ApiError;
 use api::records::{LeadershipParams, MissingMinute, NOTHING};
@@ -159,10 +158,7 @@ impl Loader<'_> {
             end: at.plus_secs(STALL_SEARCH_SECS),
         };
         let window = history_reading.as_ref().and_then(LeadershipReading::window);
-        let stalled = stalls_in(
-            self.bodies,
-            self.ledger,
-            self.state,
+        let stalled = stalls_in(self.store,
             &loader.other_clusters,
             window.unwrap_or(around),
         )
@@ -179,11 +175,7 @@ impl Loader<'_> {
                 );
                 // It may count thousands of partitions at hundreds of times.
                 Some(
-                    tokio::task::spawn_blocking(move || {
-                        History::new(&history_reading, &known, &stalls)
-                    })
-                    .await
-                    .map_err(failed)?,
+                    self.store.compute(move || History::new(&history_reading, &known, &stalls)).await?,
                 )
             }
             None => None,

@@ -2,6 +2,7 @@
 
 use super::analysis::Analysis;
 use super::{Loader, is_close};
+use crate::registry::EvidenceStore;
 use api::charts::{ChartCard, ChartLinks};
 use api::records::{LeadershipParams, NOTHING};
 use charts::inline::{Bar, BarChart, Status, Tone, summarize_option};
@@ -9,9 +10,6 @@ use evidence::display::format_value;
 use evidence::kafka::{Broker, Condition, Out, Signal, Totals};
 use evidence::time::Micros;
 use ledger::event::Pin;
-use ledger::id::LedgerId;
-use ledger::state::State;
-use store::blobs::BlobStore;
 use url::form_urlencoded;
 
 const MAX_BARS: usize = 40;
@@ -19,10 +17,8 @@ const MAX_BARS: usize = 40;
 const MAX_SEARCHED_BYTES: u64 = 4 << 20;
 
 /// The card of a pin, or of the default reading. Also returns why a reading could not be shown.
-pub(crate) async fn build_card(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
+pub(super) async fn build_card(
+    store: &dyn EvidenceStore,
     pin: Option<&Pin>,
 ) -> (Option<ChartCard>, String) {
     let field = |name: &str| {
@@ -39,13 +35,13 @@ pub(crate) async fn build_card(
         signal: field("signal"),
         ..LeadershipParams::default()
     };
-    let loader = Loader::new(bodies, ledger, state);
+    let loader = Loader::new(store);
     let readings = loader.list_readings_up_to(MAX_SEARCHED_BYTES).await;
     let (view, notices) = loader.view(params, &readings, Micros(0)).await.unwrap_or_default();
     let Some(view) = view else { return (None, notices.join(" ")) };
     let card =
         if is_history { view.analysis.history_card() } else { Some(view.analysis.overview_card()) };
-    let retitle = |card: ChartCard| match state.title(card.links.pin.evidence) {
+    let retitle = |card: ChartCard| match store.state().title(card.links.pin.evidence) {
         Some(title) => ChartCard { title: title.to_owned(), ..card },
         None => card,
     };

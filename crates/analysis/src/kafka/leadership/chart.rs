@@ -1,11 +1,12 @@
 //! The charts of the leadership page. Each has its own URL.
 
-use super::analysis::{Analysis, parse_id};
+use super::analysis::Analysis;
+use super::kinds::is_snapshot;
 use super::ranked::RankedRow;
 use super::scrapes::summarize_scrapes;
 use super::{Loader, is_close};
-use crate::queries::results::step_of;
-use api::error::ApiError;
+use crate::registry::EvidenceStore;
+use crate::selection::step_of;
 use api::records::LeadershipParams;
 use charts::{
     Annotation, ChartParams, Mark, RankingRow, chart_json, distribution_json, ranking_json,
@@ -14,22 +15,19 @@ use charts::{
 use evidence::kafka::Totals;
 use evidence::reading::Data;
 use evidence::time::Micros;
-use ledger::id::LedgerId;
-use ledger::state::State;
-use store::blobs::BlobStore;
+use ledger::id::EvidenceId;
 
-/// The page's ranking chart, for use in documents.
-pub(crate) async fn ranking_option(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
-    params: LeadershipParams,
-) -> Result<String, ApiError> {
-    let loader = Loader::new(bodies, ledger, state);
-    let id = parse_id(&params.of)?.ok_or(ApiError::Missing)?;
-    let reading = loader.load_reading(id).await.ok_or(ApiError::Missing)?;
-    let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await?;
-    analysis.ranking_chart().ok_or(ApiError::Missing)
+/// The ECharts option that documents use for a leadership snapshot, ranked as on the page. `None`
+/// for other evidence.
+pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<String> {
+    if !is_snapshot(store.state(), id) {
+        return None;
+    }
+    let loader = Loader::new(store);
+    let params = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
+    let reading = loader.load_reading(id).await?;
+    let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
+    analysis.ranking_chart()
 }
 
 impl Analysis {

@@ -2,16 +2,15 @@
 
 use super::MAX_PASTES;
 use super::kinds::is_text;
-use crate::exports::charts::parse_evidence;
-use analysis::{FileKind, Options, analyze};
+use crate::registry::{Body, EvidenceStore};
+use crate::{FileKind, Options, analyze};
 use evidence::kafka::called;
 use evidence::time::Micros;
 use ledger::event::Material;
-use ledger::id::{AnyId, EvidenceId, LedgerId};
+use ledger::id::{AnyId, EvidenceId};
 use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use store::blobs::BlobStore;
 
 /// A dump added further away than this belongs to another stall. Many are added hours after
 /// capture.
@@ -19,12 +18,11 @@ const NEAR_SECS: u64 = 12 * 3_600;
 
 /// Lists the thread dumps recorded around a time, oldest first, optionally for one broker.
 pub(crate) async fn dumps_near(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
+    store: &dyn EvidenceStore,
     at: Micros,
     broker: Option<&str>,
 ) -> Vec<EvidenceId> {
+    let state = store.state();
     let is_candidate = |record: &&Arc<Evidence>| {
         let is_near = record.recorded.at.0.abs_diff(at.0) <= NEAR_SECS * 1_000_000;
         is_near
@@ -34,7 +32,7 @@ pub(crate) async fn dumps_near(
     };
     let mut found = Vec::new();
     for record in state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
-        if parse_evidence(bodies, ledger, state, record.id, is_dump).await.is_ok() {
+        if store.parse(record.id, is_dump).await.is_ok() {
             found.push(record.id);
         }
     }
@@ -42,8 +40,8 @@ pub(crate) async fn dumps_near(
     found
 }
 
-fn is_dump(_: &Evidence, bytes: &[u8]) -> Option<()> {
-    (analyze(bytes, &Options::default()).ok()?.kind == FileKind::ThreadDump).then_some(())
+fn is_dump(body: Body<'_>) -> Option<()> {
+    (analyze(body.bytes, &Options::default()).ok()?.kind == FileKind::ThreadDump).then_some(())
 }
 
 /// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker

@@ -5,7 +5,7 @@ use super::analysis::invalid_parameter;
 use super::kinds::find_unfiltered_source;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
-use crate::clusters::find_other_clusters;
+use crate::kafka::clusters::find_other_clusters;
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, origin_of};
 use evidence::query::{Ask, Query};

@@ -4,7 +4,7 @@ use super::analysis::invalid_parameter;
 use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
-use crate::exports::charts::parse_evidence;
+use crate::registry::Body;
 use crate::selection::series_of;
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions_in};
@@ -31,11 +31,7 @@ impl Loader<'_> {
             may_list_groups(record) && !self.state.fallen.contains_key(&record.id.into())
         };
         for record in self.state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
-            let groups = parse_evidence(
-                self.bodies,
-                self.ledger,
-                self.state,
-                record.id,
+            let groups = self.store.parse(record.id,
                 parse_subscriptions,
             )
             .await;
@@ -51,10 +47,10 @@ impl Loader<'_> {
     }
 }
 
-fn parse_subscriptions(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions> {
-    match record.what {
+fn parse_subscriptions(body: Body<'_>) -> Option<Subscriptions> {
+    match body.record.what {
         EvidenceKind::Material { .. } => {
-            let groups = analysis::groups::parse(std::str::from_utf8(bytes).ok()?).groups;
+            let groups = crate::groups::parse(std::str::from_utf8(body.bytes).ok()?).groups;
             let described = groups.into_iter().filter(|group| !group.partitions.is_empty());
             Some(
                 described
@@ -65,7 +61,7 @@ fn parse_subscriptions(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions>
             )
         }
         EvidenceKind::Run(_) => {
-            series_of(record, bytes).map(|(_, series)| subscriptions_in(&series))
+            series_of(body).map(|(_, series)| subscriptions_in(&series))
         }
     }
 }

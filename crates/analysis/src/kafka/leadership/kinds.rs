@@ -8,7 +8,8 @@ use evidence::kafka::{
 use evidence::promql;
 use evidence::query::Ask;
 use ledger::event::Material;
-use ledger::state::{Evidence, EvidenceKind};
+use ledger::id::EvidenceId;
+use ledger::state::{Evidence, EvidenceKind, State};
 
 /// Whether the evidence is text that may contain tool output.
 pub(super) fn is_text(record: &Evidence) -> bool {
@@ -20,6 +21,14 @@ pub(super) fn is_text(record: &Evidence) -> bool {
             ..
         }
     )
+}
+
+/// Whether the evidence is an instant query of partition leadership.
+pub(super) fn is_snapshot(state: &State, id: EvidenceId) -> bool {
+    let run = state.evidence.get(&id).and_then(|record| query_of(record));
+    run.is_some_and(|(query, _)| {
+        matches!(query.ask, Ask::PromqlInstant { .. }) && origin_of(query.ask.text()).is_some()
+    })
 }
 
 /// Whether the evidence may list a consumer group's topics.
@@ -140,7 +149,7 @@ pub(super) fn counts_missing_followers(record: &Evidence) -> bool {
 }
 
 /// Whether the evidence is meant for a Kafka page rather than for a chart of its own.
-pub(crate) fn is_analysis_input(record: &Evidence) -> bool {
+pub(super) fn is_analysis_input(record: &Evidence) -> bool {
     let is_counts =
         |text: &str| origin_of(text).is_some() || text.contains("consumergroup_members");
     query_of(record).is_some_and(|(query, _)| is_counts(query.ask.text()))

@@ -2,7 +2,7 @@
 
 use super::Loader;
 use super::kinds::is_leader_moves;
-use crate::queries::results::step_of;
+use crate::selection::step_of;
 use evidence::entries::of_series;
 use evidence::time::{Micros, Window};
 use ledger::event::MomentKind;

@@ -1,117 +1,66 @@
-//! Takes a reading: looks up the source's metric names, then queues the queries.
+//! Looks up the source's metric names, then queues the leadership queries.
 
-use crate::Engine;
-use crate::clusters::parse_matchers;
-use crate::ids;
-use crate::metric_lookup::{QUERY_METRICS, promql_run};
-use crate::queries::runs::source_of;
-use crate::refusal::refuse;
+use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::list_metric_names;
+use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
+use crate::registry::{Lookup, Source, refuse};
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan};
 use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
-use evidence::query::SourceKind;
 use evidence::time::Window;
-use ledger::actor::Actor;
-use ledger::id::{CommandId, LedgerId, StreamKey};
 use ledger::state::State;
-use sources::LookupScope;
 
-impl Engine {
-    /// Queues the queries for a reading and returns the preferred one. Only the stream's owner may.
-    pub async fn take_leadership(
-        &self,
-        actor: &Actor,
-        (ledger, state): (&LedgerId, &State),
-        command_id: &CommandId,
-        form: LeadershipQueryForm,
-    ) -> Result<RunStarted, ApiError> {
-        self.authorize_lookup(state, actor, &form.stream).await?;
-        let source = source_of(state, &form.stream)?;
-        let wanted = parse_wanted(&form.what)?;
-        let only = Only {
-            topics: form.topics.trim(),
-            group: form.group.trim(),
-            series: parse_matchers(&form.only)?,
-        };
-        let (window, step_secs) = self.resolve_window(&form, wanted, &source)?;
-        let scope = LookupScope {
-            ledger,
-            stream: &form.stream,
-            source: &source,
-            matchers: only.series,
-            window,
-        };
-        let names = self.list_metric_names(scope).await?;
-        let mut queries = build_queries(wanted, &names, only, step_secs);
-        if form.what == "overview" && !queries.is_empty() {
-            // The page ranks by the earlier signal, and only idle time can be its second one.
-            let signals = [Wanted::FollowerLocalTime, Wanted::ProcessorIdle]
-                .map(|signal| build_queries(signal, &names, only, step_secs));
-            queries = [signals.concat(), queries].concat();
-        }
-        let (preferred, others) =
-            queries.split_last().ok_or_else(|| refuse_missing_metric(scope, wanted, only))?;
-        for query in &queries {
-            self.check_one_cluster(scope, &list_measured_metrics(query, &names)).await?;
-        }
-        let step = step_secs.map_or_else(|| INSTANT.to_owned(), |secs| secs.to_string());
-        let run = |text: &String| {
-            promql_run(
-                form.stream.clone(),
-                text.clone(),
-                window.start.rfc3339(),
-                window.end.rfc3339(),
-                step.clone(),
-            )
-        };
-        for (index, query) in others.iter().enumerate() {
-            self.run(
-                actor,
-                (ledger, state),
-                &ids::derive_command(command_id, &index.to_string()),
-                run(query),
-            )
-            .await?;
-        }
-        self.run(actor, (ledger, state), command_id, run(preferred)).await
+/// Queues the queries for a reading and returns the preferred one.
+pub async fn run_queries(
+    source: &dyn Source,
+    form: &LeadershipQueryForm,
+) -> Result<RunStarted, ApiError> {
+    let wanted = parse_wanted(&form.what)?;
+    let only = Only {
+        topics: form.topics.trim(),
+        group: form.group.trim(),
+        series: parse_matchers(&form.only)?,
+    };
+    let (window, step_secs) = resolve_window(source, form, wanted)?;
+    let lookup = Lookup { matchers: only.series, window };
+    let names = list_metric_names(source, lookup).await?;
+    let mut queries = build_queries(wanted, &names, only, step_secs);
+    if form.what == "overview" && !queries.is_empty() {
+        // The page ranks by the earlier signal, and only idle time can be its second one.
+        let signals = [Wanted::FollowerLocalTime, Wanted::ProcessorIdle]
+            .map(|signal| build_queries(signal, &names, only, step_secs));
+        queries = [signals.concat(), queries].concat();
     }
+    let (preferred, others) =
+        queries.split_last().ok_or_else(|| refuse_missing_metric(source, window, wanted, only))?;
+    for query in &queries {
+        check_one_cluster(source, lookup, &list_measured_metrics(query, &names)).await?;
+    }
+    let step = step_secs.map_or_else(|| INSTANT.to_owned(), |secs| secs.to_string());
+    let (from, to) = (window.start.rfc3339(), window.end.rfc3339());
+    for (index, text) in others.iter().enumerate() {
+        source.submit(&index.to_string(), source.resolve_promql(text, &from, &to, &step)?).await?;
+    }
+    source.submit("", source.resolve_promql(preferred, &from, &to, &step)?).await
+}
 
-    /// The first stream that the actor may query and whose source has leader counts. A source that
-    /// does not answer is skipped.
-    pub(crate) async fn find_leadership_stream(
-        &self,
-        actor: &Actor,
-        ledger: &LedgerId,
-        state: &State,
-    ) -> Option<StreamKey> {
-        let now = self.clock.now();
-        let start = state.incident.as_ref()?.onset.unwrap_or(now).min(now);
-        let window = Window { start, end: start.plus_secs(3_600).min(now) };
-        for stream in state.streams.iter() {
-            let Some(source) = &stream.source else { continue };
-            let has_metrics =
-                self.find_source(source).is_ok_and(|source| source.kind == SourceKind::Prometheus);
-            if !has_metrics || self.authorize_lookup(state, actor, &stream.key).await.is_err() {
-                continue;
-            }
-            let scope = LookupScope { ledger, stream: &stream.key, source, matchers: "", window };
-            let names = self.list_metric_names(scope).await.unwrap_or_default();
-            if !build_queries(Wanted::Leaders, &names, Only::default(), None).is_empty() {
-                return Some(stream.key.clone());
-            }
-        }
-        None
-    }
+/// Whether the source has leader counts in the incident's first hour. `false` if it does not answer.
+pub async fn is_available(source: &dyn Source, state: &State) -> bool {
+    let now = source.now();
+    let start = state.incident.as_ref().and_then(|incident| incident.onset).unwrap_or(now).min(now);
+    let window = Window { start, end: start.plus_secs(3_600).min(now) };
+    let names = list_metric_names(source, Lookup { matchers: "", window }).await.unwrap_or_default();
+    !build_queries(Wanted::Leaders, &names, Only::default(), None).is_empty()
+}
 
     /// Makes the form's times absolute once, so that all queries of a reading share them. The step
     /// is `None` for an instant.
     fn resolve_window(
-        &self,
+        source: &dyn Source,
         form: &LeadershipQueryForm,
         wanted: Wanted,
-        source: &str,
     ) -> Result<(Window, Option<u32>), ApiError> {
         let step = match wanted {
             _ if form.from.trim().is_empty() => INSTANT,
@@ -124,8 +73,8 @@ impl Engine {
             &form.from,
             &form.to,
             step,
-            self.clock.now(),
-            self.find_source(source)?.max_points,
+            source.now(),
+            source.max_points()?,
         )
         .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
         Ok(match plan.step {
@@ -135,7 +84,6 @@ impl Engine {
             }
         })
     }
-}
 
 fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
     Ok(match name {
@@ -171,15 +119,15 @@ fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
     }
 }
 
-fn refuse_missing_metric(scope: LookupScope<'_>, wanted: Wanted, only: Only<'_>) -> ApiError {
+fn refuse_missing_metric(source: &dyn Source, window: Window, wanted: Wanted, only: Only<'_>) -> ApiError {
     let selection = if only == Only::default() { "" } else { " for this selection" };
     refuse(
         QUERY_METRICS,
         format!(
             "{} has no {}{selection} around {} UTC",
-            scope.source,
+            source.name(),
             wanted.words(),
-            scope.window.end.day_time()
+            window.end.day_time()
         ),
         "Choose another time, or paste the output of kafka-topics --describe into a stream.",
     )

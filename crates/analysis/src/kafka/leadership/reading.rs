@@ -1,11 +1,12 @@
 //! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
 //! `kafka-topics --describe` or rpk.
 
-use crate::queries::results::{parse_response, step_of};
+use crate::registry::Body;
+use crate::selection::step_of;
 use evidence::kafka::{Distribution, KnownBrokers, Led, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind};
+use ledger::state::EvidenceKind;
 use regex::{Regex, RegexBuilder};
 use std::collections::BTreeSet;
 
@@ -42,10 +43,10 @@ enum Content {
 }
 
 impl LeadershipReading {
-    pub fn read(record: &Evidence, bytes: &[u8], taken_at: Option<Micros>) -> Option<Self> {
-        let id = record.id;
+    pub fn read(body: Body<'_>, taken_at: Option<Micros>) -> Option<Self> {
+        let (record, id) = (body.record, body.record.id);
         if let EvidenceKind::Material { .. } = &record.what {
-            let listing = Listing::parse(&String::from_utf8_lossy(bytes))?;
+            let listing = Listing::parse(&String::from_utf8_lossy(body.bytes))?;
             let description = format!(
                 "from output of {}{}",
                 listing.tool(),
@@ -54,7 +55,7 @@ impl LeadershipReading {
             let content = Content::Listing(listing, taken_at.unwrap_or(record.recorded.at));
             return Some(Self { id, description, omitted: String::new(), range: None, content });
         }
-        let (query, reading) = parse_response(record, bytes)?;
+        let (query, reading) = body.response()?;
         let led = Led::from_reading(query, &reading)?;
         let omitted =
             reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");

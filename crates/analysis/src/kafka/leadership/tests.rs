@@ -2,23 +2,24 @@
 //! independent counts of recorded Kafka tool output.
 
 use super::*;
+use crate::kafka::test_store::TestStore;
 use api::records::{MissingMinute, NOTHING};
 use evidence::reading::Cell;
 use ledger::event::{BodyRef, Material, MomentKind, Occurred, Precision, Provenance};
-use ledger::id::{ActionId, ActorId, MomentId, StreamKey};
+use ledger::id::{ActionId, ActorId, LedgerId, MomentId, StreamKey};
 use ledger::state::{Action, Answered, Done, Moment, Progress, Run, Stamp};
 use serde_json::{Value, json};
 use sources::parse_response;
-use store::blobs::FileBlobStore;
+use store::blobs::{BlobStore, FileBlobStore};
 use tempfile::TempDir;
 
 /// 10 September 2026, 13:00 UTC; readings over time have a sample every five minutes from then on.
 const START: Micros = Micros(1_789_045_200_000_000);
 const STEP: i64 = 300;
 const BEFORE: &str =
-    include_str!("../../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
+    include_str!("../../../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
 const AFTER: &str =
-    include_str!("../../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
+    include_str!("../../../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
 
 struct Fixture {
     state: State,
@@ -116,7 +117,7 @@ impl Fixture {
     }
 
     async fn view(&self, ask: LeadershipParams) -> (LeadershipPage, View) {
-        let (page, view) = page(&self.bodies, &self.ledger, &self.state, ask, START).await.unwrap();
+        let (page, view) = page(&TestStore(&self.bodies, &self.ledger, &self.state), ask, START).await.unwrap();
         (page, view.unwrap())
     }
 
@@ -471,19 +472,6 @@ async fn an_unknown_consumer_group_gets_a_hint_and_keeps_the_input() {
     assert_eq!((page.ask.topics.as_str(), page.sheets.is_empty()), ("group:billing", false));
 }
 
-#[tokio::test]
-async fn a_view_started_before_a_redaction_is_not_cached() {
-    let mut fixture = Fixture::new();
-    let of = fixture.paste(BEFORE, START).await.to_string();
-    let views = Views::default();
-    let generation = views.generation();
-    let (page, view) = fixture.view(LeadershipParams { of, ..LeadershipParams::default() }).await;
-    views.clear();
-    let key = (fixture.ledger.clone(), fixture.state.seq, page.ask);
-    views.insert(generation, key.clone(), view);
-    assert!(views.slot(key).get().is_none());
-}
-
 /// All 145 partitions that broker 2 led have another leader once it is down.
 #[tokio::test]
 async fn the_page_shows_the_first_rows_and_its_file_has_all() {
@@ -799,9 +787,7 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
         .add_range_result(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])])
         .await;
     let (page, view) = super::page(
-        &fixture.bodies,
-        &fixture.ledger,
-        &fixture.state,
+        &TestStore(&fixture.bodies, &fixture.ledger, &fixture.state),
         LeadershipParams::default(),
         START,
     )

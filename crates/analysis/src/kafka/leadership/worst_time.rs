@@ -2,7 +2,6 @@
 
 use super::reading::LeadershipReading;
 use super::{Loader, stalls_in};
-use crate::failed;
 use crate::selection::{find_impact, keep_within};
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, Stall};
@@ -37,13 +36,13 @@ impl Loader<'_> {
             };
             (reading, worst)
         };
-        tokio::task::spawn_blocking(search).await.map_err(failed)
+        self.store.compute(search).await
     }
 
     /// The most severe stall, and among equals the one that covers most of `times`.
     async fn load_worst_stall(&self, window: Window, times: &[Micros]) -> Option<MeasuredStall> {
         let found =
-            stalls_in(self.bodies, self.ledger, self.state, &self.other_clusters, window).await?;
+            stalls_in(self.store, &self.other_clusters, window).await?;
         let covered = |stall: &Stall| select(times, stall.window).count();
         let stalls = found.stalls.into_iter().filter(|stall| covered(stall) > 0);
         let stall = stalls.max_by_key(|stall| (stall.judgement, covered(stall)))?;

@@ -2,10 +2,8 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use crate::commands::effects::within;
-use crate::exports::charts::{SeriesResult, parse_evidence};
-use crate::queries::results::parse_measurement;
-use crate::selection::{invalid_parameter, parse_evidence_id, query_of};
+use crate::registry::Body;
+use crate::selection::{invalid_parameter, parse_evidence_id, query_of, within};
 use api::error::ApiError;
 use api::records::QueueMapParams;
 use evidence::kafka::{ClientLatency, RequestQueryKind};
@@ -15,6 +13,11 @@ use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, EvidenceKind, Progress};
 use std::collections::BTreeMap;
+
+struct Latency {
+    series: Vec<Series>,
+    unit: String,
+}
 
 impl Loader<'_> {
     pub(super) async fn load_client_latency(
@@ -37,8 +40,8 @@ impl Loader<'_> {
         Ok(Some(ClientLatency::new(&healthy, &within(&latency.series, incident), &latency.unit)))
     }
 
-    async fn load_series(&self, id: EvidenceId) -> Result<SeriesResult, ApiError> {
-        let latency = parse_evidence(self.bodies, self.ledger, self.state, id, parse_series).await;
+    async fn load_series(&self, id: EvidenceId) -> Result<Latency, ApiError> {
+        let latency = self.store.parse(id, parse_series).await;
         latency.map_err(|_| {
             invalid_parameter("the client latency", PAGE, &format!("{id} has no series over time"))
         })
@@ -58,18 +61,16 @@ pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
     }
 }
 
-fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
-    let (query, reading) = parse_measurement(record, bytes)?;
+fn parse_series(body: Body<'_>) -> Option<Latency> {
+    let (_, reading) = body.measurement()?;
     let series = match reading.data {
         Data::Series { series } => series,
         Data::Table(table) => table_to_series(&table),
         _ => return None,
     };
-    (!series.is_empty()).then_some(SeriesResult {
-        window: query.window,
+    (!series.is_empty()).then_some(Latency {
         series,
         unit: reading.headline.unit,
-        step_secs: None,
     })
 }
 

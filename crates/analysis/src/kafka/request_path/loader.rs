@@ -2,9 +2,8 @@
 
 use super::PAGE;
 use super::runs::{AnalysisRun, list_runs};
-use crate::clusters::find_other_clusters;
-use crate::exports::charts::parse_evidence;
-use crate::queries::results::parse_measurement;
+use crate::kafka::clusters::find_other_clusters;
+use crate::registry::{Body, EvidenceStore};
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapParams};
@@ -13,15 +12,13 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Outcome, Series};
 use evidence::time::Window;
 use ledger::event::Milestone;
-use ledger::id::{EvidenceId, LedgerId};
+use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use std::cmp::Reverse;
-use store::blobs::BlobStore;
 
 pub(super) struct Loader<'a> {
-    pub(super) bodies: &'a dyn BlobStore,
-    pub(super) ledger: &'a LedgerId,
+    pub(super) store: &'a dyn EvidenceStore,
     pub(super) state: &'a State,
 }
 
@@ -230,8 +227,8 @@ impl Loader<'_> {
     /// A complete reading loads even if it is empty, because that means every scrape failed.
     async fn load(&self, id: EvidenceId) -> Option<LoadedWindow> {
         let loaded =
-            parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-                let (query, reading) = parse_measurement(record, bytes)?;
+            self.store.parse(id, move |body| {
+                let (query, reading) = body.measurement()?;
                 let series =
                     if let Data::Series { series } = reading.data { series } else { Vec::new() };
                 let metrics = RequestMetrics::read_response(query, &series);
@@ -264,10 +261,10 @@ impl Loader<'_> {
                 && RequestQueryKind::classify(query) == Some(RequestQueryKind::Scrapes))
             .then_some((record.id, step_secs))
         })?;
-        let parse = move |record: &Evidence, bytes: &[u8]| {
-            Some(ScrapeTimes::read(&series_of(record, bytes)?.1, step_secs))
+        let parse = move |body: Body<'_>| {
+            Some(ScrapeTimes::read(&series_of(body)?.1, step_secs))
         };
-        parse_evidence(self.bodies, self.ledger, self.state, id, parse).await.ok()
+        self.store.parse(id, parse).await.ok()
     }
 }
 

@@ -1,12 +1,14 @@
 //! Tests baseline selection and related items on synthetic evidence.
 
 use super::*;
+use crate::kafka::test_store::TestStore;
 use evidence::query::{Ask, Query};
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::{Event, Material};
+use ledger::id::LedgerId;
 use sources::parse_response;
 use std::collections::BTreeMap;
-use store::blobs::FileBlobStore;
+use store::blobs::{BlobStore, FileBlobStore};
 use tempfile::TempDir;
 
 /// 10 September 2026, 00:00 UTC.
@@ -159,7 +161,7 @@ impl Fixture {
             healthy: healthy.to_owned(),
             ..QueueMapParams::default()
         };
-        page(&self.bodies, &self.ledger, &self.state, ask).await.unwrap()
+        analyze(&TestStore(&self.bodies, &self.ledger, &self.state), ask).await.unwrap().0
     }
 }
 

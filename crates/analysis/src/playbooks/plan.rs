@@ -1,0 +1,65 @@
+//! Writes the queries of playbook checks for the metrics that a source has.
+
+use super::{CheckQuery, Playbook, metric_pattern};
+use crate::kafka::clusters::check_one_cluster;
+use crate::metric_lookup::{parse_matchers, refuse_failed_lookup};
+use crate::registry::{Lookup, Source, refuse};
+use api::error::ApiError;
+use api::playbooks::RunChecksRequest;
+use evidence::promql;
+use evidence::query::Query;
+use evidence::time::default_step;
+use ledger::text::one_line;
+
+const MAX_TITLE_CHARS: usize = 59;
+const MAX_POINTS: u32 = 1_000;
+/// Few sources are scraped more often.
+const MIN_STEP_SECS: u32 = 5;
+/// Prometheus uses samples from this long before the window.
+const LOOK_BACK_SECS: i64 = 300;
+
+/// A title and a query for each check. Relative times are resolved once, so that all checks cover
+/// the same window.
+pub async fn plan_checks(
+    source: &dyn Source,
+    playbooks: &[&Playbook],
+    request: &RunChecksRequest,
+) -> Result<Vec<(String, Query)>, ApiError> {
+    let window = source.resolve_promql("up", &request.from, &request.to, "")?.window;
+    let step_secs = default_step(window, MAX_POINTS.min(source.max_points()?)).max(MIN_STEP_SECS);
+    let lookup = Lookup { matchers: parse_matchers(&request.matchers)?, window };
+    let pattern = metric_pattern(playbooks);
+    let names = source.list_metrics(lookup.looking_back(LOOK_BACK_SECS), &pattern).await;
+    let names = names.map_err(|reason| refuse_failed_lookup(source, reason))?;
+    let checks = resolve_checks(playbooks, &names, lookup.matchers);
+    if checks.is_empty() {
+        let why = format!("{} has none of the required metrics in this time range", source.name());
+        return Err(refuse("run the checks", why, "Check the time range and the label filter."));
+    }
+    check_one_cluster(source, lookup, find_kafka_metric(&checks).as_slice()).await?;
+    let (from, to, step) = (window.start.rfc3339(), window.end.rfc3339(), format!("{step_secs}s"));
+    let resolve = |(title, text): (String, String)| {
+        Ok((title, source.resolve_promql(&text, &from, &to, &step)?))
+    };
+    checks.into_iter().map(resolve).collect()
+}
+
+fn resolve_checks(playbooks: &[&Playbook], names: &[String], matchers: &str) -> Vec<(String, String)> {
+    let mut queries = Vec::new();
+    for playbook in playbooks {
+        queries.extend(playbook.checks.iter().filter_map(|check| {
+            let expression = &check.resolve(names, matchers)?;
+            let query =
+                CheckQuery { expression, playbook: &playbook.id, check: &check.id, matchers };
+            // The query of a counter check returns running totals.
+            let prefix = if check.counter { "Counter: " } else { "" };
+            let title = one_line(&format!("{prefix}{}", check.title), MAX_TITLE_CHARS);
+            Some((title, query.to_string()))
+        }));
+    }
+    queries
+}
+
+fn find_kafka_metric(checks: &[(String, String)]) -> Option<String> {
+    checks.iter().flat_map(|(_, text)| promql::metric_names(text)).find(|name| name.contains("kafka"))
+}

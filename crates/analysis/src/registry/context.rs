@@ -1,0 +1,102 @@
+//! How an analysis reads an incident. The engine implements these traits.
+
+use crate::selection::drop_context_series;
+use api::error::ApiError;
+use async_trait::async_trait;
+use evidence::query::Query;
+use evidence::reading::Reading;
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
+use ledger::state::{Evidence, State};
+use std::any::Any;
+use std::pin::Pin;
+use std::sync::Arc;
+
+pub type Erased = Box<dyn Any + Send>;
+pub type Parser = Box<dyn FnOnce(Body<'_>) -> Option<Erased> + Send>;
+pub type Work = Box<dyn FnOnce() -> Erased + Send>;
+/// A cached value.
+pub type Shared = Arc<dyn Any + Send + Sync>;
+/// Computes a value that is not in the cache.
+pub type Builder = Box<dyn for<'a> FnOnce(&'a dyn EvidenceStore) -> Building<'a> + Send>;
+type Building<'a> = Pin<Box<dyn Future<Output = Result<Shared, ApiError>> + Send + 'a>>;
+type ResponseParser = for<'a> fn(&'a Evidence, &[u8]) -> Option<(&'a Query, Reading)>;
+
+/// An incident that the caller may read, at one point in its history.
+#[async_trait]
+pub trait Context: Sync {
+    fn evidence(&self) -> &dyn EvidenceStore;
+    fn now(&self) -> Micros;
+    /// The report on a file or pasted text; `Missing` for any other evidence.
+    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<crate::Analysis>, ApiError>;
+    /// The reports on all files and pasted texts that are not retracted, oldest first.
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<crate::Analysis>)>;
+    /// Caches a value derived from this state. `key` must include the name of the analysis.
+    fn remember(&self, key: String, value: Shared);
+    /// The value cached for the state at `seq`, which is built if necessary. `Missing` if `seq` is
+    /// later than this state.
+    async fn recall(&self, key: String, seq: u64, build: Builder) -> Result<Shared, ApiError>;
+}
+
+/// An incident's state, and the stored bodies of its evidence.
+#[async_trait]
+pub trait EvidenceStore: Sync {
+    fn state(&self) -> &State;
+    /// Implements `parse`.
+    async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError>;
+    /// Implements `compute`.
+    async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError>;
+}
+
+impl dyn EvidenceStore + '_ {
+    /// Parses a body on a blocking thread. `Missing` if the body is absent or redacted, or if
+    /// `parse` returns `None`.
+    pub async fn parse<T: Send + 'static>(
+        &self,
+        id: EvidenceId,
+        parse: impl FnOnce(Body<'_>) -> Option<T> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let parse: Parser = Box::new(move |body| parse(body).map(erase));
+        restore(self.parse_erased(id, parse).await?)
+    }
+
+    /// Runs slow work on a blocking thread.
+    pub async fn compute<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, ApiError> {
+        restore(self.compute_erased(Box::new(move || erase(work()))).await?)
+    }
+}
+
+fn erase<T: Send + 'static>(value: T) -> Erased {
+    Box::new(value)
+}
+
+fn restore<T: 'static>(value: Erased) -> Result<T, ApiError> {
+    value.downcast().map(|value| *value).map_err(|_| ApiError::Missing)
+}
+
+/// A stored response, or the decoded text of a file.
+#[derive(Clone, Copy)]
+pub struct Body<'a> {
+    pub record: &'a Evidence,
+    pub bytes: &'a [u8],
+    parse_response: ResponseParser,
+}
+
+impl<'a> Body<'a> {
+    pub fn new(record: &'a Evidence, bytes: &'a [u8], parse_response: ResponseParser) -> Self {
+        Self { record, bytes, parse_response }
+    }
+
+    /// `None` unless the evidence is an answered query.
+    pub fn response(self) -> Option<(&'a Query, Reading)> {
+        (self.parse_response)(self.record, self.bytes)
+    }
+
+    /// The response after [`drop_context_series`].
+    pub fn measurement(self) -> Option<(&'a Query, Reading)> {
+        self.response().map(drop_context_series)
+    }
+}
