@@ -32,6 +32,7 @@ pub mod topics;
 pub mod viewer;
 
 pub use histogram::Histogram;
+pub use kafka::leadership::document_chart;
 pub use input::InputReport;
 pub use kind::{FileKind, UnknownFileKind};
 pub use readers::{Options, analyze};

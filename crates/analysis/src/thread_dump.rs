@@ -90,6 +90,15 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
 }
 
 impl Dump {
+    /// All that a dump reveals about which process it is from.
+    pub fn identify_process(&self) -> (Option<u32>, Option<&str>) {
+        (self.broker_id, self.jvm.as_deref())
+    }
+
+    pub fn name_process(&self) -> Option<String> {
+        self.broker_id.map(|id| format!("Broker {id}"))
+    }
+
     /// Orders dumps by deadlocks, then by the waiters of their worst lock.
     pub fn severity(&self) -> (usize, usize) {
         (self.deadlocks.len(), self.contended_locks.first().map_or(0, |lock| lock.waiters))

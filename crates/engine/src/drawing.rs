@@ -381,11 +381,11 @@ mod tests {
     fn the_title_precedes_the_chart_and_the_caption_follows() {
         let file = add_title_and_caption(
             "<svg viewBox=\"0 0 900 280\"><path/></svg>",
-            "F-3: Broker A leads most",
+            "F-3: Server A waits most",
             "8 series.",
             "E-55 of lock-convoy",
         );
-        let places = ["F-3: Broker A leads most", "<path/>", "8 series.", "E-55 of lock-convoy"]
+        let places = ["F-3: Server A waits most", "<path/>", "8 series.", "E-55 of lock-convoy"]
             .map(|text| file.find(text).unwrap());
         assert!(places.is_sorted(), "{file}");
     }

@@ -8,13 +8,12 @@
 //! expect them to come from [`Engine::authorize_read`].
 
 mod access;
+mod analyses;
 pub mod audit;
 pub mod auth;
 mod backend;
-mod clusters;
 mod commands;
 mod compat;
-mod consumer_groups;
 pub mod csv;
 mod deliveries;
 pub mod drawing;
@@ -22,14 +21,10 @@ pub mod exports;
 mod files;
 pub mod ids;
 mod incidents;
-mod leadership;
-mod metric_lookup;
 mod parsing;
 mod playbooks;
 mod queries;
-mod queue_map;
 mod refusal;
-mod selection;
 mod startup;
 pub mod system_ledger;
 mod zones;
@@ -58,7 +53,7 @@ use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use sources::Sources;
 use sources::clock::Clock;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, RwLock};
 use store::Ledgers;
 use store::blobs::BlobStore;
 use store::coordination::{Coordination, Lease};
@@ -104,7 +99,7 @@ struct Inner {
     renderer: ChartRenderer,
     demo_users: OnceLock<Vec<DemoPerson>>,
     max_file_mib: OnceLock<u32>,
-    analyses: parsing::ParseCache<files::Corrections, Arc<analysis::Analysis>>,
+    files: parsing::ParseCache<files::Corrections, Arc<analysis::Analysis>>,
     results: parsing::ParseCache<(Slug, files::Corrections), ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
     cards: exports::charts::CardCache,
@@ -112,7 +107,8 @@ struct Inner {
     traps: queries::traps::Library,
     checks: parsing::ParseCache<(), analysis::playbooks::Measurement>,
     summaries: incidents::listing::Summaries,
-    leadership: leadership::Views,
+    analyses: RwLock<analysis::registry::Registry>,
+    analysis_results: analyses::ResultCache,
 }
 
 impl std::ops::Deref for Engine {
@@ -151,7 +147,7 @@ impl Engine {
             renderer: ChartRenderer::default(),
             demo_users: OnceLock::new(),
             max_file_mib: OnceLock::new(),
-            analyses: parsing::ParseCache::new(),
+            files: parsing::ParseCache::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
             cards: exports::charts::CardCache::new(),
@@ -159,7 +155,8 @@ impl Engine {
             traps: queries::traps::Library::default(),
             checks: parsing::ParseCache::new(),
             summaries: incidents::listing::Summaries::default(),
-            leadership: leadership::Views::default(),
+            analyses: RwLock::new(analysis::registry::Registry::built_in()),
+ analysis_results: analyses::ResultCache::default(),
         });
         Self(inner, None)
     }

@@ -63,7 +63,7 @@ pub use coverage::{Coverage, Samples, Shortfall};
 #[cfg(feature = "readers")]
 pub use distribution::{Difference, Distribution, Remedy, ReplicaHealth, Totals};
 #[cfg(feature = "readers")]
-pub use groups::{Subscriptions, subscriptions, subscriptions_in};
+pub use groups::{Subscriptions, subscriptions_in};
 #[cfg(feature = "readers")]
 pub use leadership::{Broker, Leadership, Move, Out, Step, leadership, moved, steps};
 #[cfg(feature = "readers")]

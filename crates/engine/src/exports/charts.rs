@@ -5,26 +5,25 @@ mod cards;
 mod downloads;
 
 pub(crate) use cards::CardCache;
+pub(crate) use downloads::{Caption, to_window};
 
+use crate::analyses::StoredEvidence;
 use crate::commands::effects::series_namer;
 use crate::commands::redact::is_redacted;
 use crate::drawing::{ChartRenderer, Size};
 use crate::exports::markers;
 use crate::files::{StoredFile, preview};
 use crate::parsing::{parse_body, parse_text};
-use crate::queries::results::{parse_measurement, parse_response, raw_of, step_of};
-use crate::selection::query_of;
-use crate::{Engine, failed, leadership};
+use crate::queries::results::{parse_measurement, parse_response, raw_of};
+use crate::{Engine, failed};
+use analysis::selection::{reduce_for_chart, step_of};
 use api::error::ApiError;
-use api::records::LeadershipParams;
 use charts::{
     Annotation, ChartParams, EffectChart, Side, chart_json, effect_json, with_annotations,
     with_time_range,
 };
 use evidence::display::query_title;
-use evidence::kafka;
 use evidence::promql;
-use evidence::query::Ask;
 use evidence::reading::{Data, Series};
 use evidence::time::{Micros, Window};
 use ledger::event::MomentKind;
@@ -112,18 +111,18 @@ pub async fn draw_all(
     charts
 }
 
-/// An item's chart for documents. A leadership snapshot is ranked as on the Leadership page.
+/// An item's chart for documents. An analysis may replace the plain chart of its evidence.
 async fn document_option(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: AnyId,
 ) -> Result<String, ApiError> {
-    if matches!(id, AnyId::EvidenceId(id) if is_leadership_snapshot(state, id)) {
-        let params = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
-        if let Ok(option) = leadership::ranking_option(bodies, ledger, state, params).await {
-            return Ok(option);
-        }
+    let stored = StoredEvidence { bodies, ledger, state };
+    if let AnyId::EvidenceId(id) = id
+        && let Some(option) = analysis::document_chart(&stored, id).await
+    {
+        return Ok(option);
     }
     let option = build_option(bodies, ledger, state, id, None).await?;
     let AnyId::EvidenceId(id) = id else { return Ok(option) };
@@ -138,15 +137,6 @@ fn title_of(state: &State, record: &Evidence) -> String {
         (None, EvidenceKind::Material { title, .. }) => title.clone(),
         (None, EvidenceKind::Run(run)) => query_title(&run.query.ask),
     }
-}
-
-/// Whether the evidence is an instant query of partition leadership.
-fn is_leadership_snapshot(state: &State, id: EvidenceId) -> bool {
-    let run = state.evidence.get(&id).and_then(|record| query_of(record));
-    run.is_some_and(|(query, _)| {
-        matches!(query.ask, Ask::PromqlInstant { .. })
-            && kafka::origin_of(query.ask.text()).is_some()
-    })
 }
 
 /// Charts the result of evidence or the effect of a measured action; `Missing` if there is nothing
@@ -237,7 +227,7 @@ fn evidence_option(record: &Evidence, bytes: &[u8], zoom: Option<Window>) -> Opt
         return preview::build_chart(bytes);
     }
     let (query, mut reading) = parse_response(record, bytes)?;
-    kafka::reduce_to_measurement(&mut reading, query.ask.text());
+    reduce_for_chart(&mut reading, query);
     let context = ChartParams {
         query,
         step_secs: step_of(query),
@@ -305,14 +295,14 @@ async fn effect_option(
     option.ok_or(ApiError::Missing)
 }
 
-pub(crate) struct SeriesResult {
-    pub window: Window,
-    pub series: Vec<Series>,
-    pub unit: String,
-    pub step_secs: Option<u32>,
+struct SeriesResult {
+    window: Window,
+    series: Vec<Series>,
+    unit: String,
+    step_secs: Option<u32>,
 }
 
-pub(crate) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
+fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
     let (query, reading) = parse_measurement(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some(SeriesResult {

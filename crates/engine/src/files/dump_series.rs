@@ -1,6 +1,7 @@
 //! Groups an incident's thread dumps into series, and compares the dumps of one.
 
-use super::{StoredFile, captured_at, dump_details};
+use super::{StoredFile, dump_details};
+use analysis::selection::captured_at;
 use analysis::thread_dump::{ContendedLock, Dump, Series, shorten_frame};
 use analysis::{Analysis, Report};
 use api::thread_dumps::{DumpCard, DumpComparison, LockSummary};
@@ -21,19 +22,14 @@ pub(super) struct StoredDump<'a> {
     taken_at: Option<Micros>,
 }
 
-impl<'a> StoredDump<'a> {
+impl StoredDump<'_> {
     pub fn estimate_time(&self) -> Micros {
         self.taken_at.unwrap_or(self.record.recorded.at)
     }
 
-    /// All that a dump reveals about which process it is from.
-    fn identify_process(&self) -> (Option<u32>, Option<&'a str>) {
-        (self.dump.broker_id, self.dump.jvm.as_deref())
-    }
-
     fn label_series(&self) -> (String, String) {
         let origin =
-            self.dump.broker_id.map_or_else(|| self.title.to_owned(), |id| format!("Broker {id}"));
+            self.dump.name_process().unwrap_or_else(|| self.title.to_owned());
         (self.key.clone(), format!("{origin}, {}", self.estimate_time().short()))
     }
 
@@ -64,9 +60,9 @@ pub(super) fn compare(
         .flatten()
         .collect();
     let anchor = dumps.iter().find(|it| it.key == selected).or(dumps.last())?.key.clone();
-    dumps.sort_by_key(|it| (it.identify_process(), it.estimate_time()));
+    dumps.sort_by_key(|it| (it.dump.identify_process(), it.estimate_time()));
     let runs = dumps.chunk_by(|a, b| {
-        a.identify_process() == b.identify_process()
+        a.dump.identify_process() == b.dump.identify_process()
             && b.estimate_time() <= a.estimate_time().plus_secs(MAX_GAP_SECS)
     });
     let all: Vec<_> = runs.flat_map(|run| run.chunks(MAX_SERIES_LENGTH)).collect();

@@ -1,6 +1,7 @@
 //! Converts an analysis to the record that the file view shows.
 
-use super::{Corrections, captured_at};
+use super::Corrections;
+use analysis::selection::captured_at;
 use analysis::{Analysis, FileKind, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};

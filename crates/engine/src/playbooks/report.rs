@@ -4,11 +4,11 @@ use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
 use crate::backend::signed_in;
 use crate::exports::charts::parse_evidence;
-use crate::files::captured_at;
 use crate::queries::results::parse_response;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
+use analysis::selection::captured_at;
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};

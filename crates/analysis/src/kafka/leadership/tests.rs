@@ -474,7 +474,7 @@ async fn an_unknown_consumer_group_gets_a_hint_and_keeps_the_input() {
 
 /// All 145 partitions that broker 2 led have another leader once it is down.
 #[tokio::test]
-async fn the_page_shows_the_first_rows_and_its_file_has_all() {
+async fn the_page_shows_the_first_rows_and_its_view_has_all() {
     let mut fixture = Fixture::new();
     let (of, with) = (
         fixture.paste(BEFORE, START).await.to_string(),
@@ -487,10 +487,10 @@ async fn the_page_shows_the_first_rows_and_its_file_has_all() {
         .iter()
         .position(|section| section.title.starts_with("Leadership changes"))
         .unwrap();
-    let file = String::from_utf8(view.table(index).unwrap()).unwrap();
+    let complete = view.sections()[index].table.as_ref().unwrap();
     assert_eq!(
-        (page.sheets[index].table.as_ref().unwrap().rows.len(), file.lines().count()),
-        (MAX_ROWS, 1 + 145)
+        (page.sheets[index].table.as_ref().unwrap().rows.len(), complete.rows.len()),
+        (MAX_ROWS, 145)
     );
 }
 

@@ -77,8 +77,8 @@ impl Engine {
 
     fn clear_derived_caches(&self, ledger: &LedgerId) {
         self.0.renderer.clear_cache();
-        self.0.leadership.clear();
-        self.0.analyses.clear();
+        self.0.analysis_results.clear();
+        self.0.files.clear();
         self.0.results.clear();
         self.0.checks.clear();
         self.0.charts.clear();

@@ -1,8 +1,8 @@
-//! The overview's charts: the pinned ones, or else leadership and the most relevant query results.
+//! The overview's charts: the pinned ones, or else those of analyses and the most relevant query results.
 
-use super::{is_leadership_snapshot, title_of};
-use crate::consumer_groups::GROUPS_VIEW;
-use crate::{Engine, is_redacted, leadership, raw_of};
+use super::title_of;
+use crate::{Engine, is_redacted, raw_of};
+use analysis::registry::{Context, Registry};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use charts::inline::summarize_option;
 use evidence::query::Ask;
@@ -55,7 +55,8 @@ impl Engine {
         slug: &Slug,
         state: &State,
     ) -> ChartCards {
-        let builder = CardBuilder { engine: self, ledger, slug, state };
+        let (registry, context) = (self.registry(), self.open_context(ledger, state));
+ let builder = CardBuilder { engine: self, registry, context: &context, ledger, slug, state };
         let key = (ledger.clone(), chart_revision(state));
         let cards = self.0.cards.0.get_with(key, Box::pin(builder.build_all())).await;
         let ids = cards.cards.iter().map(|card| AnyId::from(card.links.pin.evidence));
@@ -66,6 +67,8 @@ impl Engine {
 
 struct CardBuilder<'a> {
     engine: &'a Engine,
+    registry: Registry,
+    context: &'a dyn Context,
     ledger: &'a LedgerId,
     slug: &'a Slug,
     state: &'a State,
@@ -84,12 +87,14 @@ impl CardBuilder<'_> {
     }
 
     async fn build_defaults(&self) -> ChartCards {
-        let (card, notice) =
-            leadership::build_card(self.engine.bodies.as_ref(), self.ledger, self.state, None)
-                .await;
-        let mut cards = Vec::from_iter(card);
-        for pin in list_candidates(self.state) {
-            if cards.len() == DEFAULT_CARDS {
+        let (mut cards, mut notices) = (Vec::new(), Vec::new());
+        for analysis in self.registry.all() {
+            let (card, notice) = analysis.build_default_card(self.context).await;
+            cards.extend(card);
+            notices.extend((!notice.is_empty()).then_some(notice));
+        }
+        for pin in list_candidates(self.state, &self.registry) {
+            if cards.len() >= DEFAULT_CARDS {
                 break;
             }
             let Some(card) = self.build(&pin).await else { continue };
@@ -97,20 +102,17 @@ impl CardBuilder<'_> {
                 cards.push(card);
             }
         }
-        ChartCards { cards, notice, ..ChartCards::default() }
+        ChartCards { cards, notice: notices.join(" "), ..ChartCards::default() }
     }
 
     async fn build(&self, pin: &Pin) -> Option<ChartCard> {
         let record = self.state.evidence.get(&pin.evidence)?;
         let action = pin.view.strip_prefix(ACTION_VIEW).and_then(|id| id.parse::<ActionId>().ok());
-        let is_leadership = action.is_none()
-            && (!pin.view.is_empty() || is_leadership_snapshot(self.state, record.id));
         let mut card = None;
-        if pin.view.starts_with(GROUPS_VIEW) {
-            card = self.engine.build_groups_card(self.ledger, self.state, pin).await;
-        } else if is_leadership {
-            let bodies = self.engine.bodies.as_ref();
-            (card, _) = leadership::build_card(bodies, self.ledger, self.state, Some(pin)).await;
+        for analysis in self.registry.all() {
+            if action.is_none() && card.is_none() {
+                card = analysis.build_pinned_card(self.context, pin).await;
+            }
         }
         let mut card = match card {
             Some(card) => card,
@@ -166,7 +168,7 @@ impl CardBuilder<'_> {
 
 /// Query results to chart by default: the watched one, those in the post-mortem, the cited ones,
 /// then the newest. Results over time come before snapshots.
-fn list_candidates(state: &State) -> Vec<Pin> {
+fn list_candidates(state: &State, registry: &Registry) -> Vec<Pin> {
     let rank = |record: &Arc<Evidence>| {
         let id = AnyId::from(record.id);
         let summary = summary_of(record).filter(|_| !state.fallen.contains_key(&id))?;
@@ -183,7 +185,7 @@ fn list_candidates(state: &State) -> Vec<Pin> {
     ranked.sort_unstable();
     let records = ranked.into_iter().filter_map(|Reverse((_, id))| state.evidence.get(&id));
     records
-        .filter(|record| !leadership::is_analysis_input(record))
+        .filter(|record| !registry.all().iter().any(|analysis| analysis.is_input(record)))
         .take(MAX_CANDIDATES)
         .map(|record| Pin { evidence: record.id, view: String::new() })
         .collect()

@@ -4,9 +4,8 @@ use super::{document_option, title_of};
 use crate::Engine;
 use crate::drawing::{Size, add_title_and_caption};
 use crate::exports::downloads::ByteStream;
-use crate::leadership::View;
 use api::backend::Session;
-use api::charts::{ChartRequest, LeadershipChartRequest};
+use api::charts::ChartRequest;
 use api::error::ApiError;
 use charts::{as_small, with_time_range};
 use evidence::time::{Micros, Window};
@@ -16,14 +15,13 @@ use ledger::state::{EvidenceKind, State};
 use ledger::text::one_line;
 use ledger::view::action_list::describe_outcome;
 use serde_json::Value;
-use std::sync::Arc;
 
 const MAX_TITLE_CHARS: usize = 200;
 
 /// The text around a chart in a file.
-struct Caption {
-    title: String,
-    source: String,
+pub(crate) struct Caption {
+    pub title: String,
+    pub source: String,
 }
 
 impl Engine {
@@ -73,58 +71,6 @@ impl Engine {
         Ok(file)
     }
 
-    /// The ECharts option of a chart of the Leadership page.
-    pub async fn leadership_option(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<String, ApiError> {
-        let view = self.load_requested_view(session, slug, request).await?;
-        select_chart(&view, request)
-    }
-
-    /// A chart of the Leadership page as SVG, with CSS variables for colours.
-    pub async fn leadership_svg(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<String, ApiError> {
-        let view = self.load_requested_view(session, slug, request).await?;
-        let caption = request.file.then(|| {
-            let (title, source) = view.caption(&request.part, &request.broker);
-            Caption { title, source: format!("{source} of {slug}, Inquest") }
-        });
-        let size = if request.part == "broker" { Size::SMALL } else { Size::WIDE };
-        if request.file {
-            self.audit_export(session, slug, "Leadership chart").await?;
-        }
-        self.render_with_caption(select_chart(&view, request)?, size, caption).await
-    }
-
-    /// A complete table of the Leadership page.
-    pub async fn leadership_csv(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<Vec<u8>, ApiError> {
-        let file = self.load_requested_view(session, slug, request).await?.table(request.sheet)?;
-        self.audit_export(session, slug, "Leadership table").await?;
-        Ok(file)
-    }
-
-    async fn load_requested_view(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<Arc<View>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        self.leadership_view(&ledger, &state, request.seq, request.params.clone()).await
-    }
-
     async fn build_requested_option(
         &self,
         ledger: &LedgerId,
@@ -149,7 +95,7 @@ impl Engine {
         })
     }
 
-    async fn render_with_caption(
+    pub(crate) async fn render_with_caption(
         &self,
         option: String,
         size: Size,
@@ -165,11 +111,6 @@ impl Engine {
     }
 }
 
-fn select_chart(view: &View, request: &LeadershipChartRequest) -> Result<String, ApiError> {
-    let option = view.chart(&request.part, &request.broker)?;
-    Ok(with_time_range(option, to_window(request.from, request.to)))
-}
-
 fn size_of(request: &ChartRequest) -> Size {
     if request.noise_from.is_some() || !request.series.is_empty() {
         Size::SMALL
@@ -178,7 +119,7 @@ fn size_of(request: &ChartRequest) -> Size {
     }
 }
 
-fn to_window(from_millis: Option<i64>, to_millis: Option<i64>) -> Option<Window> {
+pub(crate) fn to_window(from_millis: Option<i64>, to_millis: Option<i64>) -> Option<Window> {
     let [start, end] = [from_millis?, to_millis?].map(|at| Micros(at.saturating_mul(1_000)));
     (start < end).then_some(Window { start, end })
 }

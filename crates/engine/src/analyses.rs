@@ -1,0 +1,66 @@
+//! Authorizes the registered analyses, and gives them access to evidence and sources.
+
+mod cache;
+mod context;
+mod source;
+
+pub(crate) use cache::ResultCache;
+pub(crate) use context::StoredEvidence;
+
+use crate::Engine;
+use crate::backend::signed_in;
+use analysis::registry::{Analysis, RegistrationError, Registry};
+use api::analyses::{Analyses, AnalysisResult, Descriptor, Params, QueryRequest};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::RunStarted;
+use async_trait::async_trait;
+use ledger::id::{CommandId, Slug};
+use ledger::state::State;
+use std::sync::{Arc, PoisonError};
+
+impl Engine {
+    /// Adds an analysis to the pages, REST and MCP. Call it before building the router.
+    pub fn register_analysis(&self, analysis: Arc<dyn Analysis>) -> Result<(), RegistrationError> {
+        self.0.analyses.write().unwrap_or_else(PoisonError::into_inner).register(analysis)
+    }
+
+    pub(crate) fn registry(&self) -> Registry {
+        self.0.analyses.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+#[async_trait]
+impl Analyses for Engine {
+    fn list_analyses(&self) -> Vec<Descriptor> {
+        self.registry().all().iter().map(|analysis| analysis.describe()).collect()
+    }
+
+    async fn analyze(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        name: &str,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
+        analysis.analyze(&self.open_context(&ledger, state), params).await
+    }
+
+    async fn run_analysis_queries(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        name: &str,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (actor, stream) = (&signed_in(session)?.actor, request.stream.clone());
+        let source = self.open_source(actor, (&ledger, &state), command_id, &stream).await?;
+        let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
+        analysis.run_queries(&source, request).await
+    }
+}

@@ -1,0 +1,95 @@
+//! Gives analyses the evidence of an incident.
+
+use crate::exports::charts::parse_evidence;
+use crate::queries::results::parse_response;
+use crate::{Engine, failed};
+use analysis::registry::{Body, Builder, Context, Erased, EvidenceStore, Parser, Shared, Work};
+use api::error::ApiError;
+use async_trait::async_trait;
+use evidence::time::Micros;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::state::State;
+use std::sync::Arc;
+use store::blobs::BlobStore;
+
+#[derive(Clone, Copy)]
+pub(crate) struct StoredEvidence<'a> {
+    pub bodies: &'a dyn BlobStore,
+    pub ledger: &'a LedgerId,
+    pub state: &'a State,
+}
+
+#[async_trait]
+impl EvidenceStore for StoredEvidence<'_> {
+    fn state(&self) -> &State {
+        self.state
+    }
+
+    async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError> {
+        parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
+            parse(Body::new(record, bytes, parse_response))
+        })
+        .await
+    }
+
+    async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {
+        tokio::task::spawn_blocking(work).await.map_err(failed)
+    }
+}
+
+pub(crate) struct IncidentContext<'a> {
+    engine: &'a Engine,
+    stored: StoredEvidence<'a>,
+    /// The cache's generation before any evidence was read.
+    generation: u64,
+}
+
+impl Engine {
+    pub(crate) fn open_context<'a>(
+        &'a self,
+        ledger: &'a LedgerId,
+        state: &'a State,
+    ) -> IncidentContext<'a> {
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        IncidentContext { engine: self, stored, generation: self.0.analysis_results.generation() }
+    }
+}
+
+#[async_trait]
+impl Context for IncidentContext<'_> {
+    fn evidence(&self) -> &dyn EvidenceStore {
+        &self.stored
+    }
+
+    fn now(&self) -> Micros {
+        self.engine.clock.now()
+    }
+
+    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<analysis::Analysis>, ApiError> {
+        self.engine.analyze_file(self.stored.ledger, self.stored.state, id).await
+    }
+
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<analysis::Analysis>)> {
+        self.engine.analyze_files(self.stored.ledger, self.stored.state).await
+    }
+
+    fn remember(&self, key: String, value: Shared) {
+        let key = (self.stored.ledger.clone(), self.stored.state.seq, key);
+        self.engine.0.analysis_results.insert(self.generation, key, value);
+    }
+
+    async fn recall(&self, key: String, seq: u64, build: Builder) -> Result<Shared, ApiError> {
+        let StoredEvidence { bodies, ledger, state } = self.stored;
+        if seq > state.seq {
+            return Err(ApiError::Missing);
+        }
+        let slot = self.engine.0.analysis_results.slot((ledger.clone(), seq, key));
+        let value = slot.get_or_try_init(move || async move {
+            let earlier =
+                if seq < state.seq { Some(self.engine.state_after(ledger, seq).await?) } else { None };
+            let stored = StoredEvidence { bodies, ledger, state: earlier.as_ref().unwrap_or(state) };
+            build(&stored).await
+        });
+        value.await.cloned()
+    }
+}

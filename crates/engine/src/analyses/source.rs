@@ -1,0 +1,116 @@
+//! Lets analyses query a stream's source on behalf of its owner.
+
+use crate::queries::runs::{RunRequest, source_of};
+use crate::{Engine, ids};
+use analysis::registry::{Lookup, Source};
+use api::error::ApiError;
+use api::records::{RunForm, RunStarted};
+use async_trait::async_trait;
+use evidence::query::Query;
+use evidence::reading::Reason;
+use evidence::time::Micros;
+use ledger::actor::Actor;
+use ledger::id::{CommandId, LedgerId, StreamKey};
+use ledger::state::State;
+use sources::LookupScope;
+
+pub(crate) struct StreamSource<'a> {
+    engine: &'a Engine,
+    actor: &'a Actor,
+    ledger: &'a LedgerId,
+    state: &'a State,
+    command_id: &'a CommandId,
+    stream: &'a StreamKey,
+    name: String,
+}
+
+impl Engine {
+    /// Fails unless the actor may query the stream's source.
+    pub(crate) async fn open_source<'a>(
+        &'a self,
+        actor: &'a Actor,
+        (ledger, state): (&'a LedgerId, &'a State),
+        command_id: &'a CommandId,
+        stream: &'a StreamKey,
+    ) -> Result<StreamSource<'a>, ApiError> {
+        self.authorize_lookup(state, actor, stream).await?;
+        let name = source_of(state, stream)?;
+        Ok(StreamSource { engine: self, actor, ledger, state, command_id, stream, name })
+    }
+}
+
+impl StreamSource<'_> {
+    fn scope<'a>(&'a self, Lookup { matchers, window }: Lookup<'a>) -> LookupScope<'a> {
+        LookupScope { ledger: self.ledger, stream: self.stream, source: &self.name, matchers, window }
+    }
+}
+
+#[async_trait]
+impl Source for StreamSource<'_> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn now(&self) -> Micros {
+        self.engine.clock.now()
+    }
+
+    fn max_points(&self) -> Result<u32, ApiError> {
+        Ok(self.engine.find_source(&self.name)?.max_points)
+    }
+
+    fn resolve_promql(&self, text: &str, from: &str, to: &str, step: &str) -> Result<Query, ApiError> {
+        let form = RunForm {
+            stream: self.stream.clone(),
+            language: "promql".to_owned(),
+            text: text.to_owned(),
+            from: from.to_owned(),
+            to: to.to_owned(),
+            step: step.to_owned(),
+            index: String::new(),
+            time_field: String::new(),
+            size: String::new(),
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects: None,
+        };
+        self.engine.resolve_query(&form, &self.name)
+    }
+
+    fn permits(&self, query: &Query) -> bool {
+        self.engine.sources.check(&self.name, query).is_ok()
+    }
+
+    async fn list_metrics(&self, lookup: Lookup<'_>, pattern: &str) -> Result<Vec<String>, Reason> {
+        self.engine.sources.list_metrics(self.scope(lookup), pattern).await
+    }
+
+    async fn list_label_values(
+        &self,
+        lookup: Lookup<'_>,
+        label: &str,
+        metrics: &[String],
+    ) -> Result<Vec<String>, Reason> {
+        self.engine.sources.list_label_values(self.scope(lookup), label, metrics).await
+    }
+
+    async fn submit(&self, key: &str, query: Query) -> Result<RunStarted, ApiError> {
+        let command_id = match key {
+            "" => self.command_id.clone(),
+            key => ids::derive_command(self.command_id, key),
+        };
+        let request = RunRequest {
+            stream: self.stream.clone(),
+            source: self.name.clone(),
+            query,
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects: None,
+            then: None,
+            link: None,
+        };
+        self.engine.enqueue(self.actor, (self.ledger, self.state), &command_id, request).await
+    }
+}
