@@ -25,6 +25,7 @@ mod parsing;
 mod playbooks;
 mod queries;
 mod refusal;
+mod source_cards;
 mod startup;
 pub mod system_ledger;
 mod zones;

@@ -5,8 +5,8 @@ use crate::operation::{Access, Operation, Route};
 use crate::operations::results::TimeRange;
 use crate::problem::Problem;
 use api::actions::MeasurementSteps;
-use api::backend::Backend;
 use api::records::EffectForm;
+use api::services::{Effects, Services};
 use evidence::time::{Window, parse_timestamp};
 use ledger::command::{ActionCommand, Command, NewMoment};
 use ledger::event::{self, Effect, Measurement, MomentKind, Occurred, Precision};
@@ -200,7 +200,7 @@ async fn parse_effect(context: &Context, expected: ExpectedEffect) -> Result<Eff
         settle_mins: String::new(),
         after_mins: String::new(),
     };
-    Ok(context.engine().effect(context.session(), &context.slug, form).await?)
+    Ok(context.engine().parse_effect(context.session(), &context.slug, form).await?)
 }
 
 #[derive(Deserialize, ToSchema)]
