@@ -6,6 +6,7 @@
 pub mod account;
 pub mod actions;
 pub mod admin;
+pub(crate) mod analyses;
 #[cfg(feature = "ssr")]
 mod attributes;
 pub mod charts;

@@ -25,7 +25,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::traps::dialogs::build,
         crate::features::streams::dialogs::build,
         crate::features::charts::dialogs::build,
-        crate::features::kafka::dialogs::build,
+        crate::features::analyses::dialogs::build,
         crate::layout::dialogs::build,
         crate::features::actions::dialogs::build,
         crate::features::hypotheses::dialogs::build,

@@ -7,6 +7,7 @@
 pub(crate) mod accounts;
 pub(crate) mod actions;
 pub(crate) mod admin;
+pub(crate) mod analyses;
 pub(crate) mod charts;
 pub(crate) mod evidence;
 pub(crate) mod files;
@@ -14,7 +15,6 @@ pub(crate) mod findings;
 pub(crate) mod hypotheses;
 pub(crate) mod incidents;
 pub(crate) mod items;
-pub(crate) mod kafka;
 pub(crate) mod note;
 pub(crate) mod overview;
 pub(crate) mod people;

@@ -94,9 +94,10 @@ pages! {
     Hypotheses: path!("/i/:slug/hypotheses") => hypotheses::page::HypothesesPage in investigation, Main Flask "Hypotheses";
     Timeline: path!("/i/:slug/timeline") => timeline::page::TimelinePageView in analyses, Main Clock "Timeline";
     PostMortem: path!("/i/:slug/post-mortem") => post_mortem::page::PostMortemPageView in reports, Main Doc "Post-mortem";
-    Leadership: path!("/i/:slug/leadership") => kafka::leadership::LeadershipPageView in analyses, Kafka Bars "Leadership";
-    QueueMap: path!("/i/:slug/queue-map") => kafka::request_path::QueueMapPageView in analyses, Kafka Path "Request path";
-    ConsumerGroups: path!("/i/:slug/consumer-groups") => kafka::consumer_groups::ConsumerGroupsView in analyses, Kafka Groups "Consumer groups";
+    Leadership: path!("/i/:slug/leadership") => analyses::page::LeadershipPageView in analyses, Kafka Bars "Leadership";
+    QueueMap: path!("/i/:slug/queue-map") => analyses::page::QueueMapPageView in analyses, Kafka Path "Request path";
+    ConsumerGroups: path!("/i/:slug/consumer-groups") => analyses::page::ConsumerGroupsView in analyses, Kafka Groups "Consumer groups";
+    Analysis: path!("/i/:slug/analyses/:name") => analyses::page::AnalysisPageView in analyses;
     ThreadDumps: path!("/i/:slug/thread-dumps") => thread_dumps::page::ThreadDumpsPage in investigation, Tools Threads "Thread dumps";
     Playbooks: path!("/i/:slug/playbooks") => playbooks::page::PlaybooksPage in reports, Tools Checks "Playbook checks";
     Traps: path!("/i/:slug/traps") => traps::page::TrapsPage in reports, Tools Warn "Traps";
@@ -224,6 +225,7 @@ mod tests {
             ("site", "/admin/users /admin/sources /admin/storage /admin/audit"),
             ("investigation", "/i/x/E-1 /i/x/s/metrics /i/x/hypotheses /i/x/thread-dumps"),
             ("analyses", "/i/x/timeline /i/x/leadership /i/x/queue-map /i/x/consumer-groups"),
+            ("analyses", "/i/x/analyses/any"),
             ("reports", "/i/x/post-mortem /i/x/brief /i/x/playbooks /i/x/traps"),
             ("", "/i/x /missing"),
         ];

@@ -175,6 +175,7 @@ const writes = [
   ["diagnose-empty", { evidence: "E-2" }, OWNER.with(5, 422)],
   // The owner gets as far as hearing that the source has none of the names.
   ["query-consumer-groups", { stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
+  ["run-analysis", { name: "consumer_groups", stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-queue-map", { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" }, [401, 404, 403, 403, 403, 422, 403]],
   ["ask-question", { stream: "prometheus", text: "Is it even?" }, CONTRIBUTORS],
@@ -338,6 +339,7 @@ const queries = [
   ["suggest-trap", "retraction=R-1", MEMBERS],
   ["since", "version=1", MEMBERS],
   ["navigation", "", MEMBERS],
+  ["analysis", "name=leadership", MEMBERS],
   ["people", "", MEMBERS],
   ["colleagues", "", SIGNED_IN],
   ["personal-tokens", "", ACCOUNTS],
@@ -390,6 +392,7 @@ const reads = [
   ["/thread-dumps", MEMBERS_PAGE],
   ["/queue-map", MEMBERS_PAGE],
   ["/consumer-groups", MEMBERS_PAGE],
+  ["/analyses/request-path", MEMBERS_PAGE],
   ["/leadership", MEMBERS_PAGE],
   ["/leadership/chart.json?part=ranking&of=E-1", MEMBERS],
   ["/leadership/chart.svg?part=ranking&of=E-1", MEMBERS],

@@ -2,16 +2,16 @@
 
 pub mod pages {
     pub mod leadership {
-        pub use crate::features::kafka::leadership::{LeadershipPageView, LeadershipPageViewProps};
+        pub use crate::features::analyses::page::{LeadershipPageView, LeadershipPageViewProps};
     }
     pub mod queue_map {
-        pub use crate::features::kafka::request_path::{QueueMapPageView, QueueMapPageViewProps};
+        pub use crate::features::analyses::page::{QueueMapPageView, QueueMapPageViewProps};
     }
 }
 
 pub mod panels {
     pub mod queue_map {
-        use crate::features::kafka::request_path::analysis;
+        use crate::features::analyses::request_path::analysis;
         use crate::ui::stream_context::StreamContext;
         use api::records::QueueMapPage;
         use evidence::kafka::QueueMap;
@@ -32,7 +32,7 @@ pub mod panels {
         use evidence::time::{Micros, Window};
         use leptos::prelude::*;
 
-        pub use crate::features::kafka::controls::{
+        pub use crate::features::analyses::controls::{
             choice_field, select_field, select_part as part, text_field, to_options as options_of,
         };
 

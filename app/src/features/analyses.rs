@@ -1,8 +1,26 @@
-//! The Kafka pages. They analyse stored evidence, so viewing them runs no query.
+//! The pages of analyses. They show stored evidence, so viewing them runs no query.
 
-pub mod consumer_groups;
+mod consumer_groups;
 pub mod controls;
 pub mod dialogs;
-pub mod leadership;
+mod generic;
+mod leadership;
+pub mod page;
 mod panels;
 pub mod request_path;
+
+use crate::ui::page::PageContext;
+use api::error::ApiError;
+use leptos::prelude::AnyView;
+
+/// Renders the `<main>` of an analysis's page.
+type View = fn(PageContext, page::Loaded) -> Result<AnyView, ApiError>;
+
+fn find_view(name: &str) -> View {
+    match name {
+        "leadership" => leadership::view,
+        "request_path" => request_path::view,
+        "consumer_groups" => consumer_groups::view,
+        _ => generic::view,
+    }
+}

@@ -59,6 +59,15 @@ pub fn in_frame<V>(
 where
     V: Clone + Send + Sync + 'static,
 {
+    in_titled_frame(page, move |_| tab(), body)
+}
+
+/// Like [`in_frame`], for a page whose title is part of its data.
+pub(crate) fn in_titled_frame<V: Clone + Send + Sync + 'static>(
+    page: Resource<Result<Page<V>, ApiError>, PageJson>,
+    tab: impl Fn(&V) -> Tab + Send + Sync + 'static,
+    body: impl Fn(PageContext, V) -> AnyView + Clone + Send + Sync + 'static,
+) -> AnyView {
     let tab = std::sync::Arc::new(tab);
     render_when_loaded(Box::new(move || {
         let (tab, body) = (tab.clone(), body.clone());
@@ -66,7 +75,7 @@ where
             let Page { frame, view } = page.await?;
             Ok(LoadedPage {
                 frame,
-                tab: untrack(&*tab),
+                tab: untrack(|| tab(&view)),
                 body: Box::new(move |page| body(page, view)),
             })
         }
@@ -114,7 +123,10 @@ fn render_once(render: impl FnOnce() -> AnyView + Send + 'static) -> AnyView {
 fn render(loaded: LoadedPage, navigation: Navigation, dialog: InitialDialog) -> AnyView {
     let LoadedPage { frame, tab, body } = loaded;
     let page = provide_page(frame);
-    provide_context(live_view(navigation, |room| Some(Navigation::new(&room.state, &room.names))));
+    let analyses = navigation.analyses.clone();
+    provide_context(live_view(navigation, move |room| {
+        Some(Navigation::new(&room.state, &room.names, analyses.clone()))
+    }));
     let past = use_context::<Live>().unwrap_or_default().past;
     let wall = WallDisplay::current();
     view! {

@@ -14,6 +14,9 @@ use server_fn::codec::GetUrl;
 pub struct Navigation {
     pub(super) streams: Vec<StreamEntry>,
     pub(super) shows_kafka: bool,
+    /// The title and path of each analysis that has no menu entry of its own.
+    #[serde(default)]
+    pub(super) analyses: Vec<(String, String)>,
     pub(super) private: bool,
     pub(super) call_link: Option<String>,
     /// The number and end time of each finished pass.
@@ -29,7 +32,7 @@ pub(super) struct StreamEntry {
 }
 
 impl Navigation {
-    pub(super) fn new(state: &State, names: &Names) -> Self {
+    pub(super) fn new(state: &State, names: &Names, analyses: Vec<(String, String)>) -> Self {
         let passes = state.passes.iter();
         Self {
             streams: state
@@ -38,6 +41,7 @@ impl Navigation {
                 .map(|stream| StreamEntry::new(stream, state, names))
                 .collect(),
             shows_kafka: ledger::rules::shows_kafka_views(state),
+            analyses,
             private: state.is_private(),
             call_link: state.call_link().map(str::to_owned),
             pass_ends: passes
@@ -71,5 +75,5 @@ pub async fn load_navigation(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Navigation, ApiError> {
     let snapshot = crate::api::load_snapshot(&slug, at).await?;
-    Ok(Navigation::new(&snapshot.state, &snapshot.names))
+    Ok(Navigation::new(&snapshot.state, &snapshot.names, crate::api::analyses::list_links().await?))
 }

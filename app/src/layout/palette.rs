@@ -2,6 +2,7 @@
 
 use super::account_menu::theme_items;
 use super::commands::{add_items, incident_items, status_items};
+use super::navigation::use_navigation;
 use crate::live::Live;
 use crate::routes::Menu;
 use crate::ui::chip::status_label;
@@ -66,6 +67,9 @@ fn list_commands(page: PageContext) -> Vec<MenuItem> {
         .into_iter()
         .flat_map(|menu| menu.links(&page.slug().to_string()));
     let mut items: Vec<_> = pages.map(|(_, label, href)| MenuItem::link(label, href)).collect();
+    for (title, path) in &use_navigation().read().analyses {
+        items.push(MenuItem::link(title, page.path(path)));
+    }
     for (key, name) in page.streams.get() {
         items.push(MenuItem::link(&format!("{name} stream"), page.path(&format!("s/{key}"))));
     }

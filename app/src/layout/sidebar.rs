@@ -23,6 +23,9 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
         let section = || view! { <div class="nav-heading">"Kafka"</div> {links(Menu::Kafka)} };
         navigation.read().shows_kafka.then(section)
     };
+    let analyses = navigation.get_untracked().analyses.into_iter();
+    let analyses: Vec<AnyView> =
+        analyses.map(|(title, path)| nav_link(Icon::Bars, title.into_any(), page.path(&path))).collect();
     let (me, demo) = page.frame.with_value(|frame| (frame.me.clone(), frame.demo.clone()));
     view! {
         <nav class="sidebar" id="sidebar" aria-label="Incident" popover="auto">
@@ -35,6 +38,7 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
             {streams}
             {kafka}
             <div class="nav-heading">"Tools"</div>
+            {analyses}
             {links(Menu::Tools)}
             <div class="nav-footer">{links(Menu::Footer)} <AccountMenu me demo/></div>
         </nav>

@@ -49,7 +49,7 @@ pub struct Descriptor {
     pub params: Vec<Field>,
     /// What its queries accept besides a stream, a window and label matchers.
     pub options: Vec<Field>,
-    /// Whether the sidebar lists it under "Analyses".
+    /// Whether the sidebar lists it under "Tools".
     pub is_listed: bool,
 }
 

@@ -38,6 +38,7 @@ pub use traps::Traps;
 pub use uploads::Uploads;
 
 use crate::administration::Administration;
+use crate::analyses::Analyses;
 use crate::error::ApiError;
 use crate::files::Files;
 use evidence::time::{Micros, Zone};
@@ -68,6 +69,7 @@ pub trait Services:
     fn find_zone(&self, name: &str, around: Micros) -> Option<Zone>;
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
     fn uses_https(&self) -> bool;
+    fn analyses(&self) -> Result<&dyn Analyses, ApiError>;
     fn files(&self) -> Result<&dyn Files, ApiError>;
     fn administration(&self) -> Result<&dyn Administration, ApiError>;
 }

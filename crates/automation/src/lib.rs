@@ -21,6 +21,7 @@ mod shorten;
 pub use mcp::bridge::run_stdio_bridge;
 pub use notifications::Notifier;
 
+use api::analyses::Analyses;
 use axum::{Router, middleware};
 use engine::Engine;
 use sources::config::AutomationConfig;
@@ -40,8 +41,9 @@ pub fn router(
     stopped: watch::Receiver<bool>,
 ) -> Router {
     let authenticator = auth::Authenticator::new(engine.clone(), config, stopped);
-    rest::routes()
-        .merge(mcp::routes(&engine.public_url))
+    let operations = operations::Operations::new(&engine.list_analyses());
+    rest::routes(&operations)
+        .merge(mcp::routes(&engine.public_url, operations.clone()))
         .route_layer(middleware::from_fn_with_state(authenticator, auth::authenticate))
-        .merge(rest::public_routes(&engine.build))
+        .merge(rest::public_routes(&engine.build, operations))
 }

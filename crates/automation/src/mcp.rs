@@ -9,6 +9,7 @@ mod tools;
 use crate::auth::Client;
 use crate::context::Context;
 use crate::json_text::check_value_count;
+use crate::operations::Operations;
 use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;
 use axum::body::{Body, Bytes};
@@ -36,7 +37,7 @@ const INSTRUCTIONS: &str = "\
 
 type Call = RequestContext<RoleServer>;
 
-pub(crate) fn routes(public_url: &str) -> Router {
+pub(crate) fn routes(public_url: &str, operations: Operations) -> Router {
     let config = StreamableHttpServerConfig::default()
         .with_legacy_session_mode(false)
         .with_json_response(true)
@@ -45,7 +46,7 @@ pub(crate) fn routes(public_url: &str) -> Router {
         // Proxies rewrite `Host`, and a page that rebinds its DNS name still has no token.
         .disable_allowed_hosts();
     let service =
-        StreamableHttpService::new(|| Ok(Server), Arc::new(NeverSessionManager::default()), config);
+        StreamableHttpService::new(move || Ok(Server(operations.clone())), Arc::new(NeverSessionManager::default()), config);
     let handle = move |Extension(client): Extension<Client>, request: Request| async move {
         client.agent_role().ok_or_else(refuse_personal_token)?;
         let request = check_body(request).await?;
@@ -89,7 +90,7 @@ impl From<Problem> for ErrorData {
     }
 }
 
-struct Server;
+struct Server(Operations);
 
 impl ServerHandler for Server {
     fn get_info(&self) -> ServerConfig {
@@ -105,7 +106,7 @@ impl ServerHandler for Server {
         _: Option<PaginatedRequestParams>,
         call: Call,
     ) -> Result<ListToolsResult, ErrorData> {
-        Ok(ListToolsResult::with_all_items(tools::list(&load_context(&call).await?)))
+        Ok(ListToolsResult::with_all_items(tools::list(&self.0, &load_context(&call).await?)))
     }
 
     async fn call_tool(
@@ -114,7 +115,7 @@ impl ServerHandler for Server {
         call: Call,
     ) -> Result<CallToolResponse, ErrorData> {
         let context = load_context(&call).await?;
-        Ok(tools::call(context, &request.name, request.arguments.unwrap_or_default()).await?.into())
+        Ok(tools::call(&self.0, context, &request.name, request.arguments.unwrap_or_default()).await?.into())
     }
 
     async fn list_prompts(

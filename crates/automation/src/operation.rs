@@ -5,11 +5,12 @@ use crate::paging::PageParams;
 use crate::problem::{Problem, ProblemCode};
 use crate::schema::{InputSchema, NamedSchema, Object, decode};
 use crate::shorten::{remove_nulls, shorten};
+use api::analyses::Field;
 use api::records::AgentRole;
 use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
+use serde_json::{Value, json};
 use utoipa::ToSchema;
 
 const PAGE_FIELDS: [&str; 3] = ["cursor", "limit", "max_bytes"];
@@ -18,9 +19,9 @@ type Handler = dyn Fn(Context, Object) -> BoxFuture<'static, Result<Value, Probl
 
 /// The REST method, and the path below `/api/v1/incidents/{incident}`.
 #[derive(Clone, Copy)]
-pub(crate) enum Route {
-    Get(&'static str),
-    Post(&'static str),
+pub(crate) enum Route<'a> {
+    Get(&'a str),
+    Post(&'a str),
 }
 
 /// Which agents are offered an operation. This only narrows what the engine permits.
@@ -35,9 +36,11 @@ pub(crate) enum Access {
 
 pub(crate) struct Operation {
     /// The tool name and OpenAPI operation ID.
-    pub name: &'static str,
-    pub description: &'static str,
-    pub route: Route,
+    pub name: String,
+    pub description: String,
+    pub path: String,
+    /// Whether the REST method is GET rather than POST.
+    pub is_read_only: bool,
     pub access: Access,
     pub is_tool: bool,
     /// Whether it replaces or withdraws something, instead of only adding.
@@ -72,26 +75,29 @@ impl Access {
 
 impl Operation {
     pub fn new<Input, Output, Reply>(
-        name: &'static str,
-        route: Route,
+        name: &str,
+        route: Route<'_>,
         access: Access,
-        run: impl Fn(Context, Input) -> Reply + Copy + Send + Sync + 'static,
+        run: impl Fn(Context, Input) -> Reply + Clone + Send + Sync + 'static,
     ) -> Self
     where
         Input: DeserializeOwned + ToSchema + Send + 'static,
         Output: Serialize + ToSchema,
         Reply: Future<Output = Result<Output, Problem>> + Send + 'static,
     {
+        let (Route::Get(path) | Route::Post(path)) = route;
         Self {
-            name,
-            description: "",
-            route,
+            name: name.to_owned(),
+            description: String::new(),
+            path: path.to_owned(),
+            is_read_only: matches!(route, Route::Get(_)),
             access,
             is_tool: true,
             is_destructive: false,
             input: NamedSchema::of::<Input>().into_input(),
             output: NamedSchema::of::<Output>(),
             handler: Box::new(move |context, arguments| {
+                let run = run.clone();
                 Box::pin(async move {
                     let reply = run(context, decode(arguments)?);
                     serde_json::to_value(reply.await?).map_err(Problem::internal)
@@ -100,8 +106,17 @@ impl Operation {
         }
     }
 
-    pub fn describe(self, description: &'static str) -> Self {
-        Self { description, ..self }
+    pub fn describe(self, description: &str) -> Self {
+        Self { description: description.to_owned(), ..self }
+    }
+
+    /// Adds optional text inputs, for an input type that flattens them into a map.
+    pub fn with_fields(mut self, fields: &[Field]) -> Self {
+        for field in fields {
+            let schema = json!({ "type": "string", "description": field.label });
+            self.input.properties.entry(&field.name).or_insert(schema);
+        }
+        self
     }
 
     pub fn rest_only(self) -> Self {

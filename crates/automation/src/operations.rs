@@ -22,12 +22,33 @@ mod source_mode;
 mod traps;
 
 use crate::operation::Operation;
+use api::analyses::Descriptor;
 use serde::Deserialize;
-use std::sync::LazyLock;
+use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// Each group with its OpenAPI tag.
-pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(|| {
+/// A server's operations, each with its OpenAPI tag. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct Operations(Arc<[(&'static str, Arc<Operation>)]>);
+
+impl Operations {
+    pub fn new(analyses: &[Descriptor]) -> Self {
+        let tagged = list_groups(analyses).into_iter().flat_map(|(tag, operations)| {
+            operations.into_iter().map(move |operation| (tag, Arc::new(operation)))
+        });
+        Self(tagged.collect())
+    }
+
+    pub fn tagged(&self) -> &[(&'static str, Arc<Operation>)] {
+        &self.0
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &Arc<Operation>> {
+        self.0.iter().map(|(_, operation)| operation)
+    }
+}
+
+fn list_groups(analyses: &[Descriptor]) -> Vec<(&'static str, Vec<Operation>)> {
     vec![
         ("Incidents", instructions::operations()),
         ("Incidents", briefing::operations()),
@@ -40,7 +61,7 @@ pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(
         ("Queries", comparison::operations()),
         ("Evidence", results::operations()),
         ("Evidence", attachments::operations()),
-        ("Analyses", analyses::operations()),
+        ("Analyses", analyses::operations(analyses)),
         ("Findings", findings::operations()),
         ("Traps", traps::operations()),
         ("Hypotheses", hypotheses::operations()),
@@ -48,10 +69,6 @@ pub(crate) static GROUPS: LazyLock<Vec<(&str, Vec<Operation>)>> = LazyLock::new(
         ("Note", note::operations()),
         ("Lists and search", items::operations()),
     ]
-});
-
-pub(crate) fn all() -> impl Iterator<Item = &'static Operation> {
-    GROUPS.iter().flat_map(|(_, operations)| operations)
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -64,8 +81,9 @@ mod tests {
     /// OpenAPI has one namespace for the types of all modules.
     #[test]
     fn different_types_have_different_schema_names() {
+        let operations = super::Operations::new(&[api::analyses::Descriptor::new("any", "", "")]);
         let mut seen = BTreeMap::new();
-        for (name, schema) in super::all().flat_map(|operation| &operation.output.definitions) {
+        for (name, schema) in operations.all().flat_map(|operation| &operation.output.definitions) {
             assert_eq!(*seen.entry(name).or_insert(schema), schema, "{name}");
         }
     }

@@ -10,22 +10,24 @@ mod viewer;
 
 use crate::auth::Client;
 use crate::context::Context;
-use crate::operation::{Operation, Route};
-use crate::operations;
+use crate::operation::Operation;
+use crate::operations::Operations;
 use crate::problem::{Problem, ProblemCode};
 use axum::extract::{DefaultBodyLimit, State};
+use axum::response::IntoResponse;
 use axum::routing::{any, get, post};
 use axum::{Extension, Json, Router, middleware};
 use extract::{JsonBody, Path, Query};
 use ledger::id::{CommandId, Slug};
 use serde::Deserialize;
 use serde_json::Value;
+use std::sync::{Arc, LazyLock};
 
 const INCIDENT_PATH: &str = "/api/v1/incidents/{incident}";
 
 /// The routes that need a token.
-pub(crate) fn routes() -> Router {
-    operations::all()
+pub(crate) fn routes(operations: &Operations) -> Router {
+    operations.all()
         .fold(Router::new(), add_operation)
         .route("/api/v1/incidents", get(incidents::list_incidents).post(incidents::open_incident))
         .route("/api/v1/webhooks/alertmanager", post(alertmanager::receive_alerts))
@@ -35,19 +37,19 @@ pub(crate) fn routes() -> Router {
         .route_layer(DefaultBodyLimit::max(crate::MAX_REQUEST_BYTES))
 }
 
-pub(crate) fn public_routes(build: &str) -> Router {
+pub(crate) fn public_routes(build: &str, operations: Operations) -> Router {
+    let document = Arc::new(LazyLock::new(move || openapi::build_document(&operations)));
+    let show_document = move || async move { Json(&**document).into_response() };
     Router::new()
-        .route("/api/v1/openapi.json", get(|| async { Json(&*openapi::DOCUMENT) }))
+        .route("/api/v1/openapi.json", get(show_document))
         .route("/api/v1/docs", get(viewer::show).with_state(build.to_owned()))
         .route("/api/{*unknown}", any(refuse_path))
 }
 
-fn add_operation(router: Router, operation: &'static Operation) -> Router {
-    let (path, handler) = match operation.route {
-        Route::Get(path) => (path, get(call_operation)),
-        Route::Post(path) => (path, post(call_operation)),
-    };
-    router.route(&format!("{INCIDENT_PATH}{path}"), handler.with_state(operation))
+fn add_operation(router: Router, operation: &Arc<Operation>) -> Router {
+    let handler = if operation.is_read_only { get(call_operation) } else { post(call_operation) };
+    let path = format!("{INCIDENT_PATH}{}", operation.path);
+    router.route(&path, handler.with_state(operation.clone()))
 }
 
 #[derive(Deserialize)]
@@ -58,7 +60,7 @@ struct OperationPath {
 
 /// An operation's input is the union of the body, the query string and the path's `id`.
 async fn call_operation(
-    State(operation): State<&'static Operation>,
+    State(operation): State<Arc<Operation>>,
     Extension(client): Extension<Client>,
     Extension(command_id): Extension<CommandId>,
     Path(path): Path<OperationPath>,

@@ -3,6 +3,7 @@
 use crate::Engine;
 use crate::zones::zone;
 use api::administration::Administration;
+use api::analyses::Analyses;
 use api::backend::Session;
 use api::error::ApiError;
 use api::files::Files;
@@ -17,6 +18,10 @@ impl Services for Engine {
 
     fn find_zone(&self, name: &str, around: Micros) -> Option<Zone> {
         zone(name, around)
+    }
+
+    fn analyses(&self) -> Result<&dyn Analyses, ApiError> {
+        Ok(self)
     }
 
     fn files(&self) -> Result<&dyn Files, ApiError> {

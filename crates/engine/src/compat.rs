@@ -1,5 +1,7 @@
 //! Items of earlier releases that Inquest itself no longer uses.
 
+mod kafka;
+
 use crate::auth::{Auth, AuthError, Upload};
 use crate::drawing::{ChartRenderer, Size};
 use crate::{CachedIncident, Engine, failed};

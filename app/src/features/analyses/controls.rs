@@ -1,4 +1,4 @@
-//! Controls that select what a Kafka page shows. They are GET forms, so every selection has a URL.
+//! Controls that select what an analysis shows. They are GET forms, so every selection has a URL.
 
 use crate::live::Live;
 use crate::ui::dialog::{dialog_button, dialog_url};

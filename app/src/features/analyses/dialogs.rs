@@ -203,12 +203,12 @@ fn stream_field(request: &DialogRequest<'_>) -> AnyView {
     view! { <SelectField name="stream" label="Stream" options=choices/> }.into_any()
 }
 
-fn range_field(label: &'static str) -> AnyView {
+pub(super) fn range_field(label: &'static str) -> AnyView {
     let (from, to) = (RwSignal::default(), RwSignal::default());
     view! { <div class="field"><b>{label}</b> <TimeRangePicker from to/></div> }.into_any()
 }
 
-fn label_filter() -> AnyView {
+pub(super) fn label_filter() -> AnyView {
     view! { <TextField name="only" label="Label filter" placeholder="cluster=\"prod\""/> }
         .into_any()
 }

@@ -5,55 +5,33 @@ mod selection;
 mod slider;
 
 use super::controls::{query_button, select_part, write_button};
-use crate::api::leadership::leadership_dashboard;
+use super::page::{Current, Loaded, follow, read_details};
 use crate::features::charts::cards::offer_leadership;
-use crate::features::charts::refresh::keep_current;
-use crate::layout::frame::{Tab, in_frame};
-use crate::ui::asof::fetched_time;
 use crate::ui::error::FormError;
 use crate::ui::icon::Icon;
-use crate::ui::page::{PageContext, use_slug};
+use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, empty_state, notice};
 use api::charts::LeadershipDashboard;
 use api::error::ApiError;
-use api::records::{LeadershipParams, MissingMinute, Page};
+use api::records::MissingMinute;
 use evidence::time::Micros;
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
 
 type Data = RwSignal<LeadershipDashboard>;
 
 const QUESTION: &str = "How many partitions does each broker lead?";
 
-#[component]
-pub fn LeadershipPageView() -> impl IntoView {
-    let (slug, query) = (use_slug(), use_query_map());
-    let params = Memo::new(move |_| selection::read_params(&query.read()));
-    let page = Resource::new_serde_wb(
-        move || (slug.get(), params.get()),
-        move |(slug, params)| async move {
-            let page = leadership_dashboard(slug, params.clone(), fetched_time(query)).await?;
-            Ok::<_, ApiError>(Page { frame: page.frame, view: (params, page.view) })
-        },
-    );
-    in_frame(page, || Tab::Leadership, body)
-}
-
-fn body(page: PageContext, (params, initial): (LeadershipParams, LeadershipDashboard)) -> AnyView {
-    let (params, data) = (StoredValue::new(params), RwSignal::new(initial));
-    let is_stale = keep_current(data, page.frame.read_value().seq, move |at| {
-        let loading = leadership_dashboard(page.slug(), params.get_value(), at);
-        async move { Ok(loading.await?.view) }
-    });
+pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let Current { data, params, is_stale } = follow(page, loaded, read_details::<LeadershipDashboard>)?;
     let show_time = Callback::new(move |at: Micros| {
+        let (of, minute) = (data.read_untracked().page.ask.over.clone(), at.rfc3339());
+        selection::write_url(&of, &minute);
         params.update_value(|params| {
-            params.of = data.read_untracked().page.ask.over.clone();
-            params.at = at.rfc3339();
-            selection::write_url(params);
+            params.0.extend([("of".to_owned(), of), ("minute".to_owned(), minute)]);
         });
         is_stale.set(true);
     });
-    view! {
+    let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
             <header class="page-header">
                 <h1>"Leadership"</h1>
@@ -68,8 +46,8 @@ fn body(page: PageContext, (params, initial): (LeadershipParams, LeadershipDashb
             {headline(page, data)}
             {sections::cards(page, data, show_time)}
         </main>
-    }
-    .into_any()
+    };
+    Ok(main.into_any())
 }
 
 fn headline(page: PageContext, data: Data) -> AnyView {

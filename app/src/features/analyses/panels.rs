@@ -1,10 +1,13 @@
-//! The building blocks of the Kafka pages.
+//! The building blocks of the analyses' views.
 
 use super::controls::write_button;
 use crate::features::charts::menu::chart_menu;
+use crate::features::evidence::tables::render_table;
 use crate::ui::chip::chip_list;
+use crate::ui::count::grouped_len;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge};
+use api::analyses::ResultTable;
 use api::charts::{ChartCard, ChartLinks};
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::chip::Chips;
@@ -78,4 +81,10 @@ pub(super) fn finding_button(stream: &StreamKey, text: &str, cites: &[EvidenceId
 
 pub(super) fn join_ids(ids: &[EvidenceId]) -> String {
     ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
+}
+
+pub(super) fn table_card(ResultTable { title, table, total_rows }: ResultTable) -> AnyView {
+    let (shown, total) = (table.rows.len(), grouped_len(total_rows));
+    let subtitle = if shown < total_rows { format!("First {shown} of {total}") } else { total };
+    card(&title, &subtitle, ().into_any(), render_table(&table, 0))
 }

@@ -7,50 +7,23 @@ mod tables;
 use super::controls::{
     choice_field, query_button, select_field, select_part, selection_form, to_options,
 };
+use super::page::{Loaded, follow, read_details};
 use super::panels::{disclosure, finding_button};
-use crate::api::queue_map::queue_map;
-use crate::features::charts::refresh::keep_current;
-use crate::layout::frame::{Tab, in_frame};
-use crate::ui::asof::fetched_time;
 use crate::ui::field::options;
 use crate::ui::icon::Icon;
-use crate::ui::page::{PageContext, use_slug};
+use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, empty_state, notice};
 use api::error::ApiError;
-use api::records::{NOTHING, Page, QueueMapPage, QueueMapParams};
+use api::records::{NOTHING, QueueMapPage, QueueMapParams};
 use evidence::kafka::{Conclusion, EXPORTER_RULES, QueueMap};
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
 
 const QUESTION: &str =
     "How long does each request stage take per broker, during the incident and in a healthy hour?";
 
-#[component]
-pub fn QueueMapPageView() -> impl IntoView {
-    let (slug, query) = (use_slug(), use_query_map());
-    let params = Memo::new(move |_| {
-        let [of, healthy, broker, client, client_healthy] =
-            ["of", "healthy", "broker", "client", "client_healthy"]
-                .map(|name| query.read().get(name).unwrap_or_default());
-        QueueMapParams { of, healthy, broker, client, client_healthy }
-    });
-    let page = Resource::new_serde_wb(
-        move || (slug.get(), params.get()),
-        move |(slug, params)| async move {
-            let page = queue_map(slug, params.clone(), fetched_time(query)).await?;
-            Ok::<_, ApiError>(Page { frame: page.frame, view: (params, page.view) })
-        },
-    );
-    in_frame(page, || Tab::QueueMap, body)
-}
-
-fn body(page: PageContext, (params, initial): (QueueMapParams, QueueMapPage)) -> AnyView {
-    let data = RwSignal::new(initial);
-    keep_current(data, page.frame.read_value().seq, move |at| {
-        let loading = queue_map(page.slug(), params.clone(), at);
-        async move { Ok(loading.await?.view) }
-    });
+pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let data = follow(page, loaded, read_details::<QueueMapPage>)?.data;
     let chips = select_part(data, |data| data.chips.clone());
     // New evidence adds choices, which must not rebuild the analysis.
     let shown = select_part(data, |data| QueueMapPage {
@@ -65,7 +38,7 @@ fn body(page: PageContext, (params, initial): (QueueMapParams, QueueMapPage)) ->
             None => empty_card(&data.about),
         })
     };
-    view! {
+    let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
             <header class="page-header">
                 <h1>"Request path"</h1>
@@ -77,8 +50,8 @@ fn body(page: PageContext, (params, initial): (QueueMapParams, QueueMapPage)) ->
             <Show when=move || !data.read().readings.is_empty()>{form(data)}</Show>
             {content}
         </main>
-    }
-    .into_any()
+    };
+    Ok(main.into_any())
 }
 
 pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> AnyView {

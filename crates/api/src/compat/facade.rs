@@ -1,6 +1,7 @@
 //! The released `Backend` trait, which [`Services`] replaces.
 
 use crate::administration::Administration;
+use crate::analyses::Analyses;
 use crate::backend::{IncidentSnapshot, Session};
 use crate::charts::{ChartCards, LeadershipDashboard};
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
@@ -78,6 +79,7 @@ facade! {
     fn now(&self) -> Micros as now;
     fn zone(&self, name: &str, around: Micros) -> Option<Zone> as find_zone;
     fn uses_https(&self) -> bool as uses_https { false }
+    fn analyses(&self) -> Result<&dyn Analyses> as analyses { Err(ApiError::Missing) }
     fn files(&self) -> Result<&dyn Files> as files { Err(ApiError::Missing) }
     fn administration(&self)
         -> Result<&dyn Administration> as administration { Err(ApiError::Missing) }

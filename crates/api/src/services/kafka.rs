@@ -1,4 +1,5 @@
-//! Collects and analyzes evidence about Kafka.
+//! The typed operations behind the released Kafka endpoints. A new analysis needs none: it is
+//! served by [`crate::analyses::Analyses`].
 
 use crate::backend::Session;
 use crate::charts::LeadershipDashboard;

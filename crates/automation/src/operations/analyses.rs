@@ -1,7 +1,8 @@
-//! Built-in analyses. Querying is separate from analyzing, so that a coordinator can analyze too.
+//! The registered analyses. Querying is separate from analyzing, so that a coordinator can analyze too.
 
 mod collect;
 mod consumer_groups;
+mod generic;
 mod leadership;
 mod playbooks;
 mod request_path;
@@ -9,24 +10,26 @@ mod request_path;
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
+use api::analyses::Descriptor;
 use ledger::id::EvidenceId;
 
 const NO_EVIDENCE: &str =
     "No evidence yet. The owner of a Prometheus stream collects it with run_analysis_queries.";
 
-pub(super) fn operations() -> Vec<Operation> {
+pub(super) fn operations(analyses: &[Descriptor]) -> Vec<Operation> {
+    let typed = list_typed_operations();
+    let (known, others): (Vec<_>, Vec<_>) = analyses.iter().partition(|analysis| {
+        typed.iter().any(|operation| operation.name == format!("analyze_{}", analysis.name))
+    });
+    let name = |analysis: &&Descriptor| analysis.name.clone();
+    let names = known.iter().map(name).chain([collect::PLAYBOOKS.to_owned()]);
+    let collect = collect::operation(names.chain(others.iter().map(name)).collect(), analyses);
+    [collect].into_iter().chain(typed).chain(others.into_iter().map(generic::operation)).collect()
+}
+
+/// The analyses that have input and output types of their own.
+fn list_typed_operations() -> Vec<Operation> {
     vec![
-        Operation::new(
-            "run_analysis_queries",
-            Route::Post("/analyses/queries"),
-            Access::Query,
-            collect::run,
-        )
-        .describe(
-            "Collect the evidence for a built-in analysis from Prometheus. Inquest finds \
-                 the metric names and writes the queries; each counts against your budget. Then \
-                 call the matching analyze_ tool.",
-        ),
         Operation::new(
             "analyze_leadership",
             Route::Get("/analyses/leadership"),

@@ -1,15 +1,12 @@
 //! The OpenAPI document: the annotated routes, plus one route for each operation.
 
 use super::{INCIDENT_PATH, alertmanager, files, idempotency, incidents};
-use crate::operation::{Operation, Route};
-use crate::operations::GROUPS;
+use crate::operation::Operation;
+use crate::operations::Operations;
 use crate::problem::{self, Problem};
 use crate::schema::{InputSchema, REFERENCE_PREFIX};
 use serde_json::{Value, json};
-use std::sync::LazyLock;
 use utoipa::OpenApi;
-
-pub(super) static DOCUMENT: LazyLock<Value> = LazyLock::new(build_document);
 
 #[derive(OpenApi)]
 #[openapi(
@@ -35,15 +32,15 @@ pub(super) static DOCUMENT: LazyLock<Value> = LazyLock::new(build_document);
 )]
 struct AnnotatedRoutes;
 
-fn build_document() -> Value {
+pub(super) fn build_document(operations: &Operations) -> Value {
     let mut document = json!(AnnotatedRoutes::openapi());
     insert(
         &mut document,
         &["components", "securitySchemes", "token"],
         json!({ "type": "http", "scheme": "bearer" }),
     );
-    for (tag, operations) in GROUPS.iter() {
-        operations.iter().for_each(|operation| add_operation(&mut document, tag, operation));
+    for (tag, operation) in operations.tagged() {
+        add_operation(&mut document, tag, operation);
     }
     let paths = document.get_mut("paths").and_then(Value::as_object_mut).into_iter().flatten();
     for (method, route) in paths.filter_map(|(_, item)| item.as_object_mut()).flatten() {
@@ -53,10 +50,7 @@ fn build_document() -> Value {
 }
 
 fn add_operation(document: &mut Value, tag: &str, operation: &Operation) {
-    let (method, path) = match operation.route {
-        Route::Get(path) => ("get", path),
-        Route::Post(path) => ("post", path),
-    };
+    let (method, path) = (if operation.is_read_only { "get" } else { "post" }, &operation.path);
     let mut input = operation.input.clone();
     let mut parameters =
         vec![describe_parameter("incident", "path", true, &json!({ "type": "string" }))];
@@ -71,12 +65,11 @@ fn add_operation(document: &mut Value, tag: &str, operation: &Operation) {
         "tags": [tag],
         "responses": { "200": success },
     });
-    match operation.route {
-        Route::Get(_) => parameters.extend(describe_query(&input.without_nulls())),
-        Route::Post(_) => {
+    if operation.is_read_only {
+ parameters.extend(describe_query(&input.without_nulls()));
+ } else {
             let content = json!({ "application/json": { "schema": input.to_object() } });
             insert(&mut route, &["requestBody"], json!({ "required": true, "content": content }));
-        }
     }
     insert(&mut route, &["parameters"], json!(parameters));
     insert(document, &["paths", &format!("{INCIDENT_PATH}{path}"), method], route);

@@ -6,8 +6,8 @@ use crate::features::charts::chart::Chart;
 use crate::features::charts::menu::chart_menu;
 use crate::features::charts::refresh::memoize_cards;
 use crate::features::evidence::tables::render_table;
-use crate::features::kafka::controls::{select_part, write_button};
-use crate::features::kafka::panels::{
+use crate::features::analyses::controls::{select_part, write_button};
+use crate::features::analyses::panels::{
     card, chart_columns, disclosure, finding_button, join_ids, note_list,
 };
 use crate::ui::chip::chip_list;

@@ -1,39 +1,21 @@
 //! The page's URL parameters, and the form that sets them.
 
 use super::Data;
-use crate::features::kafka::controls::{
+use crate::features::analyses::controls::{
     choice_field, select_field, select_part, selection_form, text_field, to_options,
 };
 use crate::ui::field::options;
 use api::records::{Choice, LeadershipParams, NOTHING};
 use leptos::prelude::*;
 use leptos::web_sys::UrlSearchParams;
-use leptos_router::params::ParamsMap;
 use wasm_bindgen::JsValue;
 
-pub(super) fn read_params(query: &ParamsMap) -> LeadershipParams {
-    let field = |name: &str| query.get(name).unwrap_or_default();
-    LeadershipParams {
-        of: field("of"),
-        // In a URL, `at` selects an earlier state of the whole incident.
-        at: field("minute"),
-        topics: field("topics"),
-        signal: field("signal"),
-        beside: field("beside"),
-        names: field("names"),
-        over: field("over"),
-        with: field("with"),
-        then: field("then"),
-        groups: field("groups"),
-    }
-}
-
 /// Puts the selected time in the address bar without navigating, which would move the focus.
-pub(super) fn write_url(params: &LeadershipParams) {
+pub(super) fn write_url(of: &str, minute: &str) {
     let replace = || -> Result<(), JsValue> {
         let query = UrlSearchParams::new_with_str(&location().search()?)?;
-        query.set("of", &params.of);
-        query.set("minute", &params.at);
+        query.set("of", of);
+        query.set("minute", minute);
         let (history, url) = (window().history()?, format!("?{}", query.to_string()));
         history.replace_state_with_url(&history.state()?, "", Some(&url))
     };

@@ -1,7 +1,7 @@
 //! Steps through the samples of the history.
 
 use super::Data;
-use crate::features::kafka::controls::select_part;
+use crate::features::analyses::controls::select_part;
 use crate::ui::icon::{Icon, icon};
 use evidence::time::Micros;
 use leptos::prelude::*;

@@ -2,7 +2,7 @@
 
 use super::labels::{gauge_status, list_timers, stage_name, timer_status};
 use super::{exporter_rules, tables};
-use crate::features::kafka::panels::{card, disclosure, note_list};
+use crate::features::analyses::panels::{card, disclosure, note_list};
 use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};

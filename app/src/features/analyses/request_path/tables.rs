@@ -1,8 +1,8 @@
 //! The tables of the Request path page.
 
 use super::labels::{gauge_status, list_timers, stage_name, timer_status};
-use crate::features::kafka::controls::write_button;
-use crate::features::kafka::panels::{card, disclosure, table};
+use crate::features::analyses::controls::write_button;
+use crate::features::analyses::panels::{card, disclosure, table};
 use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};

@@ -4,26 +4,28 @@ use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operations::queries::{find_run, is_pending, require_queued};
 use crate::operations::results::Outcome;
 use crate::operations::source::find_source;
-use crate::problem::{Problem, ProblemCode};
-use api::consumer_groups::ConsumerGroupsQuery;
+use crate::operation::{Access, Operation, Route};
+use crate::problem::Problem;
+use api::analyses::{Analyses, Descriptor, Params, QueryRequest};
 use api::playbooks::RunChecksRequest;
-use api::records::{LeadershipQueryForm, QueueMapQueryForm};
-use api::services::Kafka;
 use evidence::display::query_title;
 use evidence::kafka::RequestQueryKind;
-use ledger::id::{EvidenceId, StreamKey};
+use ledger::id::EvidenceId;
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
 use utoipa::ToSchema;
 
+/// Playbook checks are collected like an analysis.
+pub(super) const PLAYBOOKS: &str = "playbooks";
 const SLOW_LOOKUP_HINT: &str = "\
     The source is slow to list its metrics, and the queries will be queued when it has. Do not \
     repeat this call: look for new evidence with list_items, then call the analyze_ tool.";
 
 #[derive(Deserialize, ToSchema)]
-pub(super) struct RunAnalysisQueries {
-    analysis: Analysis,
+struct RunAnalysisQueries {
+    analysis: String,
     /// The window's start: RFC 3339, or relative such as `now-3h`.
     from: String,
     /// Default: now.
@@ -41,21 +43,14 @@ pub(super) struct RunAnalysisQueries {
     matchers: String,
     /// Default: your own stream.
     stream: Option<String>,
-}
-
-#[derive(Clone, Copy, PartialEq, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-enum Analysis {
-    Leadership,
-    RequestPath,
-    ConsumerGroups,
-    Playbooks,
+    #[serde(flatten)]
+    other_options: BTreeMap<String, String>,
 }
 
 #[derive(Serialize, ToSchema)]
-pub(super) struct CollectedEvidence {
+struct CollectedEvidence {
     evidence: Vec<CollectedRun>,
-    hint: &'static str,
+    hint: String,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -67,58 +62,74 @@ struct CollectedRun {
     outcome: Outcome,
 }
 
-impl Analysis {
-    fn hint(self) -> &'static str {
-        match self {
-            Self::Leadership => "Call analyze_leadership.",
-            Self::RequestPath => "Call analyze_request_path.",
-            Self::ConsumerGroups => "Call analyze_consumer_groups.",
-            Self::Playbooks => "Call analyze_playbooks.",
-        }
+/// `names` are the values that `analysis` accepts.
+pub(super) fn operation(names: Vec<String>, analyses: &[Descriptor]) -> Operation {
+    let choices = json!(names);
+    let run = move |context, input| run(context, input, names.clone());
+    let route = Route::Post("/analyses/queries");
+    let options: Vec<_> = analyses.iter().flat_map(|analysis| analysis.options.clone()).collect();
+    let mut operation = Operation::new("run_analysis_queries", route, Access::Query, run)
+        .describe(
+            "Collect the evidence for a built-in analysis from Prometheus. Inquest finds the \
+             metric names and writes the queries; each counts against your budget. Then call the \
+             matching analyze_ tool.",
+        )
+        .with_fields(&options);
+    if let Some(Value::Object(schema)) = operation.input.properties.get_mut("analysis") {
+        schema.insert("enum".to_owned(), choices);
     }
+    operation
 }
 
-impl RunAnalysisQueries {
-    fn check_options(&self) -> Result<(), Problem> {
-        let has_baseline = !self.healthy_from.is_empty() || !self.healthy_to.is_empty();
-        if has_baseline && self.analysis != Analysis::RequestPath {
-            return Err(Problem::invalid("a healthy window applies only to `request_path`"));
-        }
-        if !self.topics.is_empty() && self.analysis != Analysis::Leadership {
-            return Err(Problem::invalid("`topics` applies only to `leadership`"));
-        }
-        Ok(())
+/// Refuses an option that belongs to other analyses.
+fn check_option(analyses: &[Descriptor], analysis: &str, option: &str) -> Result<(), Problem> {
+    let owners = analyses.iter().filter(|one| one.options.iter().any(|field| field.name == option));
+    let owners: Vec<&str> = owners.map(|owner| owner.name.as_str()).collect();
+    if owners.contains(&analysis) {
+        return Ok(());
     }
-
-    fn end(&self) -> String {
-        self.to.clone().unwrap_or_else(|| "now".to_owned())
-    }
+    let subject = match option {
+        "healthy_from" | "healthy_to" => "a healthy window".to_owned(),
+        _ => format!("`{option}`"),
+    };
+    Err(Problem::invalid(format!("{subject} applies only to `{}`", owners.join("`, `"))))
 }
 
-pub(super) async fn run(
+async fn run(
     mut context: Context,
     input: RunAnalysisQueries,
+    names: Vec<String>,
 ) -> Result<CollectedEvidence, Problem> {
-    input.check_options()?;
-    let (stream, source) = find_source(&context, input.stream.clone())?;
+    let RunAnalysisQueries { analysis, from, to, matchers, other_options: mut options, .. } = input;
+    if !names.contains(&analysis) {
+        let names = names.join("`, `");
+        let detail = format!("analysis: unknown variant `{analysis}`, expected one of `{names}`");
+        return Err(Problem::invalid(detail));
+    }
+    options.extend([
+        ("healthy_from".to_owned(), input.healthy_from),
+        ("healthy_to".to_owned(), input.healthy_to),
+        ("topics".to_owned(), input.topics),
+    ]);
+    options.retain(|_, value| !value.is_empty());
+    let analyses = context.engine().list_analyses();
+    options.keys().try_for_each(|option| check_option(&analyses, &analysis, option))?;
+    let (stream, source) = find_source(&context, input.stream)?;
+    let to = to.unwrap_or_else(|| "now".to_owned());
+    let request = QueryRequest { stream, from, to, matchers, options: Params(options) };
     let actor = context.actor()?.clone();
     // The lookups of metric names wait in the source's queue too.
     let admission = context.engine().admit_query(&actor, &source.name)?;
     let start_seq = context.state.seq;
-    let (ready_hint, background) = (input.analysis.hint(), context.clone());
+    let (ready_hint, background) = (format!("Call analyze_{analysis}."), context.clone());
     // In its own task, so that the queries are still queued if the lookups outlast this call.
     let queueing = tokio::spawn(async move {
         let _admission = admission;
-        match input.analysis {
-            Analysis::Leadership => query_leadership(&background, stream, input).await,
-            Analysis::Playbooks => query_playbooks(&background, stream, input).await,
-            Analysis::ConsumerGroups => query_groups(&background, stream, input).await,
-            Analysis::RequestPath => query_request_path(&background, stream, input).await,
-        }
+        queue(&background, &analysis, request).await
     });
     let (ids, hint) = match context.limit_to_deadline(queueing).await {
         Some(queued) => (queued.map_err(Problem::internal)??, ready_hint),
-        None => (Vec::new(), SLOW_LOOKUP_HINT),
+        None => (Vec::new(), SLOW_LOOKUP_HINT.to_owned()),
     };
     // An analysis may queue supporting queries besides the ones that it names.
     let is_done = |state: &State| {
@@ -145,78 +156,18 @@ pub(super) async fn run(
     Ok(CollectedEvidence { evidence: ids.into_iter().filter_map(describe).collect(), hint })
 }
 
-async fn query_leadership(
+async fn queue(
     context: &Context,
-    stream: StreamKey,
-    input: RunAnalysisQueries,
+    analysis: &str,
+    request: QueryRequest,
 ) -> Result<Vec<EvidenceId>, Problem> {
-    let form = LeadershipQueryForm {
-        stream,
-        what: "overview".to_owned(),
-        to: input.end(),
-        from: input.from,
-        topics: input.topics,
-        group: String::new(),
-        only: input.matchers,
-    };
-    let (engine, id) = (context.engine(), context.command_id.clone());
-    let started =
-        Kafka::take_leadership(engine, context.session(), &context.slug, id, form).await?;
-    Ok(vec![require_queued(started)?])
-}
-
-async fn query_request_path(
-    context: &Context,
-    stream: StreamKey,
-    input: RunAnalysisQueries,
-) -> Result<Vec<EvidenceId>, Problem> {
-    let has_baseline = !input.healthy_from.is_empty();
-    let form = QueueMapQueryForm {
-        stream,
-        to: input.end(),
-        from: input.from,
-        healthy_from: input.healthy_from,
-        healthy_to: input.healthy_to,
-        only: input.matchers,
-        requests: Vec::new(),
-    };
-    let (engine, id) = (context.engine(), context.command_id.clone());
-    let queued = Kafka::take_queue_map(engine, context.session(), &context.slug, id, form).await?;
-    if queued.of.is_none() || has_baseline && queued.healthy.is_none() {
-        return Err(Problem::new(
-            ProblemCode::QueryRejected,
-            queued.said.join(" "),
-            "Shorten the window.",
-        ));
+    let Context { slug, command_id, .. } = context;
+    let (engine, session) = (context.engine(), context.session());
+    if analysis == PLAYBOOKS {
+        let QueryRequest { stream, from, to, matchers, .. } = request;
+        let request = RunChecksRequest { stream, playbook: String::new(), from, to, matchers };
+        return Ok(engine.run_playbook_checks(session, slug, command_id, &request).await?);
     }
-    Ok(queued.of.into_iter().chain(queued.healthy).collect())
-}
-
-async fn query_playbooks(
-    context: &Context,
-    stream: StreamKey,
-    input: RunAnalysisQueries,
-) -> Result<Vec<EvidenceId>, Problem> {
-    let request = RunChecksRequest {
-        stream,
-        playbook: String::new(),
-        to: input.end(),
-        from: input.from,
-        matchers: input.matchers,
-    };
-    let (engine, id) = (context.engine(), &context.command_id);
-    Ok(engine.run_playbook_checks(context.session(), &context.slug, id, &request).await?)
-}
-
-async fn query_groups(
-    context: &Context,
-    stream: StreamKey,
-    input: RunAnalysisQueries,
-) -> Result<Vec<EvidenceId>, Problem> {
-    let query =
-        ConsumerGroupsQuery { stream, to: input.end(), from: input.from, only: input.matchers };
-    let (engine, id) = (context.engine(), context.command_id.clone());
-    let started =
-        Kafka::query_consumer_groups(engine, context.session(), &context.slug, id, query).await?;
-    Ok(vec![require_queued(started)?])
+    let runs = engine.run_analysis_queries(session, slug, command_id, analysis, request).await?;
+    runs.into_iter().map(require_queued).collect()
 }

@@ -1,8 +1,8 @@
 //! Lag and membership of Kafka consumer groups.
 
+use super::generic::TitledTable;
 use super::{NO_EVIDENCE, format_choice};
 use crate::context::Context;
-use crate::operations::results::{Table, format_table};
 use crate::problem::Problem;
 use api::consumer_groups::ConsumerGroupsParams;
 use api::services::Kafka;
@@ -27,13 +27,6 @@ pub(super) struct ConsumerGroups {
     warnings: Vec<String>,
     /// All groups, then the members and partitions of one.
     tables: Vec<TitledTable>,
-}
-
-#[derive(Serialize, ToSchema)]
-struct TitledTable {
-    title: String,
-    total_rows: usize,
-    table: Table,
 }
 
 pub(super) async fn analyze(
@@ -67,15 +60,10 @@ pub(super) async fn analyze(
             snapshot.evidence, input.group
         )));
     }
-    let tables = snapshot.tables.into_iter().map(|one| TitledTable {
-        title: one.title,
-        total_rows: one.total_rows,
-        table: format_table(&one.table),
-    });
     Ok(ConsumerGroups {
         summary: snapshot.summary,
         evidence: Some(snapshot.evidence.into()),
         warnings,
-        tables: tables.collect(),
+        tables: snapshot.tables.into_iter().map(TitledTable::from).collect(),
     })
 }
