@@ -24,8 +24,9 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
         navigation.read().shows_kafka.then(section)
     };
     let analyses = navigation.get_untracked().analyses.into_iter();
-    let analyses: Vec<AnyView> =
-        analyses.map(|(title, path)| nav_link(Icon::Bars, title.into_any(), page.path(&path))).collect();
+    let analyses: Vec<AnyView> = analyses
+        .map(|(title, path)| nav_link(Icon::Bars, title.into_any(), page.path(&path)))
+        .collect();
     let (me, demo) = page.frame.with_value(|frame| (frame.me.clone(), frame.demo.clone()));
     view! {
         <nav class="sidebar" id="sidebar" aria-label="Incident" popover="auto">

@@ -20,11 +20,11 @@ pub mod log;
 
 pub mod metric_lookup;
 pub mod playbooks;
-pub mod registry;
-pub mod selection;
 mod readers;
+pub mod registry;
 mod report;
 pub mod request_log;
+pub mod selection;
 mod text;
 pub mod thread_dump;
 mod time;
@@ -32,8 +32,8 @@ pub mod topics;
 pub mod viewer;
 
 pub use histogram::Histogram;
-pub use kafka::leadership::document_chart;
 pub use input::InputReport;
+pub use kafka::leadership::document_chart;
 pub use kind::{FileKind, UnknownFileKind};
 pub use readers::{Options, analyze};
 pub use report::{Analysis, Report, Section, SectionContent};

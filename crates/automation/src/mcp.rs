@@ -45,8 +45,11 @@ pub(crate) fn routes(public_url: &str, operations: Operations) -> Router {
         .with_allowed_origins([public_url])
         // Proxies rewrite `Host`, and a page that rebinds its DNS name still has no token.
         .disable_allowed_hosts();
-    let service =
-        StreamableHttpService::new(move || Ok(Server(operations.clone())), Arc::new(NeverSessionManager::default()), config);
+    let service = StreamableHttpService::new(
+        move || Ok(Server(operations.clone())),
+        Arc::new(NeverSessionManager::default()),
+        config,
+    );
     let handle = move |Extension(client): Extension<Client>, request: Request| async move {
         client.agent_role().ok_or_else(refuse_personal_token)?;
         let request = check_body(request).await?;
@@ -115,7 +118,9 @@ impl ServerHandler for Server {
         call: Call,
     ) -> Result<CallToolResponse, ErrorData> {
         let context = load_context(&call).await?;
-        Ok(tools::call(&self.0, context, &request.name, request.arguments.unwrap_or_default()).await?.into())
+        Ok(tools::call(&self.0, context, &request.name, request.arguments.unwrap_or_default())
+            .await?
+            .into())
     }
 
     async fn list_prompts(

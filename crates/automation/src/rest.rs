@@ -27,7 +27,8 @@ const INCIDENT_PATH: &str = "/api/v1/incidents/{incident}";
 
 /// The routes that need a token.
 pub(crate) fn routes(operations: &Operations) -> Router {
-    operations.all()
+    operations
+        .all()
         .fold(Router::new(), add_operation)
         .route("/api/v1/incidents", get(incidents::list_incidents).post(incidents::open_incident))
         .route("/api/v1/webhooks/alertmanager", post(alertmanager::receive_alerts))

@@ -157,7 +157,7 @@ impl Engine {
             checks: parsing::ParseCache::new(),
             summaries: incidents::listing::Summaries::default(),
             analyses: RwLock::new(analysis::registry::Registry::built_in()),
- analysis_results: analyses::ResultCache::default(),
+            analysis_results: analyses::ResultCache::default(),
         });
         Self(inner, None)
     }

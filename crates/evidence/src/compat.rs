@@ -5,6 +5,7 @@ use crate::time::{LocalError, Micros, Zone};
 
 #[cfg(feature = "readers")]
 pub(crate) mod kafka {
+    use crate::kafka::Subscriptions;
     pub use crate::kafka::ranking::rank;
     use crate::kafka::{Coverage, Distribution, Leadership, ReplicaHealth, Totals};
     pub use crate::kafka::{
@@ -12,29 +13,28 @@ pub(crate) mod kafka {
         describe_stalls as stalls_sentence, is_moves_query as asks_for_moves,
         is_scrapes_query as asks_for_scrapes, reduce_to_measurement as led_alone,
     };
-    use crate::kafka::Subscriptions;
     use crate::reading::Table;
 
-/// Parses tool output. Empty if the text has no such table.
-pub fn subscriptions(text: &str) -> Subscriptions {
-    let mut groups = Subscriptions::new();
-    let mut in_table = false;
-    for line in text.lines() {
-        let mut words = line.split_whitespace();
-        match (words.next(), words.next(), words.next()) {
-            (Some("GROUP"), Some("TOPIC"), Some("PARTITION")) => in_table = true,
-            // A member without partitions has dashes.
-            (Some(group), Some(topic), Some(partition))
-                if in_table && partition.parse::<u32>().is_ok() =>
-            {
-                groups.entry(group.to_owned()).or_default().insert(topic.to_owned());
+    /// Parses tool output. Empty if the text has no such table.
+    pub fn subscriptions(text: &str) -> Subscriptions {
+        let mut groups = Subscriptions::new();
+        let mut in_table = false;
+        for line in text.lines() {
+            let mut words = line.split_whitespace();
+            match (words.next(), words.next(), words.next()) {
+                (Some("GROUP"), Some("TOPIC"), Some("PARTITION")) => in_table = true,
+                // A member without partitions has dashes.
+                (Some(group), Some(topic), Some(partition))
+                    if in_table && partition.parse::<u32>().is_ok() =>
+                {
+                    groups.entry(group.to_owned()).or_default().insert(topic.to_owned());
+                }
+                (None, ..) => in_table = false,
+                _ => {}
             }
-            (None, ..) => in_table = false,
-            _ => {}
         }
+        groups
     }
-    groups
-}
 
     /// These ignore coverage; use [`Distribution::totals`] instead.
     #[doc(hidden)]

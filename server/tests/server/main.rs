@@ -7,6 +7,7 @@
     reason = "test helpers fail by panicking"
 )]
 
+mod analyses;
 mod bundle;
 mod cli;
 mod demo;

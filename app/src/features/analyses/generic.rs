@@ -69,7 +69,8 @@ fn query_form(descriptor: &Descriptor, streams: Vec<(String, String)>) -> Option
         return None;
     }
     let (action, analysis) = (Submission::to::<RunAnalysis>(), hidden("name", &descriptor.name));
-    let input = |field: &Field| text_input(field, format!("options[{}]", field.name), String::new());
+    let input =
+        |field: &Field| text_input(field, format!("options[{}]", field.name), String::new());
     let inputs: Vec<AnyView> = descriptor.options.iter().map(input).collect();
     let name = format!("run-{}", descriptor.name);
     let form = view! {

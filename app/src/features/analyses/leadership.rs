@@ -22,7 +22,8 @@ type Data = RwSignal<LeadershipDashboard>;
 const QUESTION: &str = "How many partitions does each broker lead?";
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
-    let Current { data, params, is_stale } = follow(page, loaded, read_details::<LeadershipDashboard>)?;
+    let Current { data, params, is_stale } =
+        follow(page, loaded, read_details::<LeadershipDashboard>)?;
     let show_time = Callback::new(move |at: Micros| {
         let (of, minute) = (data.read_untracked().page.ask.over.clone(), at.rfc3339());
         selection::write_url(&of, &minute);

@@ -34,31 +34,32 @@ pub(super) fn find_other_clusters(state: &State, id: EvidenceId) -> BTreeSet<Evi
     state.evidence.keys().filter(|id| text_of(id).is_some_and(is_other)).copied().collect()
 }
 
-    /// Refuses if the series of these metrics come from several clusters. Labels that the lookup's
-    /// matchers name are not checked.
-    pub(crate) async fn check_one_cluster(
- source: &dyn Source,
- lookup: Lookup<'_>,
-        metrics: &[String],
-    ) -> Result<(), ApiError> {
-        let selector = format!("up{{{}}}", lookup.matchers);
-        for label in CLUSTER_LABELS {
-            if metrics.is_empty() || promql::has_matcher_on(&selector, label) {
-                continue;
-            }
-            let clusters = source.list_label_values(lookup.looking_back(LOOK_BACK_SECS), label, metrics)
-                .await;
-            let clusters = clusters.map_err(|reason| refuse_failed_lookup(source, reason))?;
-            if let [first, _, ..] = clusters.as_slice() {
-                let why = format!(
-                    "{} has several clusters, which would be counted as one: {label} is {}",
-                    source.name(), clusters.join(", ")
-                );
-                let hint = format!(
-                    "Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster."
-                );
-                return Err(refuse(QUERY_METRICS, why, &hint));
-            }
+/// Refuses if the series of these metrics come from several clusters. Labels that the lookup's
+/// matchers name are not checked.
+pub(crate) async fn check_one_cluster(
+    source: &dyn Source,
+    lookup: Lookup<'_>,
+    metrics: &[String],
+) -> Result<(), ApiError> {
+    let selector = format!("up{{{}}}", lookup.matchers);
+    for label in CLUSTER_LABELS {
+        if metrics.is_empty() || promql::has_matcher_on(&selector, label) {
+            continue;
         }
-        Ok(())
+        let clusters =
+            source.list_label_values(lookup.looking_back(LOOK_BACK_SECS), label, metrics).await;
+        let clusters = clusters.map_err(|reason| refuse_failed_lookup(source, reason))?;
+        if let [first, _, ..] = clusters.as_slice() {
+            let why = format!(
+                "{} has several clusters, which would be counted as one: {label} is {}",
+                source.name(),
+                clusters.join(", ")
+            );
+            let hint = format!(
+                "Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster."
+            );
+            return Err(refuse(QUERY_METRICS, why, &hint));
+        }
     }
+    Ok(())
+}

@@ -6,11 +6,11 @@ mod queries;
 
 pub use queries::run_queries;
 
+use crate::Report;
+use crate::groups::Group;
 use crate::kafka::clusters::find_other_clusters;
 use crate::registry::{Analysis, Body, Context, Source, with_details};
 use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
-use crate::Report;
-use crate::groups::Group;
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
@@ -77,119 +77,112 @@ impl Analysis for ConsumerGroupsAnalysis {
 }
 
 pub async fn analyze(
-        context: &dyn Context,
-        params: ConsumerGroupsParams,
-    ) -> Result<ConsumerGroupsPage, ApiError> {
-        let state = context.evidence().state();
-        let (choices, with_lag) = list_group_evidence(context).await;
-        let newest = choices.first().map(|choice| choice.id);
-        let requested = parse_evidence_id(&params.of, "consumer groups")?;
-        let selected = requested.or(with_lag).or(newest);
-        let history = find_history(state, selected);
-        let ids = selected.into_iter().chain(history).map(AnyId::from);
-        let chips = ids.filter_map(|id| Some((id, chip(state, id)?))).collect();
-        let mut page = ConsumerGroupsPage { choices, history, chips, ..Default::default() };
-        let Some(id) = selected else { return Ok(page) };
-        let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
-        page.params.of = id.to_string();
-        match read_groups(context, record).await {
-            Ok(reading) => {
-                let requested = reading.groups.iter().find(|group| group.name == params.group);
-                if let Some(group) = requested.or(reading.groups.first()) {
-                    page.params.group.clone_from(&group.name);
-                    let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
-                    let peak = describe_peak(context, history, &reading).await;
-                    snapshot.summary.extend(peak.map(|peak| format!(" {peak}")));
-                    page.snapshot = Some(snapshot);
-                }
-                page.warnings = reading.warnings;
+    context: &dyn Context,
+    params: ConsumerGroupsParams,
+) -> Result<ConsumerGroupsPage, ApiError> {
+    let state = context.evidence().state();
+    let (choices, with_lag) = list_group_evidence(context).await;
+    let newest = choices.first().map(|choice| choice.id);
+    let requested = parse_evidence_id(&params.of, "consumer groups")?;
+    let selected = requested.or(with_lag).or(newest);
+    let history = find_history(state, selected);
+    let ids = selected.into_iter().chain(history).map(AnyId::from);
+    let chips = ids.filter_map(|id| Some((id, chip(state, id)?))).collect();
+    let mut page = ConsumerGroupsPage { choices, history, chips, ..Default::default() };
+    let Some(id) = selected else { return Ok(page) };
+    let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
+    page.params.of = id.to_string();
+    match read_groups(context, record).await {
+        Ok(reading) => {
+            let requested = reading.groups.iter().find(|group| group.name == params.group);
+            if let Some(group) = requested.or(reading.groups.first()) {
+                page.params.group.clone_from(&group.name);
+                let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
+                let peak = describe_peak(context, history, &reading).await;
+                snapshot.summary.extend(peak.map(|peak| format!(" {peak}")));
+                page.snapshot = Some(snapshot);
             }
-            Err(ApiError::Missing) => {}
-            Err(error) => return Err(error),
+            page.warnings = reading.warnings;
         }
-        page.warnings.extend(page.snapshot.is_none().then(|| explain_absence(record)));
-        let skipped = newest.filter(|newest| requested.is_none() && *newest != id);
-        page.warnings.extend(skipped.map(|newest| format!("{newest} is newer, but has no lag.")));
-        page.warnings.extend((!is_active(state, id)).then(|| format!("{id} was retracted.")));
-        Ok(page)
+        Err(ApiError::Missing) => {}
+        Err(error) => return Err(error),
     }
+    page.warnings.extend(page.snapshot.is_none().then(|| explain_absence(record)));
+    let skipped = newest.filter(|newest| requested.is_none() && *newest != id);
+    page.warnings.extend(skipped.map(|newest| format!("{newest} is newer, but has no lag.")));
+    page.warnings.extend((!is_active(state, id)).then(|| format!("{id} was retracted.")));
+    Ok(page)
+}
 
-    /// Newest first. Failed queries are included, so that older data never stands in for them.
-    /// Also returns the newest evidence that shows lag, unless a later query for lag has no data.
-    async fn list_group_evidence(
-        context: &dyn Context,
-    ) -> (Vec<Choice>, Option<EvidenceId>) {
-        let state = context.evidence().state();
-        let mut files = context.analyze_files().await;
-        files.retain(|(_, analysis)| matches!(analysis.report, Report::Groups(_)));
-        let records = state.primary_evidence().rev().filter(|record| {
-            is_active(state, record.id)
-                && (exporter::is_snapshot(record) || files.iter().any(|(id, _)| *id == record.id))
-        });
-        let records: Vec<&Evidence> = records.map(|record| &**record).collect();
-        let lists_lag = |id: EvidenceId| {
-            files.iter().any(|(file, analysis)| {
-                *file == id
-                    && matches!(&analysis.report, Report::Groups(output)
+/// Newest first. Failed queries are included, so that older data never stands in for them.
+/// Also returns the newest evidence that shows lag, unless a later query for lag has no data.
+async fn list_group_evidence(context: &dyn Context) -> (Vec<Choice>, Option<EvidenceId>) {
+    let state = context.evidence().state();
+    let mut files = context.analyze_files().await;
+    files.retain(|(_, analysis)| matches!(analysis.report, Report::Groups(_)));
+    let records = state.primary_evidence().rev().filter(|record| {
+        is_active(state, record.id)
+            && (exporter::is_snapshot(record) || files.iter().any(|(id, _)| *id == record.id))
+    });
+    let records: Vec<&Evidence> = records.map(|record| &**record).collect();
+    let lists_lag = |id: EvidenceId| {
+        files.iter().any(|(file, analysis)| {
+            *file == id
+                && matches!(&analysis.report, Report::Groups(output)
                         if output.groups.iter().any(|group| group.total_lag().is_some()))
-            })
-        };
-        let with_lag = records
-            .iter()
-            .find(|record| exporter::selects_lag(record) || lists_lag(record.id))
-            .filter(|record| query_of(record).is_some() || lists_lag(record.id));
-        let choice = |record: &&Evidence| Choice { id: record.id, words: format_label(record) };
-        (records.iter().map(choice).collect(), with_lag.map(|record| record.id))
-    }
-
-    /// The highest lag in the history, if it exceeds what the reading shows. Lag has often drained
-    /// by the time of a snapshot.
-    async fn describe_peak(
-        context: &dyn Context,
-        history: Option<EvidenceId>,
-        reading: &Reading,
-    ) -> Option<String> {
-        let (id, impact) = (history?, find_impact(context.evidence().state()));
-        let read =
-            move |body: Body<'_>| exporter::find_peak(body, impact);
-        let (group, at, lag) =
-            context.evidence().parse(id, read).await.ok()?;
-        let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
-        (lag > shown as f64).then(|| {
-            let (lag, at) = (format_value(lag, ""), at.day_time());
-            format!("Peak lag: {group} ({lag}) at {at} UTC, from {id}.")
         })
-    }
+    };
+    let with_lag = records
+        .iter()
+        .find(|record| exporter::selects_lag(record) || lists_lag(record.id))
+        .filter(|record| query_of(record).is_some() || lists_lag(record.id));
+    let choice = |record: &&Evidence| Choice { id: record.id, words: format_label(record) };
+    (records.iter().map(choice).collect(), with_lag.map(|record| record.id))
+}
 
-    /// Sorts the groups by lag, the most first.
-    async fn read_groups(
-        context: &dyn Context,
-        record: &Evidence,
-    ) -> Result<Reading, ApiError> {
-        let (id, state) = (record.id, context.evidence().state());
-        let mut reading = if let EvidenceKind::Run(_) = record.what {
-            let impact = find_impact(state);
-            let read = move |body: Body<'_>| exporter::read(body, impact);
-            context.evidence().parse(id, read).await?
-        } else {
-            let analysis = context.analyze_file(id).await?;
-            let Report::Groups(output) = &analysis.report else { return Err(ApiError::Missing) };
-            let captured = captured_at(state, record);
-            Reading {
-                id,
-                at: captured.unwrap_or(record.recorded.at),
-                origin: captured.map_or("CLI output, dated when it was added", |_| "CLI output"),
-                groups: output.groups.clone(),
-                shows_commits: true,
-                member_caveat: "",
-                warnings: [output.errors.clone(), analysis.warnings.clone()].concat(),
-            }
-        };
-        reading.warnings.sort();
-        reading.warnings.dedup();
-        reading.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
-        Ok(reading)
-    }
+/// The highest lag in the history, if it exceeds what the reading shows. Lag has often drained
+/// by the time of a snapshot.
+async fn describe_peak(
+    context: &dyn Context,
+    history: Option<EvidenceId>,
+    reading: &Reading,
+) -> Option<String> {
+    let (id, impact) = (history?, find_impact(context.evidence().state()));
+    let read = move |body: Body<'_>| exporter::find_peak(body, impact);
+    let (group, at, lag) = context.evidence().parse(id, read).await.ok()?;
+    let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
+    (lag > shown as f64).then(|| {
+        let (lag, at) = (format_value(lag, ""), at.day_time());
+        format!("Peak lag: {group} ({lag}) at {at} UTC, from {id}.")
+    })
+}
+
+/// Sorts the groups by lag, the most first.
+async fn read_groups(context: &dyn Context, record: &Evidence) -> Result<Reading, ApiError> {
+    let (id, state) = (record.id, context.evidence().state());
+    let mut reading = if let EvidenceKind::Run(_) = record.what {
+        let impact = find_impact(state);
+        let read = move |body: Body<'_>| exporter::read(body, impact);
+        context.evidence().parse(id, read).await?
+    } else {
+        let analysis = context.analyze_file(id).await?;
+        let Report::Groups(output) = &analysis.report else { return Err(ApiError::Missing) };
+        let captured = captured_at(state, record);
+        Reading {
+            id,
+            at: captured.unwrap_or(record.recorded.at),
+            origin: captured.map_or("CLI output, dated when it was added", |_| "CLI output"),
+            groups: output.groups.clone(),
+            shows_commits: true,
+            member_caveat: "",
+            warnings: [output.errors.clone(), analysis.warnings.clone()].concat(),
+        }
+    };
+    reading.warnings.sort();
+    reading.warnings.dedup();
+    reading.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
+    Ok(reading)
+}
 
 /// The newest evidence of lag over time in the selected evidence's cluster.
 fn find_history(state: &State, selected: Option<EvidenceId>) -> Option<EvidenceId> {

@@ -29,9 +29,9 @@ use self::kinds::{
     counts_leaderless, counts_missing_followers, is_broker_info, is_scrape_health, is_signal,
     is_text, shows_stalls,
 };
+pub use self::queries::{is_available, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
-pub use self::queries::{is_available, run_queries};
 pub use self::views::{View, build_dashboard, load_view};
 use crate::kafka::clusters::find_other_clusters;
 use crate::registry::{Analysis, Body, Context, EvidenceStore, Source, with_details};
@@ -39,7 +39,9 @@ use crate::selection::{captured_at, format_label, query_of, series_of, step_of};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::error::ApiError;
-use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted};
+use api::records::{
+    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, RunStarted,
+};
 use async_trait::async_trait;
 use evidence::kafka::{
     Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
@@ -330,9 +332,7 @@ impl<'a> Loader<'a> {
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
         let taken_at = captured_at(self.state, self.state.evidence.get(&id)?);
-        self.store.parse(id, move |body| LeadershipReading::read(body, taken_at))
-        .await
-        .ok()
+        self.store.parse(id, move |body| LeadershipReading::read(body, taken_at)).await.ok()
     }
 
     async fn load_series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
@@ -371,9 +371,7 @@ impl<'a> Loader<'a> {
                     let is_listing = |body: Body<'_>| {
                         Listing::recognizes(&String::from_utf8_lossy(body.bytes)).then_some(())
                     };
-                    self.store.parse(record.id, is_listing)
-                        .await
-                        .is_ok()
+                    self.store.parse(record.id, is_listing).await.is_ok()
                 }
                 EvidenceKind::Material { .. } => false,
             };

@@ -44,7 +44,11 @@ pub async fn plan_checks(
     checks.into_iter().map(resolve).collect()
 }
 
-fn resolve_checks(playbooks: &[&Playbook], names: &[String], matchers: &str) -> Vec<(String, String)> {
+fn resolve_checks(
+    playbooks: &[&Playbook],
+    names: &[String],
+    matchers: &str,
+) -> Vec<(String, String)> {
     let mut queries = Vec::new();
     for playbook in playbooks {
         queries.extend(playbook.checks.iter().filter_map(|check| {
@@ -61,5 +65,8 @@ fn resolve_checks(playbooks: &[&Playbook], names: &[String], matchers: &str) -> 
 }
 
 fn find_kafka_metric(checks: &[(String, String)]) -> Option<String> {
-    checks.iter().flat_map(|(_, text)| promql::metric_names(text)).find(|name| name.contains("kafka"))
+    checks
+        .iter()
+        .flat_map(|(_, text)| promql::metric_names(text))
+        .find(|name| name.contains("kafka"))
 }

@@ -15,8 +15,13 @@ pub trait Source: Sync {
     /// The most points that a series may have.
     fn max_points(&self) -> Result<u32, ApiError>;
     /// Resolves typed times. An empty `step` is derived from the window.
-    fn resolve_promql(&self, text: &str, from: &str, to: &str, step: &str)
-    -> Result<Query, ApiError>;
+    fn resolve_promql(
+        &self,
+        text: &str,
+        from: &str,
+        to: &str,
+        step: &str,
+    ) -> Result<Query, ApiError>;
     /// Whether the source's policy accepts the query.
     fn permits(&self, query: &Query) -> bool;
     /// The metric names that match a regular expression, or all if the source cannot filter them.

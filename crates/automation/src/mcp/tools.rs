@@ -15,7 +15,8 @@ const DEFAULT_MAX_BYTES: usize = 8_000;
 
 pub(super) fn list(operations: &Operations, context: &Context) -> Vec<Tool> {
     let has_source = context.find_stream(None).is_ok_and(|stream| stream.source.is_some());
-    operations.all()
+    operations
+        .all()
         .filter(|operation| operation.is_tool && (has_source || operation.access != Access::Query))
         .filter(|operation| operation.access.check(context.client.agent_role()).is_ok())
         .map(|operation| describe(operation))
@@ -27,17 +28,23 @@ fn describe(operation: &Operation) -> Tool {
         .read_only(operation.is_read_only)
         .destructive(operation.is_destructive)
         .open_world(operation.access == Access::Query);
-    Tool::new(operation.name.clone(), operation.description.clone(), describe_input(&operation.input))
-        .with_annotations(annotations)
+    Tool::new(
+        operation.name.clone(),
+        operation.description.clone(),
+        describe_input(&operation.input),
+    )
+    .with_annotations(annotations)
 }
 
 /// A refusal is a tool result, so that the model sees it. Only an unknown tool is a protocol error.
-pub(super) async fn call(operations: &Operations, 
+pub(super) async fn call(
+    operations: &Operations,
     mut context: Context,
     name: &str,
     mut arguments: Object,
 ) -> Result<CallToolResult, Problem> {
-    let operation = operations.all()
+    let operation = operations
+        .all()
         .find(|operation| operation.is_tool && operation.name == name)
         .ok_or_else(|| Problem::invalid(format!("there is no tool \"{name}\"")))?;
     context.pager.max_bytes = DEFAULT_MAX_BYTES;

@@ -66,10 +66,10 @@ fn add_operation(document: &mut Value, tag: &str, operation: &Operation) {
         "responses": { "200": success },
     });
     if operation.is_read_only {
- parameters.extend(describe_query(&input.without_nulls()));
- } else {
-            let content = json!({ "application/json": { "schema": input.to_object() } });
-            insert(&mut route, &["requestBody"], json!({ "required": true, "content": content }));
+        parameters.extend(describe_query(&input.without_nulls()));
+    } else {
+        let content = json!({ "application/json": { "schema": input.to_object() } });
+        insert(&mut route, &["requestBody"], json!({ "required": true, "content": content }));
     }
     insert(&mut route, &["parameters"], json!(parameters));
     insert(document, &["paths", &format!("{INCIDENT_PATH}{path}"), method], route);

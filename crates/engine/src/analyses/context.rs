@@ -85,9 +85,13 @@ impl Context for IncidentContext<'_> {
         }
         let slot = self.engine.0.analysis_results.slot((ledger.clone(), seq, key));
         let value = slot.get_or_try_init(move || async move {
-            let earlier =
-                if seq < state.seq { Some(self.engine.state_after(ledger, seq).await?) } else { None };
-            let stored = StoredEvidence { bodies, ledger, state: earlier.as_ref().unwrap_or(state) };
+            let earlier = if seq < state.seq {
+                Some(self.engine.state_after(ledger, seq).await?)
+            } else {
+                None
+            };
+            let stored =
+                StoredEvidence { bodies, ledger, state: earlier.as_ref().unwrap_or(state) };
             build(&stored).await
         });
         value.await.cloned()

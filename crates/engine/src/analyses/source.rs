@@ -41,7 +41,13 @@ impl Engine {
 
 impl StreamSource<'_> {
     fn scope<'a>(&'a self, Lookup { matchers, window }: Lookup<'a>) -> LookupScope<'a> {
-        LookupScope { ledger: self.ledger, stream: self.stream, source: &self.name, matchers, window }
+        LookupScope {
+            ledger: self.ledger,
+            stream: self.stream,
+            source: &self.name,
+            matchers,
+            window,
+        }
     }
 }
 
@@ -59,7 +65,13 @@ impl Source for StreamSource<'_> {
         Ok(self.engine.find_source(&self.name)?.max_points)
     }
 
-    fn resolve_promql(&self, text: &str, from: &str, to: &str, step: &str) -> Result<Query, ApiError> {
+    fn resolve_promql(
+        &self,
+        text: &str,
+        from: &str,
+        to: &str,
+        step: &str,
+    ) -> Result<Query, ApiError> {
         let form = RunForm {
             stream: self.stream.clone(),
             language: "promql".to_owned(),

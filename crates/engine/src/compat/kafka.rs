@@ -33,7 +33,7 @@ impl Kafka for Engine {
         state: &State,
         ask: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError> {
-Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
+        Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
     }
 
     async fn leadership_dashboard(
@@ -67,8 +67,8 @@ Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
- let source = self.open_source(actor, (&ledger, &state), &command_id, &query.stream).await?;
- consumer_groups::run_queries(&source, &query).await
+        let source = self.open_source(actor, (&ledger, &state), &command_id, &query.stream).await?;
+        consumer_groups::run_queries(&source, &query).await
     }
 
     async fn queue_map(
@@ -91,7 +91,7 @@ Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
     ) -> Result<QueueMapSubmission, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
- Engine::take_queue_map(self, actor, (&ledger, &state), &command_id, form).await
+        Engine::take_queue_map(self, actor, (&ledger, &state), &command_id, form).await
     }
 
     async fn take_leadership(
@@ -103,7 +103,7 @@ Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
- Engine::take_leadership(self, actor, (&ledger, &state), &command_id, form).await
+        Engine::take_leadership(self, actor, (&ledger, &state), &command_id, form).await
     }
 
     async fn find_kafka_stream(
@@ -114,7 +114,8 @@ Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let (actor, command_id) = (&signed_in(session)?.actor, ids::command());
         for stream in state.streams.iter() {
-            if let Ok(source) = self.open_source(actor, (&ledger, &state), &command_id, &stream.key).await
+            if let Ok(source) =
+                self.open_source(actor, (&ledger, &state), &command_id, &stream.key).await
                 && leadership::is_available(&source, &state).await
             {
                 return Ok(Some(stream.key.clone()));
@@ -250,4 +251,3 @@ fn select_chart(view: &View, request: &LeadershipChartRequest) -> Result<String,
     let option = view.chart(&request.part, &request.broker)?;
     Ok(with_time_range(option, to_window(request.from, request.to)))
 }
-

@@ -28,8 +28,7 @@ impl StoredDump<'_> {
     }
 
     fn label_series(&self) -> (String, String) {
-        let origin =
-            self.dump.name_process().unwrap_or_else(|| self.title.to_owned());
+        let origin = self.dump.name_process().unwrap_or_else(|| self.title.to_owned());
         (self.key.clone(), format!("{origin}, {}", self.estimate_time().short()))
     }
 

@@ -24,7 +24,8 @@ impl Engine {
     ) -> Result<Vec<EvidenceId>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
-        let source = self.open_source(actor, (&ledger, &state), command_id, &request.stream).await?;
+        let source =
+            self.open_source(actor, (&ledger, &state), command_id, &request.stream).await?;
         let playbooks: Vec<&Playbook> = match request.playbook.as_str() {
             "" => self.playbooks().iter().collect(),
             id => vec![self.find_playbook(id)?],

@@ -2,14 +2,14 @@
 
 use super::Data;
 use super::slider::time_slider;
-use crate::features::charts::chart::Chart;
-use crate::features::charts::menu::chart_menu;
-use crate::features::charts::refresh::memoize_cards;
-use crate::features::evidence::tables::render_table;
 use crate::features::analyses::controls::{select_part, write_button};
 use crate::features::analyses::panels::{
     card, chart_columns, disclosure, finding_button, join_ids, note_list,
 };
+use crate::features::charts::chart::Chart;
+use crate::features::charts::menu::chart_menu;
+use crate::features::charts::refresh::memoize_cards;
+use crate::features::evidence::tables::render_table;
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;

@@ -1,9 +1,9 @@
 //! Reads consumer groups from kafka_exporter's series.
 
 use super::Reading;
+use crate::groups::{Group, PartitionOffset};
 use crate::registry::Body;
 use crate::selection::{keep_within, query_of, series_of};
-use crate::groups::{Group, PartitionOffset};
 use evidence::promql;
 use evidence::query::Ask;
 use evidence::reading::{Data, Series};
@@ -46,10 +46,7 @@ pub(super) fn is_history(record: &Evidence) -> bool {
 }
 
 /// The group, time and value of the highest lag in a history, during the impact if it covers that.
-pub(super) fn find_peak(
-    body: Body<'_>,
-    impact: Option<Window>,
-) -> Option<(String, Micros, f64)> {
+pub(super) fn find_peak(body: Body<'_>, impact: Option<Window>) -> Option<(String, Micros, f64)> {
     let (_, series) = series_of(body)?;
     let times = list_times(&series, impact);
     let points = series.iter().flat_map(|one| one.points.iter().map(move |point| (one, point)));

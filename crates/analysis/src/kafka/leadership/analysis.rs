@@ -158,11 +158,7 @@ impl Loader<'_> {
             end: at.plus_secs(STALL_SEARCH_SECS),
         };
         let window = history_reading.as_ref().and_then(LeadershipReading::window);
-        let stalled = stalls_in(self.store,
-            &loader.other_clusters,
-            window.unwrap_or(around),
-        )
-        .await;
+        let stalled = stalls_in(self.store, &loader.other_clusters, window.unwrap_or(around)).await;
         let scrapes = match window {
             Some(window) => loader.load_scrapes(window).await,
             None => None,
@@ -175,7 +171,9 @@ impl Loader<'_> {
                 );
                 // It may count thousands of partitions at hundreds of times.
                 Some(
-                    self.store.compute(move || History::new(&history_reading, &known, &stalls)).await?,
+                    self.store
+                        .compute(move || History::new(&history_reading, &known, &stalls))
+                        .await?,
                 )
             }
             None => None,

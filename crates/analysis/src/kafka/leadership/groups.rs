@@ -31,10 +31,7 @@ impl Loader<'_> {
             may_list_groups(record) && !self.state.fallen.contains_key(&record.id.into())
         };
         for record in self.state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
-            let groups = self.store.parse(record.id,
-                parse_subscriptions,
-            )
-            .await;
+            let groups = self.store.parse(record.id, parse_subscriptions).await;
             if let Some(topics) = groups.ok().and_then(|mut groups| groups.remove(group)) {
                 return Ok((Topics::Named(topics), Some(record.id)));
             }
@@ -60,8 +57,6 @@ fn parse_subscriptions(body: Body<'_>) -> Option<Subscriptions> {
                     .collect(),
             )
         }
-        EvidenceKind::Run(_) => {
-            series_of(body).map(|(_, series)| subscriptions_in(&series))
-        }
+        EvidenceKind::Run(_) => series_of(body).map(|(_, series)| subscriptions_in(&series)),
     }
 }

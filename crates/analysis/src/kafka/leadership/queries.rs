@@ -51,39 +51,33 @@ pub async fn is_available(source: &dyn Source, state: &State) -> bool {
     let now = source.now();
     let start = state.incident.as_ref().and_then(|incident| incident.onset).unwrap_or(now).min(now);
     let window = Window { start, end: start.plus_secs(3_600).min(now) };
-    let names = list_metric_names(source, Lookup { matchers: "", window }).await.unwrap_or_default();
+    let names =
+        list_metric_names(source, Lookup { matchers: "", window }).await.unwrap_or_default();
     !build_queries(Wanted::Leaders, &names, Only::default(), None).is_empty()
 }
 
-    /// Makes the form's times absolute once, so that all queries of a reading share them. The step
-    /// is `None` for an instant.
-    fn resolve_window(
-        source: &dyn Source,
-        form: &LeadershipQueryForm,
-        wanted: Wanted,
-    ) -> Result<(Window, Option<u32>), ApiError> {
-        let step = match wanted {
-            _ if form.from.trim().is_empty() => INSTANT,
-            // Shorter than the query looks back, so that no change falls between two steps.
-            Wanted::Moves => "5m",
-            _ => "",
-        };
-        let plan = plan(
-            "promql",
-            &form.from,
-            &form.to,
-            step,
-            source.now(),
-            source.max_points()?,
-        )
+/// Makes the form's times absolute once, so that all queries of a reading share them. The step
+/// is `None` for an instant.
+fn resolve_window(
+    source: &dyn Source,
+    form: &LeadershipQueryForm,
+    wanted: Wanted,
+) -> Result<(Window, Option<u32>), ApiError> {
+    let step = match wanted {
+        _ if form.from.trim().is_empty() => INSTANT,
+        // Shorter than the query looks back, so that no change falls between two steps.
+        Wanted::Moves => "5m",
+        _ => "",
+    };
+    let plan = plan("promql", &form.from, &form.to, step, source.now(), source.max_points()?)
         .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
-        Ok(match plan.step {
-            Step::Every { secs, .. } => (plan.window, Some(secs)),
-            Step::Instant | Step::None => {
-                (Window { start: plan.window.end, end: plan.window.end }, None)
-            }
-        })
-    }
+    Ok(match plan.step {
+        Step::Every { secs, .. } => (plan.window, Some(secs)),
+        Step::Instant | Step::None => {
+            (Window { start: plan.window.end, end: plan.window.end }, None)
+        }
+    })
+}
 
 fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
     Ok(match name {
@@ -119,7 +113,12 @@ fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
     }
 }
 
-fn refuse_missing_metric(source: &dyn Source, window: Window, wanted: Wanted, only: Only<'_>) -> ApiError {
+fn refuse_missing_metric(
+    source: &dyn Source,
+    window: Window,
+    wanted: Wanted,
+    only: Only<'_>,
+) -> ApiError {
     let selection = if only == Only::default() { "" } else { " for this selection" };
     refuse(
         QUERY_METRICS,

@@ -117,7 +117,8 @@ impl Fixture {
     }
 
     async fn view(&self, ask: LeadershipParams) -> (LeadershipPage, View) {
-        let (page, view) = page(&TestStore(&self.bodies, &self.ledger, &self.state), ask, START).await.unwrap();
+        let (page, view) =
+            page(&TestStore(&self.bodies, &self.ledger, &self.state), ask, START).await.unwrap();
         (page, view.unwrap())
     }
 

@@ -69,7 +69,9 @@ pub async fn build_dashboard(
     let dashboard = LeadershipDashboard {
         page,
         snapshot: analysis.map(Analysis::snapshot_cards).unwrap_or_default(),
-        has_warning: view.as_ref().is_none_or(|view| view.has_notices || view.analysis.has_warning()),
+        has_warning: view
+            .as_ref()
+            .is_none_or(|view| view.has_notices || view.analysis.has_warning()),
         history: analysis.and_then(Analysis::history_links),
         times: history.map(|history| history.times.clone()).unwrap_or_default(),
     };
@@ -90,7 +92,10 @@ pub async fn load_view(
     context.recall(key, seq, build).await?.downcast().map_err(|_| ApiError::Missing)
 }
 
-async fn build_view(store: &dyn EvidenceStore, params: LeadershipParams) -> Result<Shared, ApiError> {
+async fn build_view(
+    store: &dyn EvidenceStore,
+    params: LeadershipParams,
+) -> Result<Shared, ApiError> {
     let loader = Loader::new(store);
     let (view, _) = loader.view(params, &loader.list_readings().await, Micros(0)).await?;
     Ok(Arc::new(view.ok_or(ApiError::Missing)?))

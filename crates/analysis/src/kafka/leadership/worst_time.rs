@@ -41,8 +41,7 @@ impl Loader<'_> {
 
     /// The most severe stall, and among equals the one that covers most of `times`.
     async fn load_worst_stall(&self, window: Window, times: &[Micros]) -> Option<MeasuredStall> {
-        let found =
-            stalls_in(self.store, &self.other_clusters, window).await?;
+        let found = stalls_in(self.store, &self.other_clusters, window).await?;
         let covered = |stall: &Stall| select(times, stall.window).count();
         let stalls = found.stalls.into_iter().filter(|stall| covered(stall) > 0);
         let stall = stalls.max_by_key(|stall| (stall.judgement, covered(stall)))?;

@@ -68,10 +68,7 @@ fn parse_series(body: Body<'_>) -> Option<Latency> {
         Data::Table(table) => table_to_series(&table),
         _ => return None,
     };
-    (!series.is_empty()).then_some(Latency {
-        series,
-        unit: reading.headline.unit,
-    })
+    (!series.is_empty()).then_some(Latency { series, unit: reading.headline.unit })
 }
 
 /// Converts a date histogram to one series per value column and combination of keys.

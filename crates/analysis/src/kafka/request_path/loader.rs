@@ -226,18 +226,17 @@ impl Loader<'_> {
 
     /// A complete reading loads even if it is empty, because that means every scrape failed.
     async fn load(&self, id: EvidenceId) -> Option<LoadedWindow> {
-        let loaded =
-            self.store.parse(id, move |body| {
-                let (query, reading) = body.measurement()?;
-                let series =
-                    if let Data::Series { series } = reading.data { series } else { Vec::new() };
-                let metrics = RequestMetrics::read_response(query, &series);
-                let is_usable = !metrics.brokers().is_empty()
-                    || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
-                let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
-                let (window, query) = (query.window, query.clone());
-                is_usable.then_some(LoadedWindow { id, window, metrics, is_partial, query, series })
-            });
+        let loaded = self.store.parse(id, move |body| {
+            let (query, reading) = body.measurement()?;
+            let series =
+                if let Data::Series { series } = reading.data { series } else { Vec::new() };
+            let metrics = RequestMetrics::read_response(query, &series);
+            let is_usable = !metrics.brokers().is_empty()
+                || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
+            let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
+            let (window, query) = (query.window, query.clone());
+            is_usable.then_some(LoadedWindow { id, window, metrics, is_partial, query, series })
+        });
         loaded.await.ok()
     }
 
@@ -261,9 +260,7 @@ impl Loader<'_> {
                 && RequestQueryKind::classify(query) == Some(RequestQueryKind::Scrapes))
             .then_some((record.id, step_secs))
         })?;
-        let parse = move |body: Body<'_>| {
-            Some(ScrapeTimes::read(&series_of(body)?.1, step_secs))
-        };
+        let parse = move |body: Body<'_>| Some(ScrapeTimes::read(&series_of(body)?.1, step_secs));
         self.store.parse(id, parse).await.ok()
     }
 }

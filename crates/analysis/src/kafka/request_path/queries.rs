@@ -23,7 +23,8 @@ pub async fn run_queries(
     let lookup = Lookup { matchers: parse_matchers(&form.only)?, window: incident };
     let selection = select_metrics(source, lookup, form).await?;
     let max_points = source.max_points()?;
-    let mut runs = vec![source.submit("incident", selection.build_query(incident, max_points)).await?];
+    let mut runs =
+        vec![source.submit("incident", selection.build_query(incident, max_points)).await?];
     if let Some(healthy) = healthy {
         runs.push(source.submit("healthy", selection.build_query(healthy, max_points)).await?);
     }
@@ -40,7 +41,8 @@ fn parse_windows(
     source: &dyn Source,
     form: &QueueMapQueryForm,
 ) -> Result<(Window, Option<Window>), ApiError> {
-    let parse = |from: &str, to: &str| source.resolve_promql("up", from, to, "").map(|query| query.window);
+    let parse =
+        |from: &str, to: &str| source.resolve_promql("up", from, to, "").map(|query| query.window);
     let healthy = match [&form.healthy_from, &form.healthy_to].map(|end| end.trim().is_empty()) {
         [true, true] => None,
         [false, false] => Some(parse(&form.healthy_from, &form.healthy_to)?),
@@ -96,7 +98,8 @@ pub fn describe_runs(runs: &[RunStarted]) -> QueueMapSubmission {
 
 /// If a window was refused, replaces the runs with one refusal that describes them all.
 pub(super) fn merge_refusals(runs: Vec<RunStarted>) -> Vec<RunStarted> {
-    let Some(RunStarted::NotSent { reason, .. }) = runs.iter().find(|run| find_queued(run).is_none())
+    let Some(RunStarted::NotSent { reason, .. }) =
+        runs.iter().find(|run| find_queued(run).is_none())
     else {
         return runs;
     };

@@ -1,10 +1,10 @@
 //! Runs the queries that an analysis needs.
 
 use crate::context::{Context, MAX_WAIT_SECS};
+use crate::operation::{Access, Operation, Route};
 use crate::operations::queries::{find_run, is_pending, require_queued};
 use crate::operations::results::Outcome;
 use crate::operations::source::find_source;
-use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use api::analyses::{Analyses, Descriptor, Params, QueryRequest};
 use api::playbooks::RunChecksRequest;

@@ -51,7 +51,11 @@ pub(super) fn operation(analysis: &Descriptor) -> Operation {
         .sized()
 }
 
-async fn analyze(context: Context, name: String, input: Analyze) -> Result<AnalysisSummary, Problem> {
+async fn analyze(
+    context: Context,
+    name: String,
+    input: Analyze,
+) -> Result<AnalysisSummary, Problem> {
     let (engine, params) = (context.engine(), Params(input.params));
     let result =
         engine.analyze(context.session(), &context.slug, &context.state, &name, &params).await?;

@@ -56,7 +56,8 @@ impl Engine {
         state: &State,
     ) -> ChartCards {
         let (registry, context) = (self.registry(), self.open_context(ledger, state));
- let builder = CardBuilder { engine: self, registry, context: &context, ledger, slug, state };
+        let builder =
+            CardBuilder { engine: self, registry, context: &context, ledger, slug, state };
         let key = (ledger.clone(), chart_revision(state));
         let cards = self.0.cards.0.get_with(key, Box::pin(builder.build_all())).await;
         let ids = cards.cards.iter().map(|card| AnyId::from(card.links.pin.evidence));
