@@ -214,7 +214,7 @@ async fn rest_runs_it_and_documents_it() {
         let body = json!({ "analysis": analysis, "stream": "metrics", "from": FROM, "to": TO, "job": "web" });
         fixture.post(&format!("{base}/queries"), "application/json", body).bearer_auth(&token)
     };
-    let refused = read_json(run("leadership"), StatusCode::BAD_REQUEST).await;
+    let refused = read_json(run("leadership"), StatusCode::UNPROCESSABLE_ENTITY).await;
     assert_eq!(refused["detail"], "`job` applies only to `targets_down`");
     let collected = read_json(run("targets_down"), StatusCode::OK).await;
     assert_eq!(collected["hint"], "Call analyze_targets_down.");
