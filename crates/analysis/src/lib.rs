@@ -2,40 +2,34 @@
 //! results.
 //!
 //! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
-//! lines decide its [`FileKind`], and that kind's reader builds a [`Report`].
+//! lines choose one of the [`readers`], and that reader builds an [`Analysis`].
+//!
+//! The [`registry`] holds the analyses that query a source and interpret an incident's evidence.
 
 pub mod comparison;
-mod details;
+mod compat;
 pub mod diagnosis;
-pub mod election;
-pub mod entries;
-mod failure;
-pub mod gc_log;
-pub mod groups;
 mod histogram;
 pub mod input;
 pub mod kafka;
 mod kind;
-pub mod log;
-
 pub mod metric_lookup;
 pub mod playbooks;
-mod readers;
+pub mod readers;
 pub mod registry;
 mod report;
-pub mod request_log;
 pub mod selection;
 mod text;
-pub mod thread_dump;
 mod time;
-pub mod topics;
 pub mod viewer;
 
+#[doc(hidden)]
+pub use compat::*;
 pub use histogram::Histogram;
 pub use input::InputReport;
 pub use kafka::leadership::document_chart;
-pub use kind::{FileKind, UnknownFileKind};
-pub use readers::{Options, analyze};
+pub use kind::FileKind;
+pub use readers::{Options, Reader, UnknownFileKind, analyze, analyze_as};
 pub use report::{Analysis, Report, Section, SectionContent};
 
 use std::sync::Arc;

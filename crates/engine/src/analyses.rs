@@ -46,7 +46,7 @@ impl Analyses for Engine {
     ) -> Result<AnalysisResult, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
-        analysis.analyze(&self.open_context(&ledger, state), params).await
+        analysis.analyze(&self.open_context(&ledger, state).in_zone_of(session), params).await
     }
 
     async fn run_analysis_queries(
@@ -61,6 +61,6 @@ impl Analyses for Engine {
         let (actor, stream) = (&signed_in(session)?.actor, request.stream.clone());
         let source = self.open_source(actor, (&ledger, &state), command_id, &stream).await?;
         let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
-        analysis.run_queries(&source, request).await
+        analysis.run_queries(&source.in_zone_of(session), request).await
     }
 }

@@ -5,13 +5,15 @@ use api::records::RunStarted;
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reason;
-use evidence::time::{Micros, Window};
+use evidence::time::{Micros, TimeContext, Window};
 
 /// The source of a stream that the caller may query. Its policy and queue apply to every call.
 #[async_trait]
 pub trait Source: Sync {
     fn name(&self) -> &str;
     fn now(&self) -> Micros;
+    /// Reads the times that the caller typed.
+    fn times(&self) -> &TimeContext;
     /// The most points that a series may have.
     fn max_points(&self) -> Result<u32, ApiError>;
     /// Resolves typed times. An empty `step` is derived from the window.

@@ -1,14 +1,16 @@
 //! Lets analyses query a stream's source on behalf of its owner.
 
 use crate::queries::runs::{RunRequest, source_of};
+use crate::zones::convert_local_range;
 use crate::{Engine, ids};
 use analysis::registry::{Lookup, Source};
+use api::backend::Session;
 use api::error::ApiError;
 use api::records::{RunForm, RunStarted};
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reason;
-use evidence::time::Micros;
+use evidence::time::{Micros, TimeContext};
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId, StreamKey};
 use ledger::state::State;
@@ -22,6 +24,7 @@ pub(crate) struct StreamSource<'a> {
     command_id: &'a CommandId,
     stream: &'a StreamKey,
     name: String,
+    times: TimeContext,
 }
 
 impl Engine {
@@ -35,11 +38,17 @@ impl Engine {
     ) -> Result<StreamSource<'a>, ApiError> {
         self.authorize_lookup(state, actor, stream).await?;
         let name = source_of(state, stream)?;
-        Ok(StreamSource { engine: self, actor, ledger, state, command_id, stream, name })
+        let times = TimeContext::new(self.clock.now()).with_incident_day(state.past_onset());
+        Ok(StreamSource { engine: self, actor, ledger, state, command_id, stream, name, times })
     }
 }
 
 impl StreamSource<'_> {
+    /// Lets times be given in the session's zone.
+    pub fn in_zone_of(self, session: &Session) -> Self {
+        Self { times: self.engine.query_times(session, self.state), ..self }
+    }
+
     fn scope<'a>(&'a self, Lookup { matchers, window }: Lookup<'a>) -> LookupScope<'a> {
         LookupScope {
             ledger: self.ledger,
@@ -61,6 +70,10 @@ impl Source for StreamSource<'_> {
         self.engine.clock.now()
     }
 
+    fn times(&self) -> &TimeContext {
+        &self.times
+    }
+
     fn max_points(&self) -> Result<u32, ApiError> {
         Ok(self.engine.find_source(&self.name)?.max_points)
     }
@@ -72,7 +85,7 @@ impl Source for StreamSource<'_> {
         to: &str,
         step: &str,
     ) -> Result<Query, ApiError> {
-        let form = RunForm {
+        let mut form = RunForm {
             stream: self.stream.clone(),
             language: "promql".to_owned(),
             text: text.to_owned(),
@@ -87,7 +100,8 @@ impl Source for StreamSource<'_> {
             control_of: None,
             expects: None,
         };
-        self.engine.resolve_query(&form, &self.name)
+        convert_local_range(&self.times, &mut form.from, &mut form.to)?;
+        self.engine.resolve_query(self.state, &form, &self.name)
     }
 
     fn permits(&self, query: &Query) -> bool {

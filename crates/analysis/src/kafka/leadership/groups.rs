@@ -47,7 +47,8 @@ impl Loader<'_> {
 fn parse_subscriptions(body: Body<'_>) -> Option<Subscriptions> {
     match body.record.what {
         EvidenceKind::Material { .. } => {
-            let groups = crate::groups::parse(std::str::from_utf8(body.bytes).ok()?).groups;
+            let groups =
+                crate::readers::groups::parse(std::str::from_utf8(body.bytes).ok()?).groups;
             let described = groups.into_iter().filter(|group| !group.partitions.is_empty());
             Some(
                 described

@@ -61,8 +61,16 @@ impl View {
 /// Builds the page, and caches its view.
 pub async fn build_dashboard(
     context: &dyn Context,
-    params: LeadershipParams,
+    mut params: LeadershipParams,
 ) -> Result<LeadershipDashboard, ApiError> {
+    // Charts are requested without the caller's zone. The page reports a time that it cannot read.
+    for (field, text) in [("minute", &mut params.at), ("then", &mut params.then)] {
+        if text.contains("local")
+            && let Ok(at) = context.times().parse(field, text)
+        {
+            *text = at.rfc3339();
+        }
+    }
     let (page, view) = page(context.evidence(), params, context.now()).await?;
     let analysis = view.as_ref().map(|view| &view.analysis);
     let history = analysis.and_then(|analysis| analysis.history.as_ref());
