@@ -3,16 +3,22 @@
 //!
 //! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
 //! lines choose one of the [`readers`], and that reader builds an [`Analysis`].
+//!
+//! The [`registry`] holds the analyses that query a source and interpret an incident's evidence.
 
 pub mod comparison;
 mod compat;
 pub mod diagnosis;
 mod histogram;
 pub mod input;
+pub mod kafka;
 mod kind;
+pub mod metric_lookup;
 pub mod playbooks;
 pub mod readers;
+pub mod registry;
 mod report;
+pub mod selection;
 mod text;
 mod time;
 pub mod viewer;
@@ -21,6 +27,18 @@ pub mod viewer;
 pub use compat::*;
 pub use histogram::Histogram;
 pub use input::InputReport;
+pub use kafka::leadership::document_chart;
 pub use kind::FileKind;
 pub use readers::{Options, Reader, UnknownFileKind, analyze, analyze_as};
 pub use report::{Analysis, Report, Section, SectionContent};
+
+use std::sync::Arc;
+
+/// The analyses that every server has.
+fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
+    vec![
+        Arc::new(kafka::leadership::LeadershipAnalysis),
+        Arc::new(kafka::request_path::RequestPathAnalysis),
+        Arc::new(kafka::consumer_groups::ConsumerGroupsAnalysis),
+    ]
+}

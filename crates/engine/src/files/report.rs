@@ -1,7 +1,8 @@
 //! Converts an analysis to the record that the file view shows.
 
-use super::{Corrections, captured_at};
+use super::Corrections;
 use analysis::readers::READERS;
+use analysis::selection::captured_at;
 use analysis::{Analysis, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};
