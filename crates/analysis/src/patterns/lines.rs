@@ -1,0 +1,143 @@
+//! Joins the lines of a file into entries for the miner.
+
+use super::header::Header;
+use super::miner::{Entry, MAX_LINE_BYTES, Miner, Slot};
+use super::pattern::Patterns;
+use super::record::Record;
+use super::trace::{Trace, is_trace_line};
+use crate::input::Line;
+use crate::log::Level;
+use crate::text::truncate;
+use evidence::time::Micros;
+
+/// Mines a file, in which a stack trace or indented text continues the entry above it.
+pub(crate) struct LineMiner {
+    miner: Miner,
+    /// The slot of each line so far, if they are to be listed. Times are then not read.
+    slots: Option<Vec<Slot>>,
+    /// The lines that have no slot yet.
+    waiting: usize,
+    open: OpenEntry,
+}
+
+/// A text entry that the next line may continue.
+#[derive(Default)]
+struct OpenEntry {
+    /// Its first line; empty if there is no such entry.
+    line: String,
+    header: Header,
+    at: Option<Micros>,
+    is_indented: bool,
+    trace: Trace,
+}
+
+impl LineMiner {
+    pub(super) fn new(miner: Miner, lists_slots: bool) -> Self {
+        Self { miner, slots: lists_slots.then(Vec::new), waiting: 0, open: OpenEntry::default() }
+    }
+
+    pub fn read_line(&mut self, line: &Line<'_>) {
+        let text = truncate(line.text, MAX_LINE_BYTES).trim_ascii();
+        let header = if text.starts_with('{') { Header::default() } else { Header::parse(text) };
+        let record = Record::parse(line.text.trim_ascii()).or_else(|| {
+            // A collector or logger may have put its own header before the record.
+            let (before, rest) = line.text.trim_ascii().split_at_checked(header.length)?;
+            (!before.is_empty()).then(|| Record::parse(rest))?
+        });
+        if let Some(record) = record {
+            self.close_entry();
+            self.waiting += 1;
+            self.add_record(&record, header, line);
+            return;
+        }
+        if !self.continue_entry(line, text, header) {
+            self.close_entry();
+            self.open_entry(line, text, header);
+        }
+        self.waiting += 1;
+    }
+
+    /// Returns the patterns, and the slots if they were asked for.
+    pub(super) fn finish(mut self) -> (Patterns, Vec<Slot>) {
+        self.close_entry();
+        let last = self.slots.as_ref().and_then(|slots| slots.last().copied());
+        self.assign(last.unwrap_or(Slot::OVERFLOW));
+        (self.miner.finish(), self.slots.unwrap_or_default())
+    }
+
+    /// Returns `false` if the line starts another entry.
+    fn continue_entry(&mut self, line: &Line<'_>, text: &str, header: Header) -> bool {
+        let open = &mut self.open;
+        if text.is_empty() {
+            return true;
+        }
+        if open.line.is_empty() || header.level.is_some() {
+            return false;
+        }
+        // Collectors put a time before every line, even within a trace.
+        let has_frame = || text.get(header.length..).is_some_and(|it| it.starts_with("at "));
+        if header.has_time && !has_frame() && !open.trace.awaits_exception {
+            return false;
+        }
+        let content = truncate(line.content(), MAX_LINE_BYTES);
+        let is_indented = content.starts_with([' ', '\t']) && !open.is_indented;
+        let has_header = open.header.length > 0;
+        let continues = is_indented
+            || open.trace.awaits_exception
+            || has_header && is_trace_line(content)
+            || content.starts_with("Caused by: ");
+        if continues {
+            open.trace.read_line(content);
+        }
+        continues
+    }
+
+    fn open_entry(&mut self, line: &Line<'_>, text: &str, header: Header) {
+        let open = &mut self.open;
+        open.line.push_str(text);
+        open.header = header;
+        open.at = self.slots.is_none().then(|| line.parse_time()).flatten();
+        open.is_indented = header.length == 0 && line.text.starts_with([' ', '\t']);
+        open.trace.clear();
+        if header.level.is_none() {
+            open.trace.read_title(text.get(header.length..).unwrap_or_default());
+        }
+    }
+
+    fn close_entry(&mut self) {
+        let open = &mut self.open;
+        if !open.line.is_empty() {
+            let entry = Entry { at: open.at, ..Entry::new(&open.line) };
+            let slot = self.miner.add_line(&entry, open.header, &open.trace);
+            open.line.clear();
+            self.assign(slot);
+        }
+    }
+
+    fn add_record(&mut self, record: &Record<'_>, header: Header, line: &Line<'_>) {
+        let [message, level, service, stack_trace] =
+            [record.message, record.level, record.service, record.stack_trace]
+                .map(|value| value.to_text());
+        // The meaning of a numeric level depends on the rest of the record.
+        let level = level.and_then(|name| Level::parse_value(&name).or_else(|| Level::of_line(line)));
+        let find_time = || match line.parse_json().first() {
+            Some(record) => Some(line.times.resolve(record.timestamp)),
+            None => line.parse_time(),
+        };
+        let slot = self.miner.add(&Entry {
+            level: level.or(header.level),
+            service: service.as_deref(),
+            stack_trace: stack_trace.as_deref(),
+            at: self.slots.is_none().then(find_time).flatten(),
+            ..Entry::new(message.as_deref().unwrap_or_default())
+        });
+        self.assign(slot);
+    }
+
+    fn assign(&mut self, slot: Slot) {
+        let lines = std::mem::take(&mut self.waiting);
+        if let Some(slots) = &mut self.slots {
+            slots.extend(std::iter::repeat_n(slot, lines));
+        }
+    }
+}

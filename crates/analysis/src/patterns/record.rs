@@ -1,0 +1,131 @@
+//! Picks the fields that decide a pattern from a JSON or logfmt line, without parsing the rest.
+
+use super::bytes::{self, EQUALS, QUOTE, SEPARATOR};
+use std::borrow::Cow;
+
+#[derive(Default)]
+pub(super) struct Record<'a> {
+    pub message: Value<'a>,
+    pub level: Value<'a>,
+    pub service: Value<'a>,
+    pub stack_trace: Value<'a>,
+}
+
+/// A value as it is written, with any quotes.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Value<'a> {
+    written: &'a str,
+    /// Among the candidates for a field, the first with the lowest rank wins.
+    rank: usize,
+}
+
+impl<'a> Value<'a> {
+    /// Allocates only for a string with escapes.
+    pub fn to_text(self) -> Option<Cow<'a, str>> {
+        let Some(text) = self.written.strip_prefix('"') else {
+            return (!self.written.is_empty()).then_some(Cow::Borrowed(self.written));
+        };
+        let unescaped = text.contains('\\').then(|| serde_json::from_str(self.written).ok());
+        let plain = Cow::Borrowed(text.strip_suffix('"').unwrap_or(text));
+        Some(unescaped.flatten().map_or(plain, Cow::Owned))
+    }
+}
+
+impl<'a> Record<'a> {
+    /// Returns `None` unless the line is a record with a message.
+    pub fn parse(line: &'a str) -> Option<Self> {
+        let mut record = Self::default();
+        if line.starts_with('{') {
+            record.read_json(line);
+        } else {
+            record.read_logfmt(line);
+        }
+        (!record.message.written.is_empty()).then_some(record)
+    }
+
+    fn read_json(&mut self, line: &'a str) -> Option<()> {
+        let all = line.as_bytes();
+        let (mut offset, mut depth, mut parent) = (0, 0_usize, "");
+        loop {
+            match all.get(offset)? {
+                b'{' => depth += 1,
+                b'}' => (depth, parent) = (depth.checked_sub(1)?, ""),
+                b'"' => {
+                    let end = find_string_end(all, offset);
+                    let key = line.get(offset + 1..end - 1)?;
+                    offset = bytes::skip(all, end, SEPARATOR);
+                    if all.get(offset) == Some(&b':') {
+                        offset = bytes::skip(all, offset + 1, SEPARATOR);
+                        let end = match all.get(offset)? {
+                            b'"' => find_string_end(all, offset),
+                            b'0'..=b'9' if key == "level" => bytes::skip(all, offset, bytes::DIGIT),
+                            b'{' => {
+                                parent = key;
+                                continue;
+                            }
+                            _ => continue,
+                        };
+                        let key = if (parent, key) == ("service", "name") { parent } else { key };
+                        self.offer(key, line.get(offset..end)?, depth);
+                        offset = end;
+                    }
+                    continue;
+                }
+                _ => {}
+            }
+            offset += 1;
+        }
+    }
+
+    /// Stops at the first word that is not a pair.
+    fn read_logfmt(&mut self, line: &'a str) -> Option<()> {
+        let all = line.as_bytes();
+        let mut start = 0;
+        loop {
+            let (equals, _) = bytes::scan(all, start, SEPARATOR | EQUALS | QUOTE);
+            let end = match all.get(equals..)? {
+                [b'=', b'"', ..] => find_string_end(all, equals + 1),
+                [b'=', ..] => bytes::scan(all, equals, SEPARATOR).0,
+                _ => return None,
+            };
+            self.offer(line.get(start..equals)?, line.get(equals + 1..end)?, 0);
+            start = bytes::skip(all, end, SEPARATOR);
+        }
+    }
+
+    fn offer(&mut self, key: &str, written: &'a str, depth: usize) {
+        let (field, rank) = match key {
+            "message" | "msg" | "Message" | "MESSAGE" | "@m" | "@mt" | "@message" => {
+                (&mut self.message, 0)
+            }
+            "short_message" | "textPayload" | "log" | "body" | "Body" | "event" | "M" => {
+                (&mut self.message, 1)
+            }
+            "level" | "log.level" | "lvl" | "severity" | "levelname" | "loglevel" | "LogLevel"
+            | "Level" | "severityText" | "SeverityText" | "@l" | "@level" | "L" => {
+                (&mut self.level, 0)
+            }
+            "service" | "service.name" | "service_name" | "app" => (&mut self.service, 0),
+            "stack" | "stack_trace" | "stacktrace" | "error.stack_trace" | "exception"
+            | "exception.stacktrace" | "exc_info" | "@x" => (&mut self.stack_trace, 0),
+            _ => return,
+        };
+        let rank = 2 * depth + rank;
+        if field.written.is_empty() || rank < field.rank {
+            *field = Value { written, rank };
+        }
+    }
+}
+
+/// Returns the offset after the string that opens at `start`, or the end of a line that was cut.
+fn find_string_end(line: &[u8], start: usize) -> usize {
+    let mut offset = start + 1;
+    while let Some(byte) = line.get(offset) {
+        match byte {
+            b'"' => return offset + 1,
+            b'\\' => offset += 2,
+            _ => offset += 1,
+        }
+    }
+    line.len()
+}

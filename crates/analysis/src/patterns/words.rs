@@ -1,0 +1,202 @@
+//! Splits a message into constant words and the values between them.
+
+use super::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
+
+/// The rest of a longer message counts as a value.
+const MAX_WORDS: usize = 40;
+/// A request further into a message is a detail, not its subject.
+const MAX_WORDS_BEFORE_ROUTE: usize = 4;
+const MIN_HEX_LETTERS: usize = 8;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Word {
+    pub hash: u64,
+    pub start: usize,
+    pub end: usize,
+    pub kind: Kind,
+    pub follows_value: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Kind {
+    Text,
+    /// A segment of a request's path.
+    Route,
+    /// An HTTP status code.
+    Status,
+}
+
+impl Word {
+    pub fn text<'a>(&self, message: &'a str) -> &'a str {
+        message.get(self.start..self.end).unwrap_or_default()
+    }
+}
+
+/// The constant words of a message.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Words {
+    pub list: Vec<Word>,
+    pub ends_with_value: bool,
+}
+
+/// What the previous token says about the next.
+#[derive(Clone, Copy, PartialEq)]
+enum Previous {
+    Other,
+    Number,
+    Method,
+    /// A request's path, or a word such as `status`.
+    BeforeStatus,
+    /// `HTTP/1.1`.
+    Protocol,
+}
+
+impl Words {
+    /// Replaces the words with those of `message`, reusing their memory.
+    pub fn read(&mut self, message: &str) {
+        self.list.clear();
+        self.ends_with_value = false;
+        let all = message.as_bytes();
+        let (mut offset, mut previous) = (0, Previous::Other);
+        loop {
+            let start = bytes::skip(all, offset, DELIMITER);
+            let (end, classes) = scan_token(all, start);
+            let Some(token @ [first, ..]) = all.get(start..end) else { return };
+            offset = end;
+            if self.list.len() >= MAX_WORDS {
+                self.ends_with_value = true;
+                return;
+            }
+            if previous == Previous::Method && *first == b'/' {
+                offset = self.read_route(all, start);
+                previous = Previous::BeforeStatus;
+            } else if matches!(previous, Previous::BeforeStatus | Previous::Protocol)
+                && matches!(token, [b'1'..=b'5', b'0'..=b'9', b'0'..=b'9'])
+            {
+                self.push(token, start, Kind::Status);
+                // An access log continues with the size, referrer and user agent.
+                if previous == Previous::Protocol && all.get(start - 2) == Some(&b'"') {
+                    self.ends_with_value = end < all.len();
+                    return;
+                }
+                previous = Previous::Other;
+            } else if classes & (DIGIT | LOCATOR) != 0 {
+                self.ends_with_value = true;
+                previous =
+                    if token.starts_with(b"HTTP/") { Previous::Protocol } else { Previous::Number };
+            } else if classes & LETTER != 0 {
+                let dots = token.iter().rev().take_while(|byte| **byte == b'.').count();
+                let word = token.get(..token.len() - dots).unwrap_or(token);
+                let is_assigned = matches!(all.get(..start), Some([.., b'=' | b':']));
+                if is_value(word, classes, is_assigned) || previous == Previous::Number && is_unit(word) {
+                    self.ends_with_value = true;
+                } else {
+                    self.push(word, start, Kind::Text);
+                    previous = self.classify(word);
+                }
+            }
+        }
+    }
+
+    /// Turns a word into a value.
+    pub fn mask(&mut self, position: usize) {
+        self.list.remove(position);
+        match self.list.get_mut(position) {
+            Some(next) => next.follows_value = true,
+            None => self.ends_with_value = true,
+        }
+    }
+
+    /// Whether a value comes before the word at `position`, or at the end if there is no such word.
+    pub fn has_value_at(&self, position: usize) -> bool {
+        self.list.get(position).map_or(self.ends_with_value, |word| word.follows_value)
+    }
+
+    /// Notes the values of another message with the same words.
+    pub fn include_values(&mut self, other: &Self) {
+        for (word, other) in self.list.iter_mut().zip(&other.list) {
+            word.follows_value |= other.follows_value;
+        }
+        self.ends_with_value |= other.ends_with_value;
+    }
+
+    fn push(&mut self, word: &[u8], start: usize, kind: Kind) {
+        let follows_value = std::mem::take(&mut self.ends_with_value);
+        let (hash, end) = (bytes::hash(word), start + word.len());
+        self.list.push(Word { hash, start, end, kind, follows_value });
+    }
+
+    /// Keeps the segments of a path that are not identifiers. Returns the end of the path.
+    fn read_route(&mut self, message: &[u8], mut start: usize) -> usize {
+        let (end, _) = bytes::scan(message, start, SEPARATOR | bytes::QUOTE);
+        let target = message.get(start..end).unwrap_or_default();
+        let path = target.split(|byte| *byte == b'?').next().unwrap_or_default();
+        for segment in path.split(|byte| *byte == b'/') {
+            let (length, classes) = bytes::scan(segment, 0, DELIMITER | DIGIT | LOCATOR);
+            let is_name = length == segment.len() && classes & LETTER != 0;
+            let is_version = matches!(segment, [b'v', b'0'..=b'9']);
+            if (is_name || is_version) && self.list.len() < MAX_WORDS {
+                self.push(segment, start, Kind::Route);
+            } else {
+                self.ends_with_value |= !segment.is_empty();
+            }
+            start += segment.len() + 1;
+        }
+        self.ends_with_value |= path.len() < target.len();
+        end
+    }
+
+    fn classify(&self, word: &[u8]) -> Previous {
+        match word {
+            b"GET" | b"HEAD" | b"POST" | b"PUT" | b"PATCH" | b"DELETE" | b"OPTIONS"
+                if self.list.len() <= MAX_WORDS_BEFORE_ROUTE =>
+            {
+                Previous::Method
+            }
+            b"status" | b"Status" | b"status_code" | b"statusCode" | b"StatusCode" | b"code"
+            | b"HTTP" | b"responded" => Previous::BeforeStatus,
+            _ => Previous::Other,
+        }
+    }
+}
+
+/// Returns the end and the classes of the token at `start`.
+fn scan_token(message: &[u8], start: usize) -> (usize, u16) {
+    let (end, classes) = bytes::scan(message, start, DELIMITER);
+    if classes & (NON_ASCII | DIGIT | LOCATOR) != NON_ASCII | DIGIT {
+        return (end, classes);
+    }
+    // Scripts without spaces join numbers to words.
+    match bytes::skip(message, start, NON_ASCII) {
+        end if end > start => (end, NON_ASCII),
+        _ => bytes::scan(message, start, DELIMITER | NON_ASCII),
+    }
+}
+
+/// Whether a token without digits is a value all the same.
+fn is_value(word: &[u8], classes: u16, is_assigned: bool) -> bool {
+    bytes::is_calendar_name(word)
+        || is_assigned && matches!(word, b"true" | b"false" | b"null")
+        || word.len() >= MIN_HEX_LETTERS && word.iter().all(u8::is_ascii_hexdigit)
+        || classes & DOT != 0 && is_qualified_name(word)
+}
+
+/// Whether the word is a host or package name, as opposed to a class or a file.
+fn is_qualified_name(word: &[u8]) -> bool {
+    let mut parts = word.rsplit(|byte| *byte == b'.');
+    let is_lowercase = |part: &[u8]| !part.is_empty() && part.iter().all(u8::is_ascii_lowercase);
+    parts.next().is_some_and(is_lowercase) && parts.filter(|part| !part.is_empty()).count() >= 2
+}
+
+/// Units that programs choose by the size of the number.
+fn is_unit(word: &[u8]) -> bool {
+    matches!(
+        word,
+        [b'B' | b's']
+            | [b'k' | b'K' | b'M' | b'G' | b'T', b'B']
+            | [b'K' | b'M' | b'G' | b'T', b'i', b'B']
+            | [b'n' | b'u' | b'm', b's']
+            | b"sec"
+            | b"min"
+    )
+}
