@@ -135,6 +135,7 @@ pub(crate) struct Input<'a> {
     lines: u32,
     prefix: Prefix,
     pause_marker: Option<&'static str>,
+    observer: Option<&'a mut dyn FnMut(&Line<'_>)>,
     pub options: &'a Options,
     pub times: TimeReader,
     pub skipped: Skipped,
@@ -155,11 +156,17 @@ impl<'a> Input<'a> {
             is_mid_line: false,
             lines: 0,
             pause_marker: None,
+            observer: None,
             options,
             skipped: Skipped::default(),
             warnings: Vec::new(),
             details: Details::default(),
         })
+    }
+
+    /// Also passes every line to `observer`, whichever reader takes it.
+    pub fn with_observer(self, observer: &'a mut dyn FnMut(&Line<'_>)) -> Self {
+        Self { observer: Some(observer), ..self }
     }
 
     /// The start of the unread text.
@@ -224,6 +231,9 @@ impl<'a> Input<'a> {
             let unwrapped = unwrap_docker(text);
             let text = unwrapped.as_deref().unwrap_or(text);
             let line = Line { number: self.lines, text, times: &self.times, prefix: self.prefix };
+            if let Some(observer) = &mut self.observer {
+                observer(&line);
+            }
             if let Err(reason) = read(&line)
                 && !line.content().trim().is_empty()
                 && !is_framing(text)
@@ -245,9 +255,12 @@ impl<'a> Input<'a> {
         while self.chunk.as_ref().is_some_and(|chunk| append_bounded(&mut text, chunk)) {
             self.chunk = self.decoder.read_chunk()?;
         }
-        self.lines = self
-            .lines
-            .saturating_add(u32::try_from(split_lines(&text).count()).unwrap_or(u32::MAX));
+        for text in split_lines(&text) {
+            self.lines = self.lines.saturating_add(1);
+            if let Some(observer) = &mut self.observer {
+                observer(&Line { number: self.lines, text, times: &self.times, prefix: self.prefix });
+            }
+        }
         if self.chunk.is_some() {
             self.warn("Only the first 64 MiB of this format are analyzed. Split the file.");
             self.is_mid_line = !text.ends_with('\n');

@@ -32,6 +32,5 @@ mod words;
 
 pub use baseline::{Change, Comparison, SourceCount};
 pub use file::{PatternIds, analyze_with_patterns, list_pattern_ids};
-pub(crate) use lines::LineMiner;
 pub use miner::{Entry, Miner, Period, Slot};
 pub use pattern::{Pattern, PatternId, Patterns, Tally};

@@ -36,7 +36,7 @@ impl Level {
     }
 
     /// Parses a word that its position marks as a level. Any case and more names are accepted.
-    fn parse_marked(name: &str) -> Option<Self> {
+    pub(crate) fn parse_marked(name: &str) -> Option<Self> {
         let mut buffer = [0_u8; 13];
         let upper = buffer.get_mut(..name.len())?;
         upper.copy_from_slice(name.as_bytes());
@@ -52,7 +52,7 @@ impl Level {
     }
 
     /// Parses the value of a level field, such as `"warn"`, `ERROR+2` or `SEVERITY_NUMBER_INFO2`.
-    fn parse_value(value: &str) -> Option<Self> {
+    pub fn parse_value(value: &str) -> Option<Self> {
         let value = value.trim_start_matches(['"', ' ']).trim_start_matches("SEVERITY_NUMBER_");
         Self::parse_marked(value.split(|ch: char| !ch.is_ascii_alphabetic()).next()?)
     }

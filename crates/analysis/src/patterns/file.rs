@@ -1,24 +1,25 @@
 //! Mines the patterns of a file.
 
-use super::{LineMiner, Miner, PatternId, Patterns, Slot};
-use crate::input::Input;
-use crate::{Analysis, Options};
+use super::lines::LineMiner;
+use super::{Miner, PatternId, Patterns, Slot};
+use crate::input::{Input, Line};
+use crate::{Analysis, Options, Reader};
 use std::io::{self, Read};
 
-/// Like [`analyze`](crate::analyze), but also gives the lines to `miner`, in the same pass.
+/// Like [`analyze_as`](crate::analyze_as), but also gives the lines to `miner`, in the same pass.
 ///
 /// # Errors
 /// Fails only if `source` does.
 pub fn analyze_with_patterns(
-    mut source: impl Read,
+    reader: Option<Reader>,
+    source: &mut dyn Read,
     options: &Options,
     miner: Miner,
 ) -> io::Result<(Analysis, Patterns)> {
     let mut lines = LineMiner::new(miner, false);
-    let analysis = crate::readers::analyze_input(
-        Input::open(&mut source, options)?.with_miner(&mut lines),
-        options,
-    )?;
+    let mut observer = |line: &Line<'_>| lines.read_line(line);
+    let input = Input::open(source, options)?.with_observer(&mut observer);
+    let analysis = crate::readers::analyze_input(reader, input)?;
     Ok((analysis, lines.finish().0))
 }
 

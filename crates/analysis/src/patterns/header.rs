@@ -3,8 +3,7 @@
 //! A header is anchored by a time or a level that comes before any prose. It continues over the
 //! names of threads, loggers, hosts and programs that punctuation sets apart.
 
-use super::bytes::{self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, QUOTE};
-use super::bytes::{NON_ASCII, SEPARATOR};
+use super::bytes::{self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, NON_ASCII, QUOTE, SEPARATOR};
 use crate::log::Level;
 
 const MAX_FIELDS: usize = 16;
@@ -23,10 +22,6 @@ pub(super) struct Header {
 }
 
 impl Header {
-    pub fn find_program(self, line: &str) -> Option<&str> {
-        self.program.and_then(|(start, end)| line.get(start..end))
-    }
-
     pub fn parse(line: &str) -> Self {
         let mut header = Self::default();
         let (mut next, mut words, mut since_time, mut has_month) = (0, 0, 0, false);
@@ -36,9 +31,12 @@ impl Header {
             let Some(field) = Field::read(line, next) else { break };
             next = field.next;
             since_time += 1;
+            if field.text.starts_with('{') {
+                break;
+            }
             let is_anchored = header.length > 0;
             let may_be_syslog = header.has_time && header.level.is_none();
-            let ends_header = if !header.has_time && field.has_clock() {
+            let ends_header = if !header.has_time && field.has_clock() && !field.is_pair() {
                 (header.has_time, since_time) = (true, 0);
                 true
             } else if header.level.is_none()
@@ -65,7 +63,7 @@ impl Header {
                 if header.level.is_some() && field.text == "-" && since_time > 1 {
                     break;
                 }
-            } else if field.classes & (QUOTE | NON_ASCII) != 0 {
+            } else if field.classes & (QUOTE | NON_ASCII) != 0 || field.is_pair() && !is_anchored {
                 break;
             } else if field.is_word() || header.level.is_some() && field.is_capitals() {
                 words += 1;
@@ -80,6 +78,10 @@ impl Header {
         // Some formats join the level to another field, or show it as a symbol.
         header.level = header.level.or_else(|| Level::find(line.get(..header.length)?));
         header
+    }
+
+    pub fn find_program(self, line: &str) -> Option<&str> {
+        self.program.and_then(|(start, end)| line.get(start..end))
     }
 }
 
@@ -122,6 +124,11 @@ impl<'a> Field<'a> {
         };
         self.classes & (COLON | DIGIT | QUOTE) == COLON | DIGIT
             && self.text.as_bytes().windows(5).any(is_clock)
+    }
+
+    /// Whether the field is `key=value`, as in logfmt.
+    fn is_pair(&self) -> bool {
+        self.classes & (EQUALS | BRACKET) == EQUALS
     }
 
     fn is_bracketed(&self) -> bool {
@@ -172,10 +179,13 @@ impl<'a> Field<'a> {
             && self.classes & (LOCATOR | EQUALS) == 0
             && self.text.ends_with(':')
             && super::trace::find_exception(self.text).is_none();
+        // klog ends its header with `main.go:17]`.
+        let is_location = self.text.ends_with(']') && !self.text.contains('[');
         self.is_bracketed()
+            || is_location
             || self.precedes_bar
             || is_logger
-            || self.classes & (LETTER | DIGIT | QUOTE) == 0
+            || self.classes & (LETTER | DIGIT | QUOTE) == 0 && self.text.len() == 1
             || matches!(self.text, "UTC" | "GMT" | "AM" | "PM")
             || line.get(self.next..).is_some_and(|rest| rest.starts_with("- "))
     }

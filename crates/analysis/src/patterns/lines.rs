@@ -11,7 +11,7 @@ use crate::text::truncate;
 use evidence::time::Micros;
 
 /// Mines a file, in which a stack trace or indented text continues the entry above it.
-pub(crate) struct LineMiner {
+pub(super) struct LineMiner {
     miner: Miner,
     /// The slot of each line so far, if they are to be listed. Times are then not read.
     slots: Option<Vec<Slot>>,
@@ -32,18 +32,15 @@ struct OpenEntry {
 }
 
 impl LineMiner {
-    pub(super) fn new(miner: Miner, lists_slots: bool) -> Self {
+    pub fn new(miner: Miner, lists_slots: bool) -> Self {
         Self { miner, slots: lists_slots.then(Vec::new), waiting: 0, open: OpenEntry::default() }
     }
 
     pub fn read_line(&mut self, line: &Line<'_>) {
         let text = truncate(line.text, MAX_LINE_BYTES).trim_ascii();
         let header = if text.starts_with('{') { Header::default() } else { Header::parse(text) };
-        let record = Record::parse(line.text.trim_ascii()).or_else(|| {
-            // A collector or logger may have put its own header before the record.
-            let (before, rest) = line.text.trim_ascii().split_at_checked(header.length)?;
-            (!before.is_empty()).then(|| Record::parse(rest))?
-        });
+        // A collector or logger may have put its own header before a record.
+        let record = line.text.trim_ascii().get(header.length..).and_then(Record::parse);
         if let Some(record) = record {
             self.close_entry();
             self.waiting += 1;
@@ -58,7 +55,7 @@ impl LineMiner {
     }
 
     /// Returns the patterns, and the slots if they were asked for.
-    pub(super) fn finish(mut self) -> (Patterns, Vec<Slot>) {
+    pub fn finish(mut self) -> (Patterns, Vec<Slot>) {
         self.close_entry();
         let last = self.slots.as_ref().and_then(|slots| slots.last().copied());
         self.assign(last.unwrap_or(Slot::OVERFLOW));
@@ -71,17 +68,20 @@ impl LineMiner {
         if text.is_empty() {
             return true;
         }
-        if open.line.is_empty() || header.level.is_some() {
+        if open.line.is_empty() {
             return false;
         }
         // Collectors put a time before every line, even within a trace.
         let has_frame = || text.get(header.length..).is_some_and(|it| it.starts_with("at "));
-        if header.has_time && !has_frame() && !open.trace.awaits_exception {
+        let is_in_trace = || has_frame() || open.trace.awaits_exception;
+        if header.has_time && (header.level.is_some() || !is_in_trace()) {
             return false;
         }
         let content = truncate(line.content(), MAX_LINE_BYTES);
-        let is_indented = content.starts_with([' ', '\t']) && !open.is_indented;
         let has_header = open.header.length > 0;
+        // Some formats pad the level to align it.
+        let is_padded = header.level.is_some() && !open.header.has_time;
+        let is_indented = content.starts_with([' ', '\t']) && !open.is_indented && !is_padded;
         let continues = is_indented
             || open.trace.awaits_exception
             || has_header && is_trace_line(content)

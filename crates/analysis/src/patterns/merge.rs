@@ -3,15 +3,16 @@
 use super::shape::{self, Shape};
 use super::words::{Kind, Word};
 use crate::log::Level;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
-/// How many forms make a value of a word that is quoted or follows `=`.
-const MIN_ASSIGNED_FORMS: usize = 3;
+/// How many forms make a value of a word that is quoted, follows `=` or is in a long message.
+const MIN_LIKELY_FORMS: usize = 3;
 const MIN_TEXT_FORMS: usize = 4;
 /// For words that are more likely to carry the meaning of a message.
 const MIN_MEANINGFUL_FORMS: usize = 16;
 /// With fewer words, each one is meaningful.
 const MIN_WORDS: usize = 3;
+const LONG_MESSAGE_WORDS: usize = 8;
 /// Masking one word can reveal that another is a value too.
 const SWEEPS: usize = 2;
 const OUTCOMES: &[&str] =
@@ -31,57 +32,63 @@ pub(super) fn merge(mut shapes: Vec<Shape>) -> (Vec<Shape>, Vec<usize>) {
 
 /// Masks the word at `position` wherever it takes enough forms. Returns whether any did.
 fn mask_values(shapes: &mut [Shape], position: usize) -> bool {
-    let find_family = |shape: &Shape| {
-        shape::list_families(shape.seed, &shape.words).nth(position).map(|family| family.key)
-    };
-    let families: Vec<Option<u64>> = shapes.iter().map(find_family).collect();
-    // For each family, the number of forms that each member needs.
-    let mut needs: HashMap<u64, Vec<usize>> = HashMap::new();
-    for (shape, family) in shapes.iter().zip(&families) {
-        if let Some(family) = family {
-            needs.entry(*family).or_default().push(count_needed_forms(shape, position));
+    let with_value: HashSet<u64> =
+        shapes.iter().filter(|shape| shape.words.has_value_at(position)).map(Shape::key).collect();
+    // For each family, the number of forms that each member needs, and the member's index.
+    let mut families: HashMap<u64, Vec<(usize, usize)>> = HashMap::new();
+    for (index, shape) in shapes.iter().enumerate() {
+        if let Some(family) = shape::list_families(shape.seed, &shape.words).nth(position) {
+            let needed = count_needed_forms(shape, position, with_value.contains(&family.key));
+            families.entry(family.key).or_default().push((needed, index));
         }
     }
-    // A shape that already has a value there is one more form.
-    for shape in shapes.iter().filter(|shape| shape.words.has_value_at(position)) {
-        needs.entry(shape.key()).and_modify(|needs| needs.push(0));
-    }
-    // Meaningful words do not count towards the forms of ordinary ones, but follow them.
-    needs.retain(|_, needs| {
-        needs.sort_unstable();
-        (1..).zip(needs.iter()).any(|(forms, needed)| forms > 1 && forms >= *needed)
-    });
-    for (shape, family) in shapes.iter_mut().zip(families) {
-        let forms = family.and_then(|family| needs.get(&family)).map_or(0, Vec::len);
-        if forms > 0 && forms >= count_needed_forms(shape, position) {
-            shape.words.mask(position);
+    let mut has_masked = false;
+    for (key, mut members) in families {
+        members.sort_unstable();
+        // A shape that already has a value there is one more form.
+        let extra = usize::from(with_value.contains(&key));
+        while members.last().is_some_and(|(needed, _)| *needed > members.len() + extra) {
+            members.pop();
+        }
+        for (_, index) in members {
+            if let Some(shape) = shapes.get_mut(index) {
+                shape.words.mask(position);
+                has_masked = true;
+            }
         }
     }
-    !needs.is_empty()
+    has_masked
 }
 
-fn count_needed_forms(shape: &Shape, position: usize) -> usize {
-    let Some(word) = shape.words.list.get(position).filter(|word| word.kind != Kind::Status) else {
-        return usize::MAX;
-    };
+/// `is_value_elsewhere` tells whether a shape with the same other words has a value there.
+fn count_needed_forms(shape: &Shape, position: usize, is_value_elsewhere: bool) -> usize {
+    let words = &shape.words;
+    let Some(word) = words.list.get(position) else { return usize::MAX };
     let text = word.text(shape.message());
-    if Level::parse(text).is_some() {
+    let adjoins_value = word.follows_value || words.has_value_at(position + 1);
+    let is_subject = position == 0 && text.chars().all(char::is_alphabetic);
+    if word.kind == Kind::Status || Level::parse(text).is_some() {
         usize::MAX
-    } else if word.kind == Kind::Route || shape.words.list.len() < MIN_WORDS || is_outcome(text) {
+    } else if word.kind == Kind::Route || words.list.len() < MIN_WORDS || is_outcome(text) {
         MIN_MEANINGFUL_FORMS
+    } else if is_value_elsewhere && !adjoins_value && !is_subject {
+        2
     } else if is_assigned(word, shape.message()) {
-        MIN_ASSIGNED_FORMS
-    } else if position == 0 && text.chars().all(char::is_alphabetic) {
+        MIN_LIKELY_FORMS
+    } else if is_subject {
         MIN_MEANINGFUL_FORMS
+    } else if words.list.len() >= LONG_MESSAGE_WORDS {
+        MIN_LIKELY_FORMS
     } else {
         MIN_TEXT_FORMS
     }
 }
 
-/// Whether the word may tell what happened, as verbs and exceptions do.
+/// Whether the word may tell what happened, as verbs, exceptions and error codes do.
 fn is_outcome(word: &str) -> bool {
     ["ed", "ing", "Exception", "Error"].iter().any(|end| word.ends_with(end))
         || OUTCOMES.iter().any(|outcome| outcome.eq_ignore_ascii_case(word))
+        || word.len() > 4 && word.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_')
 }
 
 fn is_assigned(word: &Word, message: &str) -> bool {

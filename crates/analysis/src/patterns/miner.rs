@@ -118,7 +118,11 @@ impl Miner {
     pub(super) fn add_line(&mut self, entry: &Entry<'_>, header: Header, trace: &Trace) -> Slot {
         let service = entry.service.or_else(|| header.find_program(entry.message));
         let entry = Entry { service, level: entry.level.or(header.level), ..*entry };
-        self.words.read(entry.message.get(header.length..).unwrap_or_default());
+        let message = entry.message.get(header.length..).unwrap_or_default();
+        self.words.read(message);
+        if entry.message.len() + char::MAX.len_utf8() > MAX_LINE_BYTES {
+            self.words.mask_cut_word(message.len());
+        }
         let seed = shape::seed(entry.level, trace);
         let slot = self.find(seed).unwrap_or_else(|| self.insert(seed, &entry, header, trace));
         let shape = self.shapes.get_mut(usize::from(slot.0)).unwrap_or(&mut self.overflow);

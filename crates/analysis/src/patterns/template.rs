@@ -1,6 +1,6 @@
 //! Writes the constant parts of a shape, for people and for search engines.
 
-use super::bytes::{self, DIGIT, LETTER};
+use super::bytes::{self, DELIMITER, DIGIT, LETTER};
 use super::shape::Shape;
 use super::words::Word;
 
@@ -30,6 +30,9 @@ fn write_gap(template: &mut String, gap: &str, has_value: bool) {
         // Only other entries have a value here.
         return template.extend([gap, " ", WILDCARD, " "]);
     };
+    // A sign or slash is part of the value, unless it joins the value to a route.
+    let joined = gap.bytes().take(start).rev().take_while(|it| bytes::classify(*it) & DELIMITER == 0);
+    let start = Some(start - joined.count()).filter(|it| *it > 0 || template.is_empty()).unwrap_or(start);
     let (before, rest) = gap.split_at(start);
     let (values, after) = rest.split_at(rest.trim_end_matches(|ch| !is_value(ch)).len());
     template.extend([before, WILDCARD]);

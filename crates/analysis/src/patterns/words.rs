@@ -3,7 +3,7 @@
 use super::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
 
 /// The rest of a longer message counts as a value.
-const MAX_WORDS: usize = 40;
+const MAX_WORDS: usize = 32;
 /// A request further into a message is a detail, not its subject.
 const MAX_WORDS_BEFORE_ROUTE: usize = 4;
 const MIN_HEX_LETTERS: usize = 8;
@@ -96,6 +96,12 @@ impl Words {
                 }
             }
         }
+    }
+
+    /// Masks the last word if it ends at `length`, where the message was cut.
+    pub fn mask_cut_word(&mut self, length: usize) {
+        self.list.pop_if(|word| word.end >= length);
+        self.ends_with_value = true;
     }
 
     /// Turns a word into a value.
