@@ -1,16 +1,17 @@
 //! Permanently removes a secret or personal data from an incident.
 
 use crate::api::redaction::{LookForText, Redact};
-use crate::features::items::details::render_section;
 use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::error::FormError;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::form::{FormOutcome, FormResponse, form_error};
+use crate::ui::item::details::render_section;
 use crate::ui::page::PageContext;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use api::records::RedactionScope;
+use evidence::display::format_count;
 use ledger::id::EvidenceId;
 use leptos::html;
 use leptos::prelude::*;
@@ -83,7 +84,7 @@ fn Preview() -> impl IntoView {
 
 fn describe_scope(scope: RedactionScope) -> String {
     let count = scope.events.len();
-    let events = format!("Changes {count} {}", if count == 1 { "event" } else { "events" });
+    let events = format!("Changes {}", format_count(count, "event"));
     let evidence: Vec<_> = scope.evidence.iter().map(ToString::to_string).collect();
     if evidence.is_empty() {
         format!("{events}.")
