@@ -18,6 +18,7 @@ import { measureHistory } from "./history.mjs";
 import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
 import { measureParsing } from "./parsing.mjs";
+import { measurePatterns } from "./patterns.mjs";
 import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
 
@@ -364,6 +365,7 @@ await measureMcp(note);
 await measureScale(note);
 await measureHistory(note);
 await measureReaders(note);
+await measurePatterns(note);
 await measureParsing(note);
 
 // The fold.

@@ -25,7 +25,7 @@ const SAMPLES = {
  * @param {number} bytes
  * @returns {Promise<Buffer>} as many whole copies as fit
  */
-async function repeatSample(name, bytes) {
+export async function repeatSample(name, bytes) {
   const stored = await readFile(new URL(`../../tests/samples/${name}`, import.meta.url));
   const sample = name.endsWith(".gz") ? gunzipSync(stored) : stored;
   return Buffer.alloc(bytes - (bytes % sample.length), sample);
@@ -36,7 +36,7 @@ async function repeatSample(name, bytes) {
  * @param {number} bytes the size of its input
  * @returns {number} the median throughput of the whole process in MB/s
  */
-function measureThroughput([program, ...args], bytes) {
+export function measureThroughput([program, ...args], bytes) {
   const rates = Array.from({ length: ROUNDS }, () => {
     const start = performance.now();
     execFileSync(program, args, { stdio: "ignore" });

@@ -258,7 +258,12 @@ impl<'a> Input<'a> {
         for text in split_lines(&text) {
             self.lines = self.lines.saturating_add(1);
             if let Some(observer) = &mut self.observer {
-                observer(&Line { number: self.lines, text, times: &self.times, prefix: self.prefix });
+                observer(&Line {
+                    number: self.lines,
+                    text,
+                    times: &self.times,
+                    prefix: self.prefix,
+                });
             }
         }
         if self.chunk.is_some() {

@@ -27,6 +27,7 @@ impl Header {
         let (mut next, mut words, mut since_time, mut has_month) = (0, 0, 0, false);
         // Where the header ends if what seems to be its last field is the whole message.
         let mut shorter = 0;
+        let mut may_hide_level = false;
         for _ in 0..MAX_FIELDS {
             let Some(field) = Field::read(line, next) else { break };
             next = field.next;
@@ -34,9 +35,11 @@ impl Header {
             if field.text.starts_with('{') {
                 break;
             }
+            let is_time = !header.has_time && field.has_clock() && !field.is_pair();
+            may_hide_level |= !is_time && field.classes & LETTER != 0;
             let is_anchored = header.length > 0;
             let may_be_syslog = header.has_time && header.level.is_none();
-            let ends_header = if !header.has_time && field.has_clock() && !field.is_pair() {
+            let ends_header = if is_time {
                 (header.has_time, since_time) = (true, 0);
                 true
             } else if header.level.is_none()
@@ -76,7 +79,9 @@ impl Header {
             header.length = shorter;
         }
         // Some formats join the level to another field, or show it as a symbol.
-        header.level = header.level.or_else(|| Level::find(line.get(..header.length)?));
+        if header.level.is_none() && may_hide_level {
+            header.level = line.get(..header.length).and_then(Level::find);
+        }
         header
     }
 
@@ -146,10 +151,12 @@ impl<'a> Field<'a> {
     }
 
     fn to_level(&self, follows_time: bool) -> Option<Level> {
-        if self.classes & (DIGIT | DOT | EQUALS) != 0 {
+        if self.classes & LETTER == 0 || self.classes & (DIGIT | DOT | EQUALS | LOCATOR) != 0 {
             return None;
         }
-        let name = self.text.trim_matches(['[', ']', '<', '>', ':', ' ']);
+        let name = self.text.strip_prefix(['[', '<']).unwrap_or(self.text);
+        let name = name.strip_suffix(':').unwrap_or(name);
+        let name = name.strip_suffix([']', '>']).unwrap_or(name).trim_ascii();
         if name.len() == 1 || self.classes & LOWER != 0 && !self.is_bracketed() {
             // These are also ordinary words.
             let is_level = name.len() == 1

@@ -7,7 +7,7 @@ use super::stats::{Buckets, Stats};
 use super::trace::Trace;
 use super::words::{Kind, Words};
 use crate::log::Level;
-use crate::text::truncate;
+use crate::text::{before, truncate};
 use evidence::time::Micros;
 use std::collections::HashMap;
 
@@ -97,8 +97,8 @@ impl Miner {
         let mut trace = std::mem::take(&mut self.trace);
         trace.clear();
         let text = entry.message.trim_start();
-        let (line, rest) = text.split_once('\n').unwrap_or((text, ""));
-        if !rest.is_empty() {
+        let line = before(text, "\n");
+        if line.len() < text.len() {
             text.lines().for_each(|line| trace.read_line(line));
         }
         entry.stack_trace.into_iter().flat_map(str::lines).for_each(|line| trace.read_line(line));

@@ -4,6 +4,7 @@
 
 mod decoding;
 mod diagnosis;
+mod fields;
 mod fuzz;
 mod groups;
 mod inputs;
@@ -11,7 +12,10 @@ mod json_logs;
 mod jvm;
 mod log_formats;
 mod logs;
+mod pattern_baseline;
+mod patterns;
 mod playbooks;
+mod shop;
 mod thread_dumps;
 
 use analysis::{Options, analyze};
