@@ -81,7 +81,8 @@ pub fn find_differences(
             let (a, b) = (&leader.members, &candidate.members);
             a.count_common(b) as f64 >= MIN_OVERLAP * a.count_either(b) as f64
         };
-        let listed = groups.iter().filter(|(it, _)| it.value.field == candidate.value.field).count();
+        let listed =
+            groups.iter().filter(|(it, _)| it.value.field == candidate.value.field).count();
         let has_room = groups.len() < MAX_DIFFERENCES && listed < MAX_VALUES_PER_FIELD;
         match groups.iter_mut().find(|(leader, _)| is_equivalent(leader)) {
             Some((_, equivalent)) => equivalent.push(candidate),
@@ -124,7 +125,9 @@ fn find_shared(
     let mut shared: Vec<_> = (candidates.iter())
         .filter(|it| matches!(it.value.condition, Condition::Equals(_)))
         .filter(|it| it.value.baseline_share <= 0.5 && !is_listed(it.value.field.as_str()))
-        .filter(|it| selected.count_common(&it.members) as f64 >= MIN_SHARED * selected.len() as f64)
+        .filter(|it| {
+            selected.count_common(&it.members) as f64 >= MIN_SHARED * selected.len() as f64
+        })
         .map(|it| it.value.clone())
         .collect();
     shared.sort_by(|a, b| a.baseline_share.total_cmp(&b.baseline_share));

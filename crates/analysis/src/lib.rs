@@ -7,12 +7,15 @@
 pub mod comparison;
 mod compat;
 pub mod diagnosis;
+pub mod fields;
 mod histogram;
 pub mod input;
 mod kind;
+pub mod patterns;
 pub mod playbooks;
 pub mod readers;
 mod report;
+mod significance;
 mod text;
 mod time;
 pub mod viewer;

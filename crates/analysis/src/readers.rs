@@ -110,7 +110,10 @@ pub fn analyze_as(
     source: &mut dyn Read,
     options: &Options,
 ) -> io::Result<Analysis> {
-    let mut input = Input::open(source, options)?;
+    analyze_input(chosen, Input::open(source, options)?)
+}
+
+pub(crate) fn analyze_input(chosen: Option<Reader>, mut input: Input<'_>) -> io::Result<Analysis> {
     let mut reader = chosen.unwrap_or_else(|| detect(&input.sample()));
     let is_general = [log::READER, log::BROKER_READER, TEXT].contains(&reader);
     // A user who says that the file is a log or text is believed.

@@ -3,8 +3,9 @@
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use analysis::input::gunzip;
-use analysis::readers::list_names;
-use analysis::{Options, Reader, analyze_as};
+use analysis::patterns::{Miner, Patterns, analyze_with_patterns, list_pattern_ids};
+use analysis::readers::{list_names, log};
+use analysis::{Analysis, Options, Reader, analyze_as};
 use clap::Args;
 use evidence::kind::{Kind, read_any};
 use evidence::time::{Zone, read_zone};
@@ -29,7 +30,8 @@ const PARSE_FAILURE_CODES: [&str; 8] = [
 /// Analyze a thread dump, log, command output or saved response, and print JSON.
 ///
 /// For a file, prints `kind`, `summary`, `warnings`, the lines read and skipped under `input`, and
-/// the analysis. The file may be gzipped, UTF-16 or Windows-1252.
+/// the analysis. The file may be gzipped, UTF-16 or Windows-1252. The kind `log` adds `patterns`,
+/// each with its `id`, `template` and `count`.
 ///
 /// For a response, prints `outcome` (value, zero, no_data or could_not_ask), `proven`, `reason`,
 /// `headline`, `partial`, `truncated`, `warnings` and the data. A zero is never `proven` here,
@@ -39,6 +41,7 @@ const PARSE_FAILURE_CODES: [&str; 8] = [
 Examples:
   jstack -l 4711 | inquest read thread-dump
   inquest read auto server.log.gz --zone Europe/Berlin
+  inquest read log app.log --pattern-ids
   inquest read prometheus answer.json
   curl -s 'http://127.0.0.1:9090/api/v1/query?query=up' | inquest read prometheus
   inquest read search error.json --status 404
@@ -59,6 +62,17 @@ pub(super) struct Arguments {
     /// Time zone of a file's times that state none, such as +02:00 or Europe/Berlin
     #[arg(long, value_parser = parse_zone, allow_hyphen_values = true)]
     zone: Option<Zone>,
+    /// Print only the ID of each line's pattern, for any text file
+    #[arg(long)]
+    pattern_ids: bool,
+}
+
+#[derive(Serialize)]
+struct FileOutput {
+    #[serde(flatten)]
+    analysis: Analysis,
+    #[serde(flatten)]
+    patterns: Option<Patterns>,
 }
 
 #[derive(Clone, Copy)]
@@ -70,34 +84,65 @@ enum InputKind {
 
 pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
     match arguments.kind {
+        _ if arguments.pattern_ids => print_pattern_ids(arguments),
         InputKind::Response(kind) => read_response(arguments, kind),
         InputKind::File(kind) => read_file(arguments, kind),
     }
 }
 
 fn read_file(arguments: &Arguments, reader: Option<Reader>) -> Result<u8, CliError> {
+    let output = with_file(arguments, |source, options| {
+        if reader == Some(log::READER) {
+            let (analysis, mined) =
+                analyze_with_patterns(reader, source, options, Miner::default())?;
+            return Ok(FileOutput { analysis, patterns: Some(mined) });
+        }
+        Ok(FileOutput { analysis: analyze_as(reader, source, options)?, patterns: None })
+    })?;
+    print_json(&output)?;
+    let is_recognized = reader == Some(output.analysis.reader) || output.analysis.is_recognized();
+    Ok(if is_recognized { EXIT_SUCCESS } else { EXIT_CHECK_FAILED })
+}
+
+fn print_pattern_ids(arguments: &Arguments) -> Result<u8, CliError> {
+    let ids = with_file(arguments, list_pattern_ids)?;
+    print(|out| ids.iter().try_for_each(|id| writeln!(out, "{id}")))?;
+    for warning in &ids.warnings {
+        eprintln!("warning: {warning}");
+    }
+    if ids.is_binary {
+        eprintln!("{} is not a text file, so it has no patterns.", arguments.file.display());
+        return Ok(EXIT_CHECK_FAILED);
+    }
+    Ok(EXIT_SUCCESS)
+}
+
+/// Passes the file, or standard input for `-`, to `read`.
+fn with_file<T>(
+    arguments: &Arguments,
+    read: impl FnOnce(&mut dyn Read, &Options) -> io::Result<T>,
+) -> Result<T, CliError> {
     let Arguments { file, zone, .. } = arguments;
     let name = file.file_name().unwrap_or_default().display().to_string();
     let options =
         Options { kind: None, name, recorded_at: Clock::system().now(), zone: zone.clone() };
-    let analysis = match file.to_str() {
-        Some("-") => analyze_as(reader, &mut io::stdin().lock(), &options),
-        _ => fs::File::open(file).and_then(|mut file| analyze_as(reader, &mut file, &options)),
+    let result = match file.to_str() {
+        Some("-") => read(&mut io::stdin().lock(), &options),
+        _ => fs::File::open(file).and_then(|mut file| read(&mut file, &options)),
     };
-    let analysis = analysis.map_err(|error| explain_unreadable(file, &error))?;
-    print_json(&analysis)?;
-    let is_recognized = reader == Some(analysis.reader) || analysis.is_recognized();
-    Ok(if is_recognized { EXIT_SUCCESS } else { EXIT_CHECK_FAILED })
+    result.map_err(|error| explain_unreadable(file, &error))
 }
 
 fn print_json(value: &impl Serialize) -> Result<(), CliError> {
-    let print = || -> io::Result<()> {
-        let mut out = io::BufWriter::new(io::stdout().lock());
-        serde_json::to_writer_pretty(&mut out, value)?;
-        writeln!(out)?;
-        out.flush()
-    };
-    print().map_err(|error| {
+    print(|out| {
+        serde_json::to_writer_pretty(&mut *out, value)?;
+        writeln!(out)
+    })
+}
+
+fn print(write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), CliError> {
+    let mut out = io::BufWriter::new(io::stdout().lock());
+    write(&mut out).and_then(|()| out.flush()).map_err(|error| {
         CliError::new("could not print the result", &error, "Check where standard output goes.")
     })
 }

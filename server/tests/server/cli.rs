@@ -136,6 +136,18 @@ mod read {
     }
 
     #[test]
+    fn each_line_of_a_log_gets_the_id_of_a_listed_pattern() {
+        let log = "\u{feff}took 1 ms\r\n\r\nqueue full\r\n  detail\r\ntook 2 ms";
+        let log: Vec<u8> = log.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let report = json(&inquest(&["read", "log"], &[], &log));
+        let [took, full] = [0, 1].map(|index| &report["patterns"][index]);
+        assert_eq!((&took["template"], &took["count"]), (&"took <*>".into(), &2.into()));
+        let ids = inquest(&["read", "log", "--pattern-ids"], &[], &log);
+        let expected = [took, took, full, full, took].map(|it| it["id"].as_str().unwrap());
+        assert_eq!((ids.code, ids.out.lines().collect::<Vec<_>>()), (0, expected.to_vec()));
+    }
+
+    #[test]
     fn a_zero_is_not_proven() {
         let zero = br#"{"took":1,"timed_out":false,"_shards":{"total":1,"successful":1,"skipped":0,"failed":0},"hits":{"total":{"value":0,"relation":"eq"},"hits":[]}}"#;
         let result = inquest(&["read", "search"], &[], zero);

@@ -30,7 +30,11 @@ impl Candidate {
         let expected = baseline_share + 0.5 / baseline_size;
         let score = selection_share * (selection_share / expected).max(1.0).ln();
         let field = field.to_owned();
-        Self { value: FieldValue { field, condition, selection_share, baseline_share }, members, score }
+        Self {
+            value: FieldValue { field, condition, selection_share, baseline_share },
+            members,
+            score,
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! Compares the rate of each pattern with its rate in the baseline.
 
 use super::{Pattern, PatternId, Patterns, Period, Tally};
-use crate::log::Level;
+use crate::readers::log::Level;
 use crate::significance::{SIGNIFICANT, compare_counts};
 use serde::Serialize;
 use std::cmp::Reverse;
@@ -134,7 +134,11 @@ impl Window {
             Some(counted) => (counted.count, 1.0),
             None => (tally.sampled, find_mean_weight([tally].into_iter()).unwrap_or(typical)),
         };
-        Observation { entries: entries as f64, exposure: self.secs / weight, is_sampled: weight > 1.0 }
+        Observation {
+            entries: entries as f64,
+            exposure: self.secs / weight,
+            is_sampled: weight > 1.0,
+        }
     }
 }
 

@@ -3,8 +3,10 @@
 //! A header is anchored by a time or a level that comes before any prose. It continues over the
 //! names of threads, loggers, hosts and programs that punctuation sets apart.
 
-use super::bytes::{self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, NON_ASCII, QUOTE, SEPARATOR};
-use crate::log::Level;
+use super::bytes::{
+    self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, NON_ASCII, QUOTE, SEPARATOR,
+};
+use crate::readers::log::Level;
 
 const MAX_FIELDS: usize = 16;
 const MAX_BRACKET_BYTES: usize = 300;

@@ -6,7 +6,7 @@ use super::pattern::Patterns;
 use super::record::Record;
 use super::trace::{Trace, is_trace_line};
 use crate::input::Line;
-use crate::log::Level;
+use crate::readers::log::Level;
 use crate::text::truncate;
 use evidence::time::Micros;
 
@@ -119,7 +119,8 @@ impl LineMiner {
             [record.message, record.level, record.service, record.stack_trace]
                 .map(|value| value.to_text());
         // The meaning of a numeric level depends on the rest of the record.
-        let level = level.and_then(|name| Level::parse_value(&name).or_else(|| Level::of_line(line)));
+        let level =
+            level.and_then(|name| Level::parse_value(&name).or_else(|| Level::of_line(line)));
         let find_time = || match line.parse_json().first() {
             Some(record) => Some(line.times.resolve(record.timestamp)),
             None => line.parse_time(),

@@ -2,7 +2,7 @@
 
 use super::shape::{self, Shape};
 use super::words::{Kind, Word};
-use crate::log::Level;
+use crate::readers::log::Level;
 use std::collections::{HashMap, HashSet};
 
 /// How many forms make a value of a word that is quoted, follows `=` or is in a long message.

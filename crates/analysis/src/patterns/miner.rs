@@ -6,7 +6,7 @@ use super::shape::{self, Family, Shape};
 use super::stats::{Buckets, Stats};
 use super::trace::Trace;
 use super::words::{Kind, Words};
-use crate::log::Level;
+use crate::readers::log::Level;
 use crate::text::{before, truncate};
 use evidence::time::Micros;
 use std::collections::HashMap;

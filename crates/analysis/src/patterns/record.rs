@@ -106,8 +106,14 @@ impl<'a> Record<'a> {
                 (&mut self.level, 0)
             }
             "service" | "service.name" | "service_name" | "app" => (&mut self.service, 0),
-            "stack" | "stack_trace" | "stacktrace" | "error.stack_trace" | "exception"
-            | "exception.stacktrace" | "exc_info" | "@x" => (&mut self.stack_trace, 0),
+            "stack"
+            | "stack_trace"
+            | "stacktrace"
+            | "error.stack_trace"
+            | "exception"
+            | "exception.stacktrace"
+            | "exc_info"
+            | "@x" => (&mut self.stack_trace, 0),
             _ => return,
         };
         let rank = 2 * depth + rank;

@@ -3,7 +3,7 @@
 use super::stats::Stats;
 use super::trace::Trace;
 use super::words::Words;
-use crate::log::Level;
+use crate::readers::log::Level;
 
 /// Keys are polynomials in this base, so that leaving out any one word takes constant time.
 const BASE: u64 = 0x9e37_79b9_7f4a_7c15;

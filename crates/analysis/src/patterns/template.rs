@@ -25,14 +25,17 @@ fn write_gap(template: &mut String, gap: &str, has_value: bool) {
     if !has_value {
         return template.push_str(gap);
     }
-    let is_value = |ch| u8::try_from(ch).map_or(true, |it| bytes::classify(it) & (LETTER | DIGIT) != 0);
+    let is_value =
+        |ch| u8::try_from(ch).map_or(true, |it| bytes::classify(it) & (LETTER | DIGIT) != 0);
     let Some(start) = gap.find(is_value) else {
         // Only other entries have a value here.
         return template.extend([gap, " ", WILDCARD, " "]);
     };
     // A sign or slash is part of the value, unless it joins the value to a route.
-    let joined = gap.bytes().take(start).rev().take_while(|it| bytes::classify(*it) & DELIMITER == 0);
-    let start = Some(start - joined.count()).filter(|it| *it > 0 || template.is_empty()).unwrap_or(start);
+    let joined =
+        gap.bytes().take(start).rev().take_while(|it| bytes::classify(*it) & DELIMITER == 0);
+    let start =
+        Some(start - joined.count()).filter(|it| *it > 0 || template.is_empty()).unwrap_or(start);
     let (before, rest) = gap.split_at(start);
     let (values, after) = rest.split_at(rest.trim_end_matches(|ch| !is_value(ch)).len());
     template.extend([before, WILDCARD]);

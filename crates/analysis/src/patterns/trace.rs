@@ -97,7 +97,8 @@ impl Trace {
 
 /// Whether a line that is not indented is part of a trace.
 pub(super) fn is_trace_line(line: &str) -> bool {
-    let starts = ["at ", "Caused by: ", "During handling of ", "The above exception ", PYTHON_TITLE];
+    let starts =
+        ["at ", "Caused by: ", "During handling of ", "The above exception ", PYTHON_TITLE];
     starts_with_any(line, &starts) || find_exception(line).is_some()
 }
 

@@ -88,7 +88,9 @@ impl Words {
                 let dots = token.iter().rev().take_while(|byte| **byte == b'.').count();
                 let word = token.get(..token.len() - dots).unwrap_or(token);
                 let is_assigned = matches!(all.get(..start), Some([.., b'=' | b':']));
-                if is_value(word, classes, is_assigned) || previous == Previous::Number && is_unit(word) {
+                if is_value(word, classes, is_assigned)
+                    || previous == Previous::Number && is_unit(word)
+                {
                     self.ends_with_value = true;
                 } else {
                     self.push(word, start, Kind::Text);

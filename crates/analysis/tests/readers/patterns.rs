@@ -4,7 +4,6 @@ use analysis::patterns::{Entry, Miner, Pattern, PatternId};
 use analysis::patterns::{analyze_with_patterns, list_pattern_ids};
 use evidence::time::Micros;
 use proptest::prelude::*;
-use proptest::test_runner::{Config, RngSeed};
 
 fn options() -> Options {
     Options { recorded_at: NOW, ..Options::default() }
@@ -185,7 +184,7 @@ fn any_lines() -> impl Strategy<Value = Vec<String>> {
 }
 
 proptest! {
-    #![proptest_config(Config { cases: 64, rng_seed: RngSeed::Fixed(1), ..Config::default() })]
+    #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
     fn every_line_gets_the_id_of_a_pattern(lines in any_lines()) {
