@@ -55,7 +55,8 @@ pub struct BrokerStart {
     pub line: u32,
 }
 
-pub(crate) const READER: Reader = Reader { name: "log", label: "Log", detect, read };
+/// Reads any log with timestamps.
+pub const READER: Reader = Reader { name: "log", label: "Log", detect, read };
 
 pub(crate) const BROKER_READER: Reader =
     Reader { name: "broker-log", label: "Broker log", detect: detect_broker, read };
