@@ -5,7 +5,7 @@ use super::words::{Kind, Word};
 use crate::readers::log::Level;
 use std::collections::{HashMap, HashSet};
 
-/// How many forms make a value of a word that is quoted, follows `=` or is in a long message.
+/// How many forms make a value of a word that is quoted, assigned, named or in a long message.
 const MIN_LIKELY_FORMS: usize = 3;
 const MIN_TEXT_FORMS: usize = 4;
 /// For words that are more likely to carry the meaning of a message.
@@ -15,6 +15,8 @@ const MIN_WORDS: usize = 3;
 const LONG_MESSAGE_WORDS: usize = 8;
 /// Masking one word can reveal that another is a value too.
 const SWEEPS: usize = 2;
+/// The word after one of these is often a name.
+const NAMED_THINGS: &[&str] = &["user", "group", "host", "tenant", "topic", "queue", "table"];
 const OUTCOMES: &[&str] =
     &["ok", "up", "down", "not", "success", "fail", "failure", "timeout", "reset", "lost", "done"];
 
@@ -92,7 +94,10 @@ fn is_outcome(word: &str) -> bool {
 }
 
 fn is_assigned(word: &Word, message: &str) -> bool {
-    message.get(..word.start).is_some_and(|before| before.ends_with(['=', '"', '\'']))
+    let before = message.get(..word.start).unwrap_or_default();
+    let previous = before.rsplit(' ').nth(1).unwrap_or_default();
+    before.ends_with(['=', '"', '\''])
+        || NAMED_THINGS.iter().any(|it| it.eq_ignore_ascii_case(previous))
 }
 
 /// Combines shapes that now have the same key, and updates `indexes`.

@@ -49,10 +49,12 @@ fn write_gap(template: &mut String, gap: &str, has_value: bool) {
             template.push_str(WILDCARD);
         }
     }
-    if values.matches('"').count() % 2 == 1 && !after.contains('"') {
-        template.push('"');
+    let is_quote_open = |text: &str| text.matches('"').count() % 2 == 1;
+    match (is_quote_open(values), is_quote_open(template)) {
+        (true, true) if !after.contains('"') => template.extend(["\"", after]),
+        (true, false) => template.push_str(&after.replacen('"', "", 1)),
+        _ => template.push_str(after),
     }
-    template.push_str(after);
 }
 
 /// The runs of words that no value interrupts in any entry.

@@ -88,7 +88,9 @@ impl Words {
                 let dots = token.iter().rev().take_while(|byte| **byte == b'.').count();
                 let word = token.get(..token.len() - dots).unwrap_or(token);
                 let is_assigned = matches!(all.get(..start), Some([.., b'=' | b':']));
+                let has_port = matches!(all.get(end..), Some([b':', b'0'..=b'9', ..]));
                 if is_value(word, classes, is_assigned)
+                    || has_port && classes & DOT != 0
                     || previous == Previous::Number && is_unit(word)
                 {
                     self.ends_with_value = true;
