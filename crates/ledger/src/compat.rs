@@ -191,7 +191,7 @@ pub(crate) mod view_parts {
 }
 
 pub(crate) mod view_stream {
-    pub use crate::view::stream::RunRow as TryRow;
+    pub use crate::view::stream::HistoryRow as TryRow;
 }
 
 pub(crate) mod view_timeline {

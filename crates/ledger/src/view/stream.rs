@@ -65,14 +65,14 @@ pub struct StreamPage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chain {
     pub question: Option<QuestionId>,
-    pub latest: RunRow,
+    pub latest: HistoryRow,
     /// Newest first.
-    pub earlier: Vec<RunRow>,
+    pub earlier: Vec<HistoryRow>,
 }
 
 /// A query run, an unsent query or other evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RunRow {
+pub struct HistoryRow {
     /// `None` for an unsent query, which is not evidence.
     pub id: Option<EvidenceId>,
     pub by: Attribution,
@@ -228,7 +228,7 @@ pub(super) fn chains(
     keep: impl Fn(&StreamKey, Option<QuestionId>) -> bool,
 ) -> Vec<Chain> {
     let state = context.state;
-    let mut groups: BTreeMap<ChainKey, Vec<(u64, RunRow)>> = BTreeMap::new();
+    let mut groups: BTreeMap<ChainKey, Vec<(u64, HistoryRow)>> = BTreeMap::new();
     for record in state.evidence.values().filter(|record| keep(&record.stream, record.question)) {
         groups
             .entry(chain_key(state, record))
@@ -245,7 +245,7 @@ pub(super) fn chains(
     chains.into_iter().map(|(_, chain)| chain).collect()
 }
 
-fn build_chain(key: ChainKey, mut rows: Vec<(u64, RunRow)>) -> Option<(u64, Chain)> {
+fn build_chain(key: ChainKey, mut rows: Vec<(u64, HistoryRow)>) -> Option<(u64, Chain)> {
     rows.sort_by_key(|(seq, _)| *seq);
     let of = count(rows.len());
     for ((_, row), number) in rows.iter_mut().zip(1..) {
@@ -282,7 +282,7 @@ fn chain_key(state: &State, record: &Evidence) -> ChainKey {
     }
 }
 
-pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> RunRow {
+pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> HistoryRow {
     let run = match &record.what {
         EvidenceKind::Run(run) => Some(run),
         EvidenceKind::Material { .. } => None,
@@ -291,7 +291,7 @@ pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> RunR
         Progress::Answered(answered) => Some(answered),
         Progress::Pending | Progress::Ended { .. } => None,
     });
-    RunRow {
+    HistoryRow {
         id: Some(record.id),
         by: context.attribution(&record.recorded),
         source: run.map(|run| run.source.clone()).unwrap_or_default(),
@@ -308,8 +308,8 @@ pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> RunR
     }
 }
 
-pub(super) fn unsent_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> RunRow {
-    RunRow {
+pub(super) fn unsent_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> HistoryRow {
+    HistoryRow {
         id: None,
         by: context.attribution(&attempt.stamp),
         source: attempt.source.clone(),

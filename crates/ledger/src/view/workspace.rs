@@ -8,7 +8,7 @@ use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::finding::{FindingView, collect_ids, finding_view};
 use crate::view::paging::{PageRequest, Paging};
 use crate::view::question::{QuestionRow, question_row};
-use crate::view::stream::{RunRow, StreamCard, evidence_row, stream_card, unsent_row};
+use crate::view::stream::{HistoryRow, StreamCard, evidence_row, stream_card, unsent_row};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -21,7 +21,7 @@ pub struct Workspace {
     pub findings: Vec<FindingView>,
     pub finding_paging: Paging,
     /// Query runs, unsent queries and other evidence, newest first.
-    pub history: Vec<RunRow>,
+    pub history: Vec<HistoryRow>,
     pub history_paging: Paging,
     pub latest: Option<EvidenceId>,
     /// The latest evidence that the viewer added.
@@ -84,7 +84,7 @@ fn select_history(
     context: &ViewContext<'_>,
     key: &StreamKey,
     page: PageRequest,
-) -> (Vec<RunRow>, Paging) {
+) -> (Vec<HistoryRow>, Paging) {
     let evidence = (context.state.evidence.values().rev())
         .filter(|record| record.stream == *key && !context.state.is_probe(record.id));
     let unsent = context.state.tries.iter().rev().filter(|attempt| attempt.stream == *key);
