@@ -41,7 +41,28 @@ impl Effects for Engine {
         form: EffectForm,
     ) -> Result<Effect, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
-        self.parse_effect(&state, &form)
+        let source = source_of(&state, &form.stream)?;
+        if self.find_source(&source)?.kind != SourceKind::Prometheus {
+            let why = format!("{source} does not support PromQL");
+            return Err(refuse(
+                "reading the metric of the action",
+                why,
+                "Choose a stream with a Prometheus source.",
+            ));
+        }
+        Ok(Effect {
+            stream: form.stream.clone(),
+            source,
+            ask: Ask::PromqlRange {
+                text: form.metric.trim().to_owned(),
+                step_secs: STEP_SECS,
+                piece_secs: None,
+            },
+            direction: form.direction,
+            before_secs: parse_window_length(&form.before_mins)?,
+            settle_secs: parse_minutes(&form.settle_mins, 0)?,
+            after_secs: parse_window_length(&form.after_mins)?,
+        })
     }
 
     async fn measure_from_results(
@@ -75,44 +96,29 @@ impl Effects for Engine {
         session: &Session,
         slug: &Slug,
         evidence: EvidenceId,
-        windows: (Window, Window),
+        (before, after): (Window, Window),
     ) -> Result<String, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        self.describe_change(&ledger, &state, evidence, windows).await
+        let series =
+            parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse_series).await?;
+        let compare = move || {
+            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
+                spread
+            } else {
+                spread_without_range
+            };
+            let (before, after) = compare_with(
+                measure,
+                (evidence, &within(&series, before)),
+                (evidence, &within(&series, after)),
+            );
+            describe_change(&before, &after)
+        };
+        tokio::task::spawn_blocking(compare).await.map_err(failed)
     }
 }
 
 impl Engine {
-    /// Validates the form that declares an action's expected effect.
-    pub(crate) fn parse_effect(
-        &self,
-        state: &State,
-        form: &EffectForm,
-    ) -> Result<Effect, ApiError> {
-        let source = source_of(state, &form.stream)?;
-        if self.find_source(&source)?.kind != SourceKind::Prometheus {
-            let why = format!("{source} does not support PromQL");
-            return Err(refuse(
-                "reading the metric of the action",
-                why,
-                "Choose a stream with a Prometheus source.",
-            ));
-        }
-        Ok(Effect {
-            stream: form.stream.clone(),
-            source,
-            ask: Ask::PromqlRange {
-                text: form.metric.trim().to_owned(),
-                step_secs: STEP_SECS,
-                piece_secs: None,
-            },
-            direction: form.direction,
-            before_secs: parse_window_length(&form.before_mins)?,
-            settle_secs: parse_minutes(&form.settle_mins, 0)?,
-            after_secs: parse_window_length(&form.after_mins)?,
-        })
-    }
-
     /// Computes the statistics of two results. An empty result is measured as zero points.
     pub(crate) async fn measure_windows(
         &self,
@@ -144,32 +150,6 @@ impl Engine {
             Err(ApiError::Missing) if state.evidence.contains_key(&evidence) => Ok(Vec::new()),
             series => series,
         }
-    }
-
-    /// Summarizes the change in a result between two windows.
-    pub(crate) async fn describe_change(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        evidence: EvidenceId,
-        (before, after): (Window, Window),
-    ) -> Result<String, ApiError> {
-        let series =
-            parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse_series).await?;
-        let compare = move || {
-            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
-                spread
-            } else {
-                spread_without_range
-            };
-            let (before, after) = compare_with(
-                measure,
-                (evidence, &within(&series, before)),
-                (evidence, &within(&series, after)),
-            );
-            describe_change(&before, &after)
-        };
-        tokio::task::spawn_blocking(compare).await.map_err(failed)
     }
 }
 

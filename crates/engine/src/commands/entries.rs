@@ -279,9 +279,10 @@ impl Engine {
         let mut corrections = corrections.into_iter().peekable();
         while let Some((first, _)) = corrections.peek() {
             let batch_id = ids::derive_command(command_id, &first.to_string());
-            let batch =
-                corrections.by_ref().take(MAX_MOMENTS).map(|(_, command)| command).collect();
-            self.correct_moments(actor, ledger, &batch_id, batch).await?;
+            let batch = corrections.by_ref().take(MAX_MOMENTS);
+            let batch: Vec<_> = batch.map(|(_, correction)| Command::Moment(correction)).collect();
+            let incident = self.load_incident(ledger).await?;
+            self.execute_all(actor, &incident, &batch_id, &batch, None).await?;
         }
         if moments.is_empty() {
             return Ok(CommandResult {

@@ -1,7 +1,5 @@
 //! The write path that all commands share.
 
-mod batch;
-
 use crate::backend::signed_in;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
 use crate::refusal::refuse;
@@ -89,11 +87,26 @@ impl Engine {
         command: &Command,
         link: Option<RunLink>,
     ) -> Result<Executed, ApiError> {
+        self.execute_all(actor, incident, command_id, std::slice::from_ref(command), link).await
+    }
+
+    /// Executes all commands in one write, or none. Each is decided on the same state, so they must
+    /// not depend on each other.
+    pub(crate) async fn execute_all(
+        &self,
+        actor: &Actor,
+        incident: &CachedIncident,
+        command_id: &CommandId,
+        commands: &[Command],
+        link: Option<RunLink>,
+    ) -> Result<Executed, ApiError> {
         check_command_id(command_id)?;
         let ledger = &incident.ledger;
         let mut folded = incident.lock().await;
         for attempt in 0..MAX_ATTEMPTS {
-            self.check_writer_can_see(actor, &folded.state, command)?;
+            for command in commands {
+                self.check_writer_can_see(actor, &folded.state, command)?;
+            }
             if folded.commands.contains(command_id)
                 && let Some(span) =
                     self.store.find_command(ledger, command_id).await.map_err(failed)?
@@ -104,28 +117,32 @@ impl Engine {
                 });
             }
             let at = folded.state.at.max(self.clock.now());
-            let permit = may(&folded.state, actor, Act::Write(command))?;
-            self.check_token_scope(actor, command)?;
-            self.check_source_access(&folded.state, actor, command).await?;
-            self.check_external_rules(&folded.state, command).await?;
-            let mut decision = decide(&folded.state, &permit, command, at)?;
-            if let (Some(link), Some(&Event::QueryAsked { evidence, .. })) =
-                (link, decision.events.last())
-            {
-                decision.events.insert(0, Event::QueryLinked { evidence, link });
+            let (mut events, mut hint) = (Vec::new(), None);
+            for command in commands {
+                let permit = may(&folded.state, actor, Act::Write(command))?;
+                self.check_token_scope(actor, command)?;
+                self.check_source_access(&folded.state, actor, command).await?;
+                self.check_external_rules(&folded.state, command).await?;
+                let mut decision = decide(&folded.state, &permit, command, at)?;
+                self.check_new_owners(ledger, &decision.events).await?;
+                if attempt == 0 {
+                    self.charge_budget(command).await?;
+                }
+                if !events.is_empty() {
+                    // Every decision adds an author who is not yet a member.
+                    decision.events.retain(|event| !matches!(event, Event::MemberJoined { .. }));
+                }
+                events.append(&mut decision.events);
+                hint = hint.or(decision.hint);
             }
-            self.check_new_owners(ledger, &decision.events).await?;
-            if attempt == 0 {
-                self.charge_budget(command).await?;
+            if let (Some(link), Some(&Event::QueryAsked { evidence, .. })) = (link, events.last()) {
+                events.insert(0, Event::QueryLinked { evidence, link });
             }
             // A command that changes nothing produces no events.
-            if decision.events.is_empty()
-                || self
-                    .append(incident, &mut folded, &actor.id, command_id, at, &decision.events)
-                    .await?
+            if events.is_empty()
+                || self.append(incident, &mut folded, &actor.id, command_id, at, &events).await?
             {
-                let mut made = summarize_events(&folded.state, &decision.events);
-                made.hint = decision.hint;
+                let made = CommandResult { hint, ..summarize_events(&folded.state, &events) };
                 return Ok(Executed { made, repeated: false });
             }
             self.catch_up(incident, &mut folded).await?;

@@ -69,8 +69,13 @@ impl Redactions for Engine {
         slug: &Slug,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        self.preview_redaction(&signed_in(session)?.actor, &ledger, &form).await
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::Redact)?;
+        check_form(&form)?;
+        let mut plan = RedactionPlan::default();
+        self.extend_plan(&mut plan, &ledger, &state, &form).await?;
+        check_not_empty(&plan)?;
+        Ok(summarize(&plan))
     }
 
     async fn apply_redaction(
@@ -91,22 +96,6 @@ impl Redactions for Engine {
 }
 
 impl Engine {
-    /// Reports the affected events and evidence without changing them.
-    pub(crate) async fn preview_redaction(
-        &self,
-        actor: &Actor,
-        ledger: &LedgerId,
-        form: &RedactForm,
-    ) -> Result<RedactionScope, ApiError> {
-        let state = self.state(ledger).await?;
-        may(&state, actor, Act::Redact)?;
-        check_form(form)?;
-        let mut plan = RedactionPlan::default();
-        self.extend_plan(&mut plan, ledger, &state, form).await?;
-        check_not_empty(&plan)?;
-        Ok(summarize(&plan))
-    }
-
     /// Redacts text from all events, and deletes the bodies that contain it or that the form names.
     pub(crate) async fn redact(
         &self,
