@@ -7,7 +7,7 @@ pub mod account;
 pub mod actions;
 pub mod admin;
 #[cfg(feature = "ssr")]
-mod attributes;
+pub(crate) mod attributes;
 pub mod charts;
 pub mod codec;
 pub mod consumer_groups;
@@ -15,8 +15,6 @@ pub mod document;
 pub mod files;
 pub mod hypotheses;
 pub mod incident;
-#[cfg(feature = "ssr")]
-mod incident_form;
 pub mod leadership;
 pub mod overview;
 pub mod people;
@@ -27,7 +25,7 @@ pub mod queue_map;
 pub mod read;
 pub mod redaction;
 #[cfg(feature = "ssr")]
-mod request;
+pub(crate) mod request;
 pub mod restrictions;
 pub(crate) mod results;
 pub(crate) mod streams;

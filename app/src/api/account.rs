@@ -1,5 +1,8 @@
 //! Sessions, join links and user preferences.
 
+#[doc(hidden)]
+pub use crate::compat::endpoints::{ListJoinLinks, list_join_links};
+
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{
@@ -7,7 +10,7 @@ use super::request::{
     start_session,
 };
 use api::error::ApiError;
-use api::records::{ActiveLink, InvitationPreview};
+use api::records::InvitationPreview;
 use api::sign_in::{AccountAccess, SignInMethods};
 use ledger::id::Slug;
 use leptos::prelude::*;
@@ -111,13 +114,6 @@ pub async fn join(secret: String, #[server(default)] name: String) -> Result<(),
     };
     redirect_locally(&format!("/i/{slug}"));
     Ok(())
-}
-
-/// Lists an incident's active join links, newest first.
-#[server(prefix = "/rpc", endpoint = "list-join-links")]
-pub async fn list_join_links(slug: Slug) -> Result<Vec<ActiveLink>, ApiError> {
-    let (backend, session) = request_context().await?;
-    backend.list_join_links(&session, &slug).await
 }
 
 /// Revokes a join link by its ID and signs out its guests.

@@ -2,6 +2,12 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
+#[doc(hidden)]
+pub use crate::compat::endpoints::{
+    ActionDone, ExpectEffect, LogAction, MeasureEffect, action_done, expect_effect, log_action,
+    measure_effect,
+};
+
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Window;
@@ -21,7 +27,11 @@ use api::{actions::MeasurementSteps, records::EffectForm};
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
-use ledger::{event::Attribute, id::AnyId};
+use {
+    evidence::time::Micros,
+    ledger::event::{Attribute, Effect},
+    ledger::id::AnyId,
+};
 
 /// Proposes an action, with an expected effect if `metric` is given.
 #[server(prefix = "/rpc", endpoint = "propose-action")]
@@ -37,64 +47,12 @@ pub async fn propose_action(
     #[server(default)] settle_mins: String,
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
+    let minutes = [before_mins, settle_mins, after_mins];
     let effect = match non_blank(metric) {
+        Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
         None => None,
-        Some(metric) => {
-            let direction = parse_direction(&direction)?;
-            let form = EffectForm {
-                stream: stream.as_str().into(),
-                metric,
-                direction,
-                before_mins,
-                settle_mins,
-                after_mins,
-            };
-            Some(backend.parse_effect(&session, &slug, form).await?)
-        }
     };
-    backend
-        .execute_command(
-            &session,
-            &slug,
-            command_id,
-            Command::Action(ActionCommand::Propose { text, how, effect }),
-        )
-        .await
-}
-
-/// Records the expected effect of an action before it is carried out.
-#[server(prefix = "/rpc", endpoint = "expect-effect")]
-pub async fn expect_effect(
-    slug: Slug,
-    command_id: CommandId,
-    action: ActionId,
-    metric: String,
-    stream: String,
-    #[server(default)] direction: String,
-    #[server(default)] before_mins: String,
-    #[server(default)] settle_mins: String,
-    #[server(default)] after_mins: String,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let direction = parse_direction(&direction)?;
-    let form = EffectForm {
-        stream: stream.as_str().into(),
-        metric,
-        direction,
-        before_mins,
-        settle_mins,
-        after_mins,
-    };
-    let effect = backend.parse_effect(&session, &slug, form).await?;
-    backend
-        .execute_command(
-            &session,
-            &slug,
-            command_id,
-            Command::Action(ActionCommand::Expect { action, effect }),
-        )
-        .await
+    execute(slug, command_id, Command::Action(ActionCommand::Propose { text, how, effect })).await
 }
 
 /// Approves or declines an action.
@@ -107,27 +65,6 @@ pub async fn decide_action(
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Action(ActionCommand::Decide { action, approve, why })).await
-}
-
-/// Records a completed action, proposed or not. `at` defaults to now and `by` to the caller.
-#[server(prefix = "/rpc", endpoint = "action-done")]
-pub async fn action_done(
-    slug: Slug,
-    command_id: CommandId,
-    #[server(default)] action: String,
-    #[server(default)] text: String,
-    #[server(default)] by: String,
-    #[server(default)] at: String,
-    #[server(default)] how: String,
-) -> Result<CommandResult, ApiError> {
-    let now = now()?;
-    let at = parse_event_time(&at, now)?.unwrap_or(now);
-    execute(
-        slug,
-        command_id,
-        Command::Action(ActionCommand::Done { action: parse_id(&action)?, text, by, at, how }),
-    )
-    .await
 }
 
 /// Corrects the time of an action. The previous time stays in the history.
@@ -158,19 +95,6 @@ pub async fn confirm_action(
     execute(slug, command_id, Command::Action(ActionCommand::Confirm { action })).await
 }
 
-/// Compares the stored results of an action's metric before and after it.
-#[server(prefix = "/rpc", endpoint = "measure-effect")]
-pub async fn measure_effect(
-    slug: Slug,
-    command_id: CommandId,
-    action: ActionId,
-    before: EvidenceId,
-    after: EvidenceId,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    backend.measure_from_results(&session, &slug, command_id, action, (before, after)).await
-}
-
 /// Summarizes the change in a stored result between two windows.
 #[server(name = ReadMoved, prefix = "/rpc", endpoint = "moved", input = GetUrl, output = Text)]
 pub async fn moved(
@@ -183,27 +107,10 @@ pub async fn moved(
     backend.describe_change(&session, &slug, evidence, (before, after)).await
 }
 
-/// Like [`action_done`], with an optional reported outcome.
-#[server(prefix = "/rpc", endpoint = "log-action")]
-pub async fn log_action(
-    slug: Slug,
-    command_id: CommandId,
-    #[server(default)] action: String,
-    #[server(default)] text: String,
-    #[server(default)] by: String,
-    #[server(default)] at: String,
-    #[server(default)] how: String,
-    #[server(default)] outcome: String,
-) -> Result<CommandResult, ApiError> {
-    let (now, action) = (now()?, parse_id::<ActionId>(&action)?);
-    let at = parse_event_time(&at, now)?.unwrap_or(now);
-    let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
-    let values = vec![(Attribute::Outcome, outcome)];
-    execute_with_attributes(slug, command_id, command, action.map(Into::into), values).await
-}
-
-/// Like [`log_action`], and measures the action on `metric`, or with `measure` on the metric that
-/// it already has. Also updates the measurements whose windows it cuts short.
+/// Records a completed action, proposed or not. `at` defaults to now and `by` to the caller.
+///
+/// Measures the action on `metric`, or with `measure` on the metric that it already has. Also
+/// updates the measurements whose windows it cuts short.
 #[server(prefix = "/rpc", endpoint = "record-action")]
 pub async fn record_action(
     slug: Slug,
@@ -223,19 +130,13 @@ pub async fn record_action(
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let (now, action) = (now()?, parse_id::<ActionId>(&action)?);
-    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    let (command, existing, at) = parse_done(&action, text, by, &at, how)?;
+    let minutes = [before_mins, settle_mins, after_mins];
     let effect = match non_blank(metric) {
+        Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
         None => None,
-        Some(metric) => {
-            let (stream, direction) = (stream.as_str().into(), parse_direction(&direction)?);
-            let form =
-                EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
-            Some(backend.parse_effect(&session, &slug, form).await?)
-        }
     };
-    let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
-    let (existing, values) = (action.map(Into::into), vec![(Attribute::Outcome, outcome)]);
+    let values = vec![(Attribute::Outcome, outcome)];
     let mut saved =
         execute_with_attributes(slug.clone(), command_id.clone(), command, existing, values)
             .await?;
@@ -276,9 +177,8 @@ pub async fn choose_metric(
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let (stream, direction) = (stream.as_str().into(), parse_direction(&direction)?);
-    let form = EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
-    let effect = backend.parse_effect(&session, &slug, form).await?;
+    let minutes = [before_mins, settle_mins, after_mins];
+    let effect = parse_effect(&slug, &stream, metric, &direction, minutes).await?;
     let measure_id = next_command_id(&command_id);
     let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
     let saved = backend.execute_command(&session, &slug, command_id, command).await?;
@@ -304,4 +204,33 @@ pub async fn measure_action(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend.measure_action(&session, &slug, command_id, action).await
+}
+
+/// Returns the command that completes an action, the action if it exists, and when it was done.
+#[cfg(feature = "ssr")]
+pub(crate) fn parse_done(
+    action: &str,
+    text: String,
+    by: String,
+    at: &str,
+    how: String,
+) -> Result<(Command, Option<AnyId>, Micros), ApiError> {
+    let (now, action) = (now()?, parse_id::<ActionId>(action)?);
+    let at = parse_event_time(at, now)?.unwrap_or(now);
+    let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
+    Ok((command, action.map(Into::into), at))
+}
+
+#[cfg(feature = "ssr")]
+pub(crate) async fn parse_effect(
+    slug: &Slug,
+    stream: &str,
+    metric: String,
+    direction: &str,
+    [before_mins, settle_mins, after_mins]: [String; 3],
+) -> Result<Effect, ApiError> {
+    let (backend, session) = request_context().await?;
+    let (stream, direction) = (stream.into(), parse_direction(direction)?);
+    let form = EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
+    backend.parse_effect(&session, slug, form).await
 }

@@ -9,7 +9,7 @@ use ledger::id::{AnyId, CommandId, Slug};
 /// Runs `command`, then sets `values` on the `existing` item or on the one it created.
 ///
 /// A failure after creating an item becomes a hint, because resubmitting would duplicate the item.
-pub(super) async fn execute_with_attributes(
+pub(crate) async fn execute_with_attributes(
     slug: Slug,
     command_id: CommandId,
     command: Command,

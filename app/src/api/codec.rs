@@ -1,9 +1,9 @@
 //! Decodes responses with the browser's JSON parser. Deserializing from a parsed object takes half
 //! as much wasm code per type as deserializing from text.
 
-use leptos_server::codee::{Decoder, Encoder};
 /// Codec for the data embedded in a server-rendered page.
 pub use leptos_server::codee::string::JsonSerdeWasmCodec as PageJson;
+use leptos_server::codee::{Decoder, Encoder};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use server_fn::codec::{JsonEncoding, Post};

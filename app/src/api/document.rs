@@ -1,9 +1,12 @@
 //! Post-mortem edits, follow-ups, fixes, watches and pass summaries. See [`write`](super::write)
 //! for the form conventions.
 
+#[doc(hidden)]
+pub use crate::compat::endpoints::{AssignFollowUp, WritePart, assign_follow_up, write_part};
+
 use api::error::ApiError;
 use ledger::command::CommandResult;
-use ledger::event::{Part, Profile};
+use ledger::event::Profile;
 use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, FollowUpId, Slug};
 use leptos::prelude::*;
 
@@ -68,17 +71,6 @@ pub async fn end_watch(
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Watch(WatchCommand::End { why })).await
-}
-
-/// Sets the text of a post-mortem section; an empty text leaves only the generated content.
-#[server(prefix = "/rpc", endpoint = "write-part")]
-pub async fn write_part(
-    slug: Slug,
-    command_id: CommandId,
-    part: Part,
-    #[server(default)] text: String,
-) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Document(DocumentCommand::Write { part, text })).await
 }
 
 /// Includes an item in the post-mortem or removes it.
@@ -152,25 +144,6 @@ pub async fn record_follow_up(
         slug,
         command_id,
         Command::FollowUp(FollowUpCommand::Record { text, answers, owner, due, ticket }),
-    )
-    .await
-}
-
-/// Sets the owner, due date and ticket of a follow-up.
-#[server(prefix = "/rpc", endpoint = "assign-follow-up")]
-pub async fn assign_follow_up(
-    slug: Slug,
-    command_id: CommandId,
-    follow_up: FollowUpId,
-    #[server(default)] owner: String,
-    #[server(default)] due: String,
-    #[server(default)] ticket: String,
-) -> Result<CommandResult, ApiError> {
-    let due = parse_due_time(&due, now()?)?;
-    execute(
-        slug,
-        command_id,
-        Command::FollowUp(FollowUpCommand::Assign { follow_up, owner, due, ticket }),
     )
     .await
 }

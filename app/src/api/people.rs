@@ -4,17 +4,17 @@
 
 use super::codec::Text;
 #[cfg(feature = "ssr")]
-use super::incident_form::IncidentForm;
-#[cfg(feature = "ssr")]
-use super::request::{execute, invalid, non_blank, request_context};
+use super::request::{
+    execute, invalid, non_blank, parse_event_time, parse_labels, request_context, stream_name,
+};
 use api::error::ApiError;
 #[cfg(feature = "ssr")]
 use api::records::{AgentRole, NewToken, TokenScope};
 use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 use evidence::time::Micros;
-#[cfg(feature = "ssr")]
-use ledger::command::Command;
 use ledger::command::CommandResult;
+#[cfg(feature = "ssr")]
+use ledger::command::{Command, NewIncident, NewStream};
 use ledger::event::Role;
 use ledger::id::{ActorId, CommandId, Slug};
 use leptos::prelude::*;
@@ -37,7 +37,8 @@ pub async fn list_colleagues() -> Result<Vec<Colleague>, ApiError> {
     administration.list_colleagues(&session).await
 }
 
-/// Opens an incident and adds `members` as investigators.
+/// Opens an incident, adds `members` as investigators and redirects to it. It gets one stream for
+/// each of `sources`, each of the suggestions in `usual`, and each line of `streams`.
 #[server(prefix = "/rpc", endpoint = "create-incident")]
 pub async fn create_incident(
     command_id: CommandId,
@@ -57,10 +58,33 @@ pub async fn create_incident(
     if !members.iter().all(|member| known.iter().any(|account| account.id == *member)) {
         return Err(invalid("create the incident", "a selected account is unknown or disabled"));
     }
-    let form =
-        IncidentForm { title, severity, onset, description, labels, sources, usual, streams, solo };
+    let (backend, session) = request_context().await?;
+    let me = session.me.as_ref().ok_or(ApiError::SignIn)?;
+    // In solo mode the creator owns the source streams; otherwise they start unowned.
+    let owner = solo.is_some().then(|| me.actor.id.clone());
+    let from_sources = sources.into_iter().map(|source| NewStream {
+        name: stream_name(&source),
+        source: Some(source),
+        owner: owner.clone(),
+    });
+    let written =
+        streams.lines().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty());
+    let free =
+        usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
+    let streams = from_sources.chain(free).collect();
+    let onset = parse_event_time(&onset, backend.now())?;
     let open = if private { Command::OpenPrivateIncident } else { Command::OpenIncident };
-    let slug = form.submit(command_id.clone(), open).await?;
+    let command = open(NewIncident {
+        title,
+        severity,
+        onset,
+        description,
+        labels: parse_labels(&labels),
+        streams,
+        solo: solo.is_some(),
+    });
+    let slug = backend.create_incident(&session, command_id.clone(), command).await?;
+    leptos_axum::redirect(&format!("/i/{slug}"));
     for (index, member) in members.into_iter().enumerate() {
         let id = CommandId(format!("{:.70}-m{index}", command_id.0));
         set_role(slug.clone(), id, member, Role::Investigator).await?;

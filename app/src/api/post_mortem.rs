@@ -13,13 +13,15 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::document::{assign_follow_up, record_follow_up, write_part};
+use super::document::record_follow_up;
 #[cfg(feature = "ssr")]
-use super::request::{execute, request_context};
+use super::request::{execute, now, parse_due_time, request_context};
+#[cfg(feature = "ssr")]
+use ledger::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
 use ledger::post_mortem::{Appendix, attribute_for};
 #[cfg(feature = "ssr")]
-use ledger::{command::Command, event::Attribute, view::post_mortem::post_mortem_editor};
+use ledger::{event::Attribute, view::post_mortem::post_mortem_editor};
 
 #[server(prefix = "/rpc", endpoint = "post-mortem-editor", input = GetUrl, output = Text)]
 pub async fn read_editor(
@@ -47,7 +49,8 @@ pub async fn read_excerpts(slug: Slug) -> Result<Vec<(AnyId, String)>, ApiError>
     backend.load_post_mortem_excerpts(&session, &slug).await
 }
 
-/// Like `write-part`, but stores the root cause and the resolution for all audiences.
+/// Sets the text of a section; an empty text leaves only the generated content. The root cause and
+/// the resolution are stored for all audiences.
 #[server(prefix = "/rpc", endpoint = "write-section")]
 pub async fn write_section(
     slug: Slug,
@@ -55,8 +58,9 @@ pub async fn write_section(
     part: Part,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
+    let write = |text| Command::Document(DocumentCommand::Write { part, text });
     let Some(attribute) = attribute_for(part) else {
-        return write_part(slug, command_id, part, text).await;
+        return execute(slug, command_id, write(text)).await;
     };
     let (backend, session) = request_context().await?;
     let replaces_part = backend
@@ -69,7 +73,7 @@ pub async fn write_section(
     let result =
         execute(slug.clone(), command_id, Command::set_attribute(None, attribute, text)).await?;
     if replaces_part {
-        write_part(slug, second_id, part, String::new()).await?;
+        execute(slug, second_id, write(String::new())).await?;
     }
     Ok(result)
 }
@@ -108,7 +112,11 @@ pub async fn save_follow_up(
     let FollowUpForm { id, text, answers, priority, owner, due, ticket } = form;
     let second_id = CommandId(format!("{command_id}-priority"));
     let result = match id {
-        Some(id) => assign_follow_up(slug.clone(), command_id, id, owner, due, ticket).await?,
+        Some(follow_up) => {
+            let due = parse_due_time(&due, now()?)?;
+            let assign = FollowUpCommand::Assign { follow_up, owner, due, ticket };
+            execute(slug.clone(), command_id, Command::FollowUp(assign)).await?
+        }
         None => {
             record_follow_up(slug.clone(), command_id, text, answers, owner, due, ticket).await?
         }

@@ -1,10 +1,13 @@
 //! Control waivers, predictions and contradictions. See [`write`](super::write) for the form
 //! conventions.
 
+#[doc(hidden)]
+pub use crate::compat::endpoints::{ExplainContradiction, explain_contradiction};
+
 use api::error::ApiError;
 use ledger::command::CommandResult;
 use ledger::event::Score;
-use ledger::id::{CommandId, ContradictionId, EvidenceId, PredictionId, Slug, StreamKey};
+use ledger::id::{CommandId, EvidenceId, PredictionId, Slug, StreamKey};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
@@ -76,14 +79,4 @@ pub async fn note_contradiction(
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::NoteContradiction { text, sides: parse_any_ids(&sides)? })
         .await
-}
-
-#[server(prefix = "/rpc", endpoint = "explain-contradiction")]
-pub async fn explain_contradiction(
-    slug: Slug,
-    command_id: CommandId,
-    contradiction: ContradictionId,
-    text: String,
-) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ExplainContradiction { contradiction, text }).await
 }

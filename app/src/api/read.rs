@@ -1,33 +1,30 @@
 //! Read-only endpoints. An `at` argument selects the state at that time instead of the current
 //! state.
 
+#[doc(hidden)]
+pub use crate::compat::endpoints::{
+    ListIncidents, ReadFrame, ReadStream, ReadStreamPage, ReadThing, ReadWarRoom, frame, incidents,
+    stream, stream_page, thing, war_room,
+};
+
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::{
-    DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, ParsedPaste, ResultView,
+    DemoPerson, Hits, Hypotheses, IncidentPage, Incidents, Page, ParsedPaste, ResultView,
 };
 use evidence::time::Micros;
 use ledger::event::Profile;
-use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
+use ledger::id::{EvidenceId, Slug};
 use ledger::post_mortem::Difference;
 use ledger::ratings::Ratings;
-use ledger::view::item::ItemPage;
 use ledger::view::post_mortem::{BriefPage, PostMortemPage};
-use ledger::view::room::WarRoom;
-use ledger::view::stream::{PagedStream, StreamPage};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use ledger::post_mortem::{diff, for_profile};
 #[cfg(feature = "ssr")]
-use ledger::view::{paging::PageRequest, stream::paginate_stream};
-
-#[server(name = ListIncidents, prefix = "/rpc", endpoint = "incidents", input = GetUrl, output = Text)]
-pub async fn incidents() -> Result<Incidents, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    backend.list_incidents(&session).await
-}
+use ledger::view::paging::PageRequest;
 
 /// One page of the list of incidents: open ones first, then the newest.
 #[server(name = ReadIncidentPage, prefix = "/rpc", endpoint = "incident-page", input = GetUrl, output = Text)]
@@ -49,71 +46,6 @@ pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
     }
     #[cfg(not(feature = "ssr"))]
     Ok(incident_page(true, 1).await?.list)
-}
-
-#[server(name = ReadWarRoom, prefix = "/rpc", endpoint = "war-room", input = GetUrl, output = Text)]
-pub async fn war_room(
-    slug: Slug,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<WarRoom>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let view =
-        ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// A stream's page; `Missing` if there is no such stream.
-#[server(name = ReadStream, prefix = "/rpc", endpoint = "stream", input = GetUrl, output = Text)]
-pub async fn stream(
-    slug: Slug,
-    stream: StreamKey,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<StreamPage>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| {
-        ledger::view::stream::stream_page(
-            state,
-            &snapshot.names,
-            &snapshot.frame.me.actor.id,
-            &stream,
-        )
-    };
-    // A stream created after `at` falls back to the current state; the page hides it behind a
-    // notice.
-    let view =
-        page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// Like [`stream`], with only the given pages of findings and runs.
-#[server(name = ReadStreamPage, prefix = "/rpc", endpoint = "stream-page", input = GetUrl, output = Text)]
-pub async fn stream_page(
-    slug: Slug,
-    stream: StreamKey,
-    #[server(default)] findings: usize,
-    #[server(default)] runs: usize,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<PagedStream>, ApiError> {
-    const FINDINGS_PER_PAGE: usize = 25;
-    const RUNS_PER_PAGE: usize = 50;
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let state =
-        if snapshot.state.stream(&stream).is_some() { &snapshot.state } else { &snapshot.now };
-    let (findings, runs) =
-        (PageRequest::new(findings, FINDINGS_PER_PAGE), PageRequest::new(runs, RUNS_PER_PAGE));
-    let view = paginate_stream(
-        state,
-        &snapshot.names,
-        &snapshot.frame.me.actor.id,
-        &stream,
-        findings,
-        runs,
-    )
-    .ok_or(ApiError::Missing)?;
-    Ok(Page { frame: snapshot.frame, view })
 }
 
 /// All hypotheses, with the ratings that the caller may see.
@@ -198,30 +130,6 @@ pub async fn search(#[server(default)] text: String) -> Result<Hits, ApiError> {
 pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     backend.load_ratings(&session, &slug).await
-}
-
-/// An item's page; `Missing` if the ID is unknown.
-#[server(name = ReadThing, prefix = "/rpc", endpoint = "thing", input = GetUrl, output = Text)]
-pub async fn thing(
-    slug: Slug,
-    id: AnyId,
-    #[server(default)] at: Option<Micros>,
-) -> Result<Page<ItemPage>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| {
-        ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id)
-    };
-    let view =
-        page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
-    Ok(Page { frame: snapshot.frame, view })
-}
-
-/// The header and navigation data, for pages whose content failed to load.
-#[server(name = ReadFrame, prefix = "/rpc", endpoint = "frame", input = GetUrl, output = Text)]
-pub async fn frame(slug: Slug) -> Result<Frame, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    Ok(backend.load_snapshot(&session, &slug, None).await?.frame)
 }
 
 /// The parsed content of a piece of evidence.

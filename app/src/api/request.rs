@@ -24,7 +24,7 @@ const SESSION_COOKIE: &str = "inquest";
 const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Returns the backend and the caller's session.
-pub(super) async fn request_context() -> Result<(Arc<dyn Services>, Session), ApiError> {
+pub(crate) async fn request_context() -> Result<(Arc<dyn Services>, Session), ApiError> {
     let backend = use_backend()?;
     let session = use_context::<Parts>()
         .and_then(|parts| parts.extensions.get::<Session>().cloned())
@@ -40,11 +40,11 @@ fn missing_context() -> ApiError {
     ApiError::Failed { reference: "no session layer before this route".to_owned() }
 }
 
-pub(super) fn now() -> Result<Micros, ApiError> {
+pub(crate) fn now() -> Result<Micros, ApiError> {
     Ok(use_backend()?.now())
 }
 
-pub(super) async fn execute(
+pub(crate) async fn execute(
     slug: Slug,
     command_id: CommandId,
     command: Command,
@@ -53,7 +53,7 @@ pub(super) async fn execute(
     backend.execute_command(&session, &slug, command_id, command).await
 }
 
-pub(super) fn non_blank(text: String) -> Option<String> {
+pub(crate) fn non_blank(text: String) -> Option<String> {
     (!text.trim().is_empty()).then_some(text)
 }
 
@@ -65,7 +65,7 @@ const UNCORRECTED_SKEW_SECS: i64 = 5;
 
 /// Parses an optional event time. A time of day means its most recent occurrence: `13:18` in UTC,
 /// `15:18 local` in the user's zone, `15:18 +02:00` at that offset.
-pub(super) fn parse_event_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
+pub(crate) fn parse_event_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
     let at = parse_time_before(text, now, now.plus_secs(MAX_CLOCK_SKEW_SECS))?;
     // Zones are at most 14 hours ahead of UTC. Someone who types 15:18 at 13:20 UTC more likely
     // means local time than yesterday.
@@ -86,7 +86,7 @@ pub(super) fn parse_event_time(text: &str, now: Micros) -> Result<Option<Micros>
 }
 
 /// Parses an optional due time. A time of day means its next occurrence.
-pub(super) fn parse_due_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
+pub(crate) fn parse_due_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
     parse_time_before(text, now, now.plus_secs(86_400))
 }
 
@@ -137,7 +137,7 @@ fn chosen_zone(now: Micros) -> Option<Zone> {
 }
 
 /// Parses a timeline entry form. An empty `at` means now; an `until` of `open` means ongoing.
-pub(super) fn parse_timeline_entry(
+pub(crate) fn parse_timeline_entry(
     at: &str,
     until: &str,
     precision: Precision,
@@ -155,7 +155,7 @@ pub(super) fn parse_timeline_entry(
 }
 
 /// Completes the corrected start and end of a timeline entry with the recorded dates, if omitted.
-pub(super) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
+pub(crate) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
     // For an entry shorter than a day, the end is resolved from the start and may cross midnight.
     let ended = recorded.until.filter(|until| *until >= recorded.at.plus_secs(86_400));
     (

@@ -2,6 +2,9 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
+#[doc(hidden)]
+pub use crate::compat::endpoints::{CorrectMoment, correct_moment};
+
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::{Page, TimestampedEntries};
@@ -45,43 +48,6 @@ pub async fn timeline(
         snapshot.frame.zone.as_ref(),
     );
     Ok(Page { frame: snapshot.frame, view })
-}
-
-/// Corrects a timeline entry. The previous version stays in the history.
-#[server(prefix = "/rpc", endpoint = "correct-moment")]
-pub async fn correct_moment(
-    slug: Slug,
-    command_id: CommandId,
-    moment: MomentId,
-    text: String,
-    at: String,
-    #[server(default)] until: String,
-    precision: Precision,
-    #[server(default)] evidence: String,
-    #[server(default)] kind: Option<MomentKind>,
-    #[server(default)] stream: String,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
-    let existing = snapshot.state.moments.get(&moment);
-    let (at, until) = match existing {
-        Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
-        None => (at, until),
-    };
-    let kind = kind.or(existing.map(|existing| existing.kind)).unwrap_or_default();
-    let corrected = NewMoment {
-        kind,
-        stream: non_blank(stream).map(StreamKey),
-        ..parse_timeline_entry(&at, &until, precision, text, &evidence)?
-    };
-    backend
-        .execute_command(
-            &session,
-            &slug,
-            command_id,
-            Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) }),
-        )
-        .await
 }
 
 /// Marks an entry as a milestone; without an entry, clears the milestone.

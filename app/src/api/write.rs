@@ -18,3 +18,9 @@ pub use incidents::*;
 pub use note::*;
 pub use questions::*;
 pub use streams::*;
+
+#[doc(hidden)]
+pub use crate::compat::endpoints::{
+    AddPaste, DescribeIncident, HandOver, OpenIncident, add_paste, describe_incident, hand_over,
+    open_incident,
+};

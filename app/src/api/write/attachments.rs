@@ -48,29 +48,6 @@ pub async fn add_material(
     .await
 }
 
-/// Adds pasted text as evidence.
-#[server(prefix = "/rpc", endpoint = "add-paste")]
-pub async fn add_paste(
-    slug: Slug,
-    command_id: CommandId,
-    stream: StreamKey,
-    title: String,
-    text: String,
-    #[server(default)] question: String,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let command = Command::AddEvidence {
-        stream,
-        title,
-        material: Material::Paste,
-        raw: None,
-        question: parse_id(&question)?,
-    };
-    backend
-        .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
-        .await
-}
-
 /// Adds pasted text with the time it was captured, which may be empty.
 #[server(prefix = "/rpc", endpoint = "add-paste-dated")]
 pub async fn add_dated_paste(
@@ -83,5 +60,15 @@ pub async fn add_dated_paste(
     #[server(default)] taken_at: String,
 ) -> Result<CommandResult, ApiError> {
     let title = evidence::capture_time::append(title, parse_event_time(&taken_at, now()?)?);
-    add_paste(slug, command_id, stream, title, text, question).await
+    let (backend, session) = request_context().await?;
+    let command = Command::AddEvidence {
+        stream,
+        title,
+        material: Material::Paste,
+        raw: None,
+        question: parse_id(&question)?,
+    };
+    backend
+        .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
+        .await
 }

@@ -1,4 +1,4 @@
-//! Opening an incident and changing its status or coordinator.
+//! Changes an incident's status, and invites people to it.
 
 use api::error::ApiError;
 use api::records::JoinLink;
@@ -8,64 +8,11 @@ use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::incident_form::IncidentForm;
-#[cfg(feature = "ssr")]
-use crate::api::request::{execute, non_blank, now, parse_event_time, request_context};
+use crate::api::request::{execute, non_blank, request_context};
 #[cfg(feature = "ssr")]
 use ledger::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
-
-/// Opens an incident with one stream per selected source and redirects to it.
-#[server(prefix = "/rpc", endpoint = "open-incident")]
-pub async fn open_incident(
-    command_id: CommandId,
-    title: String,
-    severity: u8,
-    onset: String,
-    description: String,
-    labels: String,
-    #[server(default)] sources: Vec<String>,
-    #[server(default)] usual: Vec<String>,
-    #[server(default)] streams: String,
-    #[server(default)] solo: Option<String>,
-) -> Result<Slug, ApiError> {
-    let form =
-        IncidentForm { title, severity, onset, description, labels, sources, usual, streams, solo };
-    form.submit(command_id, Command::OpenIncident).await
-}
-
-/// Updates the title, onset or description. Empty fields are left unchanged.
-#[server(prefix = "/rpc", endpoint = "describe-incident")]
-pub async fn describe_incident(
-    slug: Slug,
-    command_id: CommandId,
-    title: String,
-    onset: String,
-    description: String,
-) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time(&onset, now()?)?;
-    execute(
-        slug,
-        command_id,
-        Command::DescribeIncident {
-            title: non_blank(title),
-            onset,
-            description: non_blank(description),
-        },
-    )
-    .await
-}
-
-/// Makes another member the coordinator.
-#[server(prefix = "/rpc", endpoint = "hand-over")]
-pub async fn hand_over(
-    slug: Slug,
-    command_id: CommandId,
-    to: String,
-) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::HandOver { to: ActorId(to) }).await
-}
 
 /// Ends solo mode. An empty `streams_to` leaves the streams unowned.
 #[server(prefix = "/rpc", endpoint = "end-solo")]

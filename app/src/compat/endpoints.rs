@@ -1,0 +1,335 @@
+//! Released endpoints that no page calls. Each calls its successor if that behaves the same.
+
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
+
+use crate::api::codec::Text;
+use api::error::ApiError;
+use api::records::{ActiveLink, Frame, Incidents, Page};
+use evidence::time::Micros;
+use ledger::command::CommandResult;
+use ledger::event::{MomentKind, Part, Precision};
+use ledger::id::{
+    ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, MomentId, Slug, StreamKey,
+};
+use ledger::view::item::ItemPage;
+use ledger::view::room::WarRoom;
+use ledger::view::stream::{PagedStream, StreamPage};
+use leptos::prelude::*;
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use {
+    crate::api::actions::{parse_done, parse_effect},
+    crate::api::attributes::execute_with_attributes,
+    crate::api::request::{
+        add_recorded_dates, execute, non_blank, now, parse_due_time, parse_event_time,
+        parse_timeline_entry, request_context,
+    },
+    crate::api::{people::create_incident, streams::explain_with_evidence, write::add_dated_paste},
+    ledger::command::{
+        ActionCommand, Command, DocumentCommand, FollowUpCommand, MomentCommand, NewMoment,
+    },
+    ledger::view::{paging::PageRequest, stream::paginate_stream},
+    ledger::{event::Attribute, id::ActorId},
+};
+
+#[server(prefix = "/rpc", endpoint = "list-join-links")]
+pub async fn list_join_links(slug: Slug) -> Result<Vec<ActiveLink>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.list_join_links(&session, &slug).await
+}
+
+#[server(prefix = "/rpc", endpoint = "expect-effect")]
+pub async fn expect_effect(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+    metric: String,
+    stream: String,
+    #[server(default)] direction: String,
+    #[server(default)] before_mins: String,
+    #[server(default)] settle_mins: String,
+    #[server(default)] after_mins: String,
+) -> Result<CommandResult, ApiError> {
+    let minutes = [before_mins, settle_mins, after_mins];
+    let effect = parse_effect(&slug, &stream, metric, &direction, minutes).await?;
+    execute(slug, command_id, Command::Action(ActionCommand::Expect { action, effect })).await
+}
+
+#[server(prefix = "/rpc", endpoint = "action-done")]
+pub async fn action_done(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] action: String,
+    #[server(default)] text: String,
+    #[server(default)] by: String,
+    #[server(default)] at: String,
+    #[server(default)] how: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, parse_done(&action, text, by, &at, how)?.0).await
+}
+
+#[server(prefix = "/rpc", endpoint = "log-action")]
+pub async fn log_action(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] action: String,
+    #[server(default)] text: String,
+    #[server(default)] by: String,
+    #[server(default)] at: String,
+    #[server(default)] how: String,
+    #[server(default)] outcome: String,
+) -> Result<CommandResult, ApiError> {
+    let (command, existing, _) = parse_done(&action, text, by, &at, how)?;
+    let values = vec![(Attribute::Outcome, outcome)];
+    execute_with_attributes(slug, command_id, command, existing, values).await
+}
+
+#[server(prefix = "/rpc", endpoint = "measure-effect")]
+pub async fn measure_effect(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+    before: EvidenceId,
+    after: EvidenceId,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.measure_from_results(&session, &slug, command_id, action, (before, after)).await
+}
+
+#[server(prefix = "/rpc", endpoint = "write-part")]
+pub async fn write_part(
+    slug: Slug,
+    command_id: CommandId,
+    part: Part,
+    #[server(default)] text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::Document(DocumentCommand::Write { part, text })).await
+}
+
+#[server(prefix = "/rpc", endpoint = "assign-follow-up")]
+pub async fn assign_follow_up(
+    slug: Slug,
+    command_id: CommandId,
+    follow_up: FollowUpId,
+    #[server(default)] owner: String,
+    #[server(default)] due: String,
+    #[server(default)] ticket: String,
+) -> Result<CommandResult, ApiError> {
+    let due = parse_due_time(&due, now()?)?;
+    execute(
+        slug,
+        command_id,
+        Command::FollowUp(FollowUpCommand::Assign { follow_up, owner, due, ticket }),
+    )
+    .await
+}
+
+#[server(prefix = "/rpc", endpoint = "explain-contradiction")]
+pub async fn explain_contradiction(
+    slug: Slug,
+    command_id: CommandId,
+    contradiction: ContradictionId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    explain_with_evidence(slug, command_id, contradiction, text, String::new()).await
+}
+
+#[server(name = ListIncidents, prefix = "/rpc", endpoint = "incidents", input = GetUrl, output = Text)]
+pub async fn incidents() -> Result<Incidents, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.list_incidents(&session).await
+}
+
+#[server(name = ReadWarRoom, prefix = "/rpc", endpoint = "war-room", input = GetUrl, output = Text)]
+pub async fn war_room(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<WarRoom>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let view =
+        ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[server(name = ReadStream, prefix = "/rpc", endpoint = "stream", input = GetUrl, output = Text)]
+pub async fn stream(
+    slug: Slug,
+    stream: StreamKey,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<StreamPage>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let page_of = |state: &ledger::state::State| {
+        ledger::view::stream::stream_page(
+            state,
+            &snapshot.names,
+            &snapshot.frame.me.actor.id,
+            &stream,
+        )
+    };
+    // A stream created after `at` falls back to the current state; the page hides it behind a
+    // notice.
+    let view =
+        page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[server(name = ReadStreamPage, prefix = "/rpc", endpoint = "stream-page", input = GetUrl, output = Text)]
+pub async fn stream_page(
+    slug: Slug,
+    stream: StreamKey,
+    #[server(default)] findings: usize,
+    #[server(default)] runs: usize,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<PagedStream>, ApiError> {
+    const FINDINGS_PER_PAGE: usize = 25;
+    const RUNS_PER_PAGE: usize = 50;
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let state =
+        if snapshot.state.stream(&stream).is_some() { &snapshot.state } else { &snapshot.now };
+    let (findings, runs) =
+        (PageRequest::new(findings, FINDINGS_PER_PAGE), PageRequest::new(runs, RUNS_PER_PAGE));
+    let view = paginate_stream(
+        state,
+        &snapshot.names,
+        &snapshot.frame.me.actor.id,
+        &stream,
+        findings,
+        runs,
+    )
+    .ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[server(name = ReadThing, prefix = "/rpc", endpoint = "thing", input = GetUrl, output = Text)]
+pub async fn thing(
+    slug: Slug,
+    id: AnyId,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<ItemPage>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let page_of = |state: &ledger::state::State| {
+        ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id)
+    };
+    let view =
+        page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[server(name = ReadFrame, prefix = "/rpc", endpoint = "frame", input = GetUrl, output = Text)]
+pub async fn frame(slug: Slug) -> Result<Frame, ApiError> {
+    let (backend, session) = request_context().await?;
+    Ok(backend.load_snapshot(&session, &slug, None).await?.frame)
+}
+
+#[server(prefix = "/rpc", endpoint = "correct-moment")]
+pub async fn correct_moment(
+    slug: Slug,
+    command_id: CommandId,
+    moment: MomentId,
+    text: String,
+    at: String,
+    #[server(default)] until: String,
+    precision: Precision,
+    #[server(default)] evidence: String,
+    #[server(default)] kind: Option<MomentKind>,
+    #[server(default)] stream: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
+    let existing = snapshot.state.moments.get(&moment);
+    let (at, until) = match existing {
+        Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
+        None => (at, until),
+    };
+    let kind = kind.or(existing.map(|existing| existing.kind)).unwrap_or_default();
+    let corrected = NewMoment {
+        kind,
+        stream: non_blank(stream).map(StreamKey),
+        ..parse_timeline_entry(&at, &until, precision, text, &evidence)?
+    };
+    backend
+        .execute_command(
+            &session,
+            &slug,
+            command_id,
+            Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) }),
+        )
+        .await
+}
+
+#[server(prefix = "/rpc", endpoint = "add-paste")]
+pub async fn add_paste(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    title: String,
+    text: String,
+    #[server(default)] question: String,
+) -> Result<CommandResult, ApiError> {
+    add_dated_paste(slug, command_id, stream, title, text, question, String::new()).await
+}
+
+#[server(prefix = "/rpc", endpoint = "open-incident")]
+pub async fn open_incident(
+    command_id: CommandId,
+    title: String,
+    severity: u8,
+    onset: String,
+    description: String,
+    labels: String,
+    #[server(default)] sources: Vec<String>,
+    #[server(default)] usual: Vec<String>,
+    #[server(default)] streams: String,
+    #[server(default)] solo: Option<String>,
+) -> Result<Slug, ApiError> {
+    create_incident(
+        command_id,
+        title,
+        severity,
+        onset,
+        description,
+        labels,
+        sources,
+        usual,
+        streams,
+        solo,
+        Vec::new(),
+        false,
+    )
+    .await
+}
+
+#[server(prefix = "/rpc", endpoint = "describe-incident")]
+pub async fn describe_incident(
+    slug: Slug,
+    command_id: CommandId,
+    title: String,
+    onset: String,
+    description: String,
+) -> Result<CommandResult, ApiError> {
+    let onset = parse_event_time(&onset, now()?)?;
+    execute(
+        slug,
+        command_id,
+        Command::DescribeIncident {
+            title: non_blank(title),
+            onset,
+            description: non_blank(description),
+        },
+    )
+    .await
+}
+
+#[server(prefix = "/rpc", endpoint = "hand-over")]
+pub async fn hand_over(
+    slug: Slug,
+    command_id: CommandId,
+    to: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::HandOver { to: ActorId(to) }).await
+}
