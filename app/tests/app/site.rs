@@ -92,7 +92,8 @@ fn me(user: &str) -> Me {
     Me { actor, name: Name { name: user.into(), by_link: false, agent: false } }
 }
 
-/// A read-only backend with one incident.
+/// A read-only backend with one incident. It implements the released trait, which the pages must
+/// still accept as context.
 struct FixedBackend;
 
 fn source(name: &str, kind: SourceKind) -> SourceCard {

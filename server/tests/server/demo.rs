@@ -1,7 +1,8 @@
 //! The demo incident follows the ledger's rules and matches the incident report it is based on.
 
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::records::Me;
+use api::services::Effects;
 use engine::auth::Auth;
 use engine::{Engine, Parts};
 use evidence::query::{Ask, Query};
@@ -295,15 +296,15 @@ async fn the_experiment_page_summarizes_the_changes() {
     let mut summaries = Vec::new();
     for line in &page.beside[..2] {
         summaries.push(
-            Backend::moved(
-                &engine,
-                &session,
-                &Slug("lock-convoy".into()),
-                line.id,
-                page.windows.unwrap(),
-            )
-            .await
-            .unwrap(),
+            engine
+                .describe_change(
+                    &session,
+                    &Slug("lock-convoy".into()),
+                    line.id,
+                    page.windows.unwrap(),
+                )
+                .await
+                .unwrap(),
         );
     }
     let expected = [

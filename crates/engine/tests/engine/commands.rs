@@ -1,8 +1,9 @@
 //! Command rules, and behaviour under store failures, restarts and slow reads.
 
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::error::ApiError;
 use api::records::{LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm};
+use api::services::{Queries, Redactions, TimelineImports, Uploads};
 use engine::auth::{Auth, NewPerson};
 use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, ids, raw_of};
 use futures::{FutureExt, StreamExt};
@@ -115,7 +116,9 @@ impl Fixture {
             control_of: None,
             expects: None,
         };
-        match Backend::run(&self.engine, &self.ada, &self.slug, "run-a-query".into(), form)
+        match self
+            .engine
+            .run_query(&self.ada, &self.slug, "run-a-query".into(), form)
             .await
             .unwrap()
         {
@@ -180,7 +183,7 @@ impl Fixture {
             raw: None,
             question: None,
         };
-        let adding = self.engine.add_bytes(
+        let adding = self.engine.add_attachment(
             &self.ada,
             &self.slug,
             command.into(),
@@ -220,7 +223,7 @@ impl Fixture {
             channel: String::new(),
             stream,
         };
-        Backend::take_over(&self.engine, &self.ada, &self.slug, command.into(), form).await
+        self.engine.import_into_timeline(&self.ada, &self.slug, command.into(), form).await
     }
 }
 
@@ -372,7 +375,7 @@ async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
     let (file, bytes) = fixture.make_pipe(first).await;
     let form = RedactForm { text: "hunter2".into(), evidence: None, why: "A password.".into() };
     let redacting =
-        Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form);
+        fixture.engine.apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form);
     let meanwhile = async {
         let mut pipe = open_pipe(file).await;
         let second = fixture.paste("second-paste", "hunter2 again").await;
@@ -438,8 +441,7 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     database.execute(trigger).await.unwrap();
     let form = RedactForm { text: String::new(), evidence: Some(evidence), why: "A name.".into() };
     let redacted =
-        Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form)
-            .await;
+        fixture.engine.apply_redaction(&fixture.ada, &fixture.slug, "redact-it".into(), form).await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
     assert!(view().await.is_err());
 }

@@ -1,4 +1,6 @@
 //! The time limits and invite links of single sign-on, and the size and paging of the audit log.
+//!
+//! These tests call the engine through the released `Backend` trait, to keep it working.
 
 use crate::support::START;
 use api::administration::Administration;

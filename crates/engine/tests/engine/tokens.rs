@@ -2,11 +2,12 @@
 
 use crate::support::START;
 use api::administration::Administration;
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::error::ApiError;
 use api::records::{
     AccountChange, AgentRole, IssuedToken, NewToken, RunForm, RunStarted, TokenScope,
 };
+use api::services::{Commands, JoinLinks, Listing, Queries, Search, Uploads};
 use engine::auth::{Auth, NewPerson};
 use engine::{Caller, Engine, Parts, ids, is_budget_exhausted};
 use futures::future::join_all;
@@ -73,7 +74,7 @@ async fn open_incident(engine: &Engine, session: &Session, title: &str) -> Slug 
         streams: vec![stream("metrics"), stream("other")],
         solo: false,
     };
-    Backend::open(engine, session, ids::command(), Command::OpenIncident(incident)).await.unwrap()
+    engine.create_incident(session, ids::command(), Command::OpenIncident(incident)).await.unwrap()
 }
 
 fn investigator() -> AgentRole {
@@ -127,7 +128,7 @@ impl Fixture {
     }
 
     async fn execute(&self, caller: &Caller, command: Command) -> Result<CommandResult, ApiError> {
-        Backend::execute(&caller.engine, &caller.session, &self.slug, ids::command(), command).await
+        caller.engine.execute_command(&caller.session, &self.slug, ids::command(), command).await
     }
 
     async fn query(&self, caller: &Caller, stream: &str) -> Result<RunStarted, ApiError> {
@@ -156,7 +157,7 @@ impl Fixture {
             control_of: None,
             expects: None,
         };
-        Backend::run(&caller.engine, &caller.session, &self.slug, id, form).await
+        caller.engine.run_query(&caller.session, &self.slug, id, form).await
     }
 }
 
@@ -177,12 +178,15 @@ async fn an_agent_can_neither_query_nor_be_given_another_stream() {
 async fn an_agent_cannot_read_list_or_search_another_incident() {
     let fixture = Fixture::new().await;
     let other = open_incident(&fixture.engine, &fixture.ada, "Payroll outage").await;
-    assert_eq!(fixture.engine.search(&fixture.ada, "payroll").await.unwrap().hits.len(), 1);
+    assert_eq!(
+        fixture.engine.search_incidents(&fixture.ada, "payroll").await.unwrap().hits.len(),
+        1
+    );
     for role in [investigator(), AgentRole::Coordinator, AgentRole::Reader] {
         let (Caller { engine, session, .. }, _) = fixture.connect(&fixture.ada, Some(role)).await;
         assert_eq!(engine.authorize_read(&session, &other).await.err(), Some(ApiError::Missing));
-        assert_eq!(engine.incidents(&session).await.unwrap().rows.len(), 1);
-        assert!(engine.search(&session, "payroll").await.unwrap().hits.is_empty());
+        assert_eq!(engine.list_incidents(&session).await.unwrap().rows.len(), 1);
+        assert!(engine.search_incidents(&session, "payroll").await.unwrap().hits.is_empty());
     }
 }
 
@@ -229,8 +233,11 @@ async fn a_token_cannot_create_access_that_outlasts_it() {
     let (slug, forbidden) = (&fixture.slug, RefusalKind::Forbidden);
     let new = NewToken::new("Another", TokenScope::Personal);
     assert_refused(engine.create_token(&session, new).await, forbidden);
-    assert_refused(engine.join_link(&session, slug, Role::Reader, 1).await, forbidden);
-    assert_refused(engine.upload_token(&session, slug, &"metrics".into(), 1).await, forbidden);
+    assert_refused(engine.create_join_link(&session, slug, Role::Reader, 1).await, forbidden);
+    assert_refused(
+        engine.create_upload_token(&session, slug, &"metrics".into(), 1).await,
+        forbidden,
+    );
     assert_refused(engine.create_account(&session, "Cy", "a long password", true).await, forbidden);
 
     let (agent, _) = fixture.connect(&fixture.ada, Some(investigator())).await;
