@@ -76,7 +76,7 @@ pub async fn correct_action(
     at: String,
 ) -> Result<CommandResult, ApiError> {
     let missing_time = || invalid("correct the time", "no time was given");
-    let at = parse_event_time(&at, now()?)?.ok_or_else(missing_time)?;
+    let at = parse_event_time("at", &at, now()?)?.ok_or_else(missing_time)?;
     let (backend, session) = request_context().await?;
     let command = Command::Action(ActionCommand::Correct { action, at });
     let mut saved = backend.execute_command(&session, &slug, command_id.clone(), command).await?;
@@ -216,7 +216,7 @@ pub(crate) fn parse_done(
     how: String,
 ) -> Result<(Command, Option<AnyId>, Micros), ApiError> {
     let (now, action) = (now()?, parse_id::<ActionId>(action)?);
-    let at = parse_event_time(at, now)?.unwrap_or(now);
+    let at = parse_event_time("at", at, now)?.unwrap_or(now);
     let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
     Ok((command, action.map(Into::into), at))
 }

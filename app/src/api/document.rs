@@ -139,7 +139,7 @@ pub async fn record_follow_up(
     #[server(default)] due: String,
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
-    let (answers, due) = (parse_id(&answers)?, parse_due_time(&due, now()?)?);
+    let (answers, due) = (parse_id(&answers)?, parse_due_time("due", &due, now()?)?);
     execute(
         slug,
         command_id,

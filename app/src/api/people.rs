@@ -72,7 +72,7 @@ pub async fn create_incident(
     let free =
         usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
     let streams = from_sources.chain(free).collect();
-    let onset = parse_event_time(&onset, backend.now())?;
+    let onset = parse_event_time("onset", &onset, backend.now())?;
     let open = if private { Command::OpenPrivateIncident } else { Command::OpenIncident };
     let command = open(NewIncident {
         title,

@@ -113,7 +113,7 @@ pub async fn save_follow_up(
     let second_id = CommandId(format!("{command_id}-priority"));
     let result = match id {
         Some(follow_up) => {
-            let due = parse_due_time(&due, now()?)?;
+            let due = parse_due_time("due", &due, now()?)?;
             let assign = FollowUpCommand::Assign { follow_up, owner, due, ticket };
             execute(slug.clone(), command_id, Command::FollowUp(assign)).await?
         }

@@ -116,7 +116,7 @@ pub async fn assign_follow_up(
     #[server(default)] due: String,
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
-    let due = parse_due_time(&due, now()?)?;
+    let due = parse_due_time("due", &due, now()?)?;
     execute(
         slug,
         command_id,
@@ -312,7 +312,7 @@ pub async fn describe_incident(
     onset: String,
     description: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time(&onset, now()?)?;
+    let onset = parse_event_time("onset", &onset, now()?)?;
     execute(
         slug,
         command_id,
