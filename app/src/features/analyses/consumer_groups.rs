@@ -1,0 +1,96 @@
+//! The Consumer groups page: lag, members and commits.
+
+use super::controls::{
+    choice_field, query_button, select_field, select_part, selection_form, write_button,
+};
+use super::page::{Loaded, follow, read_details};
+use super::panels::{card, chart_columns, finding_button, table_card};
+use crate::features::charts::chart::{Chart, chart_url};
+use crate::features::charts::menu::ChartMenu;
+use crate::ui::chip::chip_list;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, empty_state, notice};
+use api::consumer_groups::{ConsumerGroupsPage, GroupsSnapshot};
+use api::error::ApiError;
+use ledger::id::EvidenceId;
+use ledger::view::chip::Chips;
+use leptos::prelude::*;
+
+const QUESTION: &str = "What are the lag and the member count of each consumer group?";
+
+pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let data = follow(page, loaded, read_details::<ConsumerGroupsPage>)?.data;
+    let chips = select_part(data, |data| data.chips.clone());
+    let snapshot = select_part(data, |data| data.snapshot.clone());
+    let history = select_part(data, |data| data.history);
+    let warnings = move || {
+        let text = data.read().warnings.join(" ");
+        (!text.is_empty()).then(|| notice(Tone::Warning, text))
+    };
+    let main = view! {
+        <main id="main" class="page stack kafka" tabindex="-1">
+            <header class="page-header">
+                <h1>"Consumer groups"</h1>
+                <div class="cluster push">
+                    {move || snapshot.read().as_ref().map(suggest_finding)}
+                    {write_button("Import CLI output", "kafka-import", &[("page", "groups")])}
+                    {query_button(page, "query-consumer-groups", QUESTION)}
+                </div>
+            </header>
+            <Show when=move || !data.read().choices.is_empty()>{form(data)}</Show>
+            {warnings}
+            {move || snapshot.get().map_or_else(empty_card, |snapshot| summary(snapshot, chips))}
+            {move || history.get().map(|id| history_card(page, id, chips))}
+            {move || Some(snapshot.get()?.tables.into_iter().map(table_card).collect_view())}
+        </main>
+    };
+    Ok(main.into_any())
+}
+
+fn form(data: RwSignal<ConsumerGroupsPage>) -> AnyView {
+    let choices = select_part(data, |data| data.choices.clone());
+    let groups = move || {
+        let data = data.read();
+        let names = data.snapshot.iter().flat_map(|snapshot| &snapshot.names);
+        names.map(|name| (name.clone(), name.clone())).collect()
+    };
+    let fields = vec![
+        choice_field(
+            "of",
+            "Evidence",
+            choices,
+            select_part(data, |data| data.params.of.clone()),
+            None,
+        ),
+        select_field("group", "Group", groups, select_part(data, |data| data.params.group.clone())),
+    ];
+    let summary = select_part(data, |data| format!("{}: change evidence or group", data.params.of));
+    selection_form(summary, false, fields.into_any())
+}
+
+fn suggest_finding(snapshot: &GroupsSnapshot) -> AnyView {
+    finding_button(&snapshot.stream, &snapshot.summary, &[snapshot.evidence])
+}
+
+fn empty_card() -> AnyView {
+    let text = "Query kafka_exporter, or import the output of kafka-consumer-groups --describe.";
+    let content = empty_state(Icon::Groups, "No snapshot of the groups", text, None);
+    view! { <div class="card card-body">{content}</div> }.into_any()
+}
+
+fn summary(
+    GroupsSnapshot { summary, charts, .. }: GroupsSnapshot,
+    chips: Signal<Chips>,
+) -> AnyView {
+    let charts = (!charts.is_empty())
+        .then(|| view! { <div class="card">{chart_columns(charts, chips)}</div> });
+    (notice(Tone::Info, summary), charts).into_any()
+}
+
+fn history_card(page: PageContext, id: EvidenceId, chips: Signal<Chips>) -> AnyView {
+    let (address, sentence) = (chart_url(&page.slug(), id), format!("Lag over time, from {id}."));
+    let tools = view! { {chip_list([id], chips)} <ChartMenu id/> };
+    let chart = view! { <div class="card-body"><Chart address sentence/></div> };
+    card("Lag over time", "", tools.into_any(), chart.into_any())
+}

@@ -1,0 +1,212 @@
+//! The Consumer groups page, from kafka_exporter's metrics or from CLI output.
+
+mod exporter;
+mod present;
+mod queries;
+
+pub use queries::run_queries;
+
+use crate::Report;
+use crate::kafka::clusters::find_other_clusters;
+use crate::readers::groups::Group;
+use crate::registry::{Analysis, Body, Context, Source, with_details};
+use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
+use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
+use api::charts::ChartCard;
+use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
+use api::error::ApiError;
+use api::records::{Choice, RunStarted};
+use async_trait::async_trait;
+use evidence::display::format_value;
+use evidence::time::Micros;
+use ledger::event::Pin;
+use ledger::id::{AnyId, EvidenceId};
+use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::view::chip::chip;
+use std::cmp::Reverse;
+
+/// Starts the view of a pinned chart of this page.
+pub(super) const GROUPS_VIEW: &str = "groups=";
+
+/// The groups in one piece of evidence.
+struct Reading {
+    id: EvidenceId,
+    at: Micros,
+    origin: &'static str,
+    groups: Vec<Group>,
+    /// Whether a partition without a committed offset really has none.
+    shows_commits: bool,
+    /// A sentence that qualifies a member count of zero; may be empty.
+    member_caveat: &'static str,
+    warnings: Vec<String>,
+}
+
+pub(crate) struct ConsumerGroupsAnalysis;
+
+#[async_trait]
+impl Analysis for ConsumerGroupsAnalysis {
+    fn describe(&self) -> Descriptor {
+        Descriptor::new("consumer_groups", "Consumer groups", "Lag and members of each group.")
+            .unlisted()
+    }
+
+    async fn run_queries(
+        &self,
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let QueryRequest { stream, from, to, matchers: only, .. } = request;
+        Ok(vec![run_queries(source, &ConsumerGroupsQuery { stream, from, to, only }).await?])
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let params = ConsumerGroupsParams { of: params.get("of"), group: params.get("group") };
+        with_details(&analyze(context, params).await?)
+    }
+
+    async fn build_pinned_card(&self, context: &dyn Context, pin: &Pin) -> Option<ChartCard> {
+        let record = context.evidence().state().evidence.get(&pin.evidence);
+        let record = record.filter(|_| pin.view.starts_with(GROUPS_VIEW))?;
+        let reading = read_groups(context, record).await.ok()?;
+        reading.charts().into_iter().find(|card| card.links.pin == *pin)
+    }
+}
+
+pub async fn analyze(
+    context: &dyn Context,
+    params: ConsumerGroupsParams,
+) -> Result<ConsumerGroupsPage, ApiError> {
+    let state = context.evidence().state();
+    let (choices, with_lag) = list_group_evidence(context).await;
+    let newest = choices.first().map(|choice| choice.id);
+    let requested = parse_evidence_id(&params.of, "consumer groups")?;
+    let selected = requested.or(with_lag).or(newest);
+    let history = find_history(state, selected);
+    let ids = selected.into_iter().chain(history).map(AnyId::from);
+    let chips = ids.filter_map(|id| Some((id, chip(state, id)?))).collect();
+    let mut page = ConsumerGroupsPage { choices, history, chips, ..Default::default() };
+    let Some(id) = selected else { return Ok(page) };
+    let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
+    page.params.of = id.to_string();
+    match read_groups(context, record).await {
+        Ok(reading) => {
+            let requested = reading.groups.iter().find(|group| group.name == params.group);
+            if let Some(group) = requested.or(reading.groups.first()) {
+                page.params.group.clone_from(&group.name);
+                let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
+                let peak = describe_peak(context, history, &reading).await;
+                snapshot.summary.extend(peak.map(|peak| format!(" {peak}")));
+                page.snapshot = Some(snapshot);
+            }
+            page.warnings = reading.warnings;
+        }
+        Err(ApiError::Missing) => {}
+        Err(error) => return Err(error),
+    }
+    page.warnings.extend(page.snapshot.is_none().then(|| explain_absence(record)));
+    let skipped = newest.filter(|newest| requested.is_none() && *newest != id);
+    page.warnings.extend(skipped.map(|newest| format!("{newest} is newer, but has no lag.")));
+    page.warnings.extend((!is_active(state, id)).then(|| format!("{id} was retracted.")));
+    Ok(page)
+}
+
+/// Newest first. Failed queries are included, so that older data never stands in for them.
+/// Also returns the newest evidence that shows lag, unless a later query for lag has no data.
+async fn list_group_evidence(context: &dyn Context) -> (Vec<Choice>, Option<EvidenceId>) {
+    let state = context.evidence().state();
+    let mut files = context.analyze_files().await;
+    files.retain(|(_, analysis)| matches!(analysis.report, Report::Groups(_)));
+    let records = state.primary_evidence().rev().filter(|record| {
+        is_active(state, record.id)
+            && (exporter::is_snapshot(record) || files.iter().any(|(id, _)| *id == record.id))
+    });
+    let records: Vec<&Evidence> = records.map(|record| &**record).collect();
+    let lists_lag = |id: EvidenceId| {
+        files.iter().any(|(file, analysis)| {
+            *file == id
+                && matches!(&analysis.report, Report::Groups(output)
+                        if output.groups.iter().any(|group| group.total_lag().is_some()))
+        })
+    };
+    let with_lag = records
+        .iter()
+        .find(|record| exporter::selects_lag(record) || lists_lag(record.id))
+        .filter(|record| query_of(record).is_some() || lists_lag(record.id));
+    let choice = |record: &&Evidence| Choice { id: record.id, words: format_label(record) };
+    (records.iter().map(choice).collect(), with_lag.map(|record| record.id))
+}
+
+/// The highest lag in the history, if it exceeds what the reading shows. Lag has often drained
+/// by the time of a snapshot.
+async fn describe_peak(
+    context: &dyn Context,
+    history: Option<EvidenceId>,
+    reading: &Reading,
+) -> Option<String> {
+    let (id, impact) = (history?, find_impact(context.evidence().state()));
+    let read = move |body: Body<'_>| exporter::find_peak(body, impact);
+    let (group, at, lag) = context.evidence().parse(id, read).await.ok()?;
+    let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
+    (lag > shown as f64).then(|| {
+        let (lag, at) = (format_value(lag, ""), at.day_time());
+        format!("Peak lag: {group} ({lag}) at {at} UTC, from {id}.")
+    })
+}
+
+/// Sorts the groups by lag, the most first.
+async fn read_groups(context: &dyn Context, record: &Evidence) -> Result<Reading, ApiError> {
+    let (id, state) = (record.id, context.evidence().state());
+    let mut reading = if let EvidenceKind::Run(_) = record.what {
+        let impact = find_impact(state);
+        let read = move |body: Body<'_>| exporter::read(body, impact);
+        context.evidence().parse(id, read).await?
+    } else {
+        let analysis = context.analyze_file(id).await?;
+        let Report::Groups(output) = &analysis.report else { return Err(ApiError::Missing) };
+        let captured = captured_at(state, record);
+        Reading {
+            id,
+            at: captured.unwrap_or(record.recorded.at),
+            origin: captured.map_or("CLI output, dated when it was added", |_| "CLI output"),
+            groups: output.groups.clone(),
+            shows_commits: true,
+            member_caveat: "",
+            warnings: [output.errors.clone(), analysis.warnings.clone()].concat(),
+        }
+    };
+    reading.warnings.sort();
+    reading.warnings.dedup();
+    reading.groups.sort_by_cached_key(|group| Reverse(group.total_lag()));
+    Ok(reading)
+}
+
+/// The newest evidence of lag over time in the selected evidence's cluster.
+fn find_history(state: &State, selected: Option<EvidenceId>) -> Option<EvidenceId> {
+    let others = selected.map(|id| find_other_clusters(state, id)).unwrap_or_default();
+    let records = state.primary_evidence().rev().filter(|record| exporter::is_history(record));
+    records.map(|record| record.id).find(|id| is_active(state, *id) && !others.contains(id))
+}
+
+fn explain_absence(record: &Evidence) -> String {
+    let id = record.id;
+    let EvidenceKind::Run(run) = &record.what else {
+        return format!("{id} lists no consumer groups.");
+    };
+    match &run.progress {
+        Progress::Pending => format!("{id} is still running."),
+        Progress::Answered(answer) if answer.summary.reason.is_some() => {
+            format!("The query {id} failed: {}.", answer.summary.headline.text)
+        }
+        _ => {
+            format!("{id} has no consumer group data for {} UTC.", run.query.window.end.day_time())
+        }
+    }
+}
+
+fn is_active(state: &State, id: EvidenceId) -> bool {
+    !state.fallen.contains_key(&id.into())
+}

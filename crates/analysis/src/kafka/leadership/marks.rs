@@ -1,0 +1,71 @@
+//! Annotates time charts with actions and timeline entries.
+
+use super::Loader;
+use super::kinds::is_leader_moves;
+use crate::selection::step_of;
+use evidence::entries::of_series;
+use evidence::time::{Micros, Window};
+use ledger::event::MomentKind;
+use ledger::id::AnyId;
+use ledger::state::Moment;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+const MAX_MARKS: usize = 20;
+
+/// An annotated item, its time, and a label if the item's own text is not enough.
+pub(super) type Annotation = (AnyId, Micros, String);
+
+impl Loader<'_> {
+    /// Lists the annotations of a window in time order, and how many were omitted. Actions have
+    /// priority, then turning points, changes and pinned entries, then leadership moves.
+    pub(super) async fn list_marks(&self, window: Window) -> (Vec<Annotation>, usize) {
+        let within = |at: Micros| window.start <= at && at <= window.end;
+        let completed = self.state.actions.values().filter_map(|action| {
+            Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new()))
+        });
+        let moments = self
+            .state
+            .moments
+            .values()
+            .filter(|moment| !self.state.fallen.contains_key(&moment.id.into()));
+        let (important, others): (Vec<_>, Vec<_>) =
+            moments.filter(|moment| within(moment.occurred.at)).partition(|moment| {
+                moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into())
+            });
+        let mut marks: Vec<Annotation> = completed.filter(|(_, at, _)| within(*at)).collect();
+        let annotate =
+            |moment: &Moment| (AnyId::from(moment.id), moment.occurred.at, String::new());
+        marks.extend(important.iter().map(|moment| annotate(moment)));
+        marks.extend(self.list_moves(window).await.unwrap_or_default());
+        let all = marks.len() + others.len();
+        // Mark all or none, because a subset would be arbitrary.
+        if important.len() + others.len() <= MAX_MARKS {
+            marks.extend(others.iter().map(|moment| annotate(moment)));
+        }
+        marks.truncate(MAX_MARKS);
+        marks.sort_by_key(|(_, at, _)| *at);
+        let omitted = all - marks.len();
+        (marks, omitted)
+    }
+
+    /// Leadership moves measured in a window. Imported moves appear as timeline entries instead.
+    async fn list_moves(&self, window: Window) -> Option<Vec<Annotation>> {
+        let id = *self.list_closest(window.start, is_leader_moves).first()?;
+        let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());
+        let imported_times: BTreeSet<Micros> =
+            self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
+        let (query, series) = self.load_series(id).await?;
+        let entries = of_series(&series, step_of(&query)?, None).entries.into_iter();
+        Some(
+            entries
+                .filter(|entry| {
+                    window.start <= entry.at
+                        && entry.at <= window.end
+                        && !imported_times.contains(&entry.at)
+                })
+                .map(|entry| (AnyId::from(id), entry.at, entry.text))
+                .collect(),
+        )
+    }
+}

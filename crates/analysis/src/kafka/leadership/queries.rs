@@ -1,0 +1,134 @@
+//! Looks up the source's metric names, then queues the leadership queries.
+
+use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::list_metric_names;
+use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
+use crate::registry::{Lookup, Source, refuse};
+use api::error::ApiError;
+use api::plan::{INSTANT, Step, plan_query};
+use api::records::{LeadershipQueryForm, RunStarted};
+use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
+use evidence::promql;
+use evidence::time::Window;
+use ledger::state::State;
+
+/// Queues the queries for a reading and returns the preferred one.
+pub async fn run_queries(
+    source: &dyn Source,
+    form: &LeadershipQueryForm,
+) -> Result<RunStarted, ApiError> {
+    let wanted = parse_wanted(&form.what)?;
+    let only = Only {
+        topics: form.topics.trim(),
+        group: form.group.trim(),
+        series: parse_matchers(&form.only)?,
+    };
+    let (window, step_secs) = resolve_window(source, form, wanted)?;
+    let lookup = Lookup { matchers: only.series, window };
+    let names = list_metric_names(source, lookup).await?;
+    let mut queries = build_queries(wanted, &names, only, step_secs);
+    if form.what == "overview" && !queries.is_empty() {
+        // The page ranks by the earlier signal, and only idle time can be its second one.
+        let signals = [Wanted::FollowerLocalTime, Wanted::ProcessorIdle]
+            .map(|signal| build_queries(signal, &names, only, step_secs));
+        queries = [signals.concat(), queries].concat();
+    }
+    let (preferred, others) =
+        queries.split_last().ok_or_else(|| refuse_missing_metric(source, window, wanted, only))?;
+    for query in &queries {
+        check_one_cluster(source, lookup, &list_measured_metrics(query, &names)).await?;
+    }
+    let step = step_secs.map_or_else(|| INSTANT.to_owned(), |secs| secs.to_string());
+    let (from, to) = (window.start.rfc3339(), window.end.rfc3339());
+    for (index, text) in others.iter().enumerate() {
+        source.submit(&index.to_string(), source.resolve_promql(text, &from, &to, &step)?).await?;
+    }
+    source.submit("", source.resolve_promql(preferred, &from, &to, &step)?).await
+}
+
+/// Whether the source has leader counts in the incident's first hour. `false` if it does not answer.
+pub async fn is_available(source: &dyn Source, state: &State) -> bool {
+    let now = source.now();
+    let start = state.incident.as_ref().and_then(|incident| incident.onset).unwrap_or(now).min(now);
+    let window = Window { start, end: start.plus_secs(3_600).min(now) };
+    let names =
+        list_metric_names(source, Lookup { matchers: "", window }).await.unwrap_or_default();
+    !build_queries(Wanted::Leaders, &names, Only::default(), None).is_empty()
+}
+
+/// Makes the form's times absolute once, so that all queries of a reading share them. The step
+/// is `None` for an instant.
+fn resolve_window(
+    source: &dyn Source,
+    form: &LeadershipQueryForm,
+    wanted: Wanted,
+) -> Result<(Window, Option<u32>), ApiError> {
+    let step = match wanted {
+        _ if form.from.trim().is_empty() => INSTANT,
+        // Shorter than the query looks back, so that no change falls between two steps.
+        Wanted::Moves => "5m",
+        _ => "",
+    };
+    let plan =
+        plan_query("promql", &form.from, &form.to, step, source.times(), source.max_points()?)
+            .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
+    Ok(match plan.step {
+        Step::Every { secs, .. } => (plan.window, Some(secs)),
+        Step::Instant | Step::None => {
+            (Window { start: plan.window.end, end: plan.window.end }, None)
+        }
+    })
+}
+
+fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
+    Ok(match name {
+        "leaders" | "overview" => Wanted::Leaders,
+        "counts" => Wanted::BrokerCounts,
+        "partitions" => Wanted::Partitions,
+        "queue" => Wanted::RequestQueue,
+        "names" => Wanted::Names,
+        "follower" => Wanted::FollowerLocalTime,
+        "idle" => Wanted::ProcessorIdle,
+        "scrapes" => Wanted::Scrapes,
+        "noleader" => Wanted::NoLeader,
+        "followers" => Wanted::Followers,
+        "moves" => Wanted::Moves,
+        other => {
+            return Err(refuse(
+                QUERY_METRICS,
+                format!("\"{other}\" is not a known reading"),
+                "Choose one from the list.",
+            ));
+        }
+    })
+}
+
+/// The query's main Kafka metric. Leader counts are listed under every naming scheme, since a
+/// second scheme may be a second cluster.
+fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
+    match promql::metric_names(query).into_iter().find(|metric| names.contains(metric)) {
+        Some(metric) if has_leader_counts(&metric) => {
+            names.iter().filter(|name| has_leader_counts(name)).cloned().collect()
+        }
+        metric => metric.into_iter().collect(),
+    }
+}
+
+fn refuse_missing_metric(
+    source: &dyn Source,
+    window: Window,
+    wanted: Wanted,
+    only: Only<'_>,
+) -> ApiError {
+    let selection = if only == Only::default() { "" } else { " for this selection" };
+    refuse(
+        QUERY_METRICS,
+        format!(
+            "{} has no {}{selection} around {} UTC",
+            source.name(),
+            wanted.words(),
+            window.end.day_time()
+        ),
+        "Choose another time, or paste the output of kafka-topics --describe into a stream.",
+    )
+}
