@@ -13,7 +13,7 @@ mod tests;
 
 pub use cause::Cause;
 
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Summary};
 use evidence::time::{Micros, Window};
 use prober::Prober;
@@ -101,9 +101,9 @@ pub fn plan(case: Case<'_>, results: &[ProbeResult]) -> Step {
 
 fn reason(case: Case<'_>, results: &[ProbeResult]) -> Step {
     let prober = Prober { case, results };
-    let verdict = match case.query.ask.source_kind() {
-        SourceKind::Prometheus => metrics::diagnose(prober),
-        SourceKind::Search => search::diagnose(prober),
+    let verdict = match case.query.ask.language_key() {
+        "promql" => metrics::diagnose(prober),
+        _ => search::diagnose(prober),
     };
     verdict.map_or_else(|step| *step, Step::Verdict)
 }

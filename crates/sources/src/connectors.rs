@@ -25,7 +25,7 @@ use crate::policy::{max_window_secs, split_window};
 use crate::{CompletionRequest, Offer, QueryRejection, RequestPreview, Source};
 use evidence::connector::CustomQuery;
 use evidence::query::{Ask, Query};
-use evidence::reading::{Reading, Reason};
+use evidence::reading::{Reading, Reason, Remark};
 use evidence::time::Window;
 use futures::future::BoxFuture;
 use std::fmt::Debug;
@@ -107,6 +107,11 @@ pub trait Connector: Sync {
     /// Parses a stored response, whenever it is shown. Its data decides how it is displayed.
     fn parse_response(&self, _query: &Query, response: ResponseRef<'_>) -> Reading {
         text::parse_lines(response)
+    }
+
+    /// Applies an HTTP `Warning` header to a parsed response.
+    fn apply_warning(&self, reading: &mut Reading, text: &str) {
+        reading.remarks.push(Remark::warning(text));
     }
 
     /// Parses the response to [`Client::fetch_completions`] into names or a table.

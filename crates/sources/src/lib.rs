@@ -10,7 +10,6 @@ mod compat;
 mod completion;
 pub mod config;
 pub mod connectors;
-mod esql;
 mod execute;
 mod fetch;
 mod health;

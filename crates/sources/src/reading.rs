@@ -27,7 +27,7 @@ pub fn parse_response(
 pub(super) fn summarize(query: &Query, fetched: &Response, max_series: usize) -> Summary {
     let status = fetched.as_parts().status;
     let mut reading = parse_untruncated(query, status, &fetched.media_type, &fetched.body);
-    fetched.annotations.apply(&mut reading);
+    fetched.annotations.apply(find_for_query(&query.ask), &mut reading);
     let (series, items) = reading.data.counts();
     reduce_to_measurement(&mut reading, query.ask.text());
     note_truncation(&mut reading, max_series);

@@ -17,7 +17,6 @@ use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
 use api::records::{QueueMapSubmission, RunStarted};
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
-use evidence::query::SourceKind;
 use ledger::id::EvidenceId;
 use ledger::state::{EvidenceKind, Progress};
 use leptos::prelude::*;
@@ -193,7 +192,7 @@ fn stream_field(request: &DialogRequest<'_>) -> AnyView {
         request.state.streams.iter().filter(|stream| own.contains(&stream.key)).collect();
     streams.sort_by_key(|stream| {
         let source = sources.iter().find(|source| stream.source.as_ref() == Some(&source.name));
-        source.is_none_or(|source| source.kind != SourceKind::Prometheus)
+        source.is_none_or(|source| !source.descriptor().has_metrics())
     });
     if let [only] = streams.as_slice() {
         return hidden("stream", &only.key.0);

@@ -1,7 +1,7 @@
 //! Looks up the response to a probe, or interrupts the reasoning to have it run.
 
 use super::{Case, Cause, MAX_PROBES, Planned, ProbeResult, Response, Step, Verdict};
-use evidence::query::{MAX_QUERY_CHARS, Query, SourceKind};
+use evidence::query::{MAX_QUERY_CHARS, Query};
 use evidence::reading::RemarkLevel;
 
 pub(super) const TOO_LARGE: &str =
@@ -51,7 +51,7 @@ fn require_complete(result: &ProbeResult) -> Result<&Response, String> {
     // Servers that federate metrics report an unreachable store only as a warning.
     let warning = (reading.remarks.iter())
         .find(|remark| remark.level == RemarkLevel::Warning)
-        .filter(|_| result.query.ask.source_kind() == SourceKind::Prometheus);
+        .filter(|_| result.query.ask.language_key() == "promql");
     let problem = (reading.reason.as_ref().map(|reason| &reason.what))
         .or(reading.missing.first())
         .or(warning.map(|remark| &remark.text));

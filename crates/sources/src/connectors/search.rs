@@ -2,6 +2,7 @@
 
 mod allow_list;
 mod client;
+mod esql;
 mod form;
 mod msearch;
 mod stressed;
@@ -12,17 +13,21 @@ use super::{
 };
 use crate::completion::reason;
 use crate::config::{ConfigError, SourceConfig};
-use crate::{CompletionRequest, Offer, QueryRejection, esql};
+use crate::{CompletionRequest, Offer, QueryRejection};
 use allow_list::AllowList;
 use client::SearchClient;
 use evidence::dsl::{self, DslError};
 use evidence::query::{Ask, Query};
-use evidence::reading::{Reading, Reason};
+use evidence::reading::{Reading, Reason, Remark};
 use evidence::search::{self, Endpoint};
 use evidence::time::{Micros, Window};
 use serde::Deserialize;
 use serde_json::Value;
 use std::sync::Arc;
+
+const DEFAULT_LIMIT_WARNING: &str = "No limit defined, adding default limit of [";
+/// Elasticsearch 7 adds this to every response.
+const SECURITY_WARNING: &str = "Elasticsearch built-in security features are not enabled";
 
 /// Words in the errors that an aggregation causes, in lower case.
 const AGGREGATION_ERRORS: [&str; 4] = ["aggregation", "histogram", "fielddata", "too_many_buckets"];
@@ -119,6 +124,15 @@ impl Connector for SearchConnector {
             Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => {
                 parse(Endpoint::Search, response)
             }
+        }
+    }
+
+    fn apply_warning(&self, reading: &mut Reading, text: &str) {
+        let limit = text.strip_prefix(DEFAULT_LIMIT_WARNING);
+        match limit.and_then(|rest| rest.trim_end_matches(']').parse().ok()) {
+            Some(limit) => esql::mark_truncation(reading, limit),
+            None if text.starts_with(SECURITY_WARNING) => {}
+            None => reading.remarks.push(Remark::warning(text)),
         }
     }
 

@@ -2,14 +2,11 @@
 
 use super::credentials::SentSecrets;
 use super::header_text;
-use evidence::reading::{Reading, Remark};
+use crate::connectors::Connector;
+use evidence::reading::Reading;
 use evidence::time::duration_text;
 use reqwest::header::{DATE, HeaderMap, RETRY_AFTER, WARNING};
 use std::time::SystemTime;
-
-const DEFAULT_LIMIT_WARNING: &str = "No limit defined, adding default limit of [";
-/// Elasticsearch 7 adds this to every response.
-const SECURITY_WARNING: &str = "Elasticsearch built-in security features are not enabled";
 
 #[derive(Debug, Default)]
 pub(crate) struct Annotations {
@@ -26,8 +23,7 @@ impl Annotations {
         secrets: &SentSecrets,
     ) -> Self {
         let values = headers.get_all(WARNING).iter().filter_map(|value| value.to_str().ok());
-        let warnings =
-            values.flat_map(parse_warnings).filter(|text| !text.starts_with(SECURITY_WARNING));
+        let warnings = values.flat_map(parse_warnings);
         Self {
             warnings: warnings.map(|text| secrets.redact_header(&text)).collect(),
             retry_after_secs: parse_delay(&header_text(headers, RETRY_AFTER.as_str()), date),
@@ -35,15 +31,9 @@ impl Annotations {
         }
     }
 
-    pub fn apply(&self, reading: &mut Reading) {
+    pub fn apply(&self, connector: &dyn Connector, reading: &mut Reading) {
         for text in &self.warnings {
-            match text
-                .strip_prefix(DEFAULT_LIMIT_WARNING)
-                .and_then(|rest| rest.trim_end_matches(']').parse().ok())
-            {
-                Some(limit) => crate::esql::mark_truncation(reading, limit),
-                None => reading.remarks.push(Remark::warning(text)),
-            }
+            connector.apply_warning(reading, text);
         }
         match (&mut reading.reason, self.retry_after_secs) {
             (Some(reason), Some(secs @ 1..)) => {

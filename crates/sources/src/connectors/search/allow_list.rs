@@ -5,7 +5,8 @@
 
 mod lookups;
 
-use crate::{QueryRejection, esql};
+use super::esql;
+use crate::QueryRejection;
 use evidence::query::Ask;
 
 #[derive(Clone, Debug)]

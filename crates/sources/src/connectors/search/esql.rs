@@ -31,14 +31,14 @@ impl Token<'_> {
 }
 
 /// The number of rows at which Elasticsearch cuts the result with its default settings.
-pub(crate) fn find_row_limit(text: &str) -> u64 {
+pub(super) fn find_row_limit(text: &str) -> u64 {
     let tokens = tokenize(text).unwrap_or_default();
     let is_limit = |pair: &[Token<'_>]| matches!(pair, [Token::Symbol('|'), command] if command.is_any(&["limit"]));
     if tokens.windows(2).any(is_limit) { MAX_ROW_LIMIT } else { DEFAULT_ROW_LIMIT }
 }
 
 /// Marks a result that reached the row limit, which the response itself does not say.
-pub(crate) fn mark_truncation(reading: &mut Reading, limit: u64) {
+pub(super) fn mark_truncation(reading: &mut Reading, limit: u64) {
     if reading.reason.is_none() && reading.data.counts().1 == limit {
         reading.headline.unit = "rows or more".to_owned();
         reading.truncated = Some(format!("at least {limit} rows matched; ES|QL stops there"));
@@ -47,7 +47,7 @@ pub(crate) fn mark_truncation(reading: &mut Reading, limit: u64) {
 
 /// Lists the index expressions of `FROM` or `TS`, then of each `JOIN` and `ENRICH`. An enrich policy
 /// appears as `.enrich-POLICY`.
-pub(crate) fn list_indices(text: &str) -> Result<Vec<String>> {
+pub(super) fn list_indices(text: &str) -> Result<Vec<String>> {
     let tokens = tokenize(text)?;
     let mut indices = match tokens.as_slice() {
         [command, rest @ ..] if command.is_any(&["from", "ts"]) => vec![read_expression(rest)?],
@@ -77,7 +77,7 @@ pub(crate) fn list_indices(text: &str) -> Result<Vec<String>> {
 }
 
 /// Splits a query at its top-level pipes, dropping comments.
-pub(crate) fn split_commands(text: &str) -> Result<Vec<String>> {
+pub(super) fn split_commands(text: &str) -> Result<Vec<String>> {
     let (mut commands, mut command, mut depth) = (Vec::new(), String::new(), 0);
     let mut is_after_blank = false;
     for written in scanner::esql(text) {

@@ -1,6 +1,6 @@
 //! Limits searches to counts and aggregations within their window.
 
-use crate::esql::split_commands;
+use super::esql::split_commands;
 use crate::stressed::Rewrite;
 use evidence::query::Ask;
 use serde_json::{Map, Value};

@@ -1,9 +1,9 @@
 //! Detects indices that lack a search's time field. A range on an unmapped field matches nothing
 //! and raises no error.
 
-use super::field_caps_path;
+use super::{esql, field_caps_path};
+use crate::Source;
 use crate::fetch::Request;
-use crate::{Source, esql};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
 use serde::Deserialize;
