@@ -31,20 +31,28 @@ impl Engine {
         from: &mut String,
         to: &mut String,
     ) -> Result<(), ApiError> {
-        if !from.contains("local") && !to.contains("local") {
-            return Ok(());
-        }
-        let times = self.query_times(session, state);
-        match (from.trim().is_empty(), to.trim().is_empty()) {
-            (true, _) => *to = times.parse("to", to)?.rfc3339(),
-            (_, true) => *from = times.parse("from", from)?.rfc3339(),
-            _ => {
-                let window = times.parse_window(from, to)?;
-                (*from, *to) = (window.start.rfc3339(), window.end.rfc3339());
-            }
-        }
-        Ok(())
+        convert_local_range(&self.query_times(session, state), from, to)
     }
+}
+
+/// Rewrites a range in UTC if it is in local time.
+pub(crate) fn convert_local_range(
+    times: &TimeContext,
+    from: &mut String,
+    to: &mut String,
+) -> Result<(), ApiError> {
+    if !from.contains("local") && !to.contains("local") {
+        return Ok(());
+    }
+    match (from.trim().is_empty(), to.trim().is_empty()) {
+        (true, _) => *to = times.parse("to", to)?.rfc3339(),
+        (_, true) => *from = times.parse("from", from)?.rfc3339(),
+        _ => {
+            let window = times.parse_window(from, to)?;
+            (*from, *to) = (window.start.rfc3339(), window.end.rfc3339());
+        }
+    }
+    Ok(())
 }
 
 /// Returns a zone with its offset transitions near `around`; `None` if the name is unknown.

@@ -7,8 +7,10 @@
     reason = "test helpers fail by panicking"
 )]
 
+mod analyses;
 mod bundle;
 mod cli;
+mod connector;
 mod demo;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/b425576/public_paths.rs"]

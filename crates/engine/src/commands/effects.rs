@@ -6,14 +6,15 @@ use crate::queries::results::parse_measurement;
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
+use analysis::selection::within;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::EffectForm;
 use api::services::Effects;
 use async_trait::async_trait;
-use evidence::query::{Ask, SourceKind};
+use evidence::query::Ask;
 use evidence::reading::{Data, Series};
-use evidence::reduce::{self, Spread, is_single_series, spread, spread_without_range};
+use evidence::reduce::{Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::{Effect, Measurement};
@@ -41,7 +42,28 @@ impl Effects for Engine {
         form: EffectForm,
     ) -> Result<Effect, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
-        self.parse_effect(&state, &form)
+        let source = source_of(&state, &form.stream)?;
+        if !self.find_source(&source)?.descriptor().has_metrics() {
+            let why = format!("{source} does not support PromQL");
+            return Err(refuse(
+                "reading the metric of the action",
+                why,
+                "Choose a stream with a Prometheus source.",
+            ));
+        }
+        Ok(Effect {
+            stream: form.stream.clone(),
+            source,
+            ask: Ask::PromqlRange {
+                text: form.metric.trim().to_owned(),
+                step_secs: STEP_SECS,
+                piece_secs: None,
+            },
+            direction: form.direction,
+            before_secs: parse_window_length(&form.before_mins)?,
+            settle_secs: parse_minutes(&form.settle_mins, 0)?,
+            after_secs: parse_window_length(&form.after_mins)?,
+        })
     }
 
     async fn measure_from_results(
@@ -75,44 +97,29 @@ impl Effects for Engine {
         session: &Session,
         slug: &Slug,
         evidence: EvidenceId,
-        windows: (Window, Window),
+        (before, after): (Window, Window),
     ) -> Result<String, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        self.describe_change(&ledger, &state, evidence, windows).await
+        let series =
+            parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse_series).await?;
+        let compare = move || {
+            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
+                spread
+            } else {
+                spread_without_range
+            };
+            let (before, after) = compare_with(
+                measure,
+                (evidence, &within(&series, before)),
+                (evidence, &within(&series, after)),
+            );
+            describe_change(&before, &after)
+        };
+        tokio::task::spawn_blocking(compare).await.map_err(failed)
     }
 }
 
 impl Engine {
-    /// Validates the form that declares an action's expected effect.
-    pub(crate) fn parse_effect(
-        &self,
-        state: &State,
-        form: &EffectForm,
-    ) -> Result<Effect, ApiError> {
-        let source = source_of(state, &form.stream)?;
-        if self.find_source(&source)?.kind != SourceKind::Prometheus {
-            let why = format!("{source} does not support PromQL");
-            return Err(refuse(
-                "reading the metric of the action",
-                why,
-                "Choose a stream with a Prometheus source.",
-            ));
-        }
-        Ok(Effect {
-            stream: form.stream.clone(),
-            source,
-            ask: Ask::PromqlRange {
-                text: form.metric.trim().to_owned(),
-                step_secs: STEP_SECS,
-                piece_secs: None,
-            },
-            direction: form.direction,
-            before_secs: parse_window_length(&form.before_mins)?,
-            settle_secs: parse_minutes(&form.settle_mins, 0)?,
-            after_secs: parse_window_length(&form.after_mins)?,
-        })
-    }
-
     /// Computes the statistics of two results. An empty result is measured as zero points.
     pub(crate) async fn measure_windows(
         &self,
@@ -145,32 +152,6 @@ impl Engine {
             series => series,
         }
     }
-
-    /// Summarizes the change in a result between two windows.
-    pub(crate) async fn describe_change(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        evidence: EvidenceId,
-        (before, after): (Window, Window),
-    ) -> Result<String, ApiError> {
-        let series =
-            parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse_series).await?;
-        let compare = move || {
-            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
-                spread
-            } else {
-                spread_without_range
-            };
-            let (before, after) = compare_with(
-                measure,
-                (evidence, &within(&series, before)),
-                (evidence, &within(&series, after)),
-            );
-            describe_change(&before, &after)
-        };
-        tokio::task::spawn_blocking(compare).await.map_err(failed)
-    }
 }
 
 fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
@@ -180,16 +161,6 @@ fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
 /// Returns no series for other kinds of data.
 pub fn series_of(data: Data) -> Vec<Series> {
     if let Data::Series { series } = data { series } else { Vec::new() }
-}
-
-/// Clips series to a window.
-pub(crate) fn within(series: &[Series], window: Window) -> Vec<Series> {
-    let part = |one: &Series| Series {
-        points: reduce::within(&one.points, window).to_vec(),
-        labels: one.labels.clone(),
-        ..*one
-    };
-    series.iter().map(part).collect()
 }
 
 /// Returns a function that names a series, omitting the labels shared by all series of both
@@ -315,7 +286,7 @@ mod tests {
             let default = default.map(|name| {
                 (name.to_owned(), "a-value-that-all-of-them-have-in-common".to_owned())
             });
-            [("__name__".to_owned(), "up".to_owned()), ("pod".to_owned(), format!("kafka-{pod}"))]
+            [("__name__".to_owned(), "up".to_owned()), ("pod".to_owned(), format!("web-{pod}"))]
                 .into_iter()
                 .chain(default)
                 .collect()
@@ -338,7 +309,7 @@ mod tests {
         let (before, after) = compare(&all[..1], &all[1..]);
         assert_eq!(
             describe_change(&before, &after),
-            r#"no series has data in both windows; no data after: `{pod="kafka-0"}`; no data before: `{pod="kafka-1"}`"#
+            r#"no series has data in both windows; no data after: `{pod="web-0"}`; no data before: `{pod="web-1"}`"#
         );
     }
 
@@ -348,9 +319,9 @@ mod tests {
         let (before, after) = compare(&all, &all[1..]);
         assert_eq!(
             before.series.into_keys().collect::<Vec<_>>(),
-            [r#"{pod="kafka-0"}"#, r#"{pod="kafka-1"}"#]
+            [r#"{pod="web-0"}"#, r#"{pod="web-1"}"#]
         );
-        assert_eq!(after.series.into_keys().collect::<Vec<_>>(), [r#"{pod="kafka-1"}"#]);
+        assert_eq!(after.series.into_keys().collect::<Vec<_>>(), [r#"{pod="web-1"}"#]);
     }
 
     #[test]

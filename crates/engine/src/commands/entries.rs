@@ -8,9 +8,10 @@ use crate::Engine;
 use crate::exports::charts::parse_evidence;
 use crate::files::Corrections;
 use crate::ids;
-use crate::queries::results::{parse_measurement, step_of};
+use crate::queries::results::parse_measurement;
 use crate::refusal::refuse;
 use crate::zones::zone;
+use analysis::selection::step_of;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 use edits::{Messages, is_newer};
@@ -279,9 +280,10 @@ impl Engine {
         let mut corrections = corrections.into_iter().peekable();
         while let Some((first, _)) = corrections.peek() {
             let batch_id = ids::derive_command(command_id, &first.to_string());
-            let batch =
-                corrections.by_ref().take(MAX_MOMENTS).map(|(_, command)| command).collect();
-            self.correct_moments(actor, ledger, &batch_id, batch).await?;
+            let batch = corrections.by_ref().take(MAX_MOMENTS);
+            let batch: Vec<_> = batch.map(|(_, correction)| Command::Moment(correction)).collect();
+            let incident = self.load_incident(ledger).await?;
+            self.execute_all(actor, &incident, &batch_id, &batch, None).await?;
         }
         if moments.is_empty() {
             return Ok(CommandResult {

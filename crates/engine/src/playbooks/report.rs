@@ -4,15 +4,14 @@ use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
 use crate::backend::signed_in;
 use crate::exports::charts::parse_evidence;
-use crate::files::captured_at;
 use crate::queries::results::parse_response;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
+use analysis::selection::captured_at;
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
-use evidence::query::SourceKind;
 use ledger::actor::Actor;
 use ledger::command::Command;
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
@@ -64,7 +63,7 @@ impl Engine {
         let streams = state.streams.iter().filter_map(|stream| {
             let source = self.find_source(stream.source.as_ref()?).ok()?;
             may(state, actor, Act::GetHelp(&stream.key)).ok()?;
-            (source.kind == SourceKind::Prometheus && !source.recording)
+            (source.descriptor().has_metrics() && !source.recording)
                 .then(|| (stream.key.clone(), stream.name.clone()))
         });
         streams.collect()

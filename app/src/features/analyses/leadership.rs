@@ -1,0 +1,79 @@
+//! The Leadership page: how many partitions each broker leads, beside its stall signals.
+
+mod sections;
+mod selection;
+mod slider;
+
+use super::controls::{query_button, select_part, write_button};
+use super::page::{Current, Loaded, follow, read_details};
+use crate::features::charts::cards::offer_leadership;
+use crate::ui::error::FormError;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, empty_state, notice};
+use api::charts::LeadershipDashboard;
+use api::error::ApiError;
+use api::records::MissingMinute;
+use evidence::time::Micros;
+use leptos::prelude::*;
+
+type Data = RwSignal<LeadershipDashboard>;
+
+const QUESTION: &str = "How many partitions does each broker lead?";
+
+pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let Current { data, params, is_stale } =
+        follow(page, loaded, read_details::<LeadershipDashboard>)?;
+    let show_time = Callback::new(move |at: Micros| {
+        let (of, minute) = (data.read_untracked().page.ask.over.clone(), at.rfc3339());
+        selection::write_url(&of, &minute);
+        params.update_value(|params| {
+            params.0.extend([("of".to_owned(), of), ("minute".to_owned(), minute)]);
+        });
+        is_stale.set(true);
+    });
+    let main = view! {
+        <main id="main" class="page stack kafka" tabindex="-1">
+            <header class="page-header">
+                <h1>"Leadership"</h1>
+                <div class="cluster push">
+                    {write_button("Import CLI output", "kafka-import", &[("page", "leadership")])}
+                    {query_button(page, "query-leadership", QUESTION)}
+                </div>
+            </header>
+            <Show when=move || !data.read().page.readings.is_empty()>{selection::form(data)}</Show>
+            <FormError error=select_part(data, |data| data.page.unread.clone())/>
+            {move || data.read().page.missed.map(|missed| missing_time(page, missed))}
+            {headline(page, data)}
+            {sections::cards(page, data, show_time)}
+        </main>
+    };
+    Ok(main.into_any())
+}
+
+fn headline(page: PageContext, data: Data) -> AnyView {
+    let texts = select_part(data, |data| {
+        (data.page.said.clone(), data.page.advice.clone(), data.has_warning)
+    });
+    let render = move || {
+        let (summary, advice, has_warning) = texts.get();
+        if summary.is_empty() {
+            let text = "Query Kafka's metrics, or import the output of kafka-topics --describe.";
+            let offer = Some(offer_leadership(page));
+            let content = empty_state(Icon::Bars, "No leadership data yet", text, offer);
+            return view! { <div class="card card-body">{content}</div> }.into_any();
+        }
+        notice(if has_warning { Tone::Warning } else { Tone::Info }, format!("{summary} {advice}"))
+    };
+    render.into_any()
+}
+
+fn missing_time(page: PageContext, missed: MissingMinute) -> AnyView {
+    let MissingMinute { of, asked, shown, other } = missed;
+    let link = other.map(|other| {
+        let url = page.path(&format!("leadership?of={other}&minute={}", asked.rfc3339()));
+        view! { <a href=url>{format!("Show {} from {other}", asked.short())}</a> }
+    });
+    let text = format!("{of} has no sample at {}. Showing {}. ", asked.short(), shown.short());
+    notice(Tone::Warning, (text, link))
+}

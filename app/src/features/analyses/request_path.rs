@@ -1,0 +1,155 @@
+//! The Request path page: where one broker's requests spend their time, against a baseline.
+
+mod labels;
+mod stages;
+mod tables;
+
+use super::controls::{
+    choice_field, query_button, select_field, select_part, selection_form, to_options,
+};
+use super::page::{Loaded, follow, read_details};
+use super::panels::{disclosure, finding_button};
+use crate::ui::field::options;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, empty_state, notice};
+use api::error::ApiError;
+use api::records::{NOTHING, QueueMapPage, QueueMapParams};
+use evidence::kafka::{Conclusion, EXPORTER_RULES, QueueMap};
+use ledger::view::chip::Chips;
+use leptos::prelude::*;
+
+const QUESTION: &str =
+    "How long does each request stage take per broker, during the incident and in a healthy hour?";
+
+pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let data = follow(page, loaded, read_details::<QueueMapPage>)?.data;
+    let chips = select_part(data, |data| data.chips.clone());
+    // New evidence adds choices, which must not rebuild the analysis.
+    let shown = select_part(data, |data| QueueMapPage {
+        readings: Vec::new(),
+        clients: Vec::new(),
+        chips: Chips::new(),
+        ..data.clone()
+    });
+    let content = move || {
+        shown.with(|data| match &data.map {
+            Some(map) => analysis(data, map, chips),
+            None => empty_card(&data.about),
+        })
+    };
+    let main = view! {
+        <main id="main" class="page stack kafka" tabindex="-1">
+            <header class="page-header">
+                <h1>"Request path"</h1>
+                <div class="cluster push">
+                    {move || shown.with(suggest_finding)}
+                    {query_button(page, "query-request-path", QUESTION)}
+                </div>
+            </header>
+            <Show when=move || !data.read().readings.is_empty()>{form(data)}</Show>
+            {content}
+        </main>
+    };
+    Ok(main.into_any())
+}
+
+pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> AnyView {
+    let tone = match map.conclusion {
+        Conclusion::Confirmed(_) => Tone::Danger,
+        _ if !has_result(map) || map.first.is_some() => Tone::Warning,
+        _ => Tone::Info,
+    };
+    let assumption = data.assumed.map(|id| {
+        let swap = format!("?of={id}&healthy={}", data.ask.of);
+        let text = format!("{id} is assumed to be a healthy baseline. ");
+        notice(Tone::Warning, view! { {text} <a href=swap>"Swap windows"</a> })
+    });
+    view! {
+        {notice(tone, view! { <b>{map.headline()}</b> " " {map.advice.clone()} })}
+        {assumption}
+        {stages::stages(data, map, chips)}
+        {tables::related_signals(map)}
+        {tables::next_checks(data, map, chips)}
+        {tables::brokers(map)}
+    }
+    .into_any()
+}
+
+fn has_result(map: &QueueMap) -> bool {
+    !matches!(map.conclusion, Conclusion::NoBaseline | Conclusion::NotEnoughData { .. })
+}
+
+fn suggest_finding(data: &QueueMapPage) -> Option<AnyView> {
+    let map = data.map.as_ref().filter(|map| has_result(map))?;
+    let text = format!("{} {}", map.headline(), map.advice);
+    Some(finding_button(data.stream.as_ref()?, &text, &data.cites))
+}
+
+fn empty_card(reason: &str) -> AnyView {
+    let text = match reason {
+        "" => "Query the incident window and a healthy baseline to compare them.",
+        reason => reason,
+    };
+    view! {
+        <div class="card">
+            <div class="card-body">{empty_state(Icon::Path, "No request metrics", text, None)}</div>
+            {exporter_rules(EXPORTER_RULES.join("\n"))}
+        </div>
+    }
+    .into_any()
+}
+
+fn exporter_rules(rules: String) -> Option<AnyView> {
+    let rules = Some(rules).filter(|rules| !rules.is_empty())?;
+    let content = view! {
+        <div class="card-body stack tight">
+            <p class="meta">"Add these above any broader rule."</p>
+            <pre class="code">{rules}</pre>
+        </div>
+    };
+    Some(disclosure("JMX exporter rules for missing metrics", content.into_any()))
+}
+
+fn form(data: RwSignal<QueueMapPage>) -> AnyView {
+    let value = |field: fn(&QueueMapParams) -> &String| {
+        select_part(data, move |data| field(&data.ask).clone())
+    };
+    let readings = select_part(data, |data| data.readings.clone());
+    let clients = select_part(data, |data| data.clients.clone());
+    let baselines = move || {
+        [options(&[("", "Automatic"), (NOTHING, "None")]), to_options(&readings.read())].concat()
+    };
+    let client_baseline = value(|params| &params.client_healthy);
+    let fields = vec![
+        select_field(
+            "broker",
+            "Broker",
+            move || data.with(list_brokers),
+            value(|params| &params.broker),
+        ),
+        choice_field("of", "Incident window", readings, value(|params| &params.of), None),
+        select_field("healthy", "Baseline", baselines, value(|params| &params.healthy)),
+        choice_field(
+            "client",
+            "Client latency",
+            clients,
+            value(|params| &params.client),
+            Some("None"),
+        ),
+        choice_field("client_healthy", "Client baseline", clients, client_baseline, Some("Same")),
+    ];
+    let summary = select_part(data, |data| match &data.map {
+        Some(map) => format!("{}: change broker or windows", map.broker),
+        None => "Choose evidence".to_owned(),
+    });
+    selection_form(summary, false, fields.into_any())
+}
+
+fn list_brokers(data: &QueueMapPage) -> Vec<(String, String)> {
+    let option = |broker: &String| {
+        let is_silent = data.map.as_ref().is_some_and(|map| map.silent.contains(broker));
+        (broker.clone(), format!("{broker}{}", if is_silent { " (not reporting)" } else { "" }))
+    };
+    options(&[("", "Most affected")]).into_iter().chain(data.brokers.iter().map(option)).collect()
+}

@@ -1,0 +1,100 @@
+//! The charts of the leadership page. Each has its own URL.
+
+use super::analysis::Analysis;
+use super::kinds::is_snapshot;
+use super::ranked::RankedRow;
+use super::scrapes::summarize_scrapes;
+use super::{Loader, is_close};
+use crate::registry::EvidenceStore;
+use crate::selection::step_of;
+use api::records::LeadershipParams;
+use charts::{
+    Annotation, ChartParams, Mark, RankingRow, chart_json, distribution_json, ranking_json,
+    with_annotations,
+};
+use evidence::kafka::Totals;
+use evidence::reading::Data;
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
+
+/// The ECharts option that documents use for a leadership snapshot, ranked as on the page. `None`
+/// for other evidence.
+pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<String> {
+    if !is_snapshot(store.state(), id) {
+        return None;
+    }
+    let loader = Loader::new(store);
+    let params = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
+    let reading = loader.load_reading(id).await?;
+    let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
+    analysis.ranking_chart()
+}
+
+impl Analysis {
+    /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.
+    pub fn chart(&self, part: &str, broker: &str) -> Option<String> {
+        match part {
+            "ranking" => self.ranking_chart(),
+            "history" => {
+                let mark = |(id, at, _): &(_, _, _)| Annotation {
+                    id: *id,
+                    at: *at,
+                    until: None,
+                    series: String::new(),
+                };
+                let marks: Vec<Annotation> = self.marks.iter().map(mark).collect();
+                Some(with_annotations(self.history.as_ref()?.combined_chart()?, &marks, 0))
+            }
+            "broker" => {
+                let history = self.history.as_ref()?;
+                let shifts = history
+                    .shifts
+                    .iter()
+                    .map(|shift| Mark { id: history.id.into(), at: shift.end });
+                let marks = self.marks.iter().map(|(id, at, _)| Mark { id: *id, at: *at });
+                history.chart(broker, &marks.chain(shifts).collect::<Vec<_>>())
+            }
+            "scrapes" => {
+                let (_, query, series) = self.scrapes.as_ref()?;
+                let durations = series
+                    .iter()
+                    .filter(|one| one.label("__name__") == Some("scrape_duration_seconds"))
+                    .cloned()
+                    .collect();
+                let (summary, _) = summarize_scrapes(query, series);
+                let chart_params = ChartParams {
+                    query,
+                    step_secs: step_of(query),
+                    unanswered: None,
+                    near: None,
+                    unit: "s",
+                    description: &summary,
+                };
+                chart_json(&Data::Series { series: durations }, &chart_params)
+            }
+            _ => None,
+        }
+    }
+
+    fn ranking_chart(&self) -> Option<String> {
+        let distribution = &self.snapshot.distribution;
+        let Some(ranked) = &self.ranking else { return distribution_json(distribution) };
+        let row = |row: &RankedRow| RankingRow {
+            name: row.label(),
+            led: row.broker.led,
+            value: row.value,
+            paint: row.colour(),
+        };
+        let rows: Vec<RankingRow> = ranked.rows.iter().map(row).collect();
+        let mut axis_title = format!("{}, {}", ranked.signal.words(), ranked.id);
+        if !is_close(ranked.at, self.snapshot.at) {
+            axis_title.push_str(&format!(", of {}", ranked.at.short()));
+        }
+        ranking_json(
+            &rows,
+            distribution.totals().map(Totals::even_share),
+            &axis_title,
+            &ranked.sentence,
+        )
+    }
+}

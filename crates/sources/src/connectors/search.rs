@@ -1,0 +1,213 @@
+//! Elasticsearch and OpenSearch.
+
+mod allow_list;
+mod client;
+mod esql;
+mod form;
+mod msearch;
+mod stressed;
+mod time_field;
+
+use super::{
+    Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys,
+};
+use crate::completion::reason;
+use crate::config::{ConfigError, SourceConfig};
+use crate::{CompletionRequest, Offer, QueryRejection};
+use allow_list::AllowList;
+use client::SearchClient;
+use evidence::dsl::{self, DslError};
+use evidence::query::{Ask, Query};
+use evidence::reading::{Reading, Reason, Remark};
+use evidence::search::{self, Endpoint};
+use evidence::time::{Micros, Window};
+use serde::Deserialize;
+use serde_json::Value;
+use std::sync::Arc;
+
+const DEFAULT_LIMIT_WARNING: &str = "No limit defined, adding default limit of [";
+/// Elasticsearch 7 adds this to every response.
+const SECURITY_WARNING: &str = "Elasticsearch built-in security features are not enabled";
+
+/// Words in the errors that an aggregation causes, in lower case.
+const AGGREGATION_ERRORS: [&str; 4] = ["aggregation", "histogram", "fielddata", "too_many_buckets"];
+
+/// The parts of a response that report failures.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Failures {
+    error: Value,
+    #[serde(rename = "_shards")]
+    shards: Value,
+    #[serde(rename = "_clusters")]
+    clusters: Value,
+}
+
+pub(super) struct SearchConnector;
+
+impl Connector for SearchConnector {
+    fn descriptor(&self) -> Descriptor {
+        Descriptor::search()
+    }
+
+    fn config_keys(&self) -> &'static [&'static str] {
+        &["index", "time_field", "msearch", "allowed_indices"]
+    }
+
+    fn configure(
+        &self,
+        keys: &SourceKeys<'_>,
+        config: &mut SourceConfig,
+    ) -> Result<Arc<dyn Client>, ConfigError> {
+        config.index = keys.get("index")?.unwrap_or_default();
+        config.time_field = keys.get("time_field")?.unwrap_or_else(|| "@timestamp".to_owned());
+        let patterns = keys.get::<Vec<String>>("allowed_indices")?;
+        let allowed_indices = (patterns.as_deref().map(AllowList::new).transpose())
+            .map_err(|why| keys.invalid("allowed_indices", why))?;
+        // Completion and health checks use the default index, so it must be within the list.
+        if let Some(list) = &allowed_indices {
+            if config.index.is_empty() {
+                config.index = list.to_expression();
+            } else if list.check_index(&config.index).is_err() {
+                return Err(keys.invalid("index", "is not covered by allowed_indices"));
+            }
+        }
+        let url = keys.get::<String>("url")?.unwrap_or_default();
+        let msearch = keys.get("msearch")?.unwrap_or(url.contains("/api/datasources/proxy/"));
+        Ok(Arc::new(SearchClient { msearch, allowed_indices, time_fields: Default::default() }))
+    }
+
+    fn uses_http(&self) -> bool {
+        true
+    }
+
+    fn aws_service(&self) -> &'static str {
+        "es"
+    }
+
+    fn suggest_languages(&self) -> Vec<String> {
+        ["lucene", "dsl", "esql"].map(str::to_owned).into()
+    }
+
+    fn detect_language(&self, text: &str) -> Option<&'static str> {
+        text.trim_start().starts_with('{').then_some("dsl")
+    }
+
+    fn build_query(&self, source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+        form::build_query(source, form)
+    }
+
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
+        check_syntax(query)?;
+        check_window_applies(source, query)
+    }
+
+    fn find_stress_violation(&self, query: &Ask) -> Option<&'static str> {
+        stressed::find_violation(query)
+    }
+
+    fn rewrite_for_stress(&self, source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+        Vec::from_iter(stressed::rewrite(query, &source.time_field))
+    }
+
+    fn parse_response(&self, query: &Query, response: ResponseRef<'_>) -> Reading {
+        match &query.ask {
+            Ask::Esql { text, .. } => {
+                let mut reading = parse(Endpoint::Esql, response);
+                esql::mark_truncation(&mut reading, esql::find_row_limit(text));
+                reading
+            }
+            Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } => {
+                let ResponseRef { status, media_type, body } = response;
+                search::read_with_time_field(Endpoint::Search, status, media_type, body, time_field)
+            }
+            Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => {
+                parse(Endpoint::Search, response)
+            }
+        }
+    }
+
+    fn apply_warning(&self, reading: &mut Reading, text: &str) {
+        let limit = text.strip_prefix(DEFAULT_LIMIT_WARNING);
+        match limit.and_then(|rest| rest.trim_end_matches(']').parse().ok()) {
+            Some(limit) => esql::mark_truncation(reading, limit),
+            None if text.starts_with(SECURITY_WARNING) => {}
+            None => reading.remarks.push(Remark::warning(text)),
+        }
+    }
+
+    fn parse_completions(&self, _kind: &CompletionRequest, response: ResponseRef<'_>) -> Reading {
+        parse(Endpoint::FieldCaps, response)
+    }
+}
+
+fn parse(endpoint: Endpoint, response: ResponseRef<'_>) -> Reading {
+    search::read(endpoint, response.status, response.media_type, response.body)
+}
+
+fn reports_aggregation_error(body: &[u8]) -> bool {
+    let failures: Failures = serde_json::from_slice(body).unwrap_or_default();
+    let Failures { error, shards, clusters } = failures;
+    let text = format!("{error}{shards}{clusters}").to_lowercase();
+    AGGREGATION_ERRORS.into_iter().any(|word| text.contains(word))
+}
+
+fn check_syntax(query: &Query) -> Result<(), QueryRejection> {
+    dsl::build_search(&query.ask, query.window).map(drop).map_err(|error| {
+        let detail = match &error {
+            DslError::Syntax { line, column, .. } => format!("line {line}, column {column}"),
+            DslError::NotAnObject | DslError::Index(_) | DslError::WrongLanguage(_) => {
+                String::new()
+            }
+        };
+        let code = if matches!(error, DslError::Index(_)) { "index" } else { "syntax" };
+        QueryRejection::new(code, error.to_string(), detail, "Correct the query. Nothing was sent.")
+    })
+}
+
+/// A search without a time field scans all data, which a source with limits does not allow.
+fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
+    let mut within = query.clone();
+    let (Ask::QueryDsl { time_field, .. }
+    | Ask::QueryString { time_field, .. }
+    | Ask::Esql { time_field, .. }) = &mut within.ask
+    else {
+        return Ok(());
+    };
+    let is_limited = source.policy.stressed || source.policy.max_window_hours.is_some();
+    if !time_field.is_empty() || source.time_field.is_empty() || !is_limited {
+        return Ok(());
+    }
+    time_field.clone_from(&source.time_field);
+    let what = format!("the window would not be applied; {} requires a time filter", source.name);
+    let mut refusal =
+        QueryRejection::new("no_window", what, "", "Filter on the source's time field.");
+    refusal.offers.push(Offer {
+        words: format!("the same search, limited to the window by {}", source.time_field),
+        query: within,
+    });
+    Err(refusal)
+}
+
+/// Reuses the search path, so that the index name is validated and encoded the same way.
+fn field_caps_path(index: &str) -> Result<String, Reason> {
+    Ok(format!("{}_field_caps", search_path(index)?.trim_end_matches("_search")))
+}
+
+fn search_path(index: &str) -> Result<String, Reason> {
+    let any = Ask::QueryString {
+        index: index.to_owned(),
+        text: "*".to_owned(),
+        time_field: String::new(),
+        size: 0,
+    };
+    let (path, _) =
+        dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) }).map_err(|error| {
+            reason(
+                "index",
+                error.to_string(),
+                "Correct the index of this source in the configuration.",
+            )
+        })?;
+    Ok(path)
+}
