@@ -24,7 +24,7 @@ const SESSION_COOKIE: &str = "inquest";
 const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Returns the backend and the caller's session.
-pub(super) async fn request_context() -> Result<(Arc<dyn Services>, Session), ApiError> {
+pub(crate) async fn request_context() -> Result<(Arc<dyn Services>, Session), ApiError> {
     let backend = use_backend()?;
     let session = use_context::<Parts>()
         .and_then(|parts| parts.extensions.get::<Session>().cloned())
@@ -40,11 +40,11 @@ fn missing_context() -> ApiError {
     ApiError::Failed { reference: "no session layer before this route".to_owned() }
 }
 
-pub(super) fn now() -> Result<Micros, ApiError> {
+pub(crate) fn now() -> Result<Micros, ApiError> {
     Ok(use_backend()?.now())
 }
 
-pub(super) async fn execute(
+pub(crate) async fn execute(
     slug: Slug,
     command_id: CommandId,
     command: Command,
@@ -53,7 +53,7 @@ pub(super) async fn execute(
     backend.execute_command(&session, &slug, command_id, command).await
 }
 
-pub(super) fn non_blank(text: String) -> Option<String> {
+pub(crate) fn non_blank(text: String) -> Option<String> {
     (!text.trim().is_empty()).then_some(text)
 }
 
@@ -70,7 +70,7 @@ fn time_context(now: Micros) -> TimeContext {
 }
 
 /// Parses an optional event time. A time of day means its most recent occurrence.
-pub(super) fn parse_event_time(
+pub(crate) fn parse_event_time(
     field: &'static str,
     text: &str,
     now: Micros,
@@ -80,7 +80,7 @@ pub(super) fn parse_event_time(
 }
 
 /// Parses an optional due time. A time of day means its next occurrence.
-pub(super) fn parse_due_time(
+pub(crate) fn parse_due_time(
     field: &'static str,
     text: &str,
     now: Micros,
@@ -89,7 +89,7 @@ pub(super) fn parse_due_time(
 }
 
 /// Parses a timeline entry form. An empty `at` means now; an `until` of `open` means ongoing.
-pub(super) fn parse_timeline_entry(
+pub(crate) fn parse_timeline_entry(
     at: &str,
     until: &str,
     precision: Precision,
@@ -106,7 +106,7 @@ pub(super) fn parse_timeline_entry(
 }
 
 /// Completes the corrected start and end of a timeline entry with the recorded dates, if omitted.
-pub(super) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
+pub(crate) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
     // For an entry shorter than a day, the end is resolved from the start and may cross midnight.
     let ended = recorded.until.filter(|until| *until >= recorded.at.plus_secs(86_400));
     let times = time_context(recorded.at);
