@@ -13,6 +13,7 @@ pub mod charts;
 pub mod codec;
 pub mod consumer_groups;
 pub mod document;
+pub(crate) mod explore;
 pub mod files;
 pub mod hypotheses;
 pub mod incident;

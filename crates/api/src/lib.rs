@@ -13,6 +13,7 @@ pub mod charts;
 mod compat;
 pub mod consumer_groups;
 pub mod error;
+pub mod explore;
 pub mod files;
 pub mod plan;
 pub mod playbooks;

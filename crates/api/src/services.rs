@@ -40,6 +40,7 @@ pub use uploads::Uploads;
 use crate::administration::Administration;
 use crate::analyses::Analyses;
 use crate::error::ApiError;
+use crate::explore::Explorer;
 use crate::files::Files;
 use evidence::time::{Micros, Zone};
 
@@ -70,6 +71,7 @@ pub trait Services:
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
     fn uses_https(&self) -> bool;
     fn analyses(&self) -> Result<&dyn Analyses, ApiError>;
+    fn explorer(&self) -> Result<&dyn Explorer, ApiError>;
     fn files(&self) -> Result<&dyn Files, ApiError>;
     fn administration(&self) -> Result<&dyn Administration, ApiError>;
 }

@@ -6,6 +6,7 @@ use api::administration::Administration;
 use api::analyses::Analyses;
 use api::backend::Session;
 use api::error::ApiError;
+use api::explore::Explorer;
 use api::files::Files;
 use api::records::Me;
 use api::services::Services;
@@ -21,6 +22,10 @@ impl Services for Engine {
     }
 
     fn analyses(&self) -> Result<&dyn Analyses, ApiError> {
+        Ok(self)
+    }
+
+    fn explorer(&self) -> Result<&dyn Explorer, ApiError> {
         Ok(self)
     }
 

@@ -6,6 +6,7 @@ use crate::backend::{IncidentSnapshot, Session};
 use crate::charts::{ChartCards, LeadershipDashboard};
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use crate::error::ApiError;
+use crate::explore::Explorer;
 use crate::files::Files;
 use crate::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use crate::records::{
@@ -80,6 +81,7 @@ facade! {
     fn zone(&self, name: &str, around: Micros) -> Option<Zone> as find_zone;
     fn uses_https(&self) -> bool as uses_https { false }
     fn analyses(&self) -> Result<&dyn Analyses> as analyses { Err(ApiError::Missing) }
+    fn explorer(&self) -> Result<&dyn Explorer> as explorer { Err(ApiError::Missing) }
     fn files(&self) -> Result<&dyn Files> as files { Err(ApiError::Missing) }
     fn administration(&self)
         -> Result<&dyn Administration> as administration { Err(ApiError::Missing) }

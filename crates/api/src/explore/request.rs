@@ -1,0 +1,198 @@
+//! What the explorer can be asked. Searches and tasks are stored with their evidence, so their JSON
+//! must stay readable.
+
+use evidence::time::Window;
+use ledger::id::{EvidenceId, StreamKey};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExploreRequest {
+    pub scope: Scope,
+    pub task: Task,
+}
+
+/// The lines that a task is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Scope {
+    /// A new search, whose result is ordinary evidence.
+    Stream(StreamKey, LogQuery),
+    /// The search and window of an earlier result. Unless the task is
+    /// [standalone](Task::is_standalone), its requests only support that result.
+    Result(EvidenceId),
+}
+
+/// A search and its window, as the user typed it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LogQuery {
+    pub search: LogSearch,
+    pub from: String,
+    pub to: String,
+}
+
+/// Selects and orders lines. The default selects all of them, newest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LogSearch {
+    /// Empty uses the source's default.
+    pub index: String,
+    /// Empty uses the source's default.
+    pub time_field: String,
+    pub language: Language,
+    pub text: String,
+    /// All must hold.
+    pub filters: Vec<Filter>,
+    pub sort: Sort,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Language {
+    #[default]
+    Kql,
+    Lucene,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Sort {
+    /// Empty sorts by time.
+    pub field: String,
+    pub is_ascending: bool,
+}
+
+/// A condition on a field. Its value is never read as query syntax.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Filter {
+    /// As it is named in a line, without `.keyword`.
+    pub field: String,
+    pub condition: Condition,
+    #[serde(default)]
+    pub value: String,
+    #[serde(default)]
+    pub is_negated: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Condition {
+    Equals,
+    /// The field contains the value as a phrase.
+    Contains,
+    AtLeast,
+    Below,
+    /// The field has any value.
+    Exists,
+}
+
+impl Filter {
+    pub fn new(field: &str, condition: Condition, value: &str) -> Self {
+        Self { field: field.to_owned(), condition, value: value.to_owned(), is_negated: false }
+    }
+
+    /// Such as `NOT service.name: nginx`. For display only.
+    pub fn label(&self) -> String {
+        let Self { field, value, .. } = self;
+        let not = if self.is_negated { "NOT " } else { "" };
+        match self.condition {
+            Condition::Equals => format!("{not}{field}: {value}"),
+            Condition::Contains => format!("{not}{field} contains {value}"),
+            Condition::AtLeast => format!("{not}{field} ≥ {value}"),
+            Condition::Below => format!("{not}{field} < {value}"),
+            Condition::Exists => format!("{not}{field} exists"),
+        }
+    }
+}
+
+/// What to find out about the lines of a search.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Task {
+    /// The first lines, and a histogram of all.
+    #[default]
+    Lines,
+    /// The lines after the first `offset`. They also join the result that they continue.
+    More {
+        offset: u32,
+    },
+    /// The lines of the same host before and after a line, whatever the search.
+    Surrounding {
+        line: LineRef,
+    },
+    /// The lines with the same trace or request ID as a line, whatever the search.
+    Trace {
+        line: LineRef,
+    },
+    /// The most frequent values of a field.
+    TopValues {
+        field: String,
+    },
+    /// The values in the window that start with `prefix`, whatever the search.
+    Complete {
+        field: String,
+        prefix: String,
+    },
+    /// The indices that have lines in the window.
+    Indices,
+    /// Counts by up to two fields.
+    Count {
+        by: Vec<String>,
+        over_time: bool,
+    },
+    /// The 50th, 95th and 99th percentiles of a numeric field, by at most one other field.
+    Percentiles {
+        field: String,
+        by: Vec<String>,
+        over_time: bool,
+    },
+    Patterns {
+        baseline: Baseline,
+    },
+    /// The field values that are more common in the selection.
+    Fields {
+        selection: Selection,
+    },
+}
+
+impl Task {
+    /// Whether the result is always ordinary evidence, as opposed to support for another result.
+    pub fn is_standalone(&self) -> bool {
+        matches!(self, Self::Lines | Self::Count { .. } | Self::Percentiles { .. })
+    }
+}
+
+/// A line as it is cited: `E-28:4`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LineRef {
+    pub evidence: EvidenceId,
+    /// From 1.
+    pub index: u32,
+}
+
+/// The window to compare with.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Baseline {
+    /// Shortly before the onset, or else before the window. A window that contains the onset is
+    /// shortened to start there.
+    #[default]
+    Automatic,
+    Window(Window),
+    /// No comparison.
+    Omitted,
+}
+
+/// The lines to compare, and what to compare them with.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Selection {
+    /// The window against a baseline.
+    Window(Baseline),
+    /// The lines that pass all these filters against the search's other lines.
+    Matching(Vec<Filter>),
+    /// The 5% with the highest values of a numeric field against the other lines that have it. An
+    /// empty name picks a field that looks like a duration.
+    Slowest(String),
+    /// Warnings and errors against the search's other lines.
+    Severe,
+}

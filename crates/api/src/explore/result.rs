@@ -1,0 +1,240 @@
+//! What the explorer shows.
+
+use super::{Filter, LineRef, LogSearch, Task};
+use evidence::reading::{Table, Total};
+use evidence::time::{Micros, Window};
+use ledger::id::EvidenceId;
+use serde::{Deserialize, Serialize};
+
+/// The result of a task.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Exploration {
+    /// What to cite.
+    pub evidence: EvidenceId,
+    /// With the source's defaults filled in.
+    pub search: LogSearch,
+    pub window: Window,
+    /// With an automatic baseline resolved.
+    pub task: Task,
+    pub status: Status,
+    /// Sentences about what is unavailable or incomplete.
+    pub notices: Vec<String>,
+    /// The tasks that have been started on this result, oldest first, without failed ones.
+    pub supporting: Vec<(Task, EvidenceId)>,
+    pub content: Content,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Status {
+    /// A request is queued or running, so the content will change.
+    Pending,
+    Complete,
+    /// Why there is no content.
+    Failed(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Content {
+    /// The task is pending or has failed.
+    Nothing,
+    Lines(LinesView),
+    /// Values of a field, or names of indices.
+    Values(ValuesView),
+    /// Counts or percentiles, with one row for each combination of time and values.
+    Table(Table),
+    Patterns(PatternsView),
+    Fields(FieldsView),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LinesView {
+    pub total: Total,
+    /// Surrounding lines and those of a trace are oldest first.
+    pub lines: Vec<LogLine>,
+    /// The offset for [`Task::More`], if more lines can be loaded.
+    pub next_offset: Option<u32>,
+    pub histogram: Option<LevelHistogram>,
+    /// The fields of `lines`, by name, without shipper metadata.
+    pub fields: Vec<FieldSummary>,
+    /// The field behind each standard column; empty if no line has one.
+    pub level_field: String,
+    pub service_field: String,
+    pub message_field: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogLine {
+    pub id: LineRef,
+    pub at: Option<Micros>,
+    pub severity: Severity,
+    /// As written; may be empty.
+    pub level: String,
+    /// May be empty.
+    pub service: String,
+    pub message: String,
+    /// Flattened with dots. Includes level and service, but not the message.
+    pub fields: Vec<(String, String)>,
+    /// Whether [`Task::Trace`] applies.
+    pub has_trace: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Severity {
+    Error,
+    Warn,
+    Info,
+    /// A lower level, or none.
+    Other,
+}
+
+impl Severity {
+    pub const ALL: [Self; 4] = [Self::Error, Self::Warn, Self::Info, Self::Other];
+}
+
+/// Counts all matching lines.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LevelHistogram {
+    pub interval_secs: u32,
+    /// Oldest first. An incomplete response omits empty bars, because their count is unknown.
+    pub bars: Vec<Bar>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Bar {
+    pub start: Micros,
+    /// In the order of [`Severity::ALL`].
+    pub counts: [u64; 4],
+}
+
+/// A field among the loaded lines. [`Task::TopValues`] counts all lines.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FieldSummary {
+    pub name: String,
+    pub is_numeric: bool,
+    /// How many lines have it.
+    pub lines: u64,
+    pub distinct: u64,
+    /// Up to five, most frequent first.
+    pub top: Vec<ValueCount>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ValueCount {
+    pub value: String,
+    pub count: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ValuesView {
+    /// Most frequent first.
+    pub values: Vec<ValueCount>,
+    /// The matching lines, with or without the field.
+    pub total: u64,
+    /// The count of the values that are not listed.
+    pub other: u64,
+}
+
+/// How many lines were examined. Numbers are estimates if that is less than all.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SampleSize {
+    pub sampled: u64,
+    pub total: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PatternsView {
+    /// Significant changes first, led by new errors; without a baseline, the most frequent first.
+    /// The counts add up to `sample.total`.
+    pub patterns: Vec<PatternRow>,
+    pub sample: SampleSize,
+    pub baseline: Option<(Window, SampleSize)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PatternRow {
+    pub id: String,
+    /// The message, with `<*>` for values.
+    pub template: String,
+    pub severity: Severity,
+    pub services: Vec<String>,
+    /// The exception and top application frame of a stack trace; may be empty.
+    pub exception: String,
+    pub frame: String,
+    pub current: Tally,
+    pub baseline: Tally,
+    /// `None` without a baseline.
+    pub change: Option<Change>,
+    /// The current rate divided by the baseline's, unless that is zero.
+    pub ratio: Option<f64>,
+    /// Counts in equal parts of the window.
+    pub trend: Vec<u64>,
+    pub example: String,
+    /// Add these to the search to list the pattern's lines, and perhaps those of a longer pattern.
+    /// Empty if they cannot be searched for.
+    pub filters: Vec<Filter>,
+}
+
+/// A pattern's lines in one window. The times are those of the sample.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Tally {
+    pub count: u64,
+    pub is_estimate: bool,
+    pub first: Option<Micros>,
+    pub last: Option<Micros>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Change {
+    /// No line of the baseline has it.
+    New,
+    /// The baseline's sample lacks it, but the source has not confirmed that.
+    PossiblyNew,
+    Grown,
+    Gone,
+    /// The window's sample lacks it, but the source has not confirmed that.
+    PossiblyGone,
+    Shrunk,
+    Unchanged,
+    /// There are too few lines to tell.
+    Rare,
+}
+
+impl Change {
+    pub fn is_significant(self) -> bool {
+        !matches!(self, Self::Unchanged | Self::Rare)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FieldsView {
+    /// The largest difference first.
+    pub differences: Vec<FieldDifference>,
+    /// Names the two sides, such as `duration_ms ≥ 840` and `Other lines`.
+    pub selection_label: String,
+    pub others_label: String,
+    pub selection: SampleSize,
+    pub others: SampleSize,
+    /// Set if the others are the lines of another window.
+    pub baseline: Option<Window>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FieldDifference {
+    pub value: FieldValue,
+    /// Values that occur in nearly the same lines.
+    pub equivalent: Vec<FieldValue>,
+    /// Values that nearly all selected lines with this value have, but most other lines lack.
+    pub shared: Vec<FieldValue>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FieldValue {
+    pub filter: Filter,
+    /// From 0 to 1.
+    pub selection_share: f64,
+    pub others_share: f64,
+}
