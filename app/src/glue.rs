@@ -1,8 +1,8 @@
 //! Browser APIs: script bundles, storage, clipboard, clock and notifications. Call these only in
 //! effects and event handlers.
 
+use crate::ui::reactive::spawn_local;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::web_sys::{Element, Notification, NotificationPermission};
 use wasm_bindgen::{JsValue, closure::Closure};
 use wasm_bindgen_futures::JsFuture;

@@ -59,7 +59,7 @@ pub fn hydrate() {
     console_error_panic_hook::set_once();
     // Fails only if the executor is already running.
     let _ = any_spawner::Executor::init_wasm_bindgen();
-    leptos::task::spawn_local(async {
+    ui::reactive::spawn_local(async {
         let (Some(root), Some(body)) = (document().document_element(), document().body()) else {
             return;
         };

@@ -22,6 +22,7 @@ pub(crate) mod picker;
 pub mod prose;
 pub(crate) mod query_string;
 pub(crate) mod raw_text;
+pub(crate) mod reactive;
 pub(crate) mod refocus;
 pub(crate) mod reload;
 pub(crate) mod status;

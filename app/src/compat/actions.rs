@@ -5,6 +5,7 @@ use crate::features::actions::effect::render_effect;
 use crate::features::actions::summary::ActionButtons;
 use crate::ui::chip::Chip;
 use crate::ui::dialog::dialog_button;
+use crate::ui::reactive::Show;
 use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use futures::future::join_all;

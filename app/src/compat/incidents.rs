@@ -35,7 +35,7 @@ pub mod panels {
 
         #[component]
         pub fn FirstQuery(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
-            view! { <Show when=move || !room.read().streams.is_empty()><AlertQuery page/></Show> }
+            view! { <crate::ui::reactive::Show when=move || !room.read().streams.is_empty()><AlertQuery page/></crate::ui::reactive::Show> }
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::ui::chip::Chip;
 use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
+use crate::ui::reactive::Show;
 use ledger::event::MomentKind;
 use ledger::id::{EvidenceId, Slug};
 use ledger::rules::MilestoneTime;

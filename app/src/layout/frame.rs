@@ -9,11 +9,11 @@ use super::preview::ItemPreview;
 use super::sidebar::IncidentSidebar;
 use super::site::page_error;
 use super::wall::WallDisplay;
-use crate::api::codec::PageJson;
 use crate::live::{Live, live_view, live_view_of};
 use crate::ui::asof::fetched_time;
 use crate::ui::form::CommandSeed;
 use crate::ui::page::{PageContext, use_slug, use_url};
+use crate::ui::reactive::{effect, resource};
 use crate::ui::time::{Clock, LocalZone, WallClock, provide_clock};
 use crate::ui::toast::ToastRegion;
 use api::error::ApiError;
@@ -52,7 +52,11 @@ type PageLoader = Box<dyn Fn() -> BoxFuture<'static, Result<LoadedPage, ApiError
 
 /// Renders `page` once it has loaded. `body` renders its `<main>`.
 pub fn in_frame<V>(
-    page: Resource<Result<Page<V>, ApiError>, PageJson>,
+    page: impl IntoFuture<Output = Result<Page<V>, ApiError>, IntoFuture: Send>
+    + Copy
+    + Send
+    + Sync
+    + 'static,
     tab: impl Fn() -> Tab + Send + Sync + 'static,
     body: impl Fn(PageContext, V) -> AnyView + Clone + Send + Sync + 'static,
 ) -> impl IntoView
@@ -64,7 +68,11 @@ where
 
 /// Like [`in_frame`], for a page whose title is part of its data.
 pub(crate) fn in_titled_frame<V: Clone + Send + Sync + 'static>(
-    page: Resource<Result<Page<V>, ApiError>, PageJson>,
+    page: impl IntoFuture<Output = Result<Page<V>, ApiError>, IntoFuture: Send>
+    + Copy
+    + Send
+    + Sync
+    + 'static,
     tab: impl Fn(&V) -> Tab + Send + Sync + 'static,
     body: impl Fn(PageContext, V) -> AnyView + Clone + Send + Sync + 'static,
 ) -> AnyView {
@@ -85,10 +93,8 @@ pub(crate) fn in_titled_frame<V: Clone + Send + Sync + 'static>(
 
 fn render_when_loaded(load: PageLoader) -> AnyView {
     let (slug, query, url) = (use_slug(), use_query_map(), use_url());
-    let navigation = Resource::new_serde_wb(
-        move || slug.get(),
-        move |slug| load_navigation(slug, fetched_time(query)),
-    );
+    let navigation =
+        resource(move || slug.get(), move |slug| load_navigation(slug, fetched_time(query)));
     // The link helps a browser that has run out of connections or lost the response.
     let loading = move || {
         view! { <p class="page meta">"Loading… " <a href=url.clone() rel="external">"Reload"</a></p> }
@@ -156,7 +162,7 @@ fn provide_page(frame: Frame) -> PageContext {
     provide_context(LocalZone(StoredValue::new(frame.zone.clone())));
     provide_context(WallClock(now));
     provide_context(Clock(Signal::derive(move || live.past.at.get().unwrap_or_else(|| now.get()))));
-    Effect::new(move |_| live.enter(&slug));
+    effect(move |_| live.enter(&slug));
 
     let header = live_view(frame.header.clone(), move |room| {
         ledger::view::header::header(&room.state, &room.names, &me)

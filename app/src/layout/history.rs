@@ -11,6 +11,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::time::{TimeFormat, Timestamp, use_wall_clock};
 use evidence::time::{Micros, parse_timestamp};

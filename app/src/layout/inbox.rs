@@ -7,6 +7,7 @@ use crate::ui::dialog::{Dialog, DialogRequest, Overlays, dialog_button, dialog_u
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, badge, empty_state};
 use ledger::actor::Names;
 use ledger::event::Role;
@@ -164,7 +165,7 @@ fn notify_of_new_messages(page: PageContext, unread: Memo<Vec<Message>>) {
     let past = use_context::<Live>().unwrap_or_default().past;
     let loaded_at = page.frame.with_value(|frame| frame.log.seq);
     let known = StoredValue::new(unread.get_untracked());
-    Effect::new(move |_| {
+    effect(move |_| {
         let messages = unread.get();
         if past.is_on() {
             return;
@@ -186,7 +187,7 @@ pub(super) fn inbox_dialog(request: &DialogRequest<'_>) -> Dialog {
     let (page, seq) = (request.page, request.state.seq);
     let bookmark = Bookmark::new(page, "read");
     let read_through = bookmark.get();
-    Effect::new(move |_| bookmark.advance(seq));
+    effect(move |_| bookmark.advance(seq));
 
     let mut notifications = list_notifications(request.state, request.names, &page.me());
     notifications.sort_unstable_by_key(|message| std::cmp::Reverse(message.seq));
@@ -221,7 +222,7 @@ fn render_row(message: &Message, request: &DialogRequest<'_>, read_through: u64)
 #[component]
 fn EnableNotifications() -> impl IntoView {
     let is_decided = RwSignal::new(true);
-    Effect::new(move |_| is_decided.set(glue::may_notify().is_some()));
+    effect(move |_| is_decided.set(glue::may_notify().is_some()));
     let ask = move |_| glue::ask_to_notify(move |answer| _ = is_decided.try_set(answer.is_some()));
     view! {
         <div class="card-footer" hidden=move || is_decided.get()>

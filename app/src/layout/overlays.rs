@@ -6,10 +6,10 @@ use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogRequest, Modal, Overlays};
 use crate::ui::dom::{closest, find, listen, remove_unless_edited};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, effect, spawn_local};
 use crate::ui::toast::Toasts;
 use ledger::id::Slug;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::web_sys::{Element, Event, MouseEvent};
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_location, use_navigate};
@@ -57,7 +57,7 @@ fn load_on_request(
     kind: dialogs::Kind,
 ) -> RwSignal<Option<dialogs::Builder>> {
     let (builder, toasts) = (RwSignal::new(None), Toasts::current());
-    Effect::new(move |_| {
+    effect(move |_| {
         if request.read().is_some() && builder.read_untracked().is_none() {
             spawn_local(async move {
                 let loaded = dialogs::load(kind).await;
@@ -135,10 +135,10 @@ pub(super) fn follow_links() {
     let (overlays, toasts) = (Overlays::current(), Toasts::current());
     let (location, navigate) = (use_location(), use_navigate());
     let live = use_context::<Live>().unwrap_or_default();
-    Effect::new(move |_| {
+    effect(move |_| {
         listen("click", Box::new(move |event| handle_click(&event, overlays, toasts, live)))
     });
-    Effect::new(move |previous: Option<String>| {
+    effect(move |previous: Option<String>| {
         let path = location.pathname.get();
         if previous.is_some_and(|previous| previous != path) {
             overlays.close();
@@ -152,7 +152,7 @@ pub(super) fn follow_links() {
         path
     });
     // A reload must not reopen a dialog that was closed.
-    Effect::new(move |was_open: Option<bool>| {
+    effect(move |was_open: Option<bool>| {
         let is_open = overlays.dialog.read().is_some();
         if was_open == Some(true)
             && !is_open

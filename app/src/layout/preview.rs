@@ -5,6 +5,7 @@ use crate::live::Live;
 use crate::ui::chip::status_label;
 use crate::ui::dom::{closest, show_beside};
 use crate::ui::outcome::OutcomeBadge;
+use crate::ui::reactive::effect;
 use ledger::view::chip::{Chip, chip};
 use leptos::prelude::*;
 use leptos::web_sys::Event;
@@ -26,7 +27,7 @@ pub(super) fn ItemPreview() -> impl IntoView {
             request_animation_frame(move || show_beside(&popup, &link));
         }
     };
-    Effect::new(move |_| {
+    effect(move |_| {
         let listeners = [
             window_event_listener(ev::mouseover, move |event| show(&event, "a.chip")),
             window_event_listener(ev::focusin, move |event| show(&event, "a.chip:focus-visible")),

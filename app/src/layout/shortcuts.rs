@@ -7,6 +7,7 @@ use crate::live::{Live, Move};
 use crate::ui::dialog::{Overlays, dialog_url};
 use crate::ui::dom::{closest, find, install_widgets};
 use crate::ui::list::CollectView;
+use crate::ui::reactive::effect;
 use ledger::id::EvidenceId;
 use leptos::ev::keydown;
 use leptos::prelude::*;
@@ -45,7 +46,7 @@ pub fn GlobalHandlers() -> impl IntoView {
     };
     shortcuts.wall.follow_browser();
     follow_links();
-    Effect::new(move |_| {
+    effect(move |_| {
         keep_focus();
         install_widgets();
         let listener = window_event_listener(keydown, move |event| {

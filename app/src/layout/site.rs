@@ -7,6 +7,7 @@ use crate::routes::Menu;
 use crate::ui::error::ErrorPanel;
 use crate::ui::focus::focus_after_navigation;
 use crate::ui::raw_text::PageTitle;
+use crate::ui::reactive::effect;
 use crate::ui::toast::ToastRegion;
 use api::error::ApiError;
 use api::records::{DemoPerson, Me};
@@ -23,7 +24,7 @@ pub(crate) fn SiteFrame(
 ) -> impl IntoView {
     focus_after_navigation();
     let live = use_context::<Live>().unwrap_or_default();
-    Effect::new(move |_| live.leave());
+    effect(move |_| live.leave());
     let admin = matches!(me.actor.via, AuthMethod::Account { admin: true }).then(|| {
         view! {
             <div class="nav-heading">"Administration"</div>

@@ -1,9 +1,9 @@
 //! Loads a page that belongs to no incident.
 
 use super::site::{SiteFrame, page_error};
-use crate::api::codec::PageJson;
 use crate::api::read::load_site_frame;
 use crate::ui::form::CommandSeed;
+use crate::ui::reactive::Loaded;
 use crate::ui::time::provide_clock;
 use api::error::ApiError;
 use api::records::Incidents;
@@ -23,7 +23,7 @@ pub(crate) async fn load_site_page<T>(
 /// Renders `body` inside the site's frame once `page` has loaded.
 pub(crate) fn in_site_frame<T>(
     title: &'static str,
-    page: Resource<SitePage<T>, PageJson>,
+    page: Loaded<SitePage<T>>,
     body: fn(Incidents, T) -> AnyView,
 ) -> AnyView
 where

@@ -1,6 +1,7 @@
 //! A full-screen mode without navigation or controls.
 
 use crate::ui::dom::{listen, set_fullscreen};
+use crate::ui::reactive::effect;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -26,7 +27,7 @@ impl WallDisplay {
     /// Starts with `?wall` in the URL, and ends when the browser leaves full screen.
     pub(super) fn follow_browser(self) {
         let query = use_query_map();
-        Effect::new(move |_| {
+        effect(move |_| {
             self.0.set(query.read_untracked().get_str("wall").is_some());
             listen(
                 "fullscreenchange",

@@ -4,13 +4,13 @@
 
 use super::subscription::{fetch_json, page_build};
 use super::{Live, RoomState};
+use crate::ui::reactive::spawn_local;
 use evidence::time::Micros;
 use ledger::apply::{Entry, Touched};
 use ledger::history::{History, redaction_count};
 use ledger::id::ActorId;
 use ledger::view::changes::{Changes, changes};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use std::sync::Arc;
 
 /// The displayed time and the log behind it.

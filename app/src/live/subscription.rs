@@ -3,6 +3,7 @@
 use super::{Connection, HEARTBEAT_INTERVAL, Live, RoomState};
 use crate::api::codec::from_json;
 use crate::glue;
+use crate::ui::reactive::spawn_local;
 use api::records::SourceCard;
 use ledger::actor::Names;
 use ledger::apply::{Content, Entry, Touched, apply};
@@ -11,7 +12,6 @@ use ledger::id::Slug;
 use ledger::state::State;
 use leptos::ev::visibilitychange;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::web_sys::{EventSource, MessageEvent, Response, VisibilityState};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;

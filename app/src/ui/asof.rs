@@ -1,5 +1,6 @@
 //! The `at` query parameter, which shows an incident as of an earlier time.
 
+use super::reactive::effect;
 use crate::live::{Live, Move};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::Slug;
@@ -59,7 +60,7 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
     let past = live.past;
     // Distinguishes this function's own URL updates from the user's navigation.
     let written = StoredValue::new(None::<Option<Micros>>);
-    Effect::new(move |_| {
+    effect(move |_| {
         let requested = query.with(asked_time).and_then(Result::ok).map(|at| at.max(opened));
         if written.get_value() != Some(requested) && requested != past.at.get_untracked() {
             live.travel(requested.map_or(Move::Now, Move::To));
@@ -96,7 +97,7 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
         }
     };
     let own = slug.clone();
-    Effect::new(move |before: Option<()>| {
+    effect(move |before: Option<()>| {
         let at = past.at.get();
         if before.is_some() {
             for hovered in ["a:hover", "a:focus"] {
@@ -108,7 +109,7 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
             timer.set_value(set_timeout_with_handle(write.clone(), URL_UPDATE_DELAY).ok());
         }
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         let slug = slug.clone();
         let update_link = move |event: &Event| {
             let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());

@@ -6,6 +6,7 @@
 use super::form::{CommandForm, FormResponse};
 use super::icon::{Icon, icon};
 use super::page::PageContext;
+use super::reactive::effect;
 use super::submission::Submission;
 use ledger::actor::Names;
 use ledger::id::AnyId;
@@ -120,7 +121,7 @@ pub(crate) fn Modal(
     children: Children,
 ) -> impl IntoView {
     let element = NodeRef::<html::Dialog>::new();
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(element) = element.get() {
             super::dom::show_modal(&element);
         }

@@ -1,5 +1,6 @@
 //! A text area that saves its draft in the browser until the server has the text.
 
+use super::reactive::effect;
 use crate::glue::storage;
 use crate::ui::raw_text::TextArea;
 use leptos::html;
@@ -33,7 +34,7 @@ pub fn DraftArea(
     let key = StoredValue::new(storage_key(&key));
 
     // Text typed before hydration is newer than the draft.
-    Effect::new(move |_| {
+    effect(move |_| {
         let Some(area) = area.get() else { return };
         let typed = area.value();
         if typed != initial_text(&area) {
@@ -44,7 +45,7 @@ pub fn DraftArea(
             restored.set(true);
         }
     });
-    Effect::new(move |before: Option<()>| {
+    effect(move |before: Option<()>| {
         let text = text.get();
         if before.is_some()
             && let Some(area) = area.get_untracked()
@@ -56,7 +57,7 @@ pub fn DraftArea(
             }
         }
     });
-    Effect::new(move |before: Option<usize>| {
+    effect(move |before: Option<usize>| {
         let now = saved.get();
         if before.is_some_and(|before| before < now) {
             storage::remove(&key.get_value());

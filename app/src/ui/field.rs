@@ -3,13 +3,14 @@
 use super::list::CollectView;
 use super::page::PageContext;
 use super::raw_text::TextArea;
+use super::reactive::effect;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 
 /// False on the server and during hydration, then true.
 pub fn use_hydrated() -> ReadSignal<bool> {
     let (hydrated, set_hydrated) = signal(false);
-    Effect::new(move |_| set_hydrated.set(true));
+    effect(move |_| set_hydrated.set(true));
     hydrated
 }
 

@@ -1,5 +1,6 @@
 //! Moves the focus to the content after client-side navigation removes the focused link.
 
+use super::reactive::effect;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
@@ -15,7 +16,7 @@ pub fn provide_navigation_focus() {
 /// Does nothing on the first page, where the browser sets the focus.
 pub fn focus_after_navigation() {
     let Some(shown) = use_context::<HasNavigated>() else { return };
-    Effect::new(move |_| {
+    effect(move |_| {
         if shown.0.try_update_value(|shown| std::mem::replace(shown, true)) == Some(true) {
             request_animation_frame(focus_content);
         }

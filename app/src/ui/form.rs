@@ -4,6 +4,7 @@
 use super::dom::close_dialog;
 use super::error::FormError;
 use super::field::hidden;
+use super::reactive::effect;
 use super::submission::Submission;
 use super::toast::{Toasts, submit_label};
 use crate::glue::{keep_typed, mark_quoted};
@@ -171,7 +172,7 @@ impl ErasedForm {
     /// Clears the form after a success, and marks the offending fields after a refusal.
     fn follow_results(&self, form: NodeRef<html::Form>, version: RwSignal<u64>) {
         let Self { successes, error, closes_dialog, .. } = *self;
-        Effect::new(move |_| {
+        effect(move |_| {
             if let (1.., Some(form)) = (successes.get(), form.get_untracked()) {
                 form.reset();
                 *version.write() += 1;
@@ -180,7 +181,7 @@ impl ErasedForm {
                 }
             }
         });
-        Effect::new(move |_| {
+        effect(move |_| {
             if let (Some(ApiError::Refused { refusal }), Some(form)) =
                 (error.get(), form.get_untracked())
             {
@@ -191,7 +192,7 @@ impl ErasedForm {
 }
 
 fn save_draft(form: NodeRef<html::Form>, name: String) {
-    Effect::new(move |_| {
+    effect(move |_| {
         if let (Some(form), Ok(path)) = (form.get(), location().pathname()) {
             keep_typed(&form, &format!("inquest:form:{path}:{name}"));
         }

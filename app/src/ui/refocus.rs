@@ -1,7 +1,7 @@
 //! Keeps the keyboard focus in a list that is rebuilt as a whole.
 
+use super::reactive::spawn_local;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 

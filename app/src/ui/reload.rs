@@ -1,10 +1,10 @@
 //! Data that is not part of an incident's events, and so must be fetched again after a change.
 
 use super::error::describe;
+use super::reactive::{effect, spawn_local};
 use super::toast::Toasts;
 use api::error::ApiError;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 /// Starts as `initial`, and awaits `load` whenever a signal that it reads changes. Unlike a
 /// resource, it leaves the surrounding page and its open dialogs in place.
@@ -15,7 +15,7 @@ where
 {
     let (value, toasts) = (RwSignal::new(initial), Toasts::current());
     let latest = StoredValue::new(0_u32);
-    Effect::new(move |previous: Option<()>| {
+    effect(move |previous: Option<()>| {
         let response = load();
         if previous.is_none() {
             return;

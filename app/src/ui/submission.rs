@@ -5,6 +5,7 @@
 
 use super::error::describe;
 use super::form::NEXT_VERSION;
+use super::reactive::spawn_local;
 use super::toast::{Toasts, submit_label};
 use crate::api::codec::from_json;
 use crate::live::{Live, Past};
@@ -14,7 +15,6 @@ use ledger::id::AnyId;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use leptos::server::ServerActionError;
-use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{FormData, Headers, HtmlFormElement, RequestInit, Response, UrlSearchParams};
 use serde::de::DeserializeOwned;

@@ -2,6 +2,7 @@
 
 use super::list::CollectView;
 use super::query_string::with_param;
+use super::reactive::{For, effect};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_query_map};
@@ -43,7 +44,7 @@ pub(crate) fn Tabs(
         keys.iter().position(|key| query.read().get_str(param) == Some(key)).unwrap_or(0)
     });
     let chosen = RwSignal::new(requested.get_untracked());
-    Effect::new(move |_| chosen.set(requested.get()));
+    effect(move |_| chosen.set(requested.get()));
     let selected = Memo::new(move |_| chosen.get());
 
     let tabs = panels.iter().enumerate().map(|(index, panel)| {

@@ -1,5 +1,6 @@
 //! Timestamps and ages. Times are UTC, and ages use the server's clock.
 
+use super::reactive::effect;
 use crate::{format, glue};
 use evidence::time::{Micros, Zone};
 use leptos::prelude::*;
@@ -85,7 +86,7 @@ pub fn provide_clock(rendered_at: Micros) -> Signal<Micros> {
     /// Smaller differences are network delay, not a wrong clock.
     const MIN_SKEW_US: i64 = 5_000_000;
     let now = RwSignal::new(rendered_at);
-    Effect::new(move |_| {
+    effect(move |_| {
         let skew = rendered_at.0.saturating_sub(glue::now_us());
         let skew = if skew.abs() < MIN_SKEW_US { 0 } else { skew };
         let tick = move || now.set(Micros(glue::now_us().saturating_add(skew)));

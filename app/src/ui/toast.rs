@@ -1,6 +1,7 @@
 //! Brief confirmations at the bottom of the page.
 
 use super::icon::{Icon, icon};
+use super::reactive::effect;
 use crate::live::Live;
 use ledger::id::{AnyId, Slug};
 use leptos::prelude::*;
@@ -52,7 +53,7 @@ impl Toasts {
 #[component]
 pub fn ToastRegion() -> impl IntoView {
     let toasts = Toasts::current();
-    Effect::new(move |_| {
+    effect(move |_| {
         if matches!(toasts.0.get(), Some(Toast::Saved(_) | Toast::Confirmation(_)))
             && let Ok(timer) = set_timeout_with_handle(move || toasts.clear(), DISPLAY_TIME)
         {

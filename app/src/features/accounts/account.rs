@@ -10,6 +10,7 @@ use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::field::{CopyField, TextField};
 use crate::ui::form::CommandForm;
+use crate::ui::reactive::{For, resource};
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
 use api::records::{Incidents, IssuedToken, TokenInfo};
@@ -27,7 +28,7 @@ pub(crate) fn AccountPage() -> impl IntoView {
     let load = |()| {
         load_site_page(async { Ok((load_account_access().await?, list_personal_tokens().await?)) })
     };
-    let page = Resource::new_serde_wb(|| (), load);
+    let page = resource(|| (), load);
     in_site_frame("Account", page, render)
 }
 

@@ -6,6 +6,7 @@ use crate::format::role_word;
 use crate::layout::site::PlainFrame;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
+use crate::ui::reactive::resource;
 use crate::ui::submission::Submission;
 use api::error::ApiError;
 use api::records::InvitationPreview;
@@ -16,7 +17,7 @@ use leptos_router::hooks::use_params_map;
 pub fn JoinPage() -> impl IntoView {
     let params = use_params_map();
     let secret = move || params.read().get("secret").unwrap_or_default();
-    let invitation = Resource::new_serde_wb(secret, |secret| async move {
+    let invitation = resource(secret, |secret| async move {
         Ok::<_, ApiError>((preview_invitation(secret).await?, account_name().await?))
     });
     let content = move || {

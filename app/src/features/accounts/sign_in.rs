@@ -8,6 +8,7 @@ use crate::ui::field::{TextField, hidden};
 use crate::ui::form::form_error;
 use crate::ui::list::CollectView;
 use crate::ui::query_string::{find_param, with_param};
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use api::records::{DEMO_SLUG, DemoPerson};
@@ -25,7 +26,7 @@ pub fn SignInPage() -> impl IntoView {
             list_sign_in_methods().await.unwrap_or_default(),
         )
     };
-    let choices = Resource::new_serde_wb(|| (), load);
+    let choices = resource(|| (), load);
     let content = move || {
         let search = search.get();
         let next = find_param(&search, "next").unwrap_or_else(|| "/".to_owned());

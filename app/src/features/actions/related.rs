@@ -9,6 +9,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
 use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
+use crate::ui::reactive::{For, Show, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::use_clock;
 use evidence::time::{Micros, Window};
@@ -59,7 +60,7 @@ fn RelatedChart(
     let address = chart_url(&slug, id);
     let title = live_view(line.reads.clone(), move |live| live.state.title(id).map(str::to_owned));
     let change = Action::new(move |()| moved(slug.clone(), id, before, after));
-    Effect::new(move |_| {
+    effect(move |_| {
         change.dispatch(());
     });
     let summary = move || {

@@ -6,6 +6,7 @@ use crate::ui::field::{SelectField, TextField, options};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::query_string::{find_param, with_param};
+use crate::ui::reactive::resource;
 use crate::ui::status::empty_state;
 use api::audit::{AuditEntry, AuditFilter, AuditPage};
 use api::records::Incidents;
@@ -16,7 +17,7 @@ use leptos_router::hooks::use_location;
 pub(crate) fn AuditLogPage() -> impl IntoView {
     let search = use_location().search;
     let filter = move || read_filter(&search.get());
-    let page = Resource::new_serde_wb(filter, |filter| load_site_page(load_audit_log(filter)));
+    let page = resource(filter, |filter| load_site_page(load_audit_log(filter)));
     in_site_frame("Audit log", page, render)
 }
 

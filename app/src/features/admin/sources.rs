@@ -9,6 +9,7 @@ use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
+use crate::ui::reactive::resource;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, empty_state, notice};
 use crate::ui::submission::Submission;
@@ -20,7 +21,7 @@ const MIN_REPORTED_SKEW_MS: i64 = 2000;
 
 #[component]
 pub(crate) fn SourcesPage() -> impl IntoView {
-    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_source_statuses()));
+    let page = resource(|| (), |()| load_site_page(list_source_statuses()));
     in_site_frame("Sources", page, render)
 }
 

@@ -9,6 +9,7 @@ use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::query_string::with_param;
+use crate::ui::reactive::resource;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge};
 use crate::ui::submission::Submission;
@@ -28,7 +29,7 @@ const DELETE_PARAMETER: &str = "delete";
 
 #[component]
 pub(crate) fn StoragePage() -> impl IntoView {
-    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_stored_incidents()));
+    let page = resource(|| (), |()| load_site_page(list_stored_incidents()));
     in_site_frame("Storage", page, render)
 }
 

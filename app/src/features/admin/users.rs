@@ -10,6 +10,7 @@ use crate::ui::field::{Checkbox, TextField, hidden};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
+use crate::ui::reactive::resource;
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::submission::Submission;
@@ -29,7 +30,7 @@ enum UserDialog {
 pub(crate) fn UsersPage() -> impl IntoView {
     let load =
         |()| load_site_page(async { Ok((list_accounts().await?, list_sign_in_methods().await?)) });
-    let page = Resource::new_serde_wb(|| (), load);
+    let page = resource(|| (), load);
     in_site_frame("Users", page, render)
 }
 

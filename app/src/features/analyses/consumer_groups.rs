@@ -10,6 +10,7 @@ use crate::features::charts::menu::ChartMenu;
 use crate::ui::chip::chip_list;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
 use api::consumer_groups::{ConsumerGroupsPage, GroupsSnapshot};
 use api::error::ApiError;

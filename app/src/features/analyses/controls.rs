@@ -5,6 +5,7 @@ use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::field::hidden;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show};
 use api::records::Choice;
 use leptos::prelude::*;
 

@@ -13,6 +13,7 @@ use crate::ui::field::{
     Checkbox, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
 };
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
 use api::records::{QueueMapSubmission, RunStarted};
@@ -83,7 +84,7 @@ fn query_leadership(request: &DialogRequest<'_>) -> Dialog {
 
 fn query_request_path(request: &DialogRequest<'_>) -> Dialog {
     let (page, action) = (request.page, Submission::to::<TakeQueueMap>());
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(path) = action.value.get().and_then(|queued| request_path_url(&queued.ok()?)) {
             open_page(page, &path);
         }
@@ -140,7 +141,7 @@ fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {
         "leadership" => ("leadership", "kafka-topics --describe"),
         _ => ("consumer-groups", "kafka-consumer-groups --describe"),
     };
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(id) = action.made() {
             open_page(page, &format!("{path}?of={id}"));
         }
@@ -228,7 +229,7 @@ fn on_answer(action: Submission<RunStarted>, then: impl Fn(EvidenceId, String) +
             Progress::Ended { .. } => Some((evidence, "stopped without a result".to_owned())),
         }
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some((id, headline)) = answer.get() {
             then(id, headline);
         }

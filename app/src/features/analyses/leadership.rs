@@ -10,6 +10,7 @@ use crate::features::charts::cards::offer_leadership;
 use crate::ui::error::FormError;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
 use api::charts::LeadershipDashboard;
 use api::error::ApiError;

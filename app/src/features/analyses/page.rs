@@ -6,6 +6,7 @@ use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_titled_frame};
 use crate::ui::asof::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use api::analyses::{AnalysisPage, Params};
 use api::error::ApiError;
@@ -47,7 +48,7 @@ fn show(name: Signal<String>) -> AnyView {
         let pairs = pairs.take_while(|(name, _)| name != "dialog");
         Params(pairs.filter(|(name, _)| name != "at").collect())
     });
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || (slug.get(), name.get(), params.get()),
         move |(slug, name, params)| async move {
             let page = read_analysis(slug, name, params.clone(), fetched_time(query)).await?;

@@ -12,6 +12,7 @@ use super::panels::{disclosure, finding_button};
 use crate::ui::field::options;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, notice};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapPage, QueueMapParams};

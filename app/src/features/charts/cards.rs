@@ -12,6 +12,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
@@ -21,7 +22,6 @@ use ledger::id::{ActionId, StreamKey};
 use ledger::rules::Verdict;
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 #[component]
 pub(crate) fn ChartRow(initial: ChartCards) -> impl IntoView {
@@ -93,7 +93,7 @@ fn empty_card(page: PageContext, notice: &str) -> AnyView {
 pub(crate) fn offer_leadership(page: PageContext) -> AnyView {
     let stream = RwSignal::new(None);
     let can_query = Memo::new(move |_| page.can_write() && !page.header.read().me.asks.is_empty());
-    Effect::new(move |_| {
+    effect(move |_| {
         if can_query.get() {
             let lookup = find_kafka_stream(page.slug());
             spawn_local(async move {

@@ -3,6 +3,7 @@
 use crate::glue;
 use crate::live::Live;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
 use ledger::id::{AnyId, Slug};
 use leptos::html;
 use leptos::prelude::*;
@@ -32,7 +33,7 @@ pub fn Chart(
     let omit_markers = Memo::new(move |_| live.past.is_on() && !dated);
     let markers = follow_markers(live, address.rsplit('/').nth(1).and_then(|id| id.parse().ok()));
     let page = use_context::<PageContext>();
-    Effect::new(move |_| {
+    effect(move |_| {
         noted.track();
         markers.track();
         omit_markers.track();
@@ -64,7 +65,7 @@ pub fn Chart(
 /// Fires when an action is done or a timeline entry cites the charted item.
 fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
     let changed = Trigger::new();
-    Effect::new(move |previous: Option<Option<usize>>| {
+    effect(move |previous: Option<Option<usize>>| {
         let count = live.room.with(|room| {
             let state = &room.as_ref()?.state;
             let citing = state.cited_by.get(&id?).into_iter().flatten();

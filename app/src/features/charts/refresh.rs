@@ -1,11 +1,11 @@
 //! Reloads data that the server derives from stored evidence.
 
 use crate::live::Live;
+use crate::ui::reactive::{effect, spawn_local};
 use api::charts::{ChartCard, chart_revision, look_the_same};
 use api::error::ApiError;
 use evidence::time::Micros;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 /// Reloads `data`, which shows sequence number `seq`, when the displayed evidence changes. At most
 /// one request runs at a time. Setting the returned signal forces a reload.
@@ -20,7 +20,7 @@ where
 {
     let live = use_context::<Live>().unwrap_or_default();
     let (is_stale, is_loading) = (detect_changes(live, seq), RwSignal::new(false));
-    Effect::new(move |_| {
+    effect(move |_| {
         if is_loading.get() || !is_stale.get() {
             return;
         }
@@ -50,7 +50,7 @@ pub(crate) fn memoize_cards(
 
 fn detect_changes(live: Live, seq: u64) -> RwSignal<bool> {
     let is_stale = RwSignal::new(false);
-    Effect::new(move |previous: Option<Option<(u64, usize)>>| {
+    effect(move |previous: Option<Option<(u64, usize)>>| {
         let previous = previous.flatten();
         let Some(room) = live.shown(|room| room.cloned()) else { return previous };
         let revision = (chart_revision(&room.state), room.state.questions.len());

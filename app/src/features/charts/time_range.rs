@@ -5,6 +5,7 @@ use crate::glue::storage;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::event::IncidentState;
@@ -44,7 +45,7 @@ pub(crate) fn TimeRangePicker(
         apply(default_range(page));
     }
     let restore = move || remembered_range(page).into_iter().for_each(apply);
-    Effect::new(move |_| {
+    effect(move |_| {
         if was_empty {
             restore();
         }

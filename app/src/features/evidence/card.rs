@@ -17,6 +17,7 @@ use crate::ui::item::context::{can_write, is_in_drawer};
 use crate::ui::item::details::Properties;
 use crate::ui::menu::menu;
 use crate::ui::outcome::OutcomeBadge;
+use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use api::records::ResultContent;

@@ -11,6 +11,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::{can_write, scope_form_name};
 use crate::ui::list::CollectView;
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;

@@ -8,6 +8,7 @@ use crate::features::query::prepared::render_hidden_fields;
 use crate::features::query::refusal::render_reason;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays, dialog_button};
 use crate::ui::field::{TextField, hidden};
+use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
 use api::records::RunStarted;
@@ -38,7 +39,7 @@ fn run_control(state: &State, id: EvidenceId) -> Option<Dialog> {
     let fields = render_hidden_fields(&record.stream, &query, question);
     let action = Submission::to::<RunQuery>();
     let (overlays, toasts) = (Overlays::current(), Toasts::current());
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(Ok(started @ RunStarted::InLine { .. })) = action.value.get() {
             toasts.show(started.message());
             overlays.dialog.set(None);

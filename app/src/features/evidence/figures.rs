@@ -2,11 +2,11 @@
 
 use super::tables::render_table;
 use crate::api::results::read_histogram;
+use crate::ui::reactive::{effect, spawn_local};
 use api::results::Figure;
 use evidence::reading::Table;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 /// All matches of a search over time, if the stored response accounts for them.
 #[component]
@@ -46,7 +46,7 @@ where
     F: Future<Output = T> + 'static,
 {
     let (loaded, set_loaded) = signal(None);
-    Effect::new(move |_| {
+    effect(move |_| {
         let response = fetch();
         spawn_local(async move {
             set_loaded.try_set(Some(response.await));

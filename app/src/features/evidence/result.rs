@@ -9,6 +9,7 @@ use crate::features::charts::menu::ChartMenu;
 use crate::ui::count::grouped;
 use crate::ui::error::ErrorPanel;
 use crate::ui::item::context::item_url;
+use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, notice};
 use crate::ui::tabs::{TabPanel, Tabs};
 use api::error::ApiError;
@@ -17,7 +18,6 @@ use ledger::id::{EvidenceId, Slug};
 use ledger::view::evidence::EvidencePage;
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use std::collections::BTreeMap;
 
 /// An unreadable result does not fail its page.
@@ -54,7 +54,7 @@ pub(crate) fn load_result(id: EvidenceId, is_ready: Signal<bool>) -> ReadSignal<
     let preloaded = use_context::<PreloadedResults>()
         .and_then(|results| results.0.read_value().get(&id).cloned());
     let (result, set_result) = signal(preloaded);
-    Effect::new(move |_| {
+    effect(move |_| {
         if is_ready.get() && result.read_untracked().is_none() {
             let response = read::result(slug.clone(), id);
             spawn_local(async move {

@@ -5,6 +5,7 @@ use super::transfer::{list_files, read_clipboard};
 use crate::ui::dom::find;
 use crate::ui::field::use_hydrated;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::reactive::effect;
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::ev;
 use leptos::prelude::*;
@@ -64,7 +65,7 @@ pub(crate) fn accept_files(queue: UploadQueue) -> ReadSignal<bool> {
         event.prevent_default();
         Some(data)
     };
-    Effect::new(move |_| {
+    effect(move |_| {
         let listeners = [
             window_event_listener(ev::dragover, move |event| {
                 set_dragging.set(claim(&event).is_some())

@@ -5,10 +5,10 @@ use super::transfer::{post_file, read_start};
 use crate::ui::chip::id_chip;
 use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::icon::Icon;
+use crate::ui::reactive::{For, spawn_local};
 use crate::ui::status::{Tone, notice, status};
 use ledger::id::{EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use std::sync::atomic::{AtomicU64, Ordering};
 use web_sys::File;
 

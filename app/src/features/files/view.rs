@@ -9,6 +9,7 @@ use crate::ui::error::ErrorPanel;
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{Show, effect, spawn_local};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use api::error::ApiError;
@@ -17,7 +18,6 @@ use evidence::time::Micros;
 use ledger::event::Attribute;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 #[component]
 pub(crate) fn FileView(
@@ -106,7 +106,7 @@ where
 {
     let live = use_context::<Live>().unwrap_or_default();
     let (value, set_value) = signal(None);
-    Effect::new(move |_| {
+    effect(move |_| {
         // The next run of this effect disposes the marker.
         let (loading, marker) = (load(live.past.at.get_untracked()), StoredValue::new(()));
         spawn_local(async move {

@@ -7,6 +7,7 @@ use crate::ui::dom::find;
 use crate::ui::error::FormError;
 use crate::ui::field::{SelectField, TextField, options};
 use crate::ui::list::CollectView;
+use crate::ui::reactive::effect;
 use api::records::{TextFilter, TextLine, TextPage};
 use ledger::id::{EvidenceId, Slug};
 use leptos::html;
@@ -32,13 +33,13 @@ pub(super) fn TextViewer(
     let request = Memo::new(move |_| filter.get());
     let loaded = load_latest(move |at| read_file_text(slug.clone(), evidence, request.get(), at));
     let page = Memo::new(move |_| loaded.get().and_then(Result::ok));
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some((line, form)) = target.get().zip(form.get()) {
             form.reset();
             filter.set(show_around(Some(line)));
         }
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         page.track();
         request_animation_frame(scroll_to_start);
     });

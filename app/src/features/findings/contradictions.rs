@@ -9,6 +9,7 @@ use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;

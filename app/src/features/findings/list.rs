@@ -6,6 +6,7 @@ use crate::ui::icon::Icon;
 use crate::ui::item::context::{can_write, item_url};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::InlineProse;
+use crate::ui::reactive::{For, Show};
 use crate::ui::status::{Tone, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;

@@ -4,6 +4,7 @@ use crate::api::write::RecordFinding;
 use crate::ui::field::{RadioGroup, hidden, options};
 use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::item::context::scope_form_name;
+use crate::ui::reactive::{For, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use ledger::id::{EvidenceId, HypothesisId, QuestionId};
@@ -57,7 +58,7 @@ pub fn FindingForm(
     let stream = expect_context::<StreamContext>().stream.get_value();
     let record = Submission::to::<RecordFinding>();
     let input = NodeRef::<html::Input>::new();
-    Effect::new(move |_| {
+    effect(move |_| {
         if let (Some(citation), Some(input)) = (cited.get(), input.get_untracked()) {
             input.set_value(format!("{} {citation} ", input.value().trim_end()).trim_start());
             let _ = input.focus();

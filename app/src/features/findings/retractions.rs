@@ -11,6 +11,7 @@ use crate::ui::item::details::{
 use crate::ui::item::retraction::render_reaffirm_link;
 use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
+use crate::ui::reactive::Show;
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::RetractionId;

@@ -11,6 +11,7 @@ use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::reactive::For;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use ledger::event::Relation;

@@ -13,6 +13,7 @@ use crate::ui::form::{CommandSeed, command_id, form_error};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{Show, effect, spawn_local};
 use crate::ui::refocus::{focus_by_id, refocus_after_render};
 use crate::ui::status::{Tone, status};
 use crate::ui::submission::Submission;
@@ -25,7 +26,6 @@ use ledger::view::hypothesis_board::HypothesisCard;
 use ledger::view::matrix::{self, Cell, Column, Matrix, Row};
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::Element;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -72,7 +72,7 @@ fn follow_matrix(context: PageContext, initial: Matrix) -> Memo<Matrix> {
         live_view_of(Touched::HYPOTHESES | Touched::RETRACTIONS, 0, |live| Some(live.state.seq));
     // One response serves every earlier time.
     let request = Memo::new(move |_| (!live.past.is_on()).then(|| version.get()));
-    Effect::new(move |_| {
+    effect(move |_| {
         let (requested, slug) = (request.get(), context.slug());
         spawn_local(async move {
             // After a failure, the matrix stays as it is until the next change.

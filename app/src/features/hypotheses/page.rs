@@ -13,6 +13,7 @@ use crate::ui::asof::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::{Show, resource};
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::tabs::{TabPanel, Tabs};
@@ -28,10 +29,7 @@ use leptos_router::hooks::use_query_map;
 #[component]
 pub fn HypothesesPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = Resource::new_serde_wb(
-        move || slug.get(),
-        move |slug| read_board(slug, fetched_time(query)),
-    );
+    let page = resource(move || slug.get(), move |slug| read_board(slug, fetched_time(query)));
     in_frame(page, || Tab::Hypotheses, render)
 }
 

@@ -6,6 +6,7 @@ use crate::ui::icon::Icon;
 use crate::ui::item::details::render_cited_by;
 use crate::ui::list::CollectView;
 use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;

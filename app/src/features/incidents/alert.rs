@@ -2,11 +2,11 @@
 
 use super::first_query::save_alert_query;
 use crate::api::read::read_paste;
+use crate::ui::reactive::spawn_local;
 use api::records::ParsedPaste;
 use evidence::time::Micros;
 use leptos::html;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
 

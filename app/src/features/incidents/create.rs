@@ -7,6 +7,7 @@ use crate::ui::error::FormError;
 use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, options};
 use crate::ui::form::{command_id, form_error};
 use crate::ui::list::CollectView;
+use crate::ui::reactive::resource;
 use crate::ui::submission::Submission;
 use api::records::{Colleague, Incidents, SourceCard};
 use leptos::html;
@@ -24,7 +25,7 @@ const SUGGESTED_STREAMS: [&str; 5] =
 
 #[component]
 pub fn NewIncidentPage() -> impl IntoView {
-    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_colleagues()));
+    let page = resource(|| (), |()| load_site_page(list_colleagues()));
     in_site_frame("New incident", page, |site, people| {
         new_incident_form("New incident", site, people)
     })

@@ -5,6 +5,7 @@ use crate::features::query::fields::Fields;
 use crate::glue::storage;
 use crate::live::Live;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use evidence::query::Query;
 use leptos::prelude::*;
@@ -31,7 +32,7 @@ pub fn save_alert_query(title: &str, source: &str, query: &Query) {
 pub(crate) fn AlertQuery(page: PageContext) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
     let saved = RwSignal::new(None::<SavedQuery>);
-    Effect::new(move |_| {
+    effect(move |_| {
         let found = storage::read(STORAGE_KEY).and_then(|text| from_json::<SavedQuery>(&text).ok());
         saved.set(found.filter(|found| found.title == page.header.read_untracked().title));
     });

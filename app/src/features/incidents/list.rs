@@ -9,6 +9,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::time::{Age, use_clock};
 use api::records::{Colleague, IncidentPage, IncidentSummary, Incidents};
@@ -24,7 +25,7 @@ use leptos_router::hooks::use_query_map;
 #[component]
 pub fn IncidentsPage() -> impl IntoView {
     let (only_open, number) = (use_open_filter(), use_page_number("incidents"));
-    let page = Resource::new_serde_wb(move || (only_open.get(), number.get()), load);
+    let page = resource(move || (only_open.get(), number.get()), load);
     in_site_frame("Incidents", page, render)
 }
 

@@ -9,6 +9,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::outcome::OutcomeBadge;
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::submission::Submission;
 use api::records::{Hit, Hits, Incidents};
@@ -30,7 +31,7 @@ pub fn SearchPage() -> impl IntoView {
         provide_context(Slug(slug));
     }
     let text = move || query.read().get("q").unwrap_or_default();
-    let page = Resource::new_serde_wb(text, |text| load_site_page(read::search(text)));
+    let page = resource(text, |text| load_site_page(read::search(text)));
     in_site_frame("Search", page, render)
 }
 

@@ -6,6 +6,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::item::context::scope_form_name;
 use crate::ui::list::CollectView;
 use crate::ui::prose::Prose;
+use crate::ui::reactive::Show;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;

@@ -10,6 +10,7 @@ use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::item_url;
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::resource;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
@@ -22,7 +23,7 @@ use leptos_router::hooks::{use_params_map, use_query_map};
 pub fn ItemPageView() -> impl IntoView {
     let (slug, params, query) = (use_slug(), use_params_map(), use_query_map());
     let id = Memo::new(move |_| params.read().get("id").unwrap_or_default());
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || (slug.get(), id.get()),
         move |(slug, id)| load(slug, id, fetched_time(query)),
     );

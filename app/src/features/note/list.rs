@@ -10,6 +10,7 @@ use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show, effect};
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use ledger::view::note_feed::{NoteFeed, NoteRow};
@@ -64,7 +65,7 @@ pub(crate) fn RunningNote(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoV
 /// `?edit=N-9` opens the editor for that entry.
 fn open_requested_editor(query: Memo<ParamsMap>) {
     let overlays = Overlays::current();
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(id) = query.read_untracked().get_str("edit") {
             overlays.open(&dialog_url("edit-note", &[("item", id)]));
         }

@@ -10,6 +10,7 @@ use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::prose::Prose;
+use crate::ui::reactive::{Show, effect};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
@@ -56,7 +57,7 @@ pub fn EditParagraph(
 fn remember_bases(draft_key: String, current: String) -> RwSignal<String> {
     let bases = RwSignal::new(current);
     let key = format!("inquest:bases:{draft_key}");
-    Effect::new(move |_| match storage::read(&key).filter(|_| has_draft(&draft_key)) {
+    effect(move |_| match storage::read(&key).filter(|_| has_draft(&draft_key)) {
         Some(stored) => bases.set(stored),
         None => storage::write(&key, &bases.get_untracked()),
     });

@@ -9,6 +9,7 @@ use crate::features::timeline::strip::TimelineStrip;
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::tabs::{TabPanel, Tabs};
 use crate::ui::time::short_time;
 use ledger::view::activity::Activity;

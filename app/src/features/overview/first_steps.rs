@@ -4,6 +4,7 @@ use crate::glue::storage;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
 use ledger::view::overview::SetupProgress;
 use leptos::prelude::*;
 
@@ -18,7 +19,7 @@ struct Step {
 pub(super) fn FirstSteps(page: PageContext, setup: Memo<Option<SetupProgress>>) -> impl IntoView {
     let key = move || format!("inquest:first-steps:{}", page.slug());
     let is_dismissed = RwSignal::new(false);
-    Effect::new(move |_| is_dismissed.set(storage::read(&key()).is_some()));
+    effect(move |_| is_dismissed.set(storage::read(&key()).is_some()));
     let dismiss = move |_| {
         storage::write(&key(), "dismissed");
         is_dismissed.set(true);

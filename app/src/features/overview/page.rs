@@ -11,6 +11,7 @@ use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use ledger::view::overview::{Overview, build_overview};
 use leptos::prelude::*;
@@ -19,7 +20,7 @@ use leptos_router::hooks::use_query_map;
 #[component]
 pub fn OverviewPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || slug.get(),
         move |slug| load_overview(slug, query.with_untracked(note_limit), fetched_time(query)),
     );

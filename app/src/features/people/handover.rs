@@ -7,6 +7,7 @@ use crate::api::write::EndSolo;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::SelectField;
 use crate::ui::icon::Icon;
+use crate::ui::reactive::For;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use ledger::event::Role;

@@ -9,6 +9,7 @@ use crate::ui::error::FormError;
 use crate::ui::field::{CopyField, SelectField, hidden, options};
 use crate::ui::form::form_error;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show};
 use crate::ui::submission::Submission;
 use api::records::{ActiveLink, JoinLink};
 use ledger::event::Role;

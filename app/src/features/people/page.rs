@@ -15,6 +15,7 @@ use crate::ui::field::SelectField;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::{Show, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
@@ -26,10 +27,7 @@ use leptos_router::hooks::use_query_map;
 #[component]
 pub(crate) fn PeoplePage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = Resource::new_serde_wb(
-        move || slug.get(),
-        move |slug| read_people(slug, fetched_time(query)),
-    );
+    let page = resource(move || slug.get(), move |slug| read_people(slug, fetched_time(query)));
     in_frame(page, || Tab::Other("People".to_owned()), render)
 }
 

@@ -6,6 +6,7 @@ use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::For;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::table::action_table;
 use crate::ui::time::Age;

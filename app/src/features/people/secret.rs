@@ -1,5 +1,6 @@
 //! The second step of a dialog that creates a secret.
 
+use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use leptos::html;
@@ -26,7 +27,7 @@ where
 
 fn secret_panel(content: AnyView) -> AnyView {
     let panel = NodeRef::<html::Div>::new();
-    Effect::new(move |_| panel.get().map(|panel| panel.focus().is_ok()));
+    effect(move |_| panel.get().map(|panel| panel.focus().is_ok()));
     view! {
         <div class="card-body stack secret" tabindex="-1" node_ref=panel>
             {notice(Tone::Warning, "Copy this now. It cannot be shown again.")}

@@ -11,6 +11,7 @@ use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::{For, Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
 use api::playbooks::{CheckRun, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
@@ -26,7 +27,7 @@ const MAX_LISTED_RUNS: usize = 10;
 #[component]
 pub(crate) fn PlaybooksPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || slug.get(),
         move |slug| {
             let RunSelection { run, files_only } = query.with_untracked(parse_selection);
@@ -134,7 +135,7 @@ fn RunForm(
     let (from, to) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
     let action = Submission::to::<RunChecks>();
     let (successes, navigate) = (count_successes(action), use_navigate());
-    Effect::new(move |_| {
+    effect(move |_| {
         // The URL may select an earlier run.
         if successes.get() > 0 {
             navigate(

@@ -8,6 +8,7 @@ use crate::live::live_view;
 use crate::ui::asof::fetched_time;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::resource;
 use crate::ui::toast::Toasts;
 use ledger::post_mortem::Attachments;
 use ledger::view::post_mortem::{BriefPage, brief_page};
@@ -19,10 +20,7 @@ const TITLE: &str = "Handover brief";
 #[component]
 pub fn BriefPageView() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = Resource::new_serde_wb(
-        move || slug.get(),
-        move |slug| read::brief(slug, fetched_time(query)),
-    );
+    let page = resource(move || slug.get(), move |slug| read::brief(slug, fetched_time(query)));
     in_frame(page, || Tab::Other(TITLE.to_owned()), render)
 }
 

@@ -4,6 +4,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::For;
 use ledger::post_mortem::{Lint, Place};
 use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;

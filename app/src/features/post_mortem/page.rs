@@ -11,6 +11,7 @@ use crate::live::Live;
 use crate::ui::asof::fetched_time;
 use crate::ui::icon::Icon;
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::{Show, resource};
 use crate::ui::status::{Tone, badge};
 use ledger::event::Profile;
 use ledger::post_mortem::Appendix;
@@ -27,7 +28,7 @@ pub fn PostMortemPageView() -> impl IntoView {
         let name = query.read().get("for").unwrap_or_default();
         AUDIENCES.into_iter().find(|profile| audience_name(*profile) == name).unwrap_or_default()
     });
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || (slug.get(), profile.get()),
         move |(slug, profile)| read_editor(slug, profile, fetched_time(query)),
     );

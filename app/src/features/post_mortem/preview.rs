@@ -2,13 +2,13 @@
 
 use crate::api::post_mortem::read_excerpts;
 use crate::ui::error::describe;
+use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::toast::Toasts;
 use ledger::id::{AnyId, Slug};
 use ledger::post_mortem::{Article, Attachments, Charts, Document, charts_of};
 use ledger::text::escape_html;
 use ledger::view::post_mortem::PostMortemEditor;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use std::collections::BTreeMap;
 
 pub(super) const PREVIEW_ID: &str = "post-mortem-text";
@@ -54,7 +54,7 @@ pub(crate) fn render_document(
 fn load_excerpts(slug: Slug, editor: Memo<PostMortemEditor>) -> RwSignal<BTreeMap<AnyId, String>> {
     let (loaded, toasts) = (RwSignal::new(BTreeMap::new()), Toasts::current());
     let wanted = Memo::new(move |_| editor.read().excerpts.clone());
-    Effect::new(move |_| {
+    effect(move |_| {
         if wanted.read().is_empty() {
             return;
         }

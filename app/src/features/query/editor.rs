@@ -16,6 +16,7 @@ use crate::ui::form::{CommandSeed, command_id, count_successes, form_error};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::raw_text::TextArea;
+use crate::ui::reactive::{Show, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
@@ -65,7 +66,7 @@ pub fn QueryEditor(
     });
     follow_question(draft, question, windows);
     save_unsent_input(form, format!("inquest:form:{slug}:run-{stream}"), successes);
-    Effect::new(move |_| {
+    effect(move |_| {
         if successes.get() > 0 {
             if matches!(*run.value.read_untracked(), Some(Ok(RunStarted::InLine { .. }))) {
                 prediction.set(String::new());
@@ -138,7 +139,7 @@ fn use_command_id<T: PartialEq + Send + Sync + 'static>(
     let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
     let input = Memo::new(move |_| input());
     let version = RwSignal::new(0);
-    Effect::new(move |_| {
+    effect(move |_| {
         input.with(|_| ());
         // The time keeps a rebuilt editor from reusing the IDs of its predecessor.
         version.update(|version| *version = glue::now_us().unsigned_abs().max(*version + 1));
@@ -147,7 +148,7 @@ fn use_command_id<T: PartialEq + Send + Sync + 'static>(
 }
 
 fn save_unsent_input(form: NodeRef<html::Form>, key: String, successes: Memo<usize>) {
-    Effect::new(move |_| match (form.get(), successes.get()) {
+    effect(move |_| match (form.get(), successes.get()) {
         (Some(form), 0) => glue::keep_typed(&form, &key),
         (Some(_), _) => glue::storage::remove(&key),
         (None, _) => {}
@@ -194,14 +195,14 @@ fn render_question(id: QuestionId) -> AnyView {
 fn QueryText(draft: Draft, help_url: String) -> impl IntoView {
     let element = NodeRef::<html::Textarea>::new();
     let syntax = Memo::new(move |_| draft.language.get().replace("dsl", "json"));
-    Effect::new(move |_| {
+    effect(move |_| {
         let (text, Some(element)) = (draft.text.get(), element.get()) else { return };
         if element.value() != text {
             element.set_value(&text);
         }
         let _ = Event::new("inquest:set").map(|event| element.dispatch_event(&event));
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         if let (_, Some(element)) = (syntax.get(), element.get()) {
             glue::enhance("editor", &element);
         }

@@ -5,6 +5,7 @@ use crate::ui::icon::Icon;
 use crate::ui::outcome::render_short_outcome;
 use crate::ui::pager::Pager;
 use crate::ui::query_string::{find_param, with_param};
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;

@@ -3,6 +3,7 @@
 use super::fields::{Draft, languages};
 use crate::live::Live;
 use crate::ui::field::hidden;
+use crate::ui::reactive::Show;
 use api::plan::INSTANT;
 use api::records::SourceCard;
 use evidence::query::SourceKind;

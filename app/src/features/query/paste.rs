@@ -6,6 +6,7 @@ use crate::api::write::AddMaterial;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, form_error};
+use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
@@ -34,8 +35,8 @@ pub fn QueryImport(
     let read = Submission::to::<ReadPaste>();
     // A text area, because an input drops the line breaks of shell commands and comments.
     let field = NodeRef::<html::Textarea>::new();
-    Effect::new(move |_| field.get().map(|field| field.focus().is_ok()));
-    Effect::new(move |_| {
+    effect(move |_| field.get().map(|field| field.focus().is_ok()));
+    effect(move |_| {
         if let Some(Ok(parsed)) = read.value.get()
             && let Some(found) = extract_query(&parsed)
             && fits_source(found, &source.read_untracked())

@@ -6,6 +6,7 @@ use crate::ui::count::ordinal;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::reactive::Show;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;

@@ -7,6 +7,7 @@ use crate::ui::error::describe;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::can_write;
 use crate::ui::query_string::with_param;
+use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::use_clock;
 use crate::ui::toast::Toasts;
@@ -16,7 +17,6 @@ use api::traps::TrapWarning;
 use ledger::id::{EvidenceId, Slug};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 use serde::{Deserialize, Serialize};
@@ -88,7 +88,7 @@ fn follow_draft(draft: Draft, step: Memo<Option<u32>>) -> ReadSignal<(String, Ve
         Some((room.state.traps.muted.clone(), room.state.traps.saved.clone()))
     });
     let latest = StoredValue::new(0_u32);
-    Effect::new(move |_| {
+    effect(move |_| {
         settings.with(|_| ());
         let (text, request) = (draft.text.get(), latest.get_value() + 1);
         latest.set_value(request);
@@ -145,7 +145,7 @@ fn follow_evidence(slug: Slug, id: EvidenceId) -> ReadSignal<Vec<TrapWarning>> {
         live_view(preloaded.len(), move |room| Some(room.state.traps.raised_by(id).count()));
     let (warnings, set_warnings) = signal(preloaded);
     let toasts = Toasts::current();
-    Effect::new(move |_| {
+    effect(move |_| {
         let shown = warnings.read_untracked().len();
         match count.get() {
             count if count == shown => {}

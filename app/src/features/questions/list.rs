@@ -6,6 +6,7 @@ use crate::features::note::composer::can_add;
 use crate::ui::dialog::dialog_button;
 use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use ledger::id::QuestionId;
@@ -64,7 +65,7 @@ pub(crate) fn QuestionList(
 pub(crate) fn mark_as_seen(page: PageContext, open: Signal<Vec<QuestionRow>>) {
     let see = Submission::to::<SeeQuestion>();
     let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
-    Effect::new(move |sent: Option<Vec<QuestionId>>| {
+    effect(move |sent: Option<Vec<QuestionId>>| {
         let mut sent = sent.unwrap_or_default();
         for row in open.get().into_iter().filter(|row| row.state == QuestionState::Unseen) {
             let owns = page.can_write() && page.header.read().me.owns.contains(&row.stream.key);

@@ -8,6 +8,7 @@ use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::view::header::Me;

@@ -21,6 +21,7 @@ use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_string::find_param;
+use crate::ui::reactive::{For, resource};
 use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;
 use api::records::{Page, ParsedPaste, SourceCard};
@@ -43,7 +44,7 @@ pub fn StreamPageView() -> impl IntoView {
     let stream = Memo::new(move |_| StreamKey(params.read().get("stream").unwrap_or_default()));
     let search = use_location().search;
     // The query string is untracked, because reloading would discard unsent input.
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || (slug.get(), stream.get()),
         move |(slug, stream)| {
             let paste = find_param(&search.get_untracked(), "paste");

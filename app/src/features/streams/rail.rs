@@ -6,6 +6,7 @@ use crate::features::findings::quick_form::CurrentQuestion;
 use crate::features::query::history::ListFooter;
 use crate::features::questions::list::{QuestionList, mark_as_seen};
 use crate::ui::page::PageContext;
+use crate::ui::reactive::Show;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::tabs::{TabPanel, Tabs};
 use ledger::view::workspace::Workspace;

@@ -14,6 +14,7 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::{Show, resource};
 use crate::ui::status::empty_state;
 use api::thread_dumps::DumpComparison;
 use ledger::id::StreamKey;
@@ -26,7 +27,7 @@ type Data = RwSignal<Option<DumpComparison>>;
 pub(crate) fn ThreadDumpsPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
     let dump = Memo::new(move |_| query.read().get("dump").unwrap_or_default());
-    let page = Resource::new_serde_wb(
+    let page = resource(
         move || (slug.get(), dump.get()),
         move |(slug, dump)| read_thread_dumps(slug, dump, fetched_time(query)),
     );

@@ -3,6 +3,7 @@
 use super::zoom::{center, pan, time_at, zoom};
 use crate::glue;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::reactive::effect;
 use evidence::time::{Micros, Window};
 use ledger::event::format_time_range;
 use ledger::timeline::lane_width;
@@ -200,7 +201,7 @@ fn follow_width(element: NodeRef<html::Div>, width: RwSignal<f64>) {
             width.set(lanes);
         }
     };
-    Effect::new(move |_| {
+    effect(move |_| {
         let Some(element) = element.get() else { return };
         glue::enhance("timeline", &element);
         measure();

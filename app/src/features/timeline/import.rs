@@ -7,6 +7,7 @@ use crate::ui::dialog::DialogForm;
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::{TextField, hidden};
 use crate::ui::list::CollectView;
+use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
 use api::records::{TimestampedEntries, TimestampedRow};
 use ledger::event::MomentKind;
@@ -22,7 +23,7 @@ pub(super) fn ImportForm(evidence: EvidenceId, stream: StreamKey) -> impl IntoVi
     let slug = expect_context::<Slug>();
     let selection = Selection::default();
     let search = Action::new(move |filter: &String| timed(slug.clone(), evidence, filter.clone()));
-    Effect::new(move |_| {
+    effect(move |_| {
         search.dispatch(String::new());
     });
     let found = search.value();

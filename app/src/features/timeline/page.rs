@@ -10,6 +10,7 @@ use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, RoomState, live_view};
 use crate::ui::asof::{fetched_time, with_time};
 use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::stream_context::StreamContext;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
@@ -45,7 +46,7 @@ pub fn TimelinePageView() -> impl IntoView {
             response
         }
     };
-    let page = Resource::new_serde_wb(move || slug.get(), load);
+    let page = resource(move || slug.get(), load);
     in_frame(
         page,
         || Tab::Timeline,
@@ -123,13 +124,13 @@ fn sync_with_url(slug: Slug, live: Live) -> (RwSignal<TimelineParams>, RwSignal<
     let in_url = Memo::new(move |_| query.with(parse_params));
     let (params, settled) =
         (RwSignal::new(in_url.get_untracked()), RwSignal::new(in_url.get_untracked()));
-    Effect::new(move |_| {
+    effect(move |_| {
         if in_url.get() != settled.get_untracked() {
             params.set(in_url.get());
             settled.set(in_url.get());
         }
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         let requested = params.get();
         if requested == settled.get_untracked() {
             return;
@@ -152,7 +153,7 @@ fn render(context: PageContext, model: Model, is_navigation: bool) -> AnyView {
     let Model { params, settled, stream, width, drawing, list, .. } = model;
     let has_brokers = live_view(false, |live| Some(shows_kafka_views(&live.state)));
     let is_painted = RwSignal::new(!is_navigation);
-    Effect::new(move |_| {
+    effect(move |_| {
         request_animation_frame(move || {
             set_timeout(move || _ = is_painted.try_set(true), Duration::ZERO)
         });

@@ -10,6 +10,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
+use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;

@@ -2,6 +2,7 @@
 
 use crate::glue;
 use crate::live::Live;
+use crate::ui::reactive::effect;
 use crate::ui::time::LocalZone;
 use evidence::time::Window;
 use ledger::id::Slug;
@@ -31,7 +32,7 @@ pub fn WhatHappened(window: Window) -> impl IntoView {
         let drawing = draw_incident(&incident.state, &items, (&slug, zone.as_ref()), params, width);
         Some(drawing.map_or_else(|| "No entries in this range.".to_owned(), |(_, svg)| svg))
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(element) = visible_element() {
             glue::enhance("timeline", &element);
         }

@@ -4,6 +4,7 @@ use crate::api::traps::{SaveTrap, suggest_trap};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::describe;
 use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use api::traps::TrapSuggestion;
@@ -15,7 +16,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: RetractionId = request.parse("item").filter(|_| request.name == "save-trap")?;
     request.state.retractions.get(&id)?;
     let slug = request.page.slug();
-    let suggestion = Resource::new_serde_wb(|| (), move |()| suggest_trap(slug.clone(), id));
+    let suggestion = resource(|| (), move |()| suggest_trap(slug.clone(), id));
     let content = move || {
         suggestion.get().map(|loaded| match loaded {
             Ok(suggestion) => render_form(suggestion),

@@ -9,6 +9,7 @@ use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_string::with_param;
+use crate::ui::reactive::{For, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, empty_state};
 use api::traps::{TrapEntry, TrapList, TrapOrigin};
@@ -22,10 +23,7 @@ const INITIAL_ROWS: usize = 15;
 #[component]
 pub(crate) fn TrapsPage() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = Resource::new_serde_wb(
-        move || slug.get(),
-        move |slug| read_traps(slug, fetched_time(query)),
-    );
+    let page = resource(move || slug.get(), move |slug| read_traps(slug, fetched_time(query)));
     in_frame(page, || Tab::Other(TITLE.to_owned()), render)
 }
 

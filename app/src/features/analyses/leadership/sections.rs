@@ -13,6 +13,7 @@ use crate::features::evidence::tables::render_table;
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show};
 use api::charts::ChartLinks;
 use api::records::{LeadershipSection, SectionChart};
 use evidence::time::Micros;
