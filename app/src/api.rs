@@ -8,7 +8,7 @@ pub mod actions;
 pub mod admin;
 pub(crate) mod analyses;
 #[cfg(feature = "ssr")]
-mod attributes;
+pub(crate) mod attributes;
 pub mod charts;
 pub mod codec;
 pub mod consumer_groups;
@@ -16,8 +16,6 @@ pub mod document;
 pub mod files;
 pub mod hypotheses;
 pub mod incident;
-#[cfg(feature = "ssr")]
-mod incident_form;
 pub mod leadership;
 pub mod overview;
 pub mod people;
@@ -28,7 +26,7 @@ pub mod queue_map;
 pub mod read;
 pub mod redaction;
 #[cfg(feature = "ssr")]
-mod request;
+pub(crate) mod request;
 pub mod restrictions;
 pub(crate) mod results;
 pub(crate) mod streams;

@@ -14,6 +14,7 @@
 mod body;
 pub mod capture_time;
 mod compat;
+pub mod connector;
 pub mod display;
 #[cfg(feature = "readers")]
 pub mod dsl;
@@ -37,6 +38,7 @@ pub mod reading;
 pub mod reduce;
 #[cfg(feature = "readers")]
 pub mod request;
+pub mod scanner;
 #[cfg(feature = "readers")]
 pub mod search;
 mod shape;

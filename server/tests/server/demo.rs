@@ -1,7 +1,8 @@
 //! The demo incident follows the ledger's rules and matches the incident report it is based on.
 
-use api::backend::{Backend, Session};
+use api::backend::Session;
 use api::records::Me;
+use api::services::Effects;
 use engine::auth::Auth;
 use engine::{Engine, Parts};
 use evidence::query::{Ask, Query};
@@ -19,7 +20,7 @@ use ledger::rules::{
 };
 use ledger::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::view::action::{ActionPage, action_page};
-use server::demo::{self, Told};
+use server::demo::{self, ReplayedIncident};
 use sources::clock::Clock;
 use sources::{QueryOutcome, QueryRequest, Sources, parse_response};
 use std::sync::{Arc, LazyLock};
@@ -27,7 +28,7 @@ use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tokio_util::sync::CancellationToken;
 
-static DEMO: LazyLock<Told> = LazyLock::new(|| demo::told().unwrap());
+static DEMO: LazyLock<ReplayedIncident> = LazyLock::new(|| demo::build_incident().unwrap());
 
 fn state() -> &'static State {
     &DEMO.state
@@ -104,7 +105,7 @@ fn every_event_folds() {
 #[test]
 fn replay_is_deterministic() {
     assert_eq!(
-        demo::told().unwrap().records.last().unwrap().hash,
+        demo::build_incident().unwrap().records.last().unwrap().hash,
         DEMO.records.last().unwrap().hash
     );
 }
@@ -295,15 +296,15 @@ async fn the_experiment_page_summarizes_the_changes() {
     let mut summaries = Vec::new();
     for line in &page.beside[..2] {
         summaries.push(
-            Backend::moved(
-                &engine,
-                &session,
-                &Slug("lock-convoy".into()),
-                line.id,
-                page.windows.unwrap(),
-            )
-            .await
-            .unwrap(),
+            engine
+                .describe_change(
+                    &session,
+                    &Slug("lock-convoy".into()),
+                    line.id,
+                    page.windows.unwrap(),
+                )
+                .await
+                .unwrap(),
         );
     }
     let expected = [

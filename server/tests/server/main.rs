@@ -10,6 +10,7 @@
 mod analyses;
 mod bundle;
 mod cli;
+mod connector;
 mod demo;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/b425576/public_paths.rs"]

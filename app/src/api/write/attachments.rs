@@ -35,7 +35,7 @@ pub async fn add_material(
         "code" => Material::Code { repository, commit, path, lines: parse_lines(&lines)? },
         "statement" => Material::Statement {
             who,
-            said_at: parse_event_time(&said_at, clock)?.unwrap_or(clock),
+            said_at: parse_event_time("said_at", &said_at, clock)?.unwrap_or(clock),
             first_hand: first_hand.is_some(),
         },
         _ => Material::Link { url, why: "not asked here".to_owned() },
@@ -46,29 +46,6 @@ pub async fn add_material(
         Command::AddEvidence { stream, title, material, raw: None, question: parse_id(&question)? },
     )
     .await
-}
-
-/// Adds pasted text as evidence.
-#[server(prefix = "/rpc", endpoint = "add-paste")]
-pub async fn add_paste(
-    slug: Slug,
-    command_id: CommandId,
-    stream: StreamKey,
-    title: String,
-    text: String,
-    #[server(default)] question: String,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let command = Command::AddEvidence {
-        stream,
-        title,
-        material: Material::Paste,
-        raw: None,
-        question: parse_id(&question)?,
-    };
-    backend
-        .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
-        .await
 }
 
 /// Adds pasted text with the time it was captured, which may be empty.
@@ -82,6 +59,17 @@ pub async fn add_dated_paste(
     #[server(default)] question: String,
     #[server(default)] taken_at: String,
 ) -> Result<CommandResult, ApiError> {
-    let title = evidence::capture_time::append(title, parse_event_time(&taken_at, now()?)?);
-    add_paste(slug, command_id, stream, title, text, question).await
+    let title =
+        evidence::capture_time::append(title, parse_event_time("taken_at", &taken_at, now()?)?);
+    let (backend, session) = request_context().await?;
+    let command = Command::AddEvidence {
+        stream,
+        title,
+        material: Material::Paste,
+        raw: None,
+        question: parse_id(&question)?,
+    };
+    backend
+        .add_attachment(&session, &slug, command_id, command, "text/plain", text.as_bytes())
+        .await
 }

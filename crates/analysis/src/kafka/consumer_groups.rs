@@ -7,8 +7,8 @@ mod queries;
 pub use queries::run_queries;
 
 use crate::Report;
-use crate::groups::Group;
 use crate::kafka::clusters::find_other_clusters;
+use crate::readers::groups::Group;
 use crate::registry::{Analysis, Body, Context, Source, with_details};
 use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};

@@ -5,7 +5,7 @@ use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reading;
-use evidence::time::Micros;
+use evidence::time::{Micros, TimeContext};
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, State};
 use std::any::Any;
@@ -27,6 +27,8 @@ type ResponseParser = for<'a> fn(&'a Evidence, &[u8]) -> Option<(&'a Query, Read
 pub trait Context: Sync {
     fn evidence(&self) -> &dyn EvidenceStore;
     fn now(&self) -> Micros;
+    /// Reads the times that the caller typed.
+    fn times(&self) -> &TimeContext;
     /// The report on a file or pasted text; `Missing` for any other evidence.
     async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<crate::Analysis>, ApiError>;
     /// The reports on all files and pasted texts that are not retracted, oldest first.

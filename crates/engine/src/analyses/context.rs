@@ -4,9 +4,10 @@ use crate::exports::charts::parse_evidence;
 use crate::queries::results::parse_response;
 use crate::{Engine, failed};
 use analysis::registry::{Body, Builder, Context, Erased, EvidenceStore, Parser, Shared, Work};
+use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
-use evidence::time::Micros;
+use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 use std::sync::Arc;
@@ -42,6 +43,7 @@ pub(crate) struct IncidentContext<'a> {
     stored: StoredEvidence<'a>,
     /// The cache's generation before any evidence was read.
     generation: u64,
+    times: TimeContext,
 }
 
 impl Engine {
@@ -51,7 +53,20 @@ impl Engine {
         state: &'a State,
     ) -> IncidentContext<'a> {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
-        IncidentContext { engine: self, stored, generation: self.0.analysis_results.generation() }
+        let times = TimeContext::new(self.clock.now()).with_incident_day(state.past_onset());
+        IncidentContext {
+            engine: self,
+            stored,
+            generation: self.0.analysis_results.generation(),
+            times,
+        }
+    }
+}
+
+impl IncidentContext<'_> {
+    /// Lets times be given in the session's zone.
+    pub fn in_zone_of(self, session: &Session) -> Self {
+        Self { times: self.engine.query_times(session, self.stored.state), ..self }
     }
 }
 
@@ -63,6 +78,10 @@ impl Context for IncidentContext<'_> {
 
     fn now(&self) -> Micros {
         self.engine.clock.now()
+    }
+
+    fn times(&self) -> &TimeContext {
+        &self.times
     }
 
     async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<analysis::Analysis>, ApiError> {

@@ -44,7 +44,8 @@ impl Kafka for Engine {
         params: LeadershipParams,
     ) -> Result<LeadershipDashboard, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        leadership::build_dashboard(&self.open_context(&ledger, state), params).await
+        leadership::build_dashboard(&self.open_context(&ledger, state).in_zone_of(session), params)
+            .await
     }
 
     async fn consumer_groups(
@@ -68,7 +69,7 @@ impl Kafka for Engine {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         let source = self.open_source(actor, (&ledger, &state), &command_id, &query.stream).await?;
-        consumer_groups::run_queries(&source, &query).await
+        consumer_groups::run_queries(&source.in_zone_of(session), &query).await
     }
 
     async fn queue_map(
@@ -87,10 +88,12 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
-        form: QueueMapQueryForm,
+        mut form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
+        self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
+        self.convert_local_range(session, &state, &mut form.healthy_from, &mut form.healthy_to)?;
         Engine::take_queue_map(self, actor, (&ledger, &state), &command_id, form).await
     }
 
@@ -99,10 +102,11 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         command_id: CommandId,
-        form: LeadershipQueryForm,
+        mut form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
+        self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
         Engine::take_leadership(self, actor, (&ledger, &state), &command_id, form).await
     }
 

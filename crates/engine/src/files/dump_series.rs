@@ -1,8 +1,8 @@
 //! Groups an incident's thread dumps into series, and compares the dumps of one.
 
 use super::{StoredFile, dump_details};
+use analysis::readers::thread_dump::{ContendedLock, Dump, Series, shorten_frame};
 use analysis::selection::captured_at;
-use analysis::thread_dump::{ContendedLock, Dump, Series, shorten_frame};
 use analysis::{Analysis, Report};
 use api::thread_dumps::{DumpCard, DumpComparison, LockSummary};
 use evidence::time::Micros;

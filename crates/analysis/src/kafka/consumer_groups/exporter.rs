@@ -1,7 +1,7 @@
 //! Reads consumer groups from kafka_exporter's series.
 
 use super::Reading;
-use crate::groups::{Group, PartitionOffset};
+use crate::readers::groups::{Group, PartitionOffset};
 use crate::registry::Body;
 use crate::selection::{keep_within, query_of, series_of};
 use evidence::promql;

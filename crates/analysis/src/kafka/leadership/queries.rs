@@ -5,7 +5,7 @@ use crate::kafka::list_metric_names;
 use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::registry::{Lookup, Source, refuse};
 use api::error::ApiError;
-use api::plan::{INSTANT, Step, plan};
+use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
@@ -69,8 +69,9 @@ fn resolve_window(
         Wanted::Moves => "5m",
         _ => "",
     };
-    let plan = plan("promql", &form.from, &form.to, step, source.now(), source.max_points()?)
-        .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
+    let plan =
+        plan_query("promql", &form.from, &form.to, step, source.times(), source.max_points()?)
+            .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
     Ok(match plan.step {
         Step::Every { secs, .. } => (plan.window, Some(secs)),
         Step::Instant | Step::None => {
