@@ -5,6 +5,7 @@ use crate::live::Live;
 use crate::ui::chip::Chip;
 use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
+use crate::ui::reactive::effect;
 use crate::ui::time::{short_time, use_time_context, use_wall_clock};
 use evidence::time::{Micros, TimeFieldError};
 use ledger::id::ActorId;
@@ -15,7 +16,7 @@ use leptos::prelude::*;
 /// Starts from the displayed time, or else from an hour ago.
 #[component]
 pub fn ChangeList(live: Live, me: ActorId) -> impl IntoView {
-    Effect::new(move |_| live.look_back());
+    effect(move |_| live.look_back());
     let (clock, times) = (use_wall_clock(), use_time_context());
     let from = RwSignal::new(live.past.at.get_untracked().map_or("now-1h".into(), Micros::rfc3339));
     let to = RwSignal::new(String::new());

@@ -1,6 +1,7 @@
 //! Timestamps and ages. Times are UTC, and ages use the server's clock.
 
 use super::page::PageContext;
+use super::reactive::effect;
 use crate::{format, glue};
 use evidence::time::{Micros, TimeContext, Zone};
 use ledger::event::IncidentState;
@@ -104,7 +105,7 @@ pub fn provide_clock(rendered_at: Micros) -> Signal<Micros> {
     /// Smaller differences are network delay, not a wrong clock.
     const MIN_SKEW_US: i64 = 5_000_000;
     let now = RwSignal::new(rendered_at);
-    Effect::new(move |_| {
+    effect(move |_| {
         let skew = rendered_at.0.saturating_sub(glue::now_us());
         let skew = if skew.abs() < MIN_SKEW_US { 0 } else { skew };
         let tick = move || now.set(Micros(glue::now_us().saturating_add(skew)));
