@@ -64,7 +64,7 @@ const UNCORRECTED_SKEW_SECS: i64 = 5;
 fn time_context(now: Micros) -> TimeContext {
     let find_zone = || {
         let name = use_context::<Parts>()?.extensions.get::<Session>()?.zone.clone()?;
-        use_context::<Arc<dyn Backend>>()?.zone(&name, now)
+        use_backend().ok()?.find_zone(&name, now)
     };
     TimeContext::new(now).with_zone(find_zone())
 }
