@@ -36,3 +36,9 @@ export async function submitDialog(opened, name) {
   const result = await (await opened.page().waitForFunction(isAnswered, element)).jsonValue();
   if (result !== true) throw new Error(`the form was refused: ${result}`);
 }
+
+/** Rethrows an error with the page's content and console, because a timeout names only what was missing. */
+export async function failWithPage(cause, page, complaints) {
+  const content = await page.locator("main").ariaSnapshot().catch(String);
+  throw new Error(`${page.url()} shows:\n${content}\nConsole: ${JSON.stringify(complaints)}`, { cause });
+}

@@ -8,7 +8,7 @@ import { desk } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../browser/support.mjs";
-import { chooseFromMenu, dialog, submitDialog } from "../browser/ui.mjs";
+import { chooseFromMenu, dialog, failWithPage, submitDialog } from "../browser/ui.mjs";
 import { WINDOW, at, callSearch, checkCase, createIndices, listSearchCases, metricCases, openMetrics } from "./diagnosis-cases.mjs";
 
 const { index, remove } = await createIndices(process.env.LAB_SEARCH);
@@ -156,11 +156,7 @@ test("the demo's recording answers the probes for its misleading search", async 
   assert.deepEqual(diagnoses[0].correction, evidence["E-50"].what.run.query);
 });
 
-test("in the browser, an empty KQL search is diagnosed, corrected, charted and compared", async (context) => {
-  await openIncident("Browser");
-  const browser = await launchBrowser();
-  context.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}/s/logs?${new URLSearchParams({ ...WINDOW, language: "kql", size: 1 })}`);
+async function diagnoseAndCompare(page) {
   const click = (name) => page.getByRole("button", { name, exact: true }).click();
   await page.locator(".cm-content").pressSequentially("lev");
   await page.getByRole("option", { name: "level", exact: true }).click();
@@ -189,5 +185,13 @@ test("in the browser, an empty KQL search is diagnosed, corrected, charted and c
   await card.getByRole("tab", { name: "Differences" }).click();
   await card.getByRole("row", { name: "Hits 1 2 +1 (+100.0%)" }).waitFor();
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
+}
+
+test("in the browser, an empty KQL search is diagnosed, corrected, charted and compared", async (context) => {
+  await openIncident("Browser");
+  const browser = await launchBrowser();
+  context.after(() => browser.close());
+  const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}/s/logs?${new URLSearchParams({ ...WINDOW, language: "kql", size: 1 })}`);
+  await diagnoseAndCompare(page).catch((error) => failWithPage(error, page, complaints));
   assert.deepEqual(complaints, []);
 });
