@@ -2,7 +2,6 @@
 
 use super::list::CollectView;
 use super::query_string::with_param;
-use super::reactive::For;
 use super::reactive::{For, effect};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
