@@ -134,11 +134,9 @@ pub fn analyze_as(
         match &content {
             None => {
                 warnings.insert(0, "The command failed, so the file shows no result.".to_owned());
-                let analysis = Analysis::new(TEXT, None, input, warnings);
-                return Ok(Analysis {
-                    summary: format!("The command failed: {cause}"),
-                    ..analysis
-                });
+                let mut analysis = Analysis::new(TEXT, None, input, warnings);
+                analysis.summary = format!("The command failed: {cause}");
+                return Ok(analysis);
             }
             Some(Content { report: Report::Topics(_), .. }) => {
                 warnings.insert(
