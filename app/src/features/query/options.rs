@@ -3,7 +3,6 @@
 use super::fields::Draft;
 use crate::live::Live;
 use crate::ui::field::hidden;
-use crate::ui::reactive::Show;
 use api::plan::INSTANT;
 use api::records::SourceCard;
 use evidence::connector::{Field, FieldName, Language};
