@@ -176,6 +176,8 @@ const writes = [
   // The owner gets as far as hearing that the source has none of the names.
   ["query-consumer-groups", { stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
   ["run-analysis", { name: "consumer_groups", stream: "prometheus" }, [401, 404, 403, 403, 403, 422, 403]],
+  // The owner gets as far as hearing that the source has no logs.
+  ["explore", { stream: "prometheus" }, OWNER.with(5, 422)],
   ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-queue-map", { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" }, [401, 404, 403, 403, 403, 422, 403]],
   ["ask-question", { stream: "prometheus", text: "Is it even?" }, CONTRIBUTORS],

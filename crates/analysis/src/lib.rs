@@ -9,6 +9,7 @@
 pub mod comparison;
 mod compat;
 pub mod diagnosis;
+pub mod explore;
 pub mod fields;
 mod histogram;
 pub mod input;

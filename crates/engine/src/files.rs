@@ -3,6 +3,7 @@
 mod backend;
 mod dump_details;
 mod dump_series;
+mod explore;
 pub(crate) mod preview;
 mod report;
 mod text;

@@ -4,6 +4,7 @@ pub(crate) mod admission;
 pub(crate) mod comparison;
 pub(crate) mod completion;
 pub(crate) mod diagnosis;
+mod explore;
 pub(crate) mod log_search;
 pub(crate) mod paste;
 pub(crate) mod responses;

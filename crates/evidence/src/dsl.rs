@@ -9,6 +9,10 @@ use serde_json::{Map, Value, json};
 const INDEX: AsciiSet =
     NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b',').remove(b'*').remove(b':');
 
+/// The operators for the end of a window.
+const INCLUSIVE: &str = "lte";
+const EXCLUSIVE: &str = "lt";
+
 /// Why a query cannot be sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DslError {
@@ -46,7 +50,8 @@ pub fn check(text: &str) -> Result<(), DslError> {
 ///
 /// The window becomes an inclusive RFC 3339 range filter on the time field; the query itself is
 /// unchanged. Query string results are sorted oldest first. `track_total_hits` is never added, so
-/// the total may be a lower bound.
+/// the total may be a lower bound. The log explorer's windows exclude their end, so that adjacent
+/// ones share no line.
 ///
 /// # Errors
 /// [`DslError`] if the text is not a JSON object, the index name is invalid, or the query is
@@ -58,7 +63,12 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
             if ask.kql().is_some() {
                 body.shift_remove(crate::kql::TEXT_KEY);
             }
-            if let Some(range) = time_range(time_field, window) {
+            let mut end = INCLUSIVE;
+            if ask.exploration().is_some() {
+                body.shift_remove(crate::explore::ANNOTATION_KEY);
+                end = EXCLUSIVE;
+            }
+            if let Some(range) = time_range(time_field, window, end) {
                 let filtered = match body.remove("query") {
                     Some(query) => json!({ "bool": { "must": [query], "filter": [range] } }),
                     None => json!({ "bool": { "filter": [range] } }),
@@ -70,7 +80,7 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
         Ask::QueryString { index, text, time_field, size } => {
             let mut bool_query = Map::new();
             bool_query.insert("must".to_owned(), json!([{ "query_string": { "query": text } }]));
-            if let Some(range) = time_range(time_field, window) {
+            if let Some(range) = time_range(time_field, window, INCLUSIVE) {
                 bool_query.insert("filter".to_owned(), json!([range]));
             }
             let mut body = Map::new();
@@ -88,7 +98,7 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
         Ask::Esql { text, time_field } => {
             let mut body = Map::new();
             body.insert("query".to_owned(), json!(text));
-            if let Some(range) = time_range(time_field, window) {
+            if let Some(range) = time_range(time_field, window, INCLUSIVE) {
                 body.insert("filter".to_owned(), range);
             }
             Ok(("/_query".to_owned(), Value::Object(body)))
@@ -132,8 +142,8 @@ pub(crate) fn parse(text: &str) -> Result<Map<String, Value>, DslError> {
     }
 }
 
-fn time_range(time_field: &str, window: Window) -> Option<Value> {
-    let ends = json!({ "gte": window.start.rfc3339(), "lte": window.end.rfc3339(), "format": "strict_date_optional_time" });
+fn time_range(time_field: &str, window: Window, end: &str) -> Option<Value> {
+    let ends = json!({ "gte": window.start.rfc3339(), end: window.end.rfc3339(), "format": "strict_date_optional_time" });
     (!time_field.is_empty()).then(|| json!({ "range": { time_field: ends } }))
 }
 

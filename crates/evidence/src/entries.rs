@@ -18,7 +18,7 @@ pub use crate::compat::entries::*;
 pub use links::slack_channel;
 pub use log::LogTimeParser;
 pub use overview::Overview;
-pub use record::LogRecord;
+pub use record::{FieldRole, LogRecord, name_level};
 pub use timestamp::Timestamp;
 
 use crate::number::Number;

@@ -7,7 +7,8 @@ use crate::query::Ask;
 use serde_json::Value;
 use std::borrow::Cow;
 
-pub(crate) const TEXT_KEY: &str = "kql";
+/// The first key of the body.
+pub const TEXT_KEY: &str = "kql";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Kql {
@@ -28,8 +29,9 @@ impl Ask {
         })
     }
 
-    /// Like [`text`](Self::text), but KQL instead of its translation.
+    /// Like [`text`](Self::text), but KQL instead of its translation, and without the log
+    /// explorer's annotation.
     pub fn entered_text(&self) -> Cow<'_, str> {
-        self.kql().map_or(Cow::Borrowed(self.text()), |kql| Cow::Owned(kql.text))
+        self.kql().map_or_else(|| self.strip_annotation(), |kql| Cow::Owned(kql.text))
     }
 }

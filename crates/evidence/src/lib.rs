@@ -20,6 +20,7 @@ pub mod display;
 pub mod dsl;
 #[cfg(feature = "readers")]
 pub mod entries;
+pub mod explore;
 #[cfg(feature = "readers")]
 mod json;
 pub mod kafka;

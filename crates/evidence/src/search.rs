@@ -10,6 +10,8 @@ mod error;
 pub mod histogram;
 mod hits;
 mod lists;
+pub mod sample;
+pub mod series;
 mod table;
 mod timestamp;
 
@@ -115,7 +117,7 @@ fn read_search(response: &Json, time_field: &str) -> Option<Reading> {
     }
     let found = response.get("hits");
     let aggregations = (response.get("aggregations"))
-        .filter(|all| !matches!(all.entries(), [(name, _)] if name == histogram::AGGREGATION));
+        .filter(|all| all.entries().is_empty() || !all.entries().iter().all(has_own_reader));
     if found.is_none() && aggregations.is_none() {
         return None;
     }
@@ -146,6 +148,12 @@ fn read_search(response: &Json, time_field: &str) -> Option<Reading> {
     }
     completeness.annotate(&mut reading);
     Some(reading)
+}
+
+/// Whether Inquest added the aggregation, and does not show it as a table.
+fn has_own_reader((name, _): &(String, Json)) -> bool {
+    [histogram::AGGREGATION, series::AGGREGATION, sample::SELECTED, sample::OTHERS]
+        .contains(&name.as_str())
 }
 
 /// The aggregations determine the outcome. The total is used only if they contain no numbers.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunLink {
-    /// A check of why that result is empty.
+    /// A request that supports that result, such as a check of why it is empty, or its next page.
     ProbeOf(EvidenceId),
     /// The same query over another window.
     BaselineOf(EvidenceId),
@@ -44,6 +44,11 @@ impl State {
 
     pub fn is_probe(&self, id: EvidenceId) -> bool {
         matches!(self.find_link(id), Some(RunLink::ProbeOf(_)))
+    }
+
+    /// Whether lists of evidence show it. A probe is listed only once something cites it.
+    pub fn is_listed(&self, id: EvidenceId) -> bool {
+        !self.is_probe(id) || self.cited_by.contains_key(&id.into())
     }
 
     /// All evidence except probes and baselines, which must not be taken for the latest reading.

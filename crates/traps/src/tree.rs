@@ -134,7 +134,7 @@ impl Tree {
             Ask::Esql { .. } if query.custom().is_some() => return None,
             Ask::Esql { .. } => (Language::Esql, None),
         };
-        Self::parse(language, query.text(), step_secs)
+        Self::parse(language, &query.entered_text(), step_secs)
     }
 
     pub(crate) fn new(language: Language) -> Self {

@@ -49,7 +49,7 @@ pub(super) fn render_notices(
 
 pub(super) fn render_link(link: RunLink) -> AnyView {
     let (text, id) = match link {
-        RunLink::ProbeOf(id) => ("Part of the diagnosis of ", id),
+        RunLink::ProbeOf(id) => ("Supporting request for ", id),
         RunLink::BaselineOf(id) => ("Baseline for ", id),
     };
     notice(Tone::Info, (text, id_chip(id)))

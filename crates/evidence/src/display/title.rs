@@ -51,9 +51,10 @@ pub fn query_title(ask: &Ask) -> String {
             Outline::scan(text).title().unwrap_or_else(|| text.clone())
         }
         Ask::QueryString { text, .. } => format!("Logs matching {text}"),
-        Ask::QueryDsl { index, .. } => match ask.kql() {
-            Some(kql) => format!("Logs matching {}", kql.text),
-            None => format!("Search of {index}"),
+        Ask::QueryDsl { index, .. } => match (ask.exploration(), ask.kql()) {
+            (Some(label), _) => label.title,
+            (None, Some(kql)) => format!("Logs matching {}", kql.text),
+            (None, None) => format!("Search of {index}"),
         },
         Ask::Esql { text, .. } => text.clone(),
     };

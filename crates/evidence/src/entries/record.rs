@@ -16,6 +16,42 @@ const MAX_RESOURCE_BYTES: usize = 4_096;
 const OMITTED_FIELDS: [&str; 9] =
     ["@version", "v", "ecs", "ecs.version", "agent", "input", "log.offset", "level_value", "@i"];
 const SERVICES: [&str; 2] = ["service.name", "service"];
+/// Other fields that name a service, in order of preference.
+const PROGRAMS: [&str; 9] = [
+    "resource.attributes.service.name",
+    "service_name",
+    "serviceName",
+    "app",
+    "application",
+    "kubernetes.labels.app",
+    "kubernetes.container.name",
+    "kubernetes.container_name",
+    "container.name",
+];
+const TRACE_IDS: [&str; 12] = [
+    "trace.id",
+    "trace_id",
+    "traceId",
+    "TraceId",
+    "dd.trace_id",
+    "http.request.id",
+    "request_id",
+    "requestId",
+    "req.id",
+    "req_id",
+    "correlation_id",
+    "correlationId",
+];
+const STACK_TRACES: [&str; 8] = [
+    "error.stack_trace",
+    "exception.stacktrace",
+    "attributes.exception.stacktrace",
+    "err.stack",
+    "stack_trace",
+    "stacktrace",
+    "stack",
+    "exc_info",
+];
 
 /// One event of a JSON log.
 #[derive(Clone, Debug)]
@@ -178,6 +214,16 @@ enum Scale {
 }
 
 impl Role {
+    /// The role of a dotted name, and the penalty for being inside a wrapper.
+    fn of_path(path: &str) -> Option<(Self, u8)> {
+        if let Some(role) = Self::of(path) {
+            return Some((role, 0));
+        }
+        let (wrapper, key) = path.split_once('.')?;
+        let role = Self::of(key).filter(|_| matches!(Self::of(wrapper), Some(Self::Wrapper)))?;
+        Some((role, Members::NESTED))
+    }
+
     /// Ignores case and underscores, so that `severity_text` equals `SeverityText`.
     fn of(key: &str) -> Option<Self> {
         let mut buffer = [0_u8; 20];
@@ -215,6 +261,47 @@ impl Role {
             | b"alerts" | b"incidents" | b"value" | b"data" => Self::ListText,
             _ => return None,
         })
+    }
+}
+
+/// What a field of a flattened record is used for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FieldRole {
+    Level,
+    Message,
+    Service,
+    /// The pod, host or container.
+    Origin,
+    /// A trace or request ID.
+    TraceId,
+    StackTrace,
+}
+
+impl FieldRole {
+    /// `None` unless the dotted name is usual for this role. Among several, the lowest rank wins.
+    pub fn rank(self, field: &str) -> Option<usize> {
+        let find = |names: &[&str]| names.iter().position(|name| *name == field);
+        match self {
+            Self::Service => find(&SERVICES).or_else(|| Some(SERVICES.len() + find(&PROGRAMS)?)),
+            Self::Origin => find(&ORIGINS),
+            Self::TraceId => find(&TRACE_IDS),
+            Self::StackTrace => find(&STACK_TRACES),
+            Self::Message if matches!(field, "log" | "body.text") => Some(3),
+            Self::Level | Self::Message => match (self, Role::of_path(field)?) {
+                (Self::Level, (Role::Level(rank, _), penalty))
+                | (Self::Message, (Role::Message(rank), penalty)) => Some((rank + penalty).into()),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// The name of a numeric level in a field with a dotted name. Any other level is unchanged.
+pub fn name_level<'a>(field: &str, level: &'a str) -> &'a str {
+    match Role::of_path(field) {
+        Some((Role::Level(_, scale), _)) => scale.name(level).unwrap_or(level),
+        _ => level,
     }
 }
 
@@ -306,7 +393,14 @@ impl<'a> Members<'a> {
         };
         let text = to_text(level.value);
         let scale = if self.is_gelf { Scale::Syslog } else { scale };
-        let name = match (scale, text.parse::<u32>()) {
+        Some(scale.name(&text).map_or(text, Cow::Borrowed))
+    }
+}
+
+impl Scale {
+    /// `None` unless the level is a number on this scale.
+    fn name(self, level: &str) -> Option<&'static str> {
+        Some(match (self, level.parse::<u32>()) {
             (Scale::Library, Ok(10..=19)) | (Scale::OpenTelemetry, Ok(1..=4)) => "TRACE",
             (Scale::Library, Ok(20..=29 | 100))
             | (Scale::OpenTelemetry, Ok(5..=8))
@@ -323,9 +417,8 @@ impl<'a> Members<'a> {
             (Scale::Library, Ok(60 | 500 | 550 | 600))
             | (Scale::OpenTelemetry, Ok(21..=24))
             | (Scale::Syslog, Ok(0..=2)) => "FATAL",
-            _ => return Some(text),
-        };
-        Some(Cow::Borrowed(name))
+            _ => return None,
+        })
     }
 }
 

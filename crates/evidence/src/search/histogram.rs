@@ -5,7 +5,8 @@ use crate::reading::{Data, Reading, Total};
 use crate::time::{Micros, Window, default_step};
 use serde_json::{Value, json};
 
-pub(super) const AGGREGATION: &str = "inquest_histogram";
+/// The name of the aggregation.
+pub const AGGREGATION: &str = "inquest_histogram";
 const MAX_BUCKETS: u32 = 100;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,9 +25,27 @@ pub fn add_to_request(body: &mut Value, query: &Query) {
     if body.get("size") == Some(&json!(0)) || conflicts.iter().any(|key| body.contains_key(*key)) {
         return;
     }
-    let interval = format!("{}s", choose_interval(query.window));
-    let histogram = json!({ "field": field, "fixed_interval": interval, "min_doc_count": 1 });
-    body.insert("aggs".to_owned(), json!({ AGGREGATION: { "date_histogram": histogram } }));
+    let histogram = count_per(field, choose_interval(query.window));
+    body.insert("aggs".to_owned(), json!({ AGGREGATION: histogram }));
+}
+
+/// Removes the aggregation from a request, and returns whether it was there.
+pub fn remove_from_request(body: &mut Value) -> bool {
+    let Some(body) = body.as_object_mut() else { return false };
+    let Some(Value::Object(aggregations)) = body.get_mut("aggs") else { return false };
+    let was_present = aggregations.shift_remove(AGGREGATION).is_some();
+    if was_present && aggregations.is_empty() {
+        body.shift_remove("aggs");
+    }
+    was_present
+}
+
+/// A date histogram without empty buckets.
+pub fn count_per(time_field: &str, interval_secs: u32) -> Value {
+    let interval = format!("{interval_secs}s");
+    json!({
+        "date_histogram": { "field": time_field, "fixed_interval": interval, "min_doc_count": 1 }
+    })
 }
 
 /// Reads the aggregation. Without it, the hits are counted if they are all the matches.
@@ -58,7 +77,8 @@ fn find_time_field(query: &Query) -> Option<&String> {
     }
 }
 
-fn choose_interval(window: Window) -> u32 {
+/// The width of a bar, in seconds.
+pub fn choose_interval(window: Window) -> u32 {
     default_step(window, MAX_BUCKETS)
 }
 

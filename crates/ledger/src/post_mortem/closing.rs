@@ -80,8 +80,9 @@ pub(super) fn list_metrics(state: &State) -> Vec<Block> {
     let could_not = state.questions.values().filter(|question| {
         question.closed.as_ref().is_some_and(|(_, how, _)| *how == QuestionEnd::CouldNotLook)
     });
-    let uncited =
-        state.evidence.keys().filter(|id| !state.cited_by.contains_key(&AnyId::from(**id))).count();
+    let uncited = (state.evidence.keys())
+        .filter(|id| !state.cited_by.contains_key(&AnyId::from(**id)) && state.is_listed(**id))
+        .count();
     let mut rows = vec![
         [
             "Questions that could not be checked".to_owned(),

@@ -32,7 +32,8 @@ pub(super) fn list_cited(state: &State, sections: &[Section]) -> Vec<Block> {
 
 pub(super) fn list_uncited(state: &State, sections: &[Section]) -> Vec<Block> {
     let cited = ids_in(sections);
-    let records = state.evidence.values().filter(|record| !cited.contains(&record.id.into()));
+    let records = (state.evidence.values())
+        .filter(|record| !cited.contains(&record.id.into()) && state.is_listed(record.id));
     tabulate(records.map(|record| build_row(state, record)).collect())
 }
 

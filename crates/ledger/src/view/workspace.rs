@@ -86,7 +86,7 @@ fn select_history(
     page: PageRequest,
 ) -> (Vec<HistoryRow>, Paging) {
     let evidence = (context.state.evidence.values().rev())
-        .filter(|record| record.stream == *key && !context.state.is_probe(record.id));
+        .filter(|record| record.stream == *key && context.state.is_listed(record.id));
     let unsent = context.state.tries.iter().rev().filter(|attempt| attempt.stream == *key);
     let paging = page.locate(evidence.clone().count() + unsent.clone().count());
     let evidence = evidence.map(|record| (record.recorded.seq, evidence_row(context, record)));

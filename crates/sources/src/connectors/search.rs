@@ -119,7 +119,11 @@ impl Connector for SearchConnector {
             }
             Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } => {
                 let ResponseRef { status, media_type, body } = response;
-                search::read_with_time_field(Endpoint::Search, status, media_type, body, time_field)
+                let endpoint = Endpoint::Search;
+                let mut reading =
+                    search::read_with_time_field(endpoint, status, media_type, body, time_field);
+                search::series::add_to_reading(&mut reading, query, body);
+                reading
             }
             Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => {
                 parse(Endpoint::Search, response)

@@ -60,7 +60,9 @@ impl<'a> Filter<'a> {
     pub fn parse(original: &'a Query, time_field: &'a str) -> Option<Self> {
         let dialect = if original.ask.kql().is_some() { Dialect::Kql } else { Dialect::Lucene };
         let body = match (&original.ask, dialect) {
-            (Ask::QueryDsl { text, .. }, Dialect::Lucene) => serde_json::from_str(text).ok()?,
+            (ask @ Ask::QueryDsl { .. }, Dialect::Lucene) => {
+                serde_json::from_str(&ask.entered_text()).ok()?
+            }
             (ask, _) => json!({ "query": { "query_string": { "query": ask.entered_text() } } }),
         };
         let filter = Self { original, time_field, dialect, body };

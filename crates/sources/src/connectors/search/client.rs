@@ -29,12 +29,12 @@ impl Client for SearchClient {
     /// The histogram fails on every shard whose time field cannot be aggregated as a date, so the
     /// search is then sent again without it.
     async fn fetch(&self, source: &Source, query: &Query) -> Response {
-        let Ok((path, plain)) = dsl::build_search(&query.ask, query.window) else {
+        let Ok((path, mut body)) = dsl::build_search(&query.ask, query.window) else {
             return Response::invalid_request();
         };
-        let mut body = plain.clone();
         search::histogram::add_to_request(&mut body, query);
-        let has_histogram = body != plain;
+        let mut plain = body.clone();
+        let has_histogram = search::histogram::remove_from_request(&mut plain);
         let response = self.post(source, &path, body).await;
         if has_histogram && reports_aggregation_error(&response.body) {
             return self.post(source, &path, plain).await;

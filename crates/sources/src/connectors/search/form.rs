@@ -32,9 +32,16 @@ fn build_kql(kql: &Kql, index: &str, time_field: &str) -> Result<Ask, FormError>
     build_kql_search(kql, index, time_field).map_err(|cause| FormError::new("read the KQL", cause))
 }
 
-/// Refuses a body that would be displayed as KQL which it is not the translation of.
+/// Refuses a body that would be displayed as KQL which it is not the translation of, or as a search
+/// of the log explorer.
 fn build_dsl(text: String, index: &str, time_field: &str) -> Result<Ask, FormError> {
     let ask = Ask::QueryDsl { index: index.to_owned(), text, time_field: time_field.to_owned() };
+    if ask.exploration().is_some() {
+        return Err(FormError {
+            hint: Some("Remove that key."),
+            ..FormError::new("run the query", "Query DSL has no key \"explore\"")
+        });
+    }
     match ask.kql() {
         Some(kql) if build_kql(&kql, index, time_field)? != ask => Err(FormError {
             hint: Some("Choose the language KQL."),

@@ -1,0 +1,30 @@
+//! The log explorer: builds its requests to a search source, and reads their stored responses.
+//!
+//! A result is one recorded search, whose annotation holds the user's search and task. A task that
+//! needs more, such as the sample of a baseline, records its other parts as probes of that search.
+//! Nothing here is cached or sends anything.
+
+mod annotation;
+mod differences;
+mod filter;
+mod lines;
+mod patterns;
+mod plan;
+mod read;
+mod sample;
+mod schema;
+mod stored;
+mod values;
+mod windows;
+
+pub use annotation::find_search;
+pub use differences::{compare_selection, compare_windows};
+pub use filter::passes;
+pub use lines::{build_lines_view, to_log_line};
+pub use patterns::{PatternCount, find_patterns};
+pub use plan::{Plan, Planner};
+pub use read::read;
+pub use sample::Sample;
+pub use schema::Schema;
+pub use stored::list_supporting;
+pub use windows::choose_windows;

@@ -1,0 +1,123 @@
+//! What a recorded request says about itself.
+
+use api::explore::{Language, LogSearch, Selection, Sort, Task};
+use evidence::query::{Ask, Query};
+use evidence::time::Window;
+use serde::{Deserialize, Serialize};
+
+/// Stored with the query, so its JSON must stay readable.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Annotation {
+    title: String,
+    kind: String,
+    pub part: Part,
+    pub search: LogSearch,
+    pub task: Task,
+    /// According to the mapping; empty if unknown.
+    pub level_field: String,
+    pub message_field: String,
+}
+
+/// The role of a request in its task.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Part {
+    #[default]
+    Main,
+    /// Replaces the main request where the source's policy permits no documents.
+    WithoutLines,
+    /// The sample of the baseline, or the lines after a line.
+    Companion,
+    /// Counts the patterns that one of the samples lacks.
+    Counts,
+}
+
+impl Part {
+    /// Whether the request is the evidence of its task.
+    pub fn is_result(self) -> bool {
+        matches!(self, Self::Main | Self::WithoutLines)
+    }
+}
+
+impl Annotation {
+    pub fn new(search: &LogSearch, task: &Task, part: Part) -> Self {
+        let (kind, title) = describe(task, &describe_search(search));
+        let (search, task) = (search.clone(), task.clone());
+        Self { title, kind: kind.to_owned(), part, search, task, ..Self::default() }
+    }
+
+    pub fn find(query: &Query) -> Option<Self> {
+        query.ask.exploration()?;
+        serde_json::from_value(query.ask.annotation()?).ok()
+    }
+}
+
+/// The search behind a request of the explorer, or behind a plain KQL or query string search.
+pub fn find_search(query: &Query) -> Option<(LogSearch, Window)> {
+    if let Some(annotation) = Annotation::find(query) {
+        return Some((annotation.search, query.window));
+    }
+    let language = match &query.ask {
+        Ask::QueryString { .. } => Language::Lucene,
+        ask => ask.kql().map(|_| Language::Kql)?,
+    };
+    let search = LogSearch {
+        index: query.ask.index()?.to_owned(),
+        time_field: query.ask.time_field()?.to_owned(),
+        language,
+        text: query.ask.entered_text().into_owned(),
+        filters: Vec::new(),
+        sort: Sort { field: String::new(), is_ascending: true },
+    };
+    Some((search, query.window))
+}
+
+/// Such as ` matching status >= 500, NOT service: nginx`; empty for all lines.
+fn describe_search(search: &LogSearch) -> String {
+    let text = Some(search.text.trim().to_owned()).filter(|text| !text.is_empty());
+    let parts: Vec<_> =
+        text.into_iter().chain(search.filters.iter().map(|it| it.label())).collect();
+    if parts.is_empty() { String::new() } else { format!(" matching {}", parts.join(", ")) }
+}
+
+/// The kind and title of a task.
+fn describe(task: &Task, matching: &str) -> (&'static str, String) {
+    let group = |by: &[String], over_time: bool| {
+        let by = if by.is_empty() { String::new() } else { format!(" by {}", by.join(" and ")) };
+        if over_time { format!("{by} over time") } else { by }
+    };
+    match task {
+        Task::Lines if matching.is_empty() => ("lines", "All logs".to_owned()),
+        Task::Lines => ("lines", format!("Logs{matching}")),
+        Task::More { .. } => ("more", format!("More logs{matching}")),
+        Task::Surrounding { line } => {
+            ("surrounding", format!("Lines around {}:{}", line.evidence, line.index))
+        }
+        Task::Trace { line } => {
+            ("trace", format!("Lines of the request in {}:{}", line.evidence, line.index))
+        }
+        Task::TopValues { field } => {
+            ("top_values", format!("Top values of {field} in logs{matching}"))
+        }
+        Task::Complete { field, .. } => ("complete", format!("Values of {field}")),
+        Task::Indices => ("indices", "Indices".to_owned()),
+        Task::Count { by, over_time } => {
+            ("count", format!("Count of logs{matching}{}", group(by, *over_time)))
+        }
+        Task::Percentiles { field, by, over_time } => {
+            let groups = group(by, *over_time);
+            ("percentiles", format!("Percentiles of {field}{groups} in logs{matching}"))
+        }
+        Task::Patterns { .. } => ("patterns", format!("Patterns in logs{matching}")),
+        Task::Fields { selection } => {
+            let lines = match selection {
+                Selection::Window(_) => "differ from the baseline",
+                Selection::Matching(_) => "set the selected lines apart",
+                Selection::Slowest(_) => "set slow lines apart",
+                Selection::Severe => "set warnings and errors apart",
+            };
+            ("fields", format!("Fields that {lines} in logs{matching}"))
+        }
+    }
+}

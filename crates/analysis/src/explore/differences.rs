@@ -1,0 +1,136 @@
+//! Finds the fields that differ between two samples.
+
+use super::filter::passes;
+use super::sample::Sample;
+use super::schema::pick_duration;
+use crate::fields::{self, Document, find_differences};
+use api::explore::{
+    Condition, FieldDifference, FieldValue, FieldsView, Filter, LogLine, Selection, Severity,
+};
+use evidence::entries::FieldRole;
+
+/// The share of lines that count as slow.
+const SLOW_SHARE: f64 = 0.05;
+pub(super) const NO_DURATION: &str = "no numeric field looks like a duration";
+
+pub fn compare_windows(current: &Sample, baseline: &Sample) -> FieldsView {
+    FieldsView {
+        others_label: "Baseline".to_owned(),
+        baseline: Some(baseline.window),
+        ..compare(current, baseline, "This window".to_owned(), &[])
+    }
+}
+
+/// Compares some lines of a sample with its other lines.
+///
+/// # Errors
+/// Why the lines cannot be selected.
+pub fn compare_selection(sample: &Sample, selection: &Selection) -> Result<FieldsView, String> {
+    let split = |sample: &Sample, is_selected: &dyn Fn(&LogLine) -> bool| {
+        [sample.select(is_selected), sample.select(&|line| !is_selected(line))]
+    };
+    match selection {
+        Selection::Window(_) => Err("a window is compared with a baseline".to_owned()),
+        Selection::Severe => {
+            Ok(compare_groups(&split(sample, &|line| line.severity <= Severity::Warn), selection))
+        }
+        Selection::Matching(filters) => {
+            let groups = split(sample, &|line| filters.iter().all(|it| passes(line, it)));
+            Ok(compare_groups(&groups, selection))
+        }
+        Selection::Slowest(field) => {
+            let slow = find_slow_filter(sample, field)?;
+            let measured = sample.select(&|line| read_number(line, &slow.field).is_some());
+            let groups = split(&measured, &|line| passes(line, &slow));
+            Ok(compare_groups(&groups, &Selection::Matching(vec![slow])))
+        }
+    }
+}
+
+/// Compares selected lines with the others, ignoring the fields that select them.
+pub(super) fn compare_groups(
+    [selected, others]: &[Sample; 2],
+    selection: &Selection,
+) -> FieldsView {
+    if let Selection::Matching(filters) = selection {
+        let label = filters.iter().map(Filter::label).collect::<Vec<_>>().join(", ");
+        let ignored: Vec<_> = filters.iter().map(|filter| filter.field.as_str()).collect();
+        return compare(selected, others, label, &ignored);
+    }
+    let mut levels: Vec<_> =
+        list_names(selected).filter(|name| FieldRole::Level.rank(name).is_some()).collect();
+    levels.dedup();
+    compare(selected, others, "Warnings and errors".to_owned(), &levels)
+}
+
+fn list_names(sample: &Sample) -> impl Iterator<Item = &str> {
+    sample.lines.iter().flat_map(|(line, _)| &line.fields).map(|(name, _)| name.as_str())
+}
+
+fn read_number(line: &LogLine, field: &str) -> Option<f64> {
+    let (_, value) = line.fields.iter().find(|(name, _)| name == field)?;
+    value.parse().ok().filter(|number: &f64| number.is_finite())
+}
+
+fn find_slow_filter(sample: &Sample, field: &str) -> Result<Filter, String> {
+    let fields = sample.lines.iter().flat_map(|(line, _)| &line.fields);
+    let numeric = fields.filter(|(_, value)| value.parse::<f64>().is_ok());
+    let field = match field {
+        "" => pick_duration(numeric.map(|(name, _)| name.as_str())).ok_or(NO_DURATION)?,
+        field => field,
+    };
+    let mut values: Vec<(f64, f64)> = (sample.lines.iter())
+        .filter_map(|(line, weight)| Some((read_number(line, field)?, *weight)))
+        .collect();
+    values.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut remaining = SLOW_SHARE * values.iter().map(|(_, weight)| weight).sum::<f64>();
+    let (lowest, _) = values.last().ok_or_else(|| format!("no line has a number in {field}"))?;
+    // The lowest value would select every line.
+    let mut bound = None;
+    for (value, weight) in values.iter().take_while(|(value, _)| value > lowest) {
+        bound = Some(*value);
+        remaining -= weight;
+        if remaining <= 0.0 {
+            break;
+        }
+    }
+    let bound = bound.ok_or_else(|| format!("{field} is the same in all sampled lines"))?;
+    Ok(Filter::new(field, Condition::AtLeast, &bound.to_string()))
+}
+
+fn compare(selected: &Sample, others: &Sample, label: String, ignored: &[&str]) -> FieldsView {
+    let [selection, rest] = [selected, others].map(|sample| {
+        let to_document = |(line, weight): &(LogLine, f64)| {
+            Document::new(line.fields.clone()).with_weight(*weight)
+        };
+        sample.lines.iter().map(to_document).collect::<Vec<_>>()
+    });
+    let differences = find_differences(&selection, &rest, ignored).into_iter();
+    FieldsView {
+        differences: differences
+            .map(|difference| FieldDifference {
+                value: present(&difference.value),
+                equivalent: difference.equivalent.iter().map(present).collect(),
+                shared: difference.shared.iter().map(present).collect(),
+            })
+            .collect(),
+        selection_label: label,
+        others_label: "Other lines".to_owned(),
+        selection: selected.size(),
+        others: others.size(),
+        baseline: None,
+    }
+}
+
+fn present(value: &fields::FieldValue) -> FieldValue {
+    let (condition, text) = match &value.condition {
+        fields::Condition::Equals(text) => (Condition::Equals, text.clone()),
+        fields::Condition::AtLeast(bound) => (Condition::AtLeast, bound.to_string()),
+        fields::Condition::Below(bound) => (Condition::Below, bound.to_string()),
+    };
+    FieldValue {
+        filter: Filter::new(&value.field, condition, &text),
+        selection_share: value.selection_share,
+        others_share: value.baseline_share,
+    }
+}

@@ -1,0 +1,158 @@
+//! Presents documents as log lines.
+
+use crate::fields::is_shipper_metadata;
+use crate::readers::log::Level;
+use api::explore::{
+    Bar, FieldSummary, LevelHistogram, LineRef, LinesView, LogLine, Severity, ValueCount,
+};
+use evidence::entries::{FieldRole, name_level};
+use evidence::query::Query;
+use evidence::reading::{Line, Reading, Total};
+use evidence::search::histogram::{self, MatchHistogram};
+use ledger::id::EvidenceId;
+use serde_json::Value;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// The aggregation within each bar of the histogram.
+pub(super) const LEVELS: &str = "levels";
+const MAX_TOP_VALUES: usize = 5;
+
+/// Finds the level and service under their usual names. Each item of an array becomes a value of
+/// its field.
+pub fn to_log_line(evidence: EvidenceId, line: Line) -> LogLine {
+    let fields: Vec<_> = line.fields.into_iter().flat_map(expand_array).collect();
+    let level = find_field(&fields, FieldRole::Level).map(|(name, value)| name_level(name, value));
+    let service = find_field(&fields, FieldRole::Service).map(|(_, value)| value);
+    LogLine {
+        id: LineRef { evidence, index: line.index },
+        at: line.at,
+        severity: level.map_or(Severity::Other, classify),
+        level: level.unwrap_or_default().to_owned(),
+        service: service.unwrap_or_default().to_owned(),
+        message: line.message,
+        has_trace: find_field(&fields, FieldRole::TraceId).is_some(),
+        fields,
+    }
+}
+
+/// Takes the message from `message_field`, which the general reader of hits may not know.
+pub(super) fn read_hit(evidence: EvidenceId, mut line: Line, message_field: &str) -> LogLine {
+    if let Some(position) = line.fields.iter().position(|(name, _)| name == message_field) {
+        line.message = line.fields.remove(position).1;
+    }
+    to_log_line(evidence, line)
+}
+
+fn expand_array((name, value): (String, String)) -> Vec<(String, String)> {
+    let items = value.starts_with('[').then(|| serde_json::from_str::<Vec<Value>>(&value).ok());
+    match items.flatten().filter(|items| !items.iter().any(|it| it.is_object() || it.is_array())) {
+        Some(items) => items.iter().map(|item| (name.clone(), to_text(item))).collect(),
+        None => vec![(name, value)],
+    }
+}
+
+pub(super) fn to_text(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+/// The name and value of the best field for a role.
+pub(super) fn find_field(fields: &[(String, String)], role: FieldRole) -> Option<(&str, &str)> {
+    let set = fields.iter().filter(|(_, value)| !matches!(value.as_str(), "" | "null"));
+    let ranked = set.filter_map(|(name, value)| Some((role.rank(name)?, name, value)));
+    ranked.min_by_key(|(rank, ..)| *rank).map(|(_, name, value)| (name.as_str(), value.as_str()))
+}
+
+pub(super) fn classify(level: &str) -> Severity {
+    to_severity(Level::parse_value(level))
+}
+
+pub(super) fn to_severity(level: Option<Level>) -> Severity {
+    match level {
+        Some(Level::Error) => Severity::Error,
+        Some(Level::Warn) => Severity::Warn,
+        Some(Level::Info) => Severity::Info,
+        Some(Level::Debug | Level::Trace) | None => Severity::Other,
+    }
+}
+
+/// Summarizes the fields of the lines. The caller adds the histogram and the next offset.
+pub fn build_lines_view(lines: Vec<LogLine>, total: Total) -> LinesView {
+    let find_name = |role| {
+        let found = lines.iter().find_map(|line| find_field(&line.fields, role));
+        found.map(|(name, _)| name.to_owned()).unwrap_or_default()
+    };
+    LinesView {
+        total,
+        next_offset: None,
+        histogram: None,
+        fields: summarize_fields(&lines),
+        level_field: find_name(FieldRole::Level),
+        service_field: find_name(FieldRole::Service),
+        message_field: "message".to_owned(),
+        lines,
+    }
+}
+
+fn summarize_fields(lines: &[LogLine]) -> Vec<FieldSummary> {
+    let mut fields: BTreeMap<&str, (u64, BTreeMap<&str, u64>)> = BTreeMap::new();
+    for line in lines {
+        for repeats in line.fields.chunk_by(|a, b| a.0 == b.0) {
+            let Some((name, _)) = repeats.first() else { continue };
+            let (count, values) = fields.entry(name).or_default();
+            *count += 1;
+            repeats.iter().for_each(|(_, value)| *values.entry(value).or_default() += 1);
+        }
+    }
+    let summarize = |(name, (lines, values)): (&str, (u64, BTreeMap<&str, u64>))| {
+        let mut values = Vec::from_iter(values);
+        values.sort_by_key(|(_, count)| Reverse(*count));
+        let top = values.iter().take(MAX_TOP_VALUES);
+        FieldSummary {
+            name: name.to_owned(),
+            is_numeric: values.iter().all(|(value, _)| value.parse().is_ok_and(f64::is_finite)),
+            lines,
+            distinct: values.len() as u64,
+            top: top.map(|&(value, count)| ValueCount { value: value.to_owned(), count }).collect(),
+        }
+    };
+    fields.into_iter().filter(|(name, _)| !is_shipper_metadata(name)).map(summarize).collect()
+}
+
+pub(super) fn read_histogram(
+    query: &Query,
+    reading: &Reading,
+    body: &[u8],
+    level_field: &str,
+) -> Option<LevelHistogram> {
+    let MatchHistogram { interval_secs, buckets } = histogram::read(query, reading, body)?;
+    let response: Value = serde_json::from_slice(body).ok()?;
+    let by_time = response.get("aggregations").and_then(|all| all.get(histogram::AGGREGATION));
+    let to_bar = |(start, total): (evidence::time::Micros, u64)| {
+        let key = Value::from(start.millis());
+        let bucket = list_buckets(by_time).iter().find(|bucket| bucket.get("key") == Some(&key));
+        let levels = list_buckets(bucket.and_then(|bucket| bucket.get(LEVELS)));
+        let count = |severity: Severity| {
+            let levels = levels.iter().filter_map(read_term);
+            let own = levels.filter(|it| classify(name_level(level_field, &it.value)) == severity);
+            own.map(|it| it.count).fold(0, u64::saturating_add)
+        };
+        let [error, warn, info] = [Severity::Error, Severity::Warn, Severity::Info].map(count);
+        let other = [error, warn, info].into_iter().fold(total, u64::saturating_sub);
+        Bar { start, counts: [error, warn, info, other] }
+    };
+    // The window excludes its end.
+    let buckets = buckets.into_iter().filter(|(start, _)| *start < query.window.end);
+    Some(LevelHistogram { interval_secs, bars: buckets.map(to_bar).collect() })
+}
+
+pub(super) fn list_buckets(aggregation: Option<&Value>) -> &[Value] {
+    let buckets = aggregation.and_then(|it| it.get("buckets")?.as_array());
+    buckets.map(Vec::as_slice).unwrap_or_default()
+}
+
+/// Reads a bucket of a `terms` aggregation.
+pub(super) fn read_term(bucket: &Value) -> Option<ValueCount> {
+    let value = to_text(bucket.get("key_as_string").or(bucket.get("key"))?);
+    Some(ValueCount { value, count: bucket.get("doc_count")?.as_u64()? })
+}

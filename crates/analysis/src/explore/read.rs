@@ -1,0 +1,282 @@
+//! Builds the result of a task from its stored responses.
+
+use super::annotation::{Annotation, Part};
+use super::differences::{compare_groups, compare_selection, compare_windows};
+use super::lines::{build_lines_view, read_histogram};
+use super::patterns::{PatternCount, find_patterns};
+use super::plan::{MAX_LINES, PAGE_LINES, PATTERNS};
+use super::stored::{
+    Loaded, Page, find_part, list_supporting, load, load_groups, load_line, load_page, load_sample,
+};
+use super::values::{read_values, tabulate};
+use crate::registry::EvidenceStore;
+use api::error::ApiError;
+use api::explore::{
+    Baseline, Change, Content, Exploration, LineRef, LinesView, Selection, Status, Task,
+};
+use evidence::reading::Total;
+use evidence::time::Window;
+use ledger::id::EvidenceId;
+use ledger::linked_runs::RunLink;
+use ledger::state::Progress;
+use serde_json::Value;
+use std::collections::HashSet;
+
+/// Reads the result that a request of the explorer belongs to.
+///
+/// # Errors
+/// `Missing` for any other evidence.
+pub async fn read(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Exploration, ApiError> {
+    let state = store.state();
+    let find = |id| {
+        let query = &state.find_run(id)?.query;
+        Some((id, query.window, Annotation::find(query)?))
+    };
+    let (id, window, annotation) = match (find(id), state.find_link(id)) {
+        (Some((.., own)), Some(RunLink::ProbeOf(result))) if !own.part.is_result() => find(result),
+        (own, _) => own,
+    }
+    .ok_or(ApiError::Missing)?;
+    let supporting: Vec<_> = list_supporting(state, id)
+        .filter_map(|(id, run)| Some((Annotation::find(&run.query)?, id)))
+        .filter(|(annotation, _)| annotation.part.is_result())
+        .map(|(annotation, id)| (annotation.task, id))
+        .collect();
+    let mut reader =
+        Reader { store, id, window, annotation, notices: Vec::new(), status: Status::Complete };
+    let content = reader.read_content(&supporting).await;
+    let Reader { annotation: Annotation { search, task, .. }, notices, status, .. } = reader;
+    let (status, content) = match content {
+        Ok(content) => (status, content),
+        Err(status) => (status, Content::Nothing),
+    };
+    Ok(Exploration { evidence: id, search, window, task, status, notices, supporting, content })
+}
+
+struct Reader<'a> {
+    store: &'a dyn EvidenceStore,
+    id: EvidenceId,
+    window: Window,
+    annotation: Annotation,
+    notices: Vec<String>,
+    /// `Pending` if a part of the content is still to come.
+    status: Status,
+}
+
+impl Reader<'_> {
+    async fn read_content(&mut self, supporting: &[(Task, EvidenceId)]) -> Loaded<Content> {
+        let (store, id, task) = (self.store, self.id, self.annotation.task.clone());
+        // Most indices of a cluster lack the time field, which is no news in a list of log indices.
+        if task != Task::Indices {
+            self.note_gaps(id);
+        }
+        match task {
+            Task::Lines => self.read_lines(supporting).await.map(Content::Lines),
+            Task::More { offset } => {
+                let page = load_page(store, id).await?;
+                let next_offset = find_next_offset(offset, &page);
+                Ok(Content::Lines(LinesView { next_offset, ..self.present(page) }))
+            }
+            Task::Trace { line } | Task::Surrounding { line } => {
+                self.read_context(line).await.map(Content::Lines)
+            }
+            Task::TopValues { .. } | Task::Complete { .. } | Task::Indices => {
+                load(store, id, move |_, _, body| read_values(&task, body).map(Content::Values))
+                    .await
+            }
+            Task::Count { .. } | Task::Percentiles { .. } => {
+                load(store, id, move |_, reading, _| {
+                    Some(Content::Table(tabulate(&task, &reading.data)))
+                })
+                .await
+            }
+            Task::Patterns { baseline } => self.read_patterns(baseline).await,
+            Task::Fields { selection } => self.read_fields(selection).await,
+        }
+    }
+
+    /// Passes on what a response lacks.
+    fn note_gaps(&mut self, id: EvidenceId) {
+        let progress = self.store.state().find_run(id).map(|run| &run.progress);
+        let Some(Progress::Answered(answered)) = progress else { return };
+        let summary = &answered.summary;
+        // A list of values says itself how many it omits.
+        let lists_values =
+            matches!(self.annotation.task, Task::TopValues { .. } | Task::Complete { .. });
+        let truncated = summary.truncated.iter().filter(|_| !lists_values);
+        for gap in summary.missing.iter().chain(truncated) {
+            self.note(&format!("Incomplete result: {gap}."));
+        }
+    }
+
+    fn note(&mut self, notice: &str) {
+        if !self.notices.iter().any(|known| known == notice) {
+            self.notices.push(notice.to_owned());
+        }
+    }
+
+    /// Unwraps a part without which the result can still be shown.
+    fn accept<T>(&mut self, part: Loaded<T>, name: &str) -> Option<T> {
+        match &part {
+            Ok(_) => {}
+            Err(Status::Failed(why)) => self.note(&format!("{name} could not be loaded: {why}.")),
+            Err(_) => self.status = Status::Pending,
+        }
+        part.ok()
+    }
+
+    fn find_companion(&mut self) -> Loaded<EvidenceId> {
+        let id = find_part(self.store.state(), self.id, Part::Companion, &|_| true);
+        let id = id.ok_or(Status::Failed("its request failed or was not permitted".to_owned()))?;
+        self.note_gaps(id);
+        Ok(id)
+    }
+
+    /// Drops the lines that two responses share.
+    fn present(&self, page: Page) -> LinesView {
+        let mut seen = HashSet::new();
+        let lines = (page.lines.into_iter())
+            .filter(|(origin, _)| origin.1.is_empty() || seen.insert(origin.clone()))
+            .map(|(_, line)| line);
+        let mut view = build_lines_view(lines.collect(), page.total);
+        if !self.annotation.message_field.is_empty() {
+            view.message_field.clone_from(&self.annotation.message_field);
+        }
+        view
+    }
+
+    async fn read_lines(&mut self, supporting: &[(Task, EvidenceId)]) -> Loaded<LinesView> {
+        let (id, level_field) = (self.id, self.annotation.level_field.clone());
+        let (mut all, histogram) = load(self.store, id, move |query, reading, body| {
+            let histogram = read_histogram(query, &reading, body, &level_field);
+            Some((Page::new(id, query, reading.data)?, histogram))
+        })
+        .await?;
+        if self.annotation.part == Part::WithoutLines {
+            self.note("The source is stressed, so only counts are available. Lines, patterns and field comparisons are not.");
+        }
+        if histogram.is_none() && all.total != Total::Exact(0) {
+            self.note("The source could not count the lines over time.");
+        }
+        let mut next_offset = find_next_offset(0, &all);
+        while let Some(offset) = next_offset {
+            let found = supporting.iter().rfind(|(task, _)| *task == Task::More { offset });
+            let Some((_, more)) = found else { break };
+            // The lines so far are complete, whatever becomes of the next page.
+            let Ok(page) = load_page(self.store, *more).await else { break };
+            self.note_gaps(*more);
+            next_offset = find_next_offset(offset, &page);
+            all.lines.extend(page.lines);
+        }
+        Ok(LinesView { next_offset, histogram, ..self.present(all) })
+    }
+
+    /// The given line keeps its ID, so that it can be marked.
+    async fn read_context(&mut self, anchor: LineRef) -> Loaded<LinesView> {
+        let mut page = load_page(self.store, self.id).await?;
+        if matches!(self.annotation.task, Task::Surrounding { .. }) {
+            page.lines.reverse();
+            let later = match self.find_companion() {
+                Ok(id) => load_page(self.store, id).await,
+                Err(status) => Err(status),
+            };
+            page.lines
+                .extend(self.accept(later, "Later lines").into_iter().flat_map(|it| it.lines));
+            page.total = Total::Exact(page.lines.len() as u64);
+        }
+        if let Some((origin, _)) = load_line(self.store, anchor).await
+            && let Some((_, line)) = page.lines.iter_mut().find(|(other, _)| *other == origin)
+        {
+            line.id = anchor;
+        }
+        Ok(self.present(page))
+    }
+
+    async fn load_baseline(&mut self) -> Loaded<super::Sample> {
+        let baseline = load_sample(self.store, self.find_companion()?).await?;
+        if baseline.total == 0 {
+            self.note("The baseline has no matching lines.");
+        }
+        Ok(baseline)
+    }
+
+    async fn read_patterns(&mut self, baseline: Baseline) -> Loaded<Content> {
+        let current = load_sample(self.store, self.id).await?;
+        let baseline = if baseline == Baseline::Omitted {
+            None
+        } else {
+            let loaded = self.load_baseline().await;
+            self.accept(loaded, "The baseline")
+        };
+        let counts = match &baseline {
+            Some(baseline) => self.load_counts(baseline.window).await,
+            None => Vec::new(),
+        };
+        let view = self.store.compute(move || find_patterns(&current, baseline.as_ref(), &counts));
+        let mut view = view.await.map_err(|error| Status::Failed(error.to_string()))?;
+        let field = &self.annotation.message_field;
+        let filters = view.patterns.iter_mut().flat_map(|pattern| &mut pattern.filters);
+        for filter in filters.filter(|filter| filter.field == "message" && !field.is_empty()) {
+            filter.field.clone_from(field);
+        }
+        let is_open = |change| matches!(change, Some(Change::PossiblyNew | Change::PossiblyGone));
+        if self.status == Status::Complete && view.patterns.iter().any(|it| is_open(it.change)) {
+            self.note("Patterns that are possibly new or gone are missing from one sample, but no count at the source confirms it.");
+        }
+        Ok(Content::Patterns(view))
+    }
+
+    /// Empty unless both windows were counted completely.
+    async fn load_counts(&mut self, baseline: Window) -> Vec<PatternCount> {
+        let (state, mut responses) = (self.store.state(), Vec::new());
+        for window in [self.window, baseline] {
+            let found = find_part(state, self.id, Part::Counts, &|query| query.window == window);
+            let Some(id) = found else { return Vec::new() };
+            let counts = load(self.store, id, |_, reading, body| {
+                let response: Value = serde_json::from_slice(body).ok()?;
+                let buckets = response.get("aggregations")?.get(PATTERNS)?.get("buckets")?;
+                Some(buckets.clone()).filter(|_| !reading.partial() && reading.truncated.is_none())
+            });
+            let counts = counts.await;
+            responses.extend(self.accept(counts, "The counts of new patterns"));
+        }
+        let [Value::Object(current), baseline] = responses.as_slice() else { return Vec::new() };
+        let count = |bucket: &Value| bucket.get("doc_count")?.as_u64();
+        let pair = |(id, bucket): (&String, &Value)| {
+            let (current, baseline) = (count(bucket)?, count(baseline.get(id)?)?);
+            Some(PatternCount { id: id.clone(), current, baseline })
+        };
+        current.iter().filter_map(pair).collect()
+    }
+
+    async fn read_fields(&mut self, selection: Selection) -> Loaded<Content> {
+        let groups = load_groups(self.store, self.id).await?;
+        let baseline = match selection {
+            Selection::Window(_) => {
+                Some(self.load_baseline().await.map_err(|status| match status {
+                    Status::Failed(why) => {
+                        Status::Failed(format!("the baseline is missing: {why}"))
+                    }
+                    status => status,
+                })?)
+            }
+            _ => None,
+        };
+        let view = self.store.compute(move || match (baseline, &selection, groups) {
+            (Some(baseline), _, [severe, others]) => {
+                Ok(compare_windows(&severe.join(others), &baseline))
+            }
+            (None, Selection::Slowest(_), [_, all]) => compare_selection(&all, &selection),
+            (None, _, groups) => Ok(compare_groups(&groups, &selection)),
+        });
+        let view = view.await.map_err(|error| error.to_string()).and_then(|view| view);
+        view.map(Content::Fields).map_err(Status::Failed)
+    }
+}
+
+fn find_next_offset(offset: u32, page: &Page) -> Option<u32> {
+    let count = u32::try_from(page.lines.len()).ok().filter(|count| *count >= PAGE_LINES)?;
+    let next = offset.saturating_add(count);
+    let is_last = matches!(page.total, Total::Exact(total) if total <= u64::from(next));
+    (!is_last && next.saturating_add(PAGE_LINES) <= MAX_LINES).then_some(next)
+}

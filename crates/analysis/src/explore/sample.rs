@@ -1,0 +1,56 @@
+//! Lines that stand for all lines of a window.
+
+use super::lines::read_hit;
+use api::explore::{LogLine, SampleSize};
+use evidence::search::sample::Slice;
+use evidence::time::Window;
+use ledger::id::EvidenceId;
+
+#[derive(Clone, Debug)]
+pub struct Sample {
+    pub window: Window,
+    /// The sum of the weights.
+    pub total: u64,
+    /// Each line, and how many it stands for.
+    pub lines: Vec<(LogLine, f64)>,
+}
+
+impl Sample {
+    pub(super) fn from_slices(
+        evidence: EvidenceId,
+        window: Window,
+        slices: Vec<Slice>,
+        message_field: &str,
+    ) -> Self {
+        let mut sample = Self { window, total: 0, lines: Vec::new() };
+        for slice in slices.into_iter().filter(|slice| !slice.lines.is_empty()) {
+            let weight = slice.count as f64 / slice.lines.len() as f64;
+            let lines = slice.lines.into_iter().map(|line| read_hit(evidence, line, message_field));
+            sample.lines.extend(lines.map(|line| (line, weight)));
+            sample.total = sample.total.saturating_add(slice.count);
+        }
+        sample
+    }
+
+    pub(super) fn join(mut self, other: Self) -> Self {
+        self.total = self.total.saturating_add(other.total);
+        self.lines.extend(other.lines);
+        self
+    }
+
+    /// The lines that `keep` accepts.
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "the sum is positive and rounded"
+    )]
+    pub(super) fn select(&self, keep: &dyn Fn(&LogLine) -> bool) -> Self {
+        let lines: Vec<_> = self.lines.iter().filter(|(line, _)| keep(line)).cloned().collect();
+        let total = lines.iter().map(|(_, weight)| weight).sum::<f64>().round() as u64;
+        Self { window: self.window, total, lines }
+    }
+
+    pub(super) fn size(&self) -> SampleSize {
+        SampleSize { sampled: self.lines.len() as u64, total: self.total }
+    }
+}

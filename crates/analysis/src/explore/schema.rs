@@ -1,0 +1,92 @@
+//! What the mapping of an index says about its fields.
+
+use evidence::entries::FieldRole;
+use std::collections::BTreeMap;
+
+/// Parts of the name of a duration, most telling first.
+const DURATION_NAMES: [&str; 8] = [
+    "duration",
+    "latency",
+    "elapsed",
+    "response_time",
+    "responsetime",
+    "request_time",
+    "took",
+    "_ms",
+];
+
+/// The types of an index's fields. Empty if the source could not be asked.
+#[derive(Clone, Debug, Default)]
+pub struct Schema(BTreeMap<String, FieldType>);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FieldType {
+    /// Split into words.
+    Text,
+    Keyword,
+    Number,
+    /// Such as a date or an address.
+    Other,
+    /// Text in some indices only.
+    Mixed,
+}
+
+impl Schema {
+    /// Takes names and types as the field capabilities API lists them. A name may repeat.
+    pub fn new(fields: impl IntoIterator<Item = (String, String)>) -> Self {
+        let mut types = BTreeMap::new();
+        for (name, written) in fields {
+            let new = match written.as_str() {
+                "object" | "nested" | "unmapped" => continue,
+                "text" | "match_only_text" => FieldType::Text,
+                "keyword" | "constant_keyword" | "wildcard" => FieldType::Keyword,
+                "long" | "integer" | "short" | "byte" | "unsigned_long" | "double" | "float"
+                | "half_float" | "scaled_float" => FieldType::Number,
+                _ => FieldType::Other,
+            };
+            let known = types.entry(name).or_insert(new);
+            if (*known == FieldType::Text) != (new == FieldType::Text) {
+                *known = FieldType::Mixed;
+            }
+        }
+        Self(types)
+    }
+
+    pub(super) fn find_type(&self, field: &str) -> Option<FieldType> {
+        self.0.get(field).copied()
+    }
+
+    /// The form of a field that holds whole values, and so can be sorted and aggregated.
+    pub(super) fn find_exact(&self, field: &str) -> Result<String, String> {
+        if !matches!(self.find_type(field), Some(FieldType::Text | FieldType::Mixed)) {
+            return Ok(field.to_owned());
+        }
+        let mut forms = ["keyword", "raw"].map(|suffix| format!("{field}.{suffix}")).into_iter();
+        forms.find(|form| self.find_type(form) == Some(FieldType::Keyword)).ok_or_else(|| {
+            format!("{field} is a text field without a keyword form, so it has no whole values")
+        })
+    }
+
+    /// The fields with a role, best first.
+    pub(super) fn list(&self, role: FieldRole) -> Vec<&str> {
+        let mut names: Vec<_> =
+            self.0.keys().filter_map(|name| Some((role.rank(name)?, name.as_str()))).collect();
+        // Among equals, `message` and `log.level` beat the shorter names of single libraries.
+        names.sort_by_key(|(rank, name)| (*rank, !matches!(*name, "message" | "log.level")));
+        names.into_iter().map(|(_, name)| name).collect()
+    }
+
+    pub(super) fn find_duration(&self) -> Option<&str> {
+        let numbers = self.0.iter().filter(|(_, kind)| **kind == FieldType::Number);
+        pick_duration(numbers.map(|(name, _)| name.as_str()))
+    }
+}
+
+/// The numeric field that is most likely to hold a duration.
+pub(super) fn pick_duration<'a>(fields: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    let rank = |name: &'a str| {
+        let lower = name.to_ascii_lowercase();
+        Some((DURATION_NAMES.iter().position(|part| lower.contains(part))?, name.len(), name))
+    };
+    fields.filter_map(rank).min().map(|(_, _, name)| name)
+}

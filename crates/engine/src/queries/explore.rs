@@ -1,0 +1,255 @@
+//! Sends the log explorer's requests, and reads their results.
+
+use crate::analyses::StoredEvidence;
+use crate::backend::signed_in;
+use crate::commands::redact::is_redacted;
+use crate::queries::results::raw_of;
+use crate::queries::runs::{RunRequest, source_of};
+use crate::refusal::refuse;
+use crate::{Engine, failed, ids};
+use analysis::explore::{self, Plan, Planner, Schema};
+use api::backend::Session;
+use api::error::ApiError;
+use api::explore::{Exploration, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Task};
+use api::plan::plan_query;
+use api::records::RunStarted;
+use async_trait::async_trait;
+use evidence::query::Query;
+use evidence::time::Window;
+use ledger::actor::Actor;
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
+use ledger::linked_runs::RunLink;
+use ledger::state::{Progress, State};
+use std::sync::Arc;
+use std::time::Duration;
+
+const OPERATION: &str = "search the logs";
+const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
+const MAX_WAIT: Duration = Duration::from_secs(600);
+
+#[async_trait]
+impl Explorer for Engine {
+    async fn explore(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        ExploreRequest { scope, task }: ExploreRequest,
+    ) -> Result<RunStarted, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let actor = signed_in(session)?.actor.clone();
+        let stream = match &scope {
+            Scope::Stream(stream, _) => stream,
+            Scope::Result(id) => &state.evidence.get(id).ok_or(ApiError::Missing)?.stream,
+        };
+        self.authorize_lookup(&state, &actor, stream).await?;
+        let (stream, source) = (stream.clone(), source_of(&state, stream)?);
+        let (search, window, parent) = match scope {
+            Scope::Stream(_, query) => {
+                let (search, window) = self.resolve_log_query(session, &state, &source, query)?;
+                (search, window, None)
+            }
+            Scope::Result(id) => {
+                let why = || format!("{id} is not a KQL or query string search");
+                let query = state.find_run(id).map(|run| &run.query);
+                let (search, window) = (query.and_then(explore::find_search))
+                    .ok_or_else(|| refuse(OPERATION, why(), "Choose a log search."))?;
+                (search, window, Some(id).filter(|_| !task.is_standalone()))
+            }
+        };
+        let (engine, command_id) = (self.clone(), command_id.clone());
+        let job = Job { engine, actor, ledger, state, command_id, stream, source };
+        // In a task, so that the later requests follow even if the client disconnects.
+        tokio::spawn(job.run(search, window, task, parent)).await.map_err(failed)?
+    }
+
+    async fn read_exploration(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<Exploration, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state };
+        explore::read(&stored, evidence).await
+    }
+
+    async fn explore_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        file: EvidenceId,
+        query: LogQuery,
+        task: Task,
+    ) -> Result<Exploration, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        self.explore_uploaded_log(session, (&ledger, state), file, query, task).await
+    }
+}
+
+impl Engine {
+    /// Resolves typed times, and fills in the source's defaults.
+    fn resolve_log_query(
+        &self,
+        session: &Session,
+        state: &State,
+        source: &str,
+        LogQuery { mut search, mut from, mut to }: LogQuery,
+    ) -> Result<(LogSearch, Window), ApiError> {
+        let card = self.find_source(source)?;
+        if card.descriptor().find_language("dsl").is_none() {
+            let why = format!("{source} is not an Elasticsearch or OpenSearch source");
+            return Err(refuse(OPERATION, why, "Choose a stream with such a source."));
+        }
+        for (own, default) in
+            [(&mut search.index, card.index), (&mut search.time_field, card.time_field)]
+        {
+            *own = if own.trim().is_empty() { default } else { own.trim().to_owned() };
+        }
+        self.convert_local_range(session, state, &mut from, &mut to)?;
+        let times = self.query_times(session, state);
+        let plan = plan_query("kql", &from, &to, "", &times, card.max_points)
+            .map_err(|error| refuse("read the window", error.to_string(), CORRECT_AND_RETRY))?;
+        Ok((search, plan.window))
+    }
+}
+
+/// Carries out one task for an authorized actor.
+struct Job {
+    engine: Engine,
+    actor: Actor,
+    ledger: LedgerId,
+    /// As of the request.
+    state: Arc<State>,
+    command_id: CommandId,
+    stream: StreamKey,
+    source: String,
+}
+
+impl Job {
+    async fn run(
+        self,
+        search: LogSearch,
+        window: Window,
+        task: Task,
+        parent: Option<EvidenceId>,
+    ) -> Result<RunStarted, ApiError> {
+        let sources = &self.engine.sources;
+        // Without the mapping, requests take forms that work for most fields.
+        let fields = sources.complete_fields(&self.source, &search.index).await.unwrap_or_default();
+        let schema = Schema::new(fields.into_iter().map(|field| (field.name, field.detail)));
+        let planner = Planner {
+            search: &search,
+            window,
+            schema: &schema,
+            onset: self.state.incident.as_ref().and_then(|incident| incident.onset),
+            all_indices: &self.list_index_patterns()?,
+        };
+        let Plan { alternatives, companion } = planner.plan(&self.open(&self.state), &task).await?;
+        let main = self.choose(alternatives).await?;
+        let started = self.send(&self.state, main, parent, &self.command_id).await?;
+        let RunStarted::InLine { evidence, .. } = started else { return Ok(started) };
+        if !task.is_standalone() {
+            let state = self.send_parts(evidence, Vec::from_iter(companion), "part").await?;
+            let counts = planner.plan_counts(&self.open(&state), evidence).await;
+            self.send_parts(evidence, counts, "count").await?;
+        }
+        Ok(started)
+    }
+
+    fn open<'a>(&'a self, state: &'a State) -> StoredEvidence<'a> {
+        StoredEvidence { bodies: self.engine.bodies.as_ref(), ledger: &self.ledger, state }
+    }
+
+    /// The patterns that may stand for all indices, widest first. A stressed source is spared them.
+    fn list_index_patterns(&self) -> Result<Vec<String>, ApiError> {
+        if self.engine.sources.is_stressed(&self.source) {
+            return Ok(Vec::new());
+        }
+        let limits = self.engine.find_source(&self.source)?.policy.into_iter();
+        let allowed = limits.filter(|(name, _)| name == "allowed indices").map(|(_, list)| list);
+        Ok(allowed.chain(["*".to_owned()]).collect())
+    }
+
+    /// The first query that the source's policy permits, or else the first.
+    async fn choose(&self, alternatives: Vec<Query>) -> Result<Query, ApiError> {
+        self.engine.sources.refresh_modes().await;
+        for query in &alternatives {
+            if self.engine.find_refusal(&self.state, &self.source, query).await?.is_none() {
+                return Ok(query.clone());
+            }
+        }
+        alternatives.into_iter().next().ok_or(ApiError::Missing)
+    }
+
+    /// Sends the further requests of a result, and waits for them and for the result. The reader
+    /// reports a part that could not be sent.
+    async fn send_parts(
+        &self,
+        result: EvidenceId,
+        mut queries: Vec<Query>,
+        step: &str,
+    ) -> Result<Arc<State>, ApiError> {
+        let state = self.engine.state(&self.ledger).await?;
+        let mut runs = vec![result];
+        // The queries quote the search and its lines, and must not bring redacted text back.
+        if state.redactions.len() != self.state.redactions.len() {
+            queries.clear();
+        }
+        for (position, query) in queries.into_iter().enumerate() {
+            let command_id = ids::derive_command(&self.command_id, &format!("{step}-{position}"));
+            let sent = self.send(&state, query, Some(result), &command_id).await;
+            if let Ok(RunStarted::InLine { evidence, .. }) = sent {
+                runs.push(evidence);
+            }
+        }
+        drop(state);
+        let have_ended = |state: &State| {
+            let has_ended =
+                |id| state.find_run(id).is_some_and(|it| it.progress != Progress::Pending);
+            runs.iter().copied().all(has_ended)
+        };
+        self.engine.wait_until(&self.ledger, &have_ended, tokio::time::sleep(MAX_WAIT)).await
+    }
+
+    /// A request that supports `parent` is sent once, and a refusal of it is not recorded.
+    async fn send(
+        &self,
+        state: &State,
+        query: Query,
+        parent: Option<EvidenceId>,
+        command_id: &CommandId,
+    ) -> Result<RunStarted, ApiError> {
+        if let Some(parent) = parent {
+            if let Some(evidence) = find_earlier_run(state, parent, &query) {
+                return Ok(RunStarted::InLine { evidence, query });
+            }
+            if let Some(refusal) = self.engine.find_refusal(state, &self.source, &query).await? {
+                return Ok(RunStarted::NotSent { reason: refusal.reason, offers: Vec::new() });
+            }
+        }
+        let request = RunRequest {
+            stream: self.stream.clone(),
+            source: self.source.clone(),
+            query,
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects: None,
+            then: None,
+            link: parent.map(RunLink::ProbeOf),
+        };
+        self.engine.enqueue(&self.actor, (&self.ledger, state), command_id, request).await
+    }
+}
+
+fn find_earlier_run(state: &State, parent: EvidenceId, query: &Query) -> Option<EvidenceId> {
+    let is_redacted = |id: EvidenceId| {
+        let raw = state.evidence.get(&id).and_then(|record| raw_of(record));
+        raw.is_some_and(|raw| is_redacted(state, &raw.body))
+    };
+    let mut usable = explore::list_supporting(state, parent);
+    usable.find(|(id, run)| run.query == *query && !is_redacted(*id)).map(|(id, _)| id)
+}
