@@ -5,6 +5,9 @@ use evidence::display::{format_duration_with, format_latency};
 use evidence::time::Micros;
 use ledger::event::{IncidentState, QueryEnd, Role};
 
+#[doc(hidden)]
+pub use crate::compat::widgets::format::*;
+
 /// A no-break space, which joins a number and its unit.
 pub const NBSP: char = '\u{a0}';
 
@@ -87,7 +90,7 @@ pub fn role_word(role: Role) -> &'static str {
 }
 
 /// The label for a query that ended without a result.
-pub fn query_end_words(how: QueryEnd) -> &'static str {
+pub fn query_end_label(how: QueryEnd) -> &'static str {
     match how {
         QueryEnd::Cancelled => "cancelled",
         QueryEnd::ServerStopped => "the server stopped before it answered",

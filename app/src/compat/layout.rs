@@ -40,7 +40,7 @@ pub mod panels {
         pub use crate::ui::stream_context::StreamContext as Desk;
     }
     pub mod count {
-        pub use crate::ui::count::{grouped, grouped_len, ordinal, shown_of};
+        pub use crate::ui::count::{format_portion as shown_of, grouped, grouped_len, ordinal};
     }
 }
 

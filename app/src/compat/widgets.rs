@@ -3,6 +3,12 @@
 use crate::ui::toast::Toasts;
 use ledger::id::AnyId;
 
+pub mod asof {
+    pub use crate::ui::asof::{
+        parse_time_param as asked_time, sync_time_with_url as follow_address,
+    };
+}
+
 pub mod chip {
     use leptos::prelude::RwSignal;
 
@@ -23,6 +29,10 @@ pub mod form {
     pub use crate::ui::form::{
         FormOutcome as Told, FormResponse as Telling, count_successes as times_carried_out,
     };
+}
+
+pub mod format {
+    pub use crate::format::query_end_label as query_end_words;
 }
 
 pub mod time {

@@ -3,7 +3,7 @@
 use super::clock::PageClock;
 use super::navigation::use_navigation;
 use crate::live::{Connection, Live, Log, Move};
-use crate::ui::asof::{asked_time, follow_address};
+use crate::ui::asof::{parse_time_param, sync_time_with_url};
 use crate::ui::dialog::{dialog_button, dialog_footer};
 use crate::ui::dom::close_dialog;
 use crate::ui::field::TextField;
@@ -58,7 +58,7 @@ fn use_position(live: Live, page: PageContext) -> Memo<Position> {
 #[component]
 pub fn TimeMenu(page: PageContext) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
-    follow_address(live, page.slug(), page.header.read_untracked().opened.at);
+    sync_time_with_url(live, page.slug(), page.header.read_untracked().opened.at);
     let navigation = use_navigation();
     let label = move || match (live.past.at.get(), live.connection.get()) {
         (Some(at), _) => status(Tone::Info, Icon::Clock, &format!("As of {}", at.short())),
@@ -220,7 +220,7 @@ pub fn AsOfBanner(page: PageContext) -> impl IntoView {
     let (query, path) = (use_query_map(), use_location().pathname);
     let (position, first) = (use_position(live, page), page.header.read_untracked().opened.at);
     let invalid_time = move || {
-        let text = query.with(asked_time)?.err()?;
+        let text = query.with(parse_time_param)?.err()?;
         let message =
             format!("\"{text}\" is not a time like 2026-09-10T13:00:00Z. Showing live data.");
         Some(notice(Tone::Warning, message))

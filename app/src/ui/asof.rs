@@ -13,18 +13,21 @@ use leptos_router::hooks::{use_location, use_navigate, use_query_map};
 use leptos_router::params::ParamsMap;
 use std::time::Duration;
 
+#[doc(hidden)]
+pub use crate::compat::widgets::asof::*;
+
 /// Browsers limit how often the URL may change.
 const URL_UPDATE_DELAY: Duration = Duration::from_millis(250);
 
 /// The time in the URL, or its text if it is invalid.
-pub fn asked_time(query: &ParamsMap) -> Option<Result<Micros, String>> {
+pub fn parse_time_param(query: &ParamsMap) -> Option<Result<Micros, String>> {
     let text = query.get("at").filter(|text| !text.trim().is_empty())?;
     Some(parse_absolute_time(&text).ok_or(text))
 }
 
 /// The time to load a page for. Not tracked, because the browser computes other times itself.
 pub fn fetched_time(query: Memo<ParamsMap>) -> Option<Micros> {
-    query.with_untracked(asked_time)?.ok()
+    query.with_untracked(parse_time_param)?.ok()
 }
 
 /// Refuses relative times, which would make a shared link change its meaning.
@@ -53,7 +56,7 @@ pub fn with_time(url: &str, slug: &Slug, at: Option<Micros>) -> Option<String> {
 }
 
 /// Keeps the URL, the links and the displayed time in step.
-pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
+pub fn sync_time_with_url(live: Live, slug: Slug, opened: Micros) {
     let query = use_query_map();
     let location = use_location();
     let navigate = use_navigate();
@@ -61,7 +64,7 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
     // Distinguishes this function's own URL updates from the user's navigation.
     let written = StoredValue::new(None::<Option<Micros>>);
     effect(move |_| {
-        let requested = query.with(asked_time).and_then(Result::ok).map(|at| at.max(opened));
+        let requested = query.with(parse_time_param).and_then(Result::ok).map(|at| at.max(opened));
         if written.get_value() != Some(requested) && requested != past.at.get_untracked() {
             live.travel(requested.map_or(Move::Now, Move::To));
         }
@@ -78,7 +81,7 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
                 location.hash.get_untracked()
             );
             let in_url = query
-                .with_untracked(asked_time)
+                .with_untracked(parse_time_param)
                 .and_then(Result::ok)
                 .map(|in_url| in_url.max(opened));
             if let Some(new) = with_time(&url, &slug, at).filter(|_| in_url != at) {

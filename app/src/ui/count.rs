@@ -4,7 +4,7 @@ pub use evidence::display::format_grouped as grouped;
 use evidence::reading::Total;
 
 /// `20 of 10,000 or more`: how much is shown, of how much there is.
-pub fn shown_of(shown: usize, total: Total) -> String {
+pub fn format_portion(shown: usize, total: Total) -> String {
     match total {
         Total::Exact(count) => format!("{} of {}", grouped_len(shown), grouped(count)),
         Total::AtLeast(count) => format!("{} of {} or more", grouped_len(shown), grouped(count)),
@@ -36,7 +36,7 @@ mod tests {
 
     #[test]
     fn a_lower_bound_is_not_shown_as_a_total() {
-        assert_eq!(shown_of(20, Total::AtLeast(10_000)), "20 of 10,000 or more");
+        assert_eq!(format_portion(20, Total::AtLeast(10_000)), "20 of 10,000 or more");
     }
 
     #[test]

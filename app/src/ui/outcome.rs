@@ -2,7 +2,7 @@
 
 use super::icon::Icon;
 use super::status::{Tone, badge, label};
-use crate::format::{NBSP, query_end_words};
+use crate::format::{NBSP, query_end_label};
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
 
@@ -27,7 +27,7 @@ pub fn OutcomeBadge(shown: ResultDisplay) -> impl IntoView {
             flag(Tone::Danger, Icon::Stop, &format!("Query failed: {cause}"))
         }
         ResultKind::Ended { how, why } => {
-            let text = format!("No result: {}, {why}", query_end_words(*how));
+            let text = format!("No result: {}, {why}", query_end_label(*how));
             flag(Tone::Danger, Icon::Stop, text.trim_end_matches(", "))
         }
     };

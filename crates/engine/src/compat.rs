@@ -19,6 +19,11 @@ use std::sync::Arc;
 
 impl Engine {
     #[doc(hidden)]
+    pub async fn sweep_bodies(&self) -> Result<u64, ApiError> {
+        self.sweep_blobs().await
+    }
+
+    #[doc(hidden)]
     pub async fn csv(
         &self,
         ledger: &LedgerId,

@@ -255,15 +255,15 @@ pub(super) async fn summarize_in_background(
     reading.await.unwrap_or_else(|error| {
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
         let what = "the response could not be parsed";
-        let todo = "The raw response was stored. Please report this bug.";
-        (Reading::failed("reader_failed", what, "", todo).summary(), Response::invalid_request())
+        let hint = "The raw response was stored. Please report this bug.";
+        (Reading::failed("reader_failed", what, "", hint).summary(), Response::invalid_request())
     })
 }
 
 fn storage_failure(error: &BlobError) -> Reading {
     tracing::error!(%error, cause = ?std::error::Error::source(error), "could not store a response");
-    let todo = "Check the data folder's free space and permissions, then run the query again.";
-    Reading::failed("not_kept", "the response could not be stored", error.to_string(), todo)
+    let hint = "Check the data folder's free space and permissions, then run the query again.";
+    Reading::failed("not_kept", "the response could not be stored", error.to_string(), hint)
 }
 
 pub(super) fn micros_since(started: Instant) -> i64 {

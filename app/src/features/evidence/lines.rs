@@ -1,6 +1,6 @@
 //! Search hits as log lines. Each can be cited, as in `E-28:4`.
 
-use crate::ui::count::shown_of;
+use crate::ui::count::format_portion;
 use crate::ui::item::details::Properties;
 use evidence::reading::{Line, Total};
 use ledger::id::EvidenceId;
@@ -19,7 +19,7 @@ pub fn LinesView(
     cite: Option<Callback<String>>,
 ) -> impl IntoView {
     let zone = if zoned { "times in UTC" } else { "time zone unknown" };
-    let caption = format!("{} lines, {zone}", shown_of(lines.len(), total));
+    let caption = format!("{} lines, {zone}", format_portion(lines.len(), total));
     let rows = lines.into_iter().map(|line| render_line(evidence, line, cite)).collect_view();
     view! {
         <ol class="scroll-box" aria-label="Lines">{rows}</ol>

@@ -2,7 +2,7 @@
 
 use super::details::find_run;
 use crate::features::query::refusal::render_reason;
-use crate::format::query_end_words;
+use crate::format::query_end_label;
 use crate::ui::absence::render_absence;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
@@ -60,7 +60,7 @@ pub(crate) fn render_problems(shown: &ResultDisplay) -> Vec<AnyView> {
     let mut notices = Vec::new();
     notices.extend(shown.reason.clone().map(|reason| render_reason("Query failed", reason)));
     if let ResultKind::Ended { how, why } = &shown.sign {
-        let text = format!("{}, {why}", query_end_words(*how));
+        let text = format!("{}, {why}", query_end_label(*how));
         notices.push(render_labelled(Tone::Neutral, "No result", text.trim_end_matches(", ")));
     }
     if !shown.missing.is_empty() {

@@ -12,7 +12,7 @@ use ledger::text::Prose as Text;
 use ledger::view::chat::chat_copy;
 use ledger::view::chip::Chips;
 use ledger::view::overview::StatusSummary;
-use ledger::view::room::WrittenView;
+use ledger::view::war_room::WrittenView;
 use leptos::prelude::*;
 
 /// About three lines. Longer texts are cut off and link to their full version.

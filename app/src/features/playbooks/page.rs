@@ -5,7 +5,7 @@ use crate::api::playbooks::{RunChecks, read_playbooks};
 use crate::features::charts::time_range::TimeRangePicker;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
-use crate::ui::asof::{asked_time, fetched_time};
+use crate::ui::asof::{fetched_time, parse_time_param};
 use crate::ui::field::{SelectField, TextField};
 use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::icon::{Icon, icon};
@@ -84,7 +84,7 @@ fn follow_report(page: PageContext, initial: PlaybookReport) -> Memo<PlaybookRep
     let seq = live_view(page.frame.with_value(|frame| frame.seq), |room| Some(room.state.seq));
     let inputs = Memo::new(move |_| {
         let query = query.get();
-        (parse_selection(&query), asked_time(&query).and_then(Result::ok), seq.get())
+        (parse_selection(&query), parse_time_param(&query).and_then(Result::ok), seq.get())
     });
     reloading(initial, move || {
         let (RunSelection { run, files_only }, at, _) = inputs.get();

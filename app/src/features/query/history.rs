@@ -13,7 +13,7 @@ use evidence::display::query_title;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::paging::Paging;
-use ledger::view::stream::TryRow;
+use ledger::view::stream::HistoryRow;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
@@ -30,7 +30,7 @@ pub(crate) fn History(
     let (chips, search) = (expect_context::<StreamContext>().chips, use_location().search);
     let rows = Memo::new(move |_| workspace.read().history.clone());
     let paging = Memo::new(move |_| workspace.read().history_paging.clone());
-    let render = move |row: TryRow| {
+    let render = move |row: HistoryRow| {
         let label = render_label(&row);
         let Some(id) = row.id else { return render_row(row, label, false, chips) };
         let url = with_param(&search.get(), "e", &id.to_string());
@@ -80,7 +80,7 @@ pub(crate) fn ListFooter(
     }
 }
 
-pub(crate) fn render_runs(rows: Vec<TryRow>, chips: Signal<Chips>) -> AnyView {
+pub(crate) fn render_runs(rows: Vec<HistoryRow>, chips: Signal<Chips>) -> AnyView {
     let rows = rows.into_iter().map(|row| {
         let label = render_label(&row);
         render_row(row, label, false, chips)
@@ -88,7 +88,7 @@ pub(crate) fn render_runs(rows: Vec<TryRow>, chips: Signal<Chips>) -> AnyView {
     view! { <ul>{rows.collect_view()}</ul> }.into_any()
 }
 
-fn render_row(row: TryRow, label: AnyView, is_current: bool, chips: Signal<Chips>) -> AnyView {
+fn render_row(row: HistoryRow, label: AnyView, is_current: bool, chips: Signal<Chips>) -> AnyView {
     let refusal = row.shown.reason.clone().filter(|_| row.id.is_none());
     let outcome = match row.id {
         Some(_) => render_short_outcome(row.shown),
@@ -107,7 +107,7 @@ fn render_row(row: TryRow, label: AnyView, is_current: bool, chips: Signal<Chips
     .into_any()
 }
 
-fn render_label(row: &TryRow) -> AnyView {
+fn render_label(row: &HistoryRow) -> AnyView {
     let untitled =
         row.query.as_ref().map(|query| &query.ask).filter(|ask| ask.entered_text() == row.title);
     let title = match untitled {

@@ -3,7 +3,7 @@
 use crate::api::traps::{MuteTrap, ShareTrap, read_traps};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
-use crate::ui::asof::{asked_time, fetched_time};
+use crate::ui::asof::{fetched_time, parse_time_param};
 use crate::ui::chip::id_chip;
 use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};
@@ -84,7 +84,7 @@ fn follow_list(page: PageContext, initial: TrapList) -> Memo<TrapList> {
     let (query, slug) = (use_query_map(), page.slug());
     let stored =
         live_view(None, |room| Some(Some((room.state.traps.clone(), room.state.is_private()))));
-    let at = Memo::new(move |_| asked_time(&query.get()).and_then(Result::ok));
+    let at = Memo::new(move |_| parse_time_param(&query.get()).and_then(Result::ok));
     reloading(initial, move || {
         stored.with(|_| ());
         let response = read_traps(slug.clone(), at.get());

@@ -5,7 +5,7 @@ use crate::input::{Input, Sample, find_json};
 use crate::report::{Content, Present, Report, Section, row};
 use crate::time::{describe_span, extend_span};
 use evidence::display::format_count;
-use evidence::entries::{Entry, Unread, scan_entries};
+use evidence::entries::{EntriesError, Entry, scan_entries};
 use evidence::reading::Line;
 use evidence::time::Micros;
 use serde::de::IgnoredAny;
@@ -40,7 +40,7 @@ pub(super) fn detect(sample: &Sample<'_>) -> bool {
         || match scan_entries(sample.text, sample.options.recorded_at, drop) {
             Ok(overview) => overview.unit == "row",
             // A later date may settle the order of day and month.
-            Err(error) => matches!(error, Unread::Unsure(_)),
+            Err(error) => matches!(error, EntriesError::Unsure(_)),
         }
 }
 
@@ -55,8 +55,8 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
                 report.preview.push(entry);
             }
         });
-    if let Err(error @ Unread::Unsure(_)) = &scanned {
-        input.warn(&format!("The times were not read: {error}. {}", error.todo()));
+    if let Err(error @ EntriesError::Unsure(_)) = &scanned {
+        input.warn(&format!("The times were not read: {error}. {}", error.hint()));
     }
     if let Some(error) = find_json(&text).and_then(find_syntax_error) {
         input.warn(&format!("The JSON is invalid: {error}."));

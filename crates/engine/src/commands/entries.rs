@@ -16,8 +16,8 @@ use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 use edits::{Messages, is_newer};
 use evidence::entries::{
-    Entries, Entry, Overview, Unread, of_lines, of_sentence, of_series, of_table, scan_entries,
-    slack_channel,
+    Entries, EntriesError, Entry, Overview, of_lines, of_sentence, of_series, of_table,
+    scan_entries, slack_channel,
 };
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
@@ -84,13 +84,13 @@ impl Engine {
         state: &State,
         evidence: EvidenceId,
         operation: &str,
-        parse: impl FnOnce(&Evidence, &[u8]) -> Option<Result<T, Unread>> + Send + 'static,
+        parse: impl FnOnce(&Evidence, &[u8]) -> Option<Result<T, EntriesError>> + Send + 'static,
     ) -> Result<T, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
         let (why, hint) =
             match parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse).await {
                 Ok(Ok(found)) => return Ok(found),
-                Ok(Err(unread)) => (unread.to_string(), unread.todo().to_owned()),
+                Ok(Err(unread)) => (unread.to_string(), unread.hint().to_owned()),
                 Err(ApiError::Missing) => explain_no_entries(record),
                 Err(other) => return Err(other),
             };
@@ -338,7 +338,10 @@ fn is_complete_result(record: &Evidence) -> bool {
         && answered.summary.missing.is_empty()
 }
 
-fn collect_entries(record: &Evidence, bytes: &[u8]) -> Option<Result<(Entries, Overview), Unread>> {
+fn collect_entries(
+    record: &Evidence,
+    bytes: &[u8],
+) -> Option<Result<(Entries, Overview), EntriesError>> {
     let mut entries = Vec::new();
     let overview = visit_entries(record, bytes, |entry| entries.push(entry))?;
     Some(overview.map(|overview| {
@@ -351,7 +354,7 @@ fn visit_entries(
     record: &Evidence,
     bytes: &[u8],
     mut visit: impl FnMut(Entry),
-) -> Option<Result<Overview, Unread>> {
+) -> Option<Result<Overview, EntriesError>> {
     let found = match &record.what {
         EvidenceKind::Material { .. } => {
             let (text, recorded) = (std::str::from_utf8(bytes).ok()?, record.recorded.at);

@@ -109,8 +109,8 @@ impl Engine {
                 return Err(refuse("rerun the query", &reason.what, &reason.todo));
             }
         };
-        let mut made = match tokio::time::timeout(REPLY_TIMEOUT, imported).await {
-            Ok(Ok(made)) => made?,
+        let mut result = match tokio::time::timeout(REPLY_TIMEOUT, imported).await {
+            Ok(Ok(result)) => result?,
             // The query is still pending, or this is a retry and the original request gets the
             // reply.
             Ok(Err(_)) | Err(_) => {
@@ -132,8 +132,8 @@ impl Engine {
                 " {evidence} reached its size limit with lines from {} UTC, and there may be more: search that time with a larger size. The next run begins after it.",
                 at.day_time()
             );
-            made.hint.get_or_insert_default().push_str(&more);
+            result.hint.get_or_insert_default().push_str(&more);
         }
-        Ok(made)
+        Ok(result)
     }
 }

@@ -80,12 +80,12 @@ impl Engine {
             ));
         }
         let command = Command::Action(ActionCommand::Measure { action, before, after });
-        let made = self.execute(actor, ledger, command_id, &command).await?.made;
+        let result = self.execute(actor, ledger, command_id, &command).await?.made;
         let hint = onset(&state).is_none().then(|| {
             "The incident has no start time, so the window before the action may include healthy time."
                 .to_owned()
         });
-        Ok(CommandResult { hint, ..made })
+        Ok(CommandResult { hint, ..result })
     }
 }
 

@@ -39,7 +39,7 @@ impl Engine {
         if coordination.get(SWEEP).await.map_err(failed)? {
             return Ok(0);
         }
-        let count = self.sweep_bodies().await?;
+        let count = self.sweep_blobs().await?;
         let mark = |is_done: &mut bool, _: &[ServerId]| *is_done = true;
         coordination
             .update(SWEEP, Retention::Expiring(SWEEP_INTERVAL), mark)
@@ -49,7 +49,7 @@ impl Engine {
     }
 
     /// Removes bodies that no event references. Returns how many were removed.
-    pub async fn sweep_bodies(&self) -> Result<u64, ApiError> {
+    pub async fn sweep_blobs(&self) -> Result<u64, ApiError> {
         let ledgers = self.store.list_ledgers().await.map_err(failed)?;
         let cutoff = self.clock.now().plus_secs(-MAX_IMPORT_SECS);
         // An import writes all its blobs before its events.

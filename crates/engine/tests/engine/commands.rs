@@ -470,7 +470,7 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
 
     let server = start_engine(&data).await;
     assert!(!server.can_read(ada, ledger).await.unwrap());
-    assert_eq!(server.sweep_bodies().await.unwrap(), 0);
+    assert_eq!(server.sweep_blobs().await.unwrap(), 0);
 
     database.execute("drop trigger fail").await.unwrap();
     assert_eq!(import_into(&importer).await.unwrap(), exported.head.seq);

@@ -7,7 +7,7 @@ use api::charts::{ChartCard, ChartLinks};
 use api::records::{LeadershipParams, NOTHING};
 use charts::inline::{Bar, BarChart, Status, Tone, summarize_option};
 use evidence::display::format_value;
-use evidence::kafka::{Broker, Condition, Out, Signal, Totals};
+use evidence::kafka::{Broker, Condition, Signal, Totals, Unavailability};
 use evidence::time::Micros;
 use ledger::event::Pin;
 use url::form_urlencoded;
@@ -170,9 +170,9 @@ impl Analysis {
         let (tone, label) = match (condition, broker.out) {
             (Some(Condition::Blocked), _) => (Tone::Danger, "Blocked"),
             (Some(Condition::Elevated), _) => (Tone::Warning, "Elevated"),
-            (_, Some(Out::InSyncNowhere)) => (Tone::Neutral, "Not in any ISR"),
-            (_, Some(Out::BeingAdded)) => (Tone::Neutral, "Being added"),
-            (_, Some(Out::DidNotReport)) => (Tone::Neutral, "Not reporting"),
+            (_, Some(Unavailability::InSyncNowhere)) => (Tone::Neutral, "Not in any ISR"),
+            (_, Some(Unavailability::BeingAdded)) => (Tone::Neutral, "Being added"),
+            (_, Some(Unavailability::DidNotReport)) => (Tone::Neutral, "Not reporting"),
             (Some(Condition::Clean | Condition::AtBaseline), _) => (Tone::Success, "Healthy"),
             (Some(Condition::Starting), _) => (Tone::Info, "Starting"),
             (Some(Condition::Falling), _) => (Tone::Info, "Recovering"),

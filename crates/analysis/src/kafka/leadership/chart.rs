@@ -86,7 +86,7 @@ impl Analysis {
             paint: row.colour(),
         };
         let rows: Vec<RankingRow> = ranked.rows.iter().map(row).collect();
-        let mut axis_title = format!("{}, {}", ranked.signal.words(), ranked.id);
+        let mut axis_title = format!("{}, {}", ranked.signal.label(), ranked.id);
         if !is_close(ranked.at, self.snapshot.at) {
             axis_title.push_str(&format!(", of {}", ranked.at.short()));
         }

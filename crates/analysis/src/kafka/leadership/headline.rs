@@ -3,7 +3,7 @@
 use super::analysis::Analysis;
 use super::ranked::{RankedBrokers, RankedRow};
 use api::records::NOTHING;
-use evidence::kafka::{Condition, Distribution, Out, Shortfall, Stall, Totals};
+use evidence::kafka::{Condition, Distribution, Shortfall, Stall, Totals, Unavailability};
 use evidence::time::Micros;
 use ledger::event::MomentKind;
 use ledger::id::AnyId;
@@ -113,7 +113,7 @@ pub(super) fn qualify_remedy(distribution: &Distribution) -> Option<&'static str
     let mut brokers = distribution.counts().brokers.iter();
     // A broker that still leads partitions has only missed a scrape.
     let has_outage = brokers.any(|broker| {
-        matches!(broker.out, Some(Out::DidNotReport | Out::InSyncNowhere))
+        matches!(broker.out, Some(Unavailability::DidNotReport | Unavailability::InSyncNowhere))
             && broker.led.is_none_or(|led| led == 0)
     });
     (has_outage && distribution.totals()?.remedy().is_some()).then_some(

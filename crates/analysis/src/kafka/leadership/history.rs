@@ -4,7 +4,9 @@ use super::cards::label_broker;
 use super::reading::LeadershipReading;
 use super::shifts::find_shifts;
 use charts::{BrokerChart, HistoryChart, HistoryLine, Mark, broker_json};
-use evidence::kafka::{Broker, Distribution, KnownBrokers, Out, Stall, Totals, describe_stalls};
+use evidence::kafka::{
+    Broker, Distribution, KnownBrokers, Stall, Totals, Unavailability, describe_stalls,
+};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -195,7 +197,7 @@ impl History {
 
 /// Whether a broker counts as leading nothing only because the others account for the total.
 pub(super) fn has_inferred_zero(broker: &Broker) -> bool {
-    broker.led == Some(0) && broker.out == Some(Out::DidNotReport)
+    broker.led == Some(0) && broker.out == Some(Unavailability::DidNotReport)
 }
 
 /// Finds the periods without samples: gaps longer than a step, and both ends of the window.

@@ -7,7 +7,7 @@ use crate::registry::{Lookup, Source, refuse};
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};
-use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
+use evidence::kafka::{LeadershipMetric, QueryFilter, build_queries, has_leader_counts};
 use evidence::promql;
 use evidence::time::Window;
 use ledger::state::State;
@@ -18,7 +18,7 @@ pub async fn run_queries(
     form: &LeadershipQueryForm,
 ) -> Result<RunStarted, ApiError> {
     let wanted = parse_wanted(&form.what)?;
-    let only = Only {
+    let only = QueryFilter {
         topics: form.topics.trim(),
         group: form.group.trim(),
         series: parse_matchers(&form.only)?,
@@ -29,7 +29,7 @@ pub async fn run_queries(
     let mut queries = build_queries(wanted, &names, only, step_secs);
     if form.what == "overview" && !queries.is_empty() {
         // The page ranks by the earlier signal, and only idle time can be its second one.
-        let signals = [Wanted::FollowerLocalTime, Wanted::ProcessorIdle]
+        let signals = [LeadershipMetric::FollowerLocalTime, LeadershipMetric::ProcessorIdle]
             .map(|signal| build_queries(signal, &names, only, step_secs));
         queries = [signals.concat(), queries].concat();
     }
@@ -53,7 +53,7 @@ pub async fn is_available(source: &dyn Source, state: &State) -> bool {
     let window = Window { start, end: start.plus_secs(3_600).min(now) };
     let names =
         list_metric_names(source, Lookup { matchers: "", window }).await.unwrap_or_default();
-    !build_queries(Wanted::Leaders, &names, Only::default(), None).is_empty()
+    !build_queries(LeadershipMetric::Leaders, &names, QueryFilter::default(), None).is_empty()
 }
 
 /// Makes the form's times absolute once, so that all queries of a reading share them. The step
@@ -61,12 +61,12 @@ pub async fn is_available(source: &dyn Source, state: &State) -> bool {
 fn resolve_window(
     source: &dyn Source,
     form: &LeadershipQueryForm,
-    wanted: Wanted,
+    wanted: LeadershipMetric,
 ) -> Result<(Window, Option<u32>), ApiError> {
     let step = match wanted {
         _ if form.from.trim().is_empty() => INSTANT,
         // Shorter than the query looks back, so that no change falls between two steps.
-        Wanted::Moves => "5m",
+        LeadershipMetric::Moves => "5m",
         _ => "",
     };
     let plan =
@@ -80,19 +80,19 @@ fn resolve_window(
     })
 }
 
-fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
+fn parse_wanted(name: &str) -> Result<LeadershipMetric, ApiError> {
     Ok(match name {
-        "leaders" | "overview" => Wanted::Leaders,
-        "counts" => Wanted::BrokerCounts,
-        "partitions" => Wanted::Partitions,
-        "queue" => Wanted::RequestQueue,
-        "names" => Wanted::Names,
-        "follower" => Wanted::FollowerLocalTime,
-        "idle" => Wanted::ProcessorIdle,
-        "scrapes" => Wanted::Scrapes,
-        "noleader" => Wanted::NoLeader,
-        "followers" => Wanted::Followers,
-        "moves" => Wanted::Moves,
+        "leaders" | "overview" => LeadershipMetric::Leaders,
+        "counts" => LeadershipMetric::BrokerCounts,
+        "partitions" => LeadershipMetric::Partitions,
+        "queue" => LeadershipMetric::RequestQueue,
+        "names" => LeadershipMetric::Names,
+        "follower" => LeadershipMetric::FollowerLocalTime,
+        "idle" => LeadershipMetric::ProcessorIdle,
+        "scrapes" => LeadershipMetric::Scrapes,
+        "noleader" => LeadershipMetric::NoLeader,
+        "followers" => LeadershipMetric::Followers,
+        "moves" => LeadershipMetric::Moves,
         other => {
             return Err(refuse(
                 QUERY_METRICS,
@@ -117,16 +117,16 @@ fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
 fn refuse_missing_metric(
     source: &dyn Source,
     window: Window,
-    wanted: Wanted,
-    only: Only<'_>,
+    wanted: LeadershipMetric,
+    only: QueryFilter<'_>,
 ) -> ApiError {
-    let selection = if only == Only::default() { "" } else { " for this selection" };
+    let selection = if only == QueryFilter::default() { "" } else { " for this selection" };
     refuse(
         QUERY_METRICS,
         format!(
             "{} has no {}{selection} around {} UTC",
             source.name(),
-            wanted.words(),
+            wanted.label(),
             window.end.day_time()
         ),
         "Choose another time, or paste the output of kafka-topics --describe into a stream.",

@@ -2,7 +2,7 @@
 
 use super::is_close;
 use evidence::kafka::{
-    Broker, Condition, Conditions, Distribution, KnownBrokers, Out, Ranking, Signal,
+    Broker, Condition, Conditions, Distribution, KnownBrokers, Ranking, Signal, Unavailability,
 };
 use evidence::number::Number;
 use evidence::time::Micros;
@@ -59,7 +59,7 @@ impl RankedBrokers {
                 (ranking.spearman, ranking.same_order) = (None, false);
                 format!(
                     "The brokers have nearly the same {}, so they are not ranked by it.",
-                    primary.signal.words()
+                    primary.signal.label()
                 )
             }
             Some(ranking) => ranking.sentence(&primary.signal),
@@ -77,7 +77,7 @@ impl RankedBrokers {
                 .filter_map(|one| Some((one.conditions.get(broker, one.at, known)?, one.at)))
                 .max();
             let values = signals().filter_map(|one| {
-                Some(format!("{} {}", round(one.value_of(broker, known)?), one.signal.words()))
+                Some(format!("{} {}", round(one.value_of(broker, known)?), one.signal.label()))
             });
             RankedRow {
                 broker: broker.clone(),
@@ -88,7 +88,7 @@ impl RankedBrokers {
                 condition: worst.map(|(condition, _)| condition),
                 condition_at: worst.map_or(at, |(_, at)| at),
                 measured: values
-                    .chain(broker.out.map(|out| out.words().to_owned()))
+                    .chain(broker.out.map(|out| out.label().to_owned()))
                     .collect::<Vec<_>>()
                     .join("; "),
             }
@@ -153,7 +153,7 @@ impl RankedRow {
             .condition
             .filter(|condition| *condition >= Condition::Starting)
             .map(Condition::label);
-        [Some(self.broker.short_name().as_str()), state, self.broker.out.map(Out::words)]
+        [Some(self.broker.short_name().as_str()), state, self.broker.out.map(Unavailability::label)]
             .into_iter()
             .flatten()
             .collect::<Vec<_>>()

@@ -3,7 +3,7 @@
 
 use crate::registry::Body;
 use crate::selection::step_of;
-use evidence::kafka::{Distribution, KnownBrokers, Led, Listing, Origin, Partition};
+use evidence::kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::state::EvidenceKind;
@@ -37,7 +37,7 @@ pub(super) struct Snapshot {
 }
 
 enum Content {
-    Metric(Box<Led>),
+    Metric(Box<LeadershipSeries>),
     /// Tool output with the time it was captured, or else added.
     Listing(Listing, Micros),
 }
@@ -56,7 +56,7 @@ impl LeadershipReading {
             return Some(Self { id, description, omitted: String::new(), range: None, content });
         }
         let (query, reading) = body.response()?;
-        let led = Led::from_reading(query, &reading)?;
+        let led = LeadershipSeries::from_reading(query, &reading)?;
         let omitted =
             reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");
         let source = match led.origin {

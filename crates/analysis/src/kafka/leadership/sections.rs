@@ -129,7 +129,7 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
         );
         summary = format!("{} ", describe_stalls(stalls));
         if !stalls.is_empty() {
-            summary.push_str(&format!("The metric is {}, from {id}. ", signal.words()));
+            summary.push_str(&format!("The metric is {}, from {id}. ", signal.label()));
         }
     }
     let inferred = history.brokers.iter().filter(|broker| !broker.inferred_at.is_empty());
@@ -376,7 +376,7 @@ fn add_missing_followers(
     replicas: &ReplicaProblems,
 ) -> Option<EvidenceId> {
     let missing_followers = replicas.missing_followers.as_ref()?;
-    table.columns.push(Column::new(missing_followers.missing.words(), ColumnRole::Count));
+    table.columns.push(Column::new(missing_followers.missing.label(), ColumnRole::Count));
     for (index, row) in table.rows.iter_mut().enumerate() {
         let count = brokers.get(index).and_then(|broker| missing_followers.count_for(broker));
         row.push(count.map_or(Cell::None, |count| Cell::Number(count.clone())));

@@ -11,7 +11,7 @@ use std::collections::HashSet;
 
 pub(super) struct Targets {
     secret: Secret,
-    words: Secret,
+    word_matcher: Secret,
     /// The probes of the queries that contain the text.
     probes: HashSet<EvidenceId>,
 }
@@ -27,7 +27,7 @@ impl Targets {
             .filter(|(_, link)| matches!(link, RunLink::ProbeOf(result) if has_text(*result)))
             .map(|(probe, _)| *probe)
             .collect();
-        Self { words: secret.with_words(), secret, probes }
+        Self { word_matcher: secret.with_words(), secret, probes }
     }
 
     pub(super) fn is_derived_probe(&self, id: EvidenceId) -> bool {
@@ -40,7 +40,7 @@ impl Targets {
         if !self.is_derived(record) {
             return Ok(whole);
         }
-        Ok(self.words.redact(whole.as_ref().unwrap_or(record))?.or(whole))
+        Ok(self.word_matcher.redact(whole.as_ref().unwrap_or(record))?.or(whole))
     }
 
     fn is_derived(&self, record: &Record) -> bool {
