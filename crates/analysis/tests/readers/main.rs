@@ -4,6 +4,7 @@
 
 mod decoding;
 mod diagnosis;
+mod explore;
 mod fields;
 mod fuzz;
 mod groups;

@@ -72,8 +72,10 @@ pub(super) fn list_open_items(state: &State, points: &[Lint], sections: &[Sectio
 }
 
 pub(super) fn list_metrics(state: &State) -> Vec<Block> {
-    let absences: Vec<Absence> =
-        state.evidence.keys().filter_map(|id| absence_of(state, *id)).collect();
+    let absences: Vec<Absence> = (state.evidence.keys())
+        .filter(|id| state.is_listed(**id))
+        .filter_map(|id| absence_of(state, *id))
+        .collect();
     let proven =
         absences.iter().filter(|absence| matches!(absence, Absence::Proven { .. })).count();
     let rate = hit_rate(state, state.predictions.values().map(AsRef::as_ref));

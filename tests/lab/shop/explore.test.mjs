@@ -1,0 +1,179 @@
+// The log explorer on a real search engine. Counts are checked against the recording's documents, and causes are from samples/shop/TRUTH.md.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { sample, startRoom, startSource } from "../../browser/stub.mjs";
+
+const STREAM = "shop-logs";
+const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
+const documents = gunzipSync(await sample("shop/logs.ndjson.gz")).toString().trim().split("\n").map((line) => JSON.parse(line));
+const incident = { from: leak.onset, to: leak.blind_cutoff };
+const micros = (time) => Date.parse(time) * 1000;
+const within = (start, end) => documents.filter((document) => micros(document["@timestamp"]) >= start && micros(document["@timestamp"]) < end);
+const matching = within(micros(incident.from), micros(incident.to));
+const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
+const countBy = (list, key) => Object.fromEntries(Object.entries(Object.groupBy(list, key)).map(([name, group]) => [name, group.length]));
+const field = (line, name) => line.fields.find(([other]) => other === name)?.[1];
+
+let proxy, room, slug, search;
+let requests = 0;
+/** Requests whose body matches are answered with an error. */
+let failing;
+
+before(async () => {
+  proxy = await startSource(async (request, response, body) => {
+    // Health checks run on their own schedule.
+    if (request.url !== "/" && !body.includes("match_none")) requests += 1;
+    const headers = { "content-type": "application/json" };
+    if (failing?.test(body)) return response.writeHead(400, headers).end('{"error":{"type":"aggregation_execution_exception","reason":"no"}}');
+    const answer = await fetch(process.env.LAB_SEARCH + request.url, { method: request.method, headers, body: body || undefined });
+    response.writeHead(answer.status, headers).end(await answer.text());
+  });
+  room = await startRoom((await readFile(process.env.INQUEST_CONFIG, "utf8")).replaceAll(process.env.LAB_SEARCH, proxy.address), STREAM);
+  slug = await room.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  search = await explore("lines", incident);
+});
+after(async () => {
+  await room?.stop();
+  proxy?.close();
+});
+
+const get = async (path) => (await room.ada.get(path)).json();
+const read = (evidence) => get(`/rpc/exploration?slug=${slug}&evidence=${evidence}`);
+const start = (task, fields) => room.ada.send("explore", { slug, stream: STREAM, task: JSON.stringify(task), ...fields });
+
+/** Runs a task, by default on the first search, and returns its result. */
+async function explore(task, fields = { of: search.evidence }) {
+  const started = await start(task, fields);
+  assert.equal(started.is, "in_line", JSON.stringify(started));
+  await room.ada.answered(slug, started.evidence);
+  const result = await read(started.evidence);
+  assert.equal(result.status, "complete", JSON.stringify(result.status));
+  return result;
+}
+
+test("an empty query lists everything, newest first, and counts it by level", async () => {
+  const { total, histogram, lines, next_offset } = search.content.lines;
+  assert.deepEqual(total, { is: "exact", of: matching.length });
+  const levels = countBy(matching, (document) => document.log?.level);
+  const [errors, warnings, ...rest] = [0, 1, 2, 3].map((position) => sum(histogram.bars.map((bar) => bar.counts[position])));
+  assert.deepEqual([errors, warnings], [levels.error + (levels.fatal ?? 0), levels.warn + (levels.warning ?? 0)]);
+  assert.equal(errors + warnings + sum(rest), matching.length);
+  assert.ok(lines.every((line) => line.service === field(line, "service.name")));
+
+  await explore({ more: { offset: next_offset } });
+  const newest = matching.map((document) => micros(document["@timestamp"])).sort((a, b) => b - a);
+  assert.deepEqual((await read(search.evidence)).content.lines.lines.map((line) => line.at), newest.slice(0, 200));
+});
+
+test("filters select whole values, whatever they contain", async () => {
+  const { message } = matching.find((document) => document.message.includes('"'));
+  for (const [filter, accepts] of [
+    [{ field: "service.name", value: "nginx", is_negated: true }, (document) => document.service.name !== "nginx"],
+    [{ field: "route", value: "/products/:sku" }, (document) => document.route === "/products/:sku"],
+    [{ field: "route", value: "*" }, () => false],
+    [{ field: "message", value: message }, (document) => document.message === message],
+    [{ field: "http.response.status_code", condition: "at_least", value: "500" }, (document) => document.http?.response?.status_code >= 500],
+  ]) {
+    const { content } = await explore("lines", { ...incident, filters: JSON.stringify([{ condition: "equals", ...filter }]) });
+    assert.equal(content.lines.total.of, matching.filter(accepts).length, JSON.stringify(filter));
+  }
+});
+
+test("values, indices, counts and percentiles agree with the documents", async () => {
+  const services = countBy(matching, (document) => document.service.name);
+  const list = async (task) => Object.fromEntries((await explore(task)).content.values.values.map(({ value, count }) => [value, count]));
+  assert.deepEqual(await list({ top_values: { field: "service.name" } }), services);
+  assert.deepEqual(await list({ complete: { field: "service.name", prefix: "che" } }), { checkout: services.checkout });
+  assert.equal((await list("indices"))[search.search.index], matching.length);
+
+  for (const [by, over_time] of [[["service.name"], false], [["service.name"], true], [["service.name", "host.name"], false]]) {
+    const { content, evidence } = await explore({ count: { by, over_time } });
+    const rows = content.table.rows.filter((row) => row.some((cell) => cell.of === "checkout"));
+    assert.equal(sum(rows.map((row) => Number(row.at(-1).of))), services.checkout);
+    assert.ok((await get(`/i/${slug}/${evidence}/chart.json`)).series.length);
+  }
+
+  const durations = matching.map((document) => document.event?.duration).filter((value) => value !== undefined).sort((a, b) => a - b);
+  const { rows } = (await explore({ percentiles: { field: "event.duration", by: [], over_time: false } })).content.table;
+  const median = Number(rows.find(([name]) => name.of === "p50")[1].of);
+  assert.ok(median >= durations[Math.floor(durations.length * 0.4)] && median <= durations[Math.floor(durations.length * 0.6)], String(median));
+});
+
+test("a line leads to its neighbours and to its request", async () => {
+  const line = search.content.lines.lines.find((line) => line.has_trace);
+  const id = field(line, "http.request.id");
+  const trace = (await explore({ trace: { line: line.id } })).content.lines.lines;
+  assert.equal(trace.length, documents.filter((document) => document.http?.request?.id === id).length);
+
+  const around = (await explore({ surrounding: { line: line.id } })).content.lines.lines;
+  const times = documents.filter((document) => document.host.name === field(line, "host.name")).map((document) => micros(document["@timestamp"])).sort((a, b) => a - b);
+  const next = times.findIndex((time) => time > line.at);
+  assert.deepEqual(around.map(({ at }) => at), times.slice(next - 50, next + 50));
+  assert.equal(around.filter((other) => other.id.evidence === line.id.evidence && other.id.index === line.id.index).length, 1);
+});
+
+test("the leak's error is the first new pattern, within the request limit", async () => {
+  const wide = await explore("lines", { from: leak.baseline.start, to: leak.blind_cutoff });
+  const task = [{ patterns: { baseline: "automatic" } }, { of: wide.evidence }];
+  requests = 0;
+  const { content, evidence, window } = await explore(...task);
+  const sent = requests;
+  assert.ok(sent <= 12, `${sent} requests`);
+  const { patterns, sample: size } = content.patterns;
+  assert.match(patterns[0].template, /timeout exceeded when trying to connect/);
+  assert.deepEqual([patterns[0].change, patterns[0].services], ["new", ["checkout"]]);
+  assert.deepEqual([sum(patterns.map(({ current }) => current.count)), size.total], Array(2).fill(within(window.start, window.end).length));
+
+  assert.equal((await explore(...task)).evidence, evidence);
+  assert.equal(requests, sent, "neither reading nor repeating sends anything");
+
+  const opened = await explore("lines", { ...incident, filters: JSON.stringify(patterns[0].filters) });
+  const timeouts = matching.filter(({ message }) => message === patterns[0].example);
+  assert.equal(opened.content.lines.total.of, timeouts.length);
+
+  const isListed = async () => JSON.stringify((await get(`/rpc/workspace?slug=${slug}&stream=${STREAM}`)).view).includes(`"${evidence}"`);
+  assert.equal(await isListed(), false);
+  await room.ada.send("record-finding", { slug, stream: STREAM, text: "Checkout cannot get connections.", evidence });
+  assert.equal(await isListed(), true);
+});
+
+test("two healthy windows have no new error", async () => {
+  const [first, last] = [leak.baseline.start, leak.baseline.end].map(micros);
+  const middle = (first + last) / 2;
+  const later = { from: new Date(middle / 1000).toISOString(), to: leak.baseline.end };
+  const { patterns } = (await explore({ patterns: { baseline: { window: { start: first, end: middle } } } }, later)).content.patterns;
+  assert.ok(patterns.some(({ severity }) => severity === "error"));
+  assert.deepEqual(patterns.filter(({ severity, change }) => severity === "error" && change.endsWith("new")), []);
+});
+
+test("slow lines share the tenant and the source of its stock", async () => {
+  const { content } = await explore({ fields: { selection: { slowest: "" } } }, { from: slowTenant.onset, to: slowTenant.blind_cutoff });
+  const values = content.fields.differences.slice(0, 5).flatMap(({ value, equivalent, shared }) => [value, ...equivalent, ...shared]);
+  const labels = values.map(({ filter }) => `${filter.field}=${filter.value}`);
+  for (const label of ["tenant=outdoor", "stock_source=live"]) assert.ok(labels.includes(label), labels.join(" "));
+});
+
+test("a failed histogram or baseline leaves the rest of the result", async (t) => {
+  t.after(() => (failing = undefined));
+  failing = /inquest_histogram/;
+  const lines = await explore("lines", incident);
+  assert.deepEqual([lines.content.lines.lines.length, lines.content.lines.histogram], [100, null]);
+
+  failing = new RegExp(leak.baseline.start);
+  const baseline = { window: { start: micros(leak.baseline.start), end: micros(leak.baseline.end) } };
+  const { content, notices } = await explore({ patterns: { baseline } });
+  assert.deepEqual([content.patterns.sample.total, content.patterns.baseline], [matching.length, null]);
+  assert.match(notices.join(), /baseline could not be loaded/);
+});
+
+test("a stressed source only counts", async () => {
+  await room.ada.send("set-source-mode", { slug, source: STREAM, mode: "stressed", reason: "Slow." });
+  const { content, notices, evidence } = await explore("lines", incident);
+  assert.deepEqual([content.lines.total.of, content.lines.lines], [matching.length, []]);
+  assert.match(notices.join(), /stressed/);
+  assert.equal((await explore({ top_values: { field: "tenant" } }, { of: evidence })).content.values.total, matching.length);
+  assert.equal((await start({ patterns: { baseline: "automatic" } }, { of: evidence })).is, "not_sent");
+});
