@@ -332,6 +332,7 @@ const queries = [
   ["timeline-view", "", MEMBERS],
   ["file-report", "evidence=E-1", MEMBERS],
   ["file-text", "evidence=E-1", MEMBERS],
+  ["exploration", "evidence=E-1", MEMBERS],
   ["thread-dumps", "", MEMBERS],
   ["timed", "evidence=E-3", MEMBERS],
   ["moved", "evidence=E-2&before[start]=0&before[end]=1&after[start]=1&after[end]=2", MEMBERS],

@@ -170,7 +170,7 @@ test("a failed histogram or baseline leaves the rest of the result", async (t) =
 });
 
 test("a stressed source only counts", async () => {
-  await room.ada.send("set-source-mode", { slug, source: STREAM, mode: "stressed", reason: "Slow." });
+  await room.ada.send("set-source-mode", { slug, source: STREAM, mode: "stressed", why: "Slow." });
   const { content, notices, evidence } = await explore("lines", incident);
   assert.deepEqual([content.lines.total.of, content.lines.lines], [matching.length, []]);
   assert.match(notices.join(), /stressed/);
