@@ -1,7 +1,7 @@
 //! The subscription to an incident's server-sent events.
 
 use super::{Connection, HEARTBEAT_INTERVAL, Live, RoomState};
-use crate::api::codec::from_json;
+use crate::api::codec::{EmbeddedJson, from_json};
 use crate::glue;
 use crate::ui::reactive::spawn_local;
 use api::records::SourceCard;
@@ -13,6 +13,7 @@ use ledger::state::State;
 use leptos::ev::visibilitychange;
 use leptos::prelude::*;
 use leptos::web_sys::{EventSource, MessageEvent, Response, VisibilityState};
+use leptos_server::codee::Decoder;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::cell::RefCell;
@@ -430,7 +431,7 @@ fn mark_connected(live: Live) {
 }
 
 fn read<T: DeserializeOwned>(event: &MessageEvent) -> Option<T> {
-    event.data().as_string().and_then(|text| from_json(&text).ok())
+    EmbeddedJson::decode(&event.data().as_string()?).ok()
 }
 
 /// Fetches JSON; an error carries the HTTP status, if there was one.
