@@ -183,7 +183,7 @@ mod tests {
     fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
         let mut restarts = Restarts::default();
         input.read_lines(|line| {
-            let pod = line.content().strip_prefix("restarted ").ok_or("without a restart")?;
+            let pod = line.content().strip_prefix("Restarted ").ok_or("without a restart")?;
             restarts.pods.push(pod.to_owned());
             Ok(())
         })?;
@@ -193,7 +193,7 @@ mod tests {
     #[test]
     fn a_reader_needs_no_file_kind_or_report_variant() {
         let reader = Reader { name: "restarts", label: "Restarts", detect: |_| false, read };
-        let mut text = "restarted a\nother\nrestarted b\n".as_bytes();
+        let mut text = "Restarted a\nOther\nRestarted b\n".as_bytes();
         let analysis = analyze_as(Some(reader), &mut text, &Options::default()).unwrap();
         assert!(analysis.is_recognized());
         assert_eq!(analysis.build_sections()[0].title, "Pods");
