@@ -6,7 +6,7 @@ use crate::operations::results::TimeRange;
 use crate::problem::Problem;
 use api::actions::MeasurementSteps;
 use api::records::EffectForm;
-use api::services::{Effects, Services};
+use api::services::Effects;
 use evidence::time::Window;
 use ledger::command::{ActionCommand, Command, NewMoment};
 use ledger::event::{self, Effect, Measurement, MomentKind, Occurred, Precision};
