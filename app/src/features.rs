@@ -15,6 +15,7 @@ pub(crate) mod findings;
 pub(crate) mod hypotheses;
 pub(crate) mod incidents;
 pub(crate) mod items;
+pub(crate) mod logs;
 pub(crate) mod note;
 pub(crate) mod overview;
 pub(crate) mod people;

@@ -1,0 +1,20 @@
+//! The log explorer: the search bar, and the lines of a search or an uploaded log.
+
+mod bar;
+mod columns;
+mod completion;
+mod context;
+mod count;
+mod field_list;
+mod filters;
+mod histogram;
+mod line;
+mod search;
+mod table;
+mod task;
+mod view;
+
+pub(crate) use bar::SearchBar;
+pub(crate) use context::PreloadedLines;
+pub(crate) use search::{Search, find_search};
+pub(crate) use view::{FileLines, SearchResult, lists_lines};

@@ -1,0 +1,133 @@
+//! The search being edited. On a stream page it outlives each result.
+
+use super::task::{Subject, next_command_id, to_json};
+use crate::api::codec::from_json;
+use crate::api::explore::Explore;
+use crate::features::query::fields::{Draft, Fields};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::submission::Submission;
+use api::explore::{FieldSummary, Filter, Language, LogQuery, LogSearch, Sort, Task};
+use api::records::RunStarted;
+use evidence::query::Query;
+use evidence::time::Window;
+use ledger::id::{Slug, StreamKey};
+use leptos::prelude::*;
+
+/// The key and label of each language.
+pub(super) const LANGUAGES: [(Language, &str, &str); 2] =
+    [(Language::Kql, "kql", "KQL"), (Language::Lucene, "lucene", "Query string")];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Tab {
+    Lines,
+    Patterns,
+    Fields,
+    Count,
+}
+
+/// Provided as context by the stream page.
+#[derive(Clone, Copy)]
+pub(crate) struct Search {
+    pub(super) draft: Draft,
+    pub(super) filters: RwSignal<Vec<Filter>>,
+    pub(super) sort: RwSignal<Sort>,
+    pub(super) tab: RwSignal<Tab>,
+    pub(super) run: Submission<RunStarted>,
+    /// The search in effect, if this searches an uploaded log.
+    pub(super) file_query: Option<RwSignal<LogQuery>>,
+    /// The last result that listed lines, and its fields. Completion draws on them.
+    pub(super) shown: RwSignal<Option<(Subject, Vec<FieldSummary>)>>,
+    pub(super) stream: StoredValue<(Slug, StreamKey)>,
+}
+
+impl Search {
+    pub(crate) fn new(query: LogQuery) -> Self {
+        let stream = expect_context::<StreamContext>().stream.get_value();
+        Self {
+            draft: Draft::new(to_fields(&query)),
+            filters: RwSignal::new(query.search.filters),
+            sort: RwSignal::new(query.search.sort),
+            tab: RwSignal::new(Tab::Lines),
+            run: Submission::to::<Explore>(),
+            file_query: None,
+            shown: RwSignal::new(None),
+            stream: StoredValue::new((expect_context::<Slug>(), stream)),
+        }
+    }
+
+    pub(super) fn in_file() -> Self {
+        let file_query = Some(RwSignal::new(LogQuery::default()));
+        Self { file_query, ..Self::new(LogQuery::default()) }
+    }
+
+    pub(super) fn is_file(self) -> bool {
+        self.file_query.is_some()
+    }
+
+    /// What the bar shows.
+    pub(super) fn query(self) -> LogQuery {
+        let Fields { language, text, from, to, index, time_field, .. } = self.draft.fields();
+        let language = LANGUAGES.iter().find(|(_, key, _)| *key == language);
+        let language = language.map(|(language, ..)| *language).unwrap_or_default();
+        let (filters, sort) = (self.filters.get(), self.sort.get());
+        LogQuery { search: LogSearch { index, time_field, language, text, filters, sort }, from, to }
+    }
+
+    pub(super) fn put(self, query: LogQuery) {
+        self.draft.put(to_fields(&query));
+        self.filters.set(query.search.filters);
+        self.sort.set(query.search.sort);
+    }
+
+    /// Shows `query` in the bar, and runs it.
+    pub(super) fn start(self, query: LogQuery) {
+        self.put(query.clone());
+        match self.file_query {
+            Some(applied) => applied.set(query),
+            None => self.send(&query, &Task::Lines),
+        }
+    }
+
+    /// Runs what the bar shows.
+    pub(super) fn submit(self) {
+        self.start(untrack(|| self.query()));
+    }
+
+    /// Records the task as new evidence of the stream.
+    pub(super) fn send(self, query: &LogQuery, task: &Task) {
+        let Fields { language, text, from, to, index, time_field, .. } = to_fields(query);
+        let (slug, stream) = self.stream.get_value();
+        self.run.send(&[
+            ("slug", &slug.0),
+            ("command_id", &next_command_id().0),
+            ("stream", &stream.0),
+            ("task", &to_json(task)),
+            ("index", &index),
+            ("time_field", &time_field),
+            ("language", &language),
+            ("text", &text),
+            ("filters", &to_json(&query.search.filters)),
+            ("sort", &to_json(&query.search.sort)),
+            ("from", &from),
+            ("to", &to),
+        ]);
+    }
+}
+
+/// The search behind a request of the explorer.
+pub(crate) fn find_search(query: &Query) -> Option<LogQuery> {
+    let search = from_json(&query.ask.annotation()?.get("search")?.to_string()).ok()?;
+    Some(to_query(search, query.window))
+}
+
+pub(super) fn to_query(search: LogSearch, window: Window) -> LogQuery {
+    let Fields { from, to, .. } = Fields::of_window(window);
+    LogQuery { search, from, to }
+}
+
+fn to_fields(query: &LogQuery) -> Fields {
+    let LogQuery { search, from, to } = query.clone();
+    let LogSearch { index, time_field, language, text, .. } = search;
+    let key = LANGUAGES.iter().find(|(other, ..)| *other == language).map_or("", |(_, key, _)| key);
+    Fields { language: key.to_owned(), text, from, to, index, time_field, ..Fields::default() }
+}
