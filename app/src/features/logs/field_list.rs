@@ -1,0 +1,103 @@
+//! The fields of the loaded lines. Opening one counts its values in all lines.
+
+use super::columns::Columns;
+use super::context::LogContext;
+use super::filters::render_filter_buttons;
+use super::histogram::format_share;
+use super::task::Outcome;
+use crate::ui::count::{grouped, grouped_len};
+use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
+use crate::ui::reactive::{For, Show};
+use api::explore::{Condition, Content, FieldSummary, Filter, Task, ValueCount};
+use leptos::prelude::*;
+use web_sys::HtmlDetailsElement;
+
+#[component]
+pub(super) fn FieldList(context: LogContext, columns: Columns) -> impl IntoView {
+    let (wanted, is_open) = (RwSignal::new(String::new()), RwSignal::new(false));
+    // The level and the service come first, as in the table.
+    let fields = move || {
+        let (lines, wanted) = (context.lines.read(), wanted.read().to_lowercase());
+        let Some(lines) = lines.as_ref() else { return Vec::new() };
+        let names = lines.fields.iter().map(|field| field.name.clone());
+        let mut names: Vec<_> = names.filter(|name| name.to_lowercase().contains(&wanted)).collect();
+        names.sort_by_key(|name| (*name != lines.level_field, *name != lines.service_field));
+        names
+    };
+    let is_empty = move || context.lines.read().as_ref().is_none_or(|lines| lines.fields.is_empty());
+    view! {
+        <div class="field-list" role="group" aria-label="Field list" hidden=is_empty>
+            <button type="button" class="link" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|open| *open = !*open)>
+                "Field list"
+            </button>
+            <input class="input needs-script" type="search" aria-label="Find a field" placeholder="Find a field" on:input=move |event| wanted.set(event_target_value(&event))/>
+            <ul><For each=fields key=String::clone let:name>{render_field(context, columns, name)}</For></ul>
+        </div>
+    }
+}
+
+fn render_field(context: LogContext, columns: Columns, name: String) -> AnyView {
+    let field = name.clone();
+    let summary = Memo::new(move |_| context.lines.read().as_ref()?.fields.iter().find(|summary| summary.name == field).cloned());
+    let is_standard = context.lines.read_untracked().as_ref().is_some_and(|lines| [&lines.level_field, &lines.service_field, &lines.message_field].contains(&&name));
+    let toggle = (!is_standard).then(|| columns.render_toggle(&name));
+    let is_open = RwSignal::new(false);
+    let distinct = move || summary.read().as_ref().map(|summary| grouped(summary.distinct));
+    view! {
+        <li class="field-item">
+            <details on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())>
+                <summary>
+                    {icon(Icon::Right)} <span class="truncate grow" title=name.clone()>{name.clone()}</span> " "
+                    <span class="meta" title="Distinct values in the loaded lines">{distinct}</span>
+                </summary>
+                <Show when=move || is_open.get()><TopValues context summary/></Show>
+            </details>
+            {toggle}
+        </li>
+    }
+    .into_any()
+}
+
+/// Shows the values of the loaded lines until those of all lines are known.
+#[component]
+fn TopValues(context: LogContext, summary: Memo<Option<FieldSummary>>) -> impl IntoView {
+    let counted = context.load(Signal::derive(move || Some(Task::TopValues { field: summary.read().as_ref()?.name.clone() })));
+    let exact = Memo::new(move |_| match &counted.read().ready()?.content {
+        Content::Values(view) => Some((view.values.clone(), view.total)),
+        _ => None,
+    });
+    let values = move || {
+        let (field, loaded) = (summary.get()?, context.lines.read().as_ref()?.lines.len());
+        let exact = exact.get();
+        let scope = match &exact {
+            Some((_, total)) => format!("Of all {} lines", grouped(*total)),
+            None => format!("Of {} loaded lines", grouped_len(loaded)),
+        };
+        let (values, total) = exact.unwrap_or((field.top, loaded as u64));
+        let rows = values.into_iter().map(|value| render_value(context, &field.name, value, total));
+        Some(view! { <ul class="values">{rows.collect_view()}</ul> <p class="meta">{scope}</p> })
+    };
+    let status = move || {
+        let counted = counted.get();
+        matches!(counted, Outcome::Failed(_) | Outcome::Ready(_)).then(|| counted.render_status())
+    };
+    view! { <div class="field-values">{values} {status}</div> }
+}
+
+fn render_value(context: LogContext, field: &str, ValueCount { value, count }: ValueCount, total: u64) -> AnyView {
+    let share = match count.saturating_mul(200).checked_div(total).unwrap_or(0) {
+        0 => "<1%".to_owned(),
+        199 => ">99%".to_owned(),
+        halves => format!("{}%", halves.div_ceil(2)),
+    };
+    let buttons = render_filter_buttons(context, Filter::new(field, Condition::Equals, &value));
+    view! {
+        <li style=format!("--share:{}", format_share(count, total))>
+            <span class="truncate" title=value.clone()>{value.clone()}</span> " "
+            <span class="meta" title=format!("{} lines", grouped(count))>{share}</span>
+            {buttons}
+        </li>
+    }
+    .into_any()
+}

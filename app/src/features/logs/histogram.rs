@@ -1,0 +1,275 @@
+//! The number of lines, and their histogram by level. Selecting bars zooms to them.
+
+use super::context::LogContext;
+use super::line::severity_style;
+use crate::features::query::fields::format_field_time;
+use crate::format::{hour_and_minute, span};
+use crate::ui::count::grouped;
+use crate::ui::list::CollectView;
+use crate::ui::page::PageContext;
+use api::explore::{LevelHistogram, Severity};
+use evidence::reading::Total;
+use evidence::time::{Micros, Window};
+use leptos::ev::{KeyboardEvent, PointerEvent};
+use leptos::html;
+use leptos::prelude::*;
+
+const SECOND: i64 = 1_000_000;
+const DAY_SECS: i64 = 86_400;
+const MAX_TICKS: i64 = 8;
+const TICK_SECS: [i64; 15] = [1, 5, 10, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 10_800, 21_600, 43_200, DAY_SECS];
+/// Positions are in hundredths of a percent of the chart.
+const FULL: i64 = 10_000;
+
+#[component]
+pub(super) fn Summary(context: LogContext) -> impl IntoView {
+    let total = Memo::new(move |_| Some(context.lines.read().as_ref()?.total));
+    let chart = Memo::new(move |_| {
+        let histogram = context.lines.read().as_ref()?.histogram.clone()?;
+        let window = context.result.read().ready()?.window;
+        (!histogram.bars.is_empty()).then_some(Chart { histogram, window })
+    });
+    let figure = move || {
+        let (number, unit) = match total.get()? {
+            Total::Exact(count) => (grouped(count), if count == 1 { "line" } else { "lines" }),
+            Total::AtLeast(count) => (grouped(count), "lines or more"),
+            Total::Unknown => return None,
+        };
+        Some(view! { <p><span class="figure">{number}</span> " " <span class="meta">{unit}</span></p> })
+    };
+    view! {
+        <div class="log-summary">
+            <div>{figure} {move || chart.read().as_ref().map(render_legend)}</div>
+            {move || chart.get().map(|chart| untrack(|| render_chart(context, chart)))}
+        </div>
+    }
+}
+
+#[derive(Clone, PartialEq)]
+struct Chart {
+    histogram: LevelHistogram,
+    window: Window,
+}
+
+/// The bar where a selection began, and the bar where it ends now.
+type Selection = (usize, usize);
+
+impl Chart {
+    fn locate(&self, at: Micros) -> i64 {
+        let Window { start, end } = self.window;
+        scale(at.0.saturating_sub(start.0), end.0.saturating_sub(start.0))
+    }
+
+    /// The time that the selected bars cover within the window, and their counts.
+    fn measure(&self, (first, last): Selection) -> Option<(Window, [u64; 4])> {
+        let bars = self.histogram.bars.get(first.min(last)..=first.max(last))?;
+        let end = bars.last()?.start.plus_secs(self.histogram.interval_secs.into());
+        let window = Window { start: bars.first()?.start.max(self.window.start), end: end.min(self.window.end) };
+        let mut sums = [0; 4];
+        for bar in bars {
+            for (sum, count) in sums.iter_mut().zip(bar.counts) {
+                *sum += count;
+            }
+        }
+        Some((window, sums))
+    }
+
+    fn last_bar(&self) -> usize {
+        self.histogram.bars.len().saturating_sub(1)
+    }
+
+    /// The bar at a position, given as a fraction of the width.
+    fn find_bar(&self, fraction: f64) -> usize {
+        let is_reached = |start| i32::try_from(self.locate(start)).is_ok_and(|x| f64::from(x) / 1e4 <= fraction);
+        self.histogram.bars.iter().rposition(|bar| is_reached(bar.start)).unwrap_or(0)
+    }
+
+    fn describe(&self, selection: Selection) -> Option<String> {
+        let (window, counts) = self.measure(selection)?;
+        let levels: Vec<_> = list_levels(counts).map(|(_, label, count)| format!("{label} {}", grouped(count))).collect();
+        let levels = if levels.is_empty() { "no lines".to_owned() } else { levels.join(", ") };
+        Some(format!("{}–{}: {levels}", window.start.clock(), window.end.clock()))
+    }
+
+    fn place(&self, window: Window) -> String {
+        let (left, right) = (self.locate(window.start), self.locate(window.end));
+        format!("left:{};width:{}", percent(left), percent(right - left))
+    }
+}
+
+fn scale(part: i64, whole: i64) -> i64 {
+    let scaled = i128::from(part) * i128::from(FULL) / i128::from(whole.max(1));
+    i64::try_from(scaled).unwrap_or(FULL).clamp(0, FULL)
+}
+
+pub(super) fn format_share(part: u64, whole: u64) -> String {
+    let [part, whole] = [part, whole].map(|count| i64::try_from(count).unwrap_or(i64::MAX));
+    percent(scale(part, whole))
+}
+
+fn percent(position: i64) -> String {
+    format!("{}.{:02}%", position / 100, position % 100)
+}
+
+/// The class, label and count of each level that has lines.
+fn list_levels(counts: [u64; 4]) -> impl Iterator<Item = (&'static str, &'static str, u64)> {
+    let levels = Severity::ALL.into_iter().map(severity_style).zip(counts);
+    levels.filter(|(_, count)| *count > 0).map(|((class, label), count)| (class, label, count))
+}
+
+fn render_legend(chart: &Chart) -> AnyView {
+    let counts = chart.measure((0, chart.last_bar())).map(|(_, counts)| counts).unwrap_or_default();
+    let items = list_levels(counts).map(|(class, label, count)| {
+        view! { <li class=class><i class="level-key"></i> {label} " " <span class="meta">{grouped(count)}</span></li> }
+    });
+    view! { <ul class="legend">{items.collect_view()}</ul> }.into_any()
+}
+
+fn render_chart(context: LogContext, chart: Chart) -> AnyView {
+    let (marks, ticks, onset) = (render_bars(&chart), render_ticks(&chart), render_onset(&chart));
+    let (window, last) = (chart.window, chart.last_bar());
+    let interval = span(i64::from(chart.histogram.interval_secs) * SECOND);
+    let (chart, plot) = (StoredValue::new(chart), NodeRef::<html::Div>::new());
+    let (selection, is_dragging) = (RwSignal::new(None::<Selection>), StoredValue::new(false));
+    let zoom = move |window: Window| {
+        context.refine(&|query| [query.from, query.to] = [window.start, window.end].map(format_field_time));
+    };
+    let selected = move || Some(chart.read_value().measure(selection.get()?)?.0);
+    let zoom_to_selection = move || {
+        if let Some(window) = untrack(selected).filter(|_| context.can_query.get_untracked()) {
+            zoom(window);
+        }
+    };
+    let point = move |event: &PointerEvent| {
+        let Some(area) = plot.get_untracked().map(|plot| plot.get_bounding_client_rect()) else { return };
+        let bar = chart.read_value().find_bar((f64::from(event.client_x()) - area.left()) / area.width());
+        let anchor = selection.get_untracked().filter(|_| is_dragging.get_value());
+        selection.set(Some((anchor.map_or(bar, |(first, _)| first), bar)));
+    };
+    let press = move |event: PointerEvent| {
+        point(&event);
+        if let Some(plot) = plot.get_untracked().filter(|_| event.button() == 0) {
+            is_dragging.set_value(plot.set_pointer_capture(event.pointer_id()).is_ok());
+        }
+    };
+    let release = move |_| {
+        if std::mem::take(&mut *is_dragging.write_value()) {
+            zoom_to_selection();
+        }
+    };
+    let cancel = move || {
+        is_dragging.set_value(false);
+        selection.set(None);
+    };
+    let on_key = move |event: KeyboardEvent| {
+        let (first, current) = selection.get_untracked().unwrap_or_default();
+        let next = match event.key().as_str() {
+            "ArrowLeft" | "ArrowDown" => current.saturating_sub(1),
+            "ArrowRight" | "ArrowUp" => last.min(current + 1),
+            "Home" => 0,
+            "End" => last,
+            "Enter" => return zoom_to_selection(),
+            "Escape" => return cancel(),
+            _ => return,
+        };
+        event.prevent_default();
+        selection.set(Some((if event.shift_key() { first } else { next }, next)));
+    };
+    let readout = move || chart.read_value().describe(selection.get()?);
+    let brush = move || selected().map(|window| view! { <div class="log-brush" style=chart.read_value().place(window)></div> });
+    let margin = (window.secs() / 2).max(1);
+    let wider = Window { start: window.start.plus_secs(-margin), end: window.end.plus_secs(margin) };
+    let is_fixed = move || !context.can_query.get();
+    view! {
+        <div class="log-histogram">
+            <div class="log-readout meta">
+                <span class="truncate grow">{move || readout().unwrap_or_else(|| window.text())}</span>
+                <span class="wide-only needs-script log-pointer-hint" hidden=is_fixed>"Drag to zoom"</span>
+                <span class="log-key-hint" hidden=is_fixed>"Shift and arrows select, Enter zooms"</span>
+                <button type="button" class="link needs-script" hidden=is_fixed on:click=move |_| zoom(wider)>"Zoom out"</button>
+            </div>
+            <div
+                class="log-plot"
+                role="slider"
+                tabindex="0"
+                aria-label=format!("Lines per {interval}")
+                aria-valuemin="0"
+                aria-valuemax=last.to_string()
+                aria-valuenow=move || selection.get().unwrap_or_default().1.to_string()
+                aria-valuetext=move || chart.read_value().describe(selection.get().unwrap_or_default())
+                node_ref=plot
+                on:pointerdown=press
+                on:pointermove=move |event| point(&event)
+                on:pointerup=release
+                on:pointerleave=move |_| cancel()
+                on:keydown=on_key
+            >
+                {marks} {onset} {brush}
+            </div>
+            <div class="log-ticks" aria-hidden="true">{ticks}</div>
+        </div>
+    }
+    .into_any()
+}
+
+fn render_bars(chart: &Chart) -> AnyView {
+    let bars = &chart.histogram.bars;
+    let highest = bars.iter().map(|bar| bar.counts.iter().sum::<u64>()).max().unwrap_or(0);
+    let stacks = (0..bars.len()).filter_map(|bar| chart.measure((bar, bar))).map(|(window, counts)| {
+        let parts = list_levels(counts).map(|(class, _, count)| {
+            view! { <i class=class style=format!("height:{}", format_share(count, highest))></i> }
+        });
+        view! { <div class="log-stack" style=chart.place(window)>{parts.collect_view()}</div> }
+    });
+    view! { <span class="log-peak">{grouped(highest)}</span> {stacks.collect_view()} }.into_any()
+}
+
+fn render_onset(chart: &Chart) -> Option<AnyView> {
+    let onset = use_context::<PageContext>()?.header.read_untracked().onset?;
+    let position = Some(chart.locate(onset)).filter(|position| (1..FULL).contains(position))?;
+    Some(view! { <span class="log-marker" style=format!("left:{}", percent(position))>"Onset"</span> }.into_any())
+}
+
+fn render_ticks(chart: &Chart) -> Vec<AnyView> {
+    let (step, ticks) = list_ticks(chart.window);
+    let label = |at: Micros| match step {
+        ..60 => at.clock(),
+        60..21_600 => hour_and_minute(at),
+        _ => at.short(),
+    };
+    // A label at the edge would stick out of the chart.
+    let inner = ticks.into_iter().filter(|at| (300..FULL - 300).contains(&chart.locate(*at)));
+    inner.map(|at| view! { <span style=format!("left:{}", percent(chart.locate(at)))>{label(at)}</span> }).collect_view()
+}
+
+/// A round step in seconds, and its multiples within the window.
+fn list_ticks(window: Window) -> (i64, Vec<Micros>) {
+    let least = window.secs() / MAX_TICKS;
+    let step = TICK_SECS.into_iter().find(|step| *step > least).unwrap_or((least / DAY_SECS + 1) * DAY_SECS);
+    let multiples = window.start.secs().div_euclid(step) + 1..=window.end.secs().div_euclid(step);
+    (step, multiples.map(|multiple| Micros::from_secs(multiple * step)).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use api::explore::Bar;
+
+    fn window(start: i64, end: i64) -> Window {
+        Window { start: Micros::from_secs(start), end: Micros::from_secs(end) }
+    }
+
+    #[test]
+    fn a_selection_stays_within_the_window_in_either_direction() {
+        let bars = [0, 10, 20].map(|secs| Bar { start: Micros::from_secs(secs), counts: [1, 0, 2, 0] });
+        let chart = Chart { histogram: LevelHistogram { interval_secs: 10, bars: bars.to_vec() }, window: window(5, 25) };
+        assert_eq!([-0.1, 0.2, 0.3, 1.1].map(|fraction| chart.find_bar(fraction)), [0, 0, 1, 2]);
+        assert_eq!(chart.measure((1, 0)), Some((window(5, 20), [2, 0, 4, 0])));
+        assert_eq!(chart.measure((2, 2)), Some((window(20, 25), [1, 0, 2, 0])));
+    }
+
+    #[test]
+    fn ticks_are_round_times() {
+        assert_eq!(list_ticks(window(30, 690)), (120, [120, 240, 360, 480, 600].map(Micros::from_secs).to_vec()));
+    }
+}

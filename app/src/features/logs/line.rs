@@ -1,0 +1,190 @@
+//! One line of the table, and its fields and neighbours when it is expanded.
+
+use super::columns::Columns;
+use super::context::LogContext;
+use super::filters::render_filter_buttons;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::item::context::{reveal_cited_line, use_cited_line};
+use crate::ui::list::CollectView;
+use crate::ui::reactive::{Show, effect};
+use crate::ui::time::format_local;
+use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
+use evidence::time::{Micros, Zone};
+use leptos::html;
+use leptos::prelude::*;
+
+/// A longer value, such as a stack trace, gets a row of its own and no filter.
+const MAX_VALUE_BYTES: usize = 200;
+/// The toggle, time, level, service and message.
+const STANDARD_COLUMNS: usize = 5;
+
+/// The tone's class and the label of a severity.
+pub(super) fn severity_style(severity: Severity) -> (&'static str, &'static str) {
+    match severity {
+        Severity::Error => ("danger", "Error"),
+        Severity::Warn => ("warning", "Warn"),
+        Severity::Info => ("info", "Info"),
+        Severity::Other => ("neutral", "Other"),
+    }
+}
+
+#[component]
+pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> impl IntoView {
+    let (id, is_open, row) = (line.id, RwSignal::new(false), NodeRef::<html::Tbody>::new());
+    let (cited, is_cited) = (use_cited_line(), RwSignal::new(false));
+    let is_own = id.evidence == context.evidence && !context.search.is_file();
+    effect(move |_| {
+        is_cited.set(is_own && cited.get() == Some(id.index));
+        if let Some(row) = row.get_untracked().filter(|_| is_cited.get_untracked()) {
+            is_open.set(true);
+            reveal_cited_line(row.into());
+        }
+    });
+    let cells = render_cells(&line);
+    let line = StoredValue::new(line);
+    let extra = move || {
+        let line = line.read_value();
+        let cell = |name: &String| {
+            let value = line.fields.iter().find(|(field, _)| field == name).map(|(_, value)| value.clone());
+            view! { <td class="log-extra"><span class="truncate">{value}</span></td> }
+        };
+        columns.names.read().iter().map(cell).collect_view()
+    };
+    // Selecting text must not toggle the row.
+    let toggle = move |_| {
+        if !has_selected_text() {
+            is_open.update(|open| *open = !*open);
+        }
+    };
+    let press = move |event: leptos::ev::MouseEvent| {
+        event.stop_propagation();
+        is_open.update(|open| *open = !*open);
+    };
+    let anchor = is_own.then(|| format!("line-{}", id.index));
+    view! {
+        <tbody id=anchor aria-current=move || is_cited.get().then_some("true") node_ref=row>
+            <tr class="log-line" on:click=toggle>
+                <td class="log-toggle">
+                    <button type="button" class="icon-button" aria-label=format!("Details of {}", format_citation(id)) aria-expanded=move || is_open.get().to_string() on:click=press>
+                        {icon(Icon::Right)}
+                    </button>
+                </td>
+                {cells} {extra}
+            </tr>
+            <Show when=move || is_open.get()>
+                <tr class="log-details">
+                    <td colspan=move || (STANDARD_COLUMNS + columns.names.read().len()).to_string()>
+                        <LineDetails context columns line=line.get_value()/>
+                    </td>
+                </tr>
+            </Show>
+        </tbody>
+    }
+}
+
+fn has_selected_text() -> bool {
+    window().get_selection().ok().flatten().is_some_and(|selection| !selection.is_collapsed())
+}
+
+fn format_citation(id: LineRef) -> String {
+    format!("{}:{}", id.evidence, id.index)
+}
+
+fn render_cells(line: &LogLine) -> AnyView {
+    let level = format!("level {}", severity_style(line.severity).0);
+    view! {
+        <td class="log-time">{line.at.map(render_time)}</td>
+        <td class="log-level"><span class=level>{line.level.clone()}</span></td>
+        <td class="log-service"><span class="truncate">{line.service.clone()}</span></td>
+        <td class="log-message"><code class="truncate">{line.message.clone()}</code></td>
+    }
+    .into_any()
+}
+
+fn render_time(at: Micros) -> AnyView {
+    let title = format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
+    let text = format!("{}.{:03}", at.clock(), at.millis().rem_euclid(1_000));
+    view! { <time datetime=at.rfc3339() title=title>{text}</time> }.into_any()
+}
+
+fn render_cite(context: LogContext, id: LineRef) -> AnyView {
+    let button = move || {
+        let cite = context.cite.get()?;
+        let label = format!("Cite {}", format_citation(id));
+        Some(view! { <button type="button" class="link" aria-label=label on:click=move |_| cite.run(format_citation(id))>"Cite"</button> })
+    };
+    button.into_any()
+}
+
+#[component]
+fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl IntoView {
+    let (id, related) = (line.id, RwSignal::new(None::<Task>));
+    let offer = move |label: &'static str, task: Task| {
+        let task = StoredValue::new(Some(task));
+        let is_shown = move || related.get() == task.get_value();
+        let toggle = move |_| related.set(task.get_value().filter(|_| !untrack(is_shown)));
+        view! {
+            <button type="button" class="link" hidden=move || !context.can_query.get() aria-expanded=move || is_shown().to_string() on:click=toggle>{label}</button>
+        }
+    };
+    let surrounding = line.at.map(|_| offer("Surrounding lines", Task::Surrounding { line: id }));
+    let trace = line.has_trace.then(|| offer("Same request", Task::Trace { line: id }));
+    let fields = line.fields.iter().map(|(name, value)| render_field(context, columns, name, value));
+    let fields = fields.collect_view();
+    view! {
+        <div class="stack">
+            <div class="cluster log-actions">
+                {render_cite(context, id)} {surrounding} {trace}
+                <span class="meta push">{line.at.map(|at| format!("{} · ", at.day()))} {format_citation(id)}</span>
+            </div>
+            <Show when=move || related.read().is_some()><RelatedLines context anchor=id task=related/></Show>
+            <pre>{line.message}</pre>
+            <dl class="log-fields">{fields}</dl>
+        </div>
+    }
+}
+
+fn render_field(context: LogContext, columns: Columns, name: &str, value: &str) -> AnyView {
+    let is_long = value.len() > MAX_VALUE_BYTES || value.contains('\n');
+    let buttons = (!is_long).then(|| (render_filter_buttons(context, Filter::new(name, Condition::Equals, value)), columns.render_toggle(name)));
+    view! {
+        <div class:whole=is_long>
+            <dt>{name.to_owned()}</dt> <dd><code>{value.to_owned()}</code> {buttons}</dd>
+        </div>
+    }
+    .into_any()
+}
+
+#[component]
+fn RelatedLines(context: LogContext, anchor: LineRef, task: RwSignal<Option<Task>>) -> impl IntoView {
+    let (outcome, list) = (context.load(task), NodeRef::<html::Div>::new());
+    let rows = move || {
+        let outcome = outcome.get();
+        let Content::Lines(view) = &outcome.ready()?.content else { return None };
+        let row = |line: &LogLine| {
+            view! {
+                <tr class="log-line" aria-current={(line.id == anchor).then_some("true")}>
+                    <td class="log-cite">{render_cite(context, line.id)}</td> {render_cells(line)}
+                </tr>
+            }
+        };
+        request_animation_frame(move || centre_anchor(list));
+        Some(view.lines.iter().map(row).collect_view())
+    };
+    view! {
+        <div class="stack tight log-status" role="status">{move || outcome.read().render_status()}</div>
+        <div class="log-related" tabindex="0" role="group" aria-label="Related lines" hidden=move || outcome.read().ready().is_none() node_ref=list>
+            <table class="table log-table"><tbody>{rows}</tbody></table>
+        </div>
+    }
+}
+
+/// Scrolls only the list, so that the expanded line stays in place.
+fn centre_anchor(list: NodeRef<html::Div>) {
+    use leptos::wasm_bindgen::JsCast;
+    if let Some(list) = list.try_get_untracked().flatten()
+        && let Ok(Some(row)) = list.query_selector("[aria-current]")
+    {
+        list.set_scroll_top(row.unchecked_into::<web_sys::HtmlElement>().offset_top() - list.client_height() / 2);
+    }
+}
