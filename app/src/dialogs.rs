@@ -42,11 +42,12 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 fn build_drawer(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: AnyId = request.parse("item")?;
-    let page = request.page;
+    let (page, line) = (request.page, request.parse::<u32>("line"));
+    let fragment = line.map(|line| format!("#line-{line}")).unwrap_or_default();
     let content = view! {
-        <div class="card-body stack"><ItemDetails page id/></div>
+        <div class="card-body stack"><ItemDetails page id line/></div>
         <div class="card-footer">
-            <a class="button" href=page.path(&id.to_string())>
+            <a class="button" href=page.path(&format!("{id}{fragment}"))>
                 {icon(Icon::Expand)} "Open full page"
             </a>
         </div>

@@ -25,6 +25,7 @@ pub(crate) mod raw_text;
 pub(crate) mod reactive;
 pub(crate) mod refocus;
 pub(crate) mod reload;
+pub(crate) mod result_table;
 pub(crate) mod status;
 pub(crate) mod stream_context;
 pub(crate) mod submission;

@@ -65,6 +65,7 @@ for (const [what, stream, address, expected] of [
 ]) {
   test(`from ${what} to the result: two keys`, async () => {
     const { context, page, complaints } = await open(room.ada, `/i/${room.slug}/s/${stream}`);
+    if (stream === "logs") await page.getByTitle("Index and language").click();
     await page.getByRole("link", { name: "Import URL or curl" }).click();
     await page.getByLabel("URL or curl command").fill(address());
     await page.keyboard.press("Enter");

@@ -106,7 +106,7 @@ pub mod panels {
         }
 
         pub fn value_table(table: evidence::reading::Table) -> impl IntoView {
-            crate::features::evidence::tables::render_table(&table, 0)
+            crate::ui::result_table::render_table(&table, 0)
         }
     }
     pub mod record {

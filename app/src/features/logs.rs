@@ -16,5 +16,5 @@ mod view;
 
 pub(crate) use bar::SearchBar;
 pub(crate) use context::PreloadedLines;
-pub(crate) use search::{Search, find_search};
+pub(crate) use search::{Search, build_repeat, find_search};
 pub(crate) use view::{FileLines, SearchResult, lists_lines};

@@ -2,6 +2,7 @@
 
 pub(crate) mod access;
 pub(crate) mod dialogs;
+pub(crate) mod explorer;
 pub(crate) mod header;
 pub(crate) mod page;
 pub(crate) mod rail;

@@ -178,15 +178,13 @@ fn handle_click(event: &Event, overlays: Overlays, toasts: Toasts, live: Live) {
         return;
     };
     let href = link.get_attribute("href").unwrap_or_default();
-    // A cited line needs the item's full page.
-    let item =
-        link.get_attribute("data-item").filter(|_| live.follows_url(&href) && !href.contains('#'));
+    let item = link.get_attribute("data-item").filter(|_| live.follows_url(&href));
     if href.starts_with("?dialog=") {
         event.prevent_default();
         overlays.open(&href);
     } else if let Some(id) = item.and_then(|id| id.parse().ok()) {
         event.prevent_default();
-        overlays.open_item(id);
+        overlays.open_item(id, href.split_once("#line-").map_or("", |(_, line)| line));
     } else if href.starts_with('/') && !link.matches("[download], [rel]").unwrap_or(false) {
         overlays.close();
     }

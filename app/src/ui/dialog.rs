@@ -35,8 +35,9 @@ impl Overlays {
         self.dialog.set(Some(url.to_owned()));
     }
 
-    pub(crate) fn open_item(self, id: AnyId) {
-        self.drawer.set(Some(dialog_url("item", &[("item", &id.to_string())])));
+    /// `line` is the number of a cited line, or empty.
+    pub(crate) fn open_item(self, id: AnyId, line: &str) {
+        self.drawer.set(Some(dialog_url("item", &[("item", &id.to_string()), ("line", line)])));
     }
 
     pub(crate) fn close(self) {

@@ -7,7 +7,7 @@ use evidence::reading::{Cell, Column, ColumnRole, Table};
 use leptos::prelude::*;
 
 /// One row per series: its value for an instant query, otherwise its statistics.
-pub(super) fn render_series(series: &[SeriesRow], total: u64) -> AnyView {
+pub(crate) fn render_series(series: &[SeriesRow], total: u64) -> AnyView {
     let is_instant = series.iter().all(|row| row.points == 1);
     let names: &[&str] = if is_instant {
         &["Value"]

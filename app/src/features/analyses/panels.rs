@@ -2,10 +2,10 @@
 
 use super::controls::write_button;
 use crate::features::charts::menu::chart_menu;
-use crate::features::evidence::tables::render_table;
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::icon::Icon;
+use crate::ui::result_table::render_table;
 use crate::ui::status::{Tone, badge};
 use api::analyses::ResultTable;
 use api::charts::{ChartCard, ChartLinks};

@@ -9,6 +9,7 @@ use super::result::{LoadedResult, has_result, load_result, render_result};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{CurrentQuestion, FindingForm, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
+use crate::features::logs::{FileLines, SearchResult, lists_lines};
 use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
@@ -67,6 +68,40 @@ pub(crate) fn ResultCard(
         let items = list_actions(&record.read(), result.as_ref(), context);
         menu(&format!("Actions for {id}"), items)
     };
+    let notices = view! {
+        {move || render_pending(&record.read(), context)}
+        <EvidenceWarnings record/>
+        {move || render_notices(&record.read(), context, chips)}
+        {links.read_untracked().link.map(render_link)}
+        <EmptyResult record links/>
+        <Expected prediction evidence=id may_score=can_record/>
+    }
+    .into_any();
+    let finding = view! {
+        <Show when=move || can_record.get()><FindingForm evidence=id question open cited ranks/></Show>
+    }
+    .into_any();
+    let comparison = view! {
+        <For each=move || baseline.get() key=|baseline| *baseline let:baseline>
+            <Comparison id baseline=baseline.0 is_ready=baseline.1/>
+        </For>
+    }
+    .into_any();
+    if lists_lines(&record.read_untracked()) {
+        let cite = Signal::derive(move || can_record.get().then_some(cite));
+        let has_lines = move || is_ready.get() && record.read().shown.reason.is_none();
+        return view! {
+            <article class="card result-card log-result" aria-label=format!("Evidence {id}")>
+                <header class="card-header"><h2>{title}</h2></header>
+                <div class="card-body stack">{notices} {comparison}</div>
+                <Show when=has_lines><SearchResult evidence=id cite/></Show>
+                <div class="card-footer">
+                    {id_chip(id)} <div class="grow">{finding}</div> {actions}
+                </div>
+            </article>
+        }
+        .into_any();
+    }
     view! {
         <article class="card result-card" aria-label=format!("Evidence {id}")>
             <header class="card-header">
@@ -75,23 +110,13 @@ pub(crate) fn ResultCard(
                 <div class="cluster push">{pin} {actions}</div>
             </header>
             <div class="card-body stack">
-                {move || render_pending(&record.read(), context)}
-                <EvidenceWarnings record/>
-                {move || render_notices(&record.read(), context, chips)}
-                {links.read_untracked().link.map(render_link)}
-                <EmptyResult record links/>
-                <Expected prediction evidence=id may_score=can_record/>
-                <Show when=move || can_record.get()>
-                    <FindingForm evidence=id question open cited ranks/>
-                </Show>
-                <For each=move || baseline.get() key=|baseline| *baseline let:baseline>
-                    <Comparison id baseline=baseline.0 is_ready=baseline.1/>
-                </For>
+                {notices} {finding} {comparison}
                 <div class="result">{move || render_headline(&record.read().shown)} {content}</div>
                 {(!is_detailed).then(|| render_origin(&record.read_untracked()))}
             </div>
         </article>
     }
+    .into_any()
 }
 
 fn render_pending(record: &EvidencePage, context: StreamContext) -> Option<AnyView> {
@@ -124,7 +149,8 @@ fn render_content(
         } if is_stored && record.raw.is_some() => {
             let title = title.clone();
             let preview = move || render_result(result.clone(), &title, cite);
-            return view! { <FileView evidence compact cite preview/> }.into_any();
+            let explorer = move || view! { <FileLines evidence cite/> };
+            return view! { <FileView evidence compact cite preview explorer/> }.into_any();
         }
         EvidenceBody::Material { title, .. } => title,
         EvidenceBody::Run(_) => &record.shown.sentence,

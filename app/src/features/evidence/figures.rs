@@ -1,8 +1,8 @@
 //! Charts that the server draws from stored results.
 
-use super::tables::render_table;
 use crate::api::results::read_histogram;
 use crate::ui::reactive::{effect, spawn_local};
+use crate::ui::result_table::render_table;
 use api::results::Figure;
 use evidence::reading::Table;
 use ledger::id::{EvidenceId, Slug};

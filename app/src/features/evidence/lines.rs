@@ -1,9 +1,12 @@
 //! Search hits as log lines. Each can be cited, as in `E-28:4`.
 
 use crate::ui::count::format_portion;
+use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::item::details::Properties;
+use crate::ui::reactive::effect;
 use evidence::reading::{Line, Total};
 use ledger::id::EvidenceId;
+use leptos::html;
 use leptos::prelude::*;
 
 #[component]
@@ -42,8 +45,17 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
             <button type="button" class="link" aria-label=label on:click=on_click>"Cite"</button>
         }
     });
+    let (cited, row, index) = (use_cited_line(), NodeRef::<html::Li>::new(), line.index);
+    let is_cited = RwSignal::new(false);
+    effect(move |_| {
+        is_cited.set(cited.get() == Some(index));
+        if let Some(row) = row.get().filter(|_| is_cited.get_untracked()) {
+            reveal_cited_line(row.into());
+        }
+    });
+    let current = move || is_cited.get().then_some("true");
     view! {
-        <li class="row multiline search-hit" id=format!("line-{}", line.index)>
+        <li class="row multiline search-hit" id=format!("line-{index}") aria-current=current node_ref=row>
             <span class="meta">{line.index}</span>
             <details class="grow">
                 <summary>

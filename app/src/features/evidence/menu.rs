@@ -4,6 +4,7 @@ use super::details::find_run;
 use super::result::{has_chart, has_result};
 use crate::api::incident::PinChart;
 use crate::api::write::{AnswerQuestion, RunQuery};
+use crate::features::logs::build_repeat;
 use crate::features::query::fields::Fields;
 use crate::live::live_view;
 use crate::ui::field::hidden;
@@ -82,8 +83,12 @@ fn list_query_actions(record: &EvidencePage, query: &Query) -> Vec<MenuItem> {
     let url =
         format!("/i/{}/s/{stream}{}", expect_context::<Slug>(), Fields::of(query).to_url(question));
     let is_finished = record.shown.sign != ResultKind::Pending;
-    let mut items = vec![MenuItem::link("Edit query", format!("{url}&e={}", record.id))];
-    items.extend(is_finished.then(|| build_rerun(record.id, stream, query, question)));
+    let (edit, rerun) = match query.ask.exploration() {
+        Some(_) => ("Edit as Query DSL", build_repeat(record.id, query)),
+        None => ("Edit query", Some(build_rerun(record.id, stream, query, question))),
+    };
+    let mut items = vec![MenuItem::link(edit, format!("{url}&e={}", record.id))];
+    items.extend(rerun.filter(|_| is_finished));
     if has_result(&record.shown) {
         items.push(MenuItem::item_dialog("Compare time ranges", "compare", record.id));
         items.push(MenuItem::item_dialog("Watch", "watch", record.id));

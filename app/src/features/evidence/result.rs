@@ -2,7 +2,6 @@
 
 use super::figures::Histogram;
 use super::lines::LinesView;
-use super::tables::{render_series, render_table};
 use crate::api::read;
 use crate::features::charts::chart::{Chart, chart_url};
 use crate::features::charts::menu::ChartMenu;
@@ -10,6 +9,7 @@ use crate::ui::count::grouped;
 use crate::ui::error::ErrorPanel;
 use crate::ui::item::context::item_url;
 use crate::ui::reactive::{effect, spawn_local};
+use crate::ui::result_table::{render_series, render_table};
 use crate::ui::status::{Tone, notice};
 use crate::ui::tabs::{TabPanel, Tabs};
 use api::error::ApiError;

@@ -7,6 +7,7 @@ use crate::live::Live;
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::{SelectField, TextField, hidden, options};
+use crate::ui::item::context::{is_in_drawer, use_cited_line};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{Show, effect, spawn_local};
@@ -32,6 +33,9 @@ pub(crate) fn FileView(
     /// loaded, and stays for the kinds that it shows best.
     #[prop(optional, into)]
     preview: ViewFn,
+    /// Replaces the analysis of a log on request.
+    #[prop(optional, into)]
+    explorer: ViewFn,
 ) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let loaded = load_report(page, evidence);
@@ -46,10 +50,12 @@ pub(crate) fn FileView(
     });
     let sections = move || report.get().map(|report| render_analysis(report, evidence, compact));
     let analysis = move || if shows_preview.get() { preview.run() } else { sections.into_any() };
+    let (is_exploring, cited) = (RwSignal::new(false), use_cited_line());
     let viewer = move || {
+        let is_wanted = !compact || is_in_drawer() && cited.get().is_some();
         // Citations of a chat or table count its entries, not its lines.
         let cites_lines =
-            report.get().filter(|report| report.has_text && !compact)?.kind != "entries";
+            report.get().filter(|report| report.has_text && is_wanted)?.kind != "entries";
         Some(view! { <TextViewer evidence cite cites_lines/> })
     };
     let error = move || {
@@ -59,7 +65,9 @@ pub(crate) fn FileView(
             .map(|error| view! { <ErrorPanel error what="analyze the file"/> })
     };
     let is_correcting = RwSignal::new(false);
-    let facts = move || Some(render_facts(page, &report.get()?, evidence, compact, is_correcting));
+    let facts = move || {
+        Some(render_facts(page, &report.get()?, evidence, compact, is_correcting, is_exploring))
+    };
     let dialog = move || {
         Some(render_correction(
             is_correcting.get().then(|| report.get_untracked())??,
@@ -67,7 +75,14 @@ pub(crate) fn FileView(
             is_correcting,
         ))
     };
-    view! { <div class="stack file-view">{facts} {error} {analysis} {viewer}</div> {dialog} }
+    let explorer = move || is_exploring.get().then(|| untrack(|| explorer.run()));
+    view! {
+        <div class="stack file-view">
+            {facts} {error} {explorer}
+            <div class="stack" hidden=move || is_exploring.get()>{analysis} {viewer}</div>
+        </div>
+        {dialog}
+    }
 }
 
 fn prefers_preview(report: &FileReport, compact: bool) -> bool {
@@ -136,7 +151,13 @@ fn render_facts(
     evidence: EvidenceId,
     compact: bool,
     is_correcting: RwSignal<bool>,
+    is_exploring: RwSignal<bool>,
 ) -> AnyView {
+    let explore = matches!(report.kind.as_str(), "log" | "broker-log").then(|| {
+        let label = move || if is_exploring.get() { "Show summary" } else { "Explore lines" };
+        let toggle = move |_| is_exploring.update(|is_on| *is_on = !*is_on);
+        view! { <button type="button" class="button" on:click=toggle>{label}</button> }
+    });
     let related = match report.kind.as_str() {
         "thread-dump" => Some(("Open in Thread dumps", format!("thread-dumps?dump={evidence}"))),
         "topics" => Some(("Open in Leadership", format!("leadership?of={evidence}"))),
@@ -150,7 +171,7 @@ fn render_facts(
     view! {
         <div class="cluster">
             <span class="meta file-facts">{report.facts.join(" \u{b7} ")}</span>
-            {links.collect_view()}
+            {explore} {links.collect_view()}
             <Show when=move || page.can_write()>
                 <button type="button" class="button" on:click=move |_| is_correcting.set(true)>
                     "Read as\u{2026}"

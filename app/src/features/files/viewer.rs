@@ -6,13 +6,13 @@ use crate::format::count;
 use crate::ui::dom::find;
 use crate::ui::error::FormError;
 use crate::ui::field::{SelectField, TextField, options};
+use crate::ui::item::context::use_cited_line;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
 use api::records::{TextFilter, TextLine, TextPage};
 use ledger::id::{EvidenceId, Slug};
 use leptos::html;
 use leptos::prelude::*;
-use leptos_router::hooks::use_location;
 use web_sys::{FormData, HtmlFormElement, SubmitEvent};
 
 /// How many lines are shown above a linked one.
@@ -24,10 +24,8 @@ pub(super) fn TextViewer(
     cite: Option<Callback<String>>,
     cites_lines: bool,
 ) -> impl IntoView {
-    let (slug, hash) = (expect_context::<Slug>(), use_location().hash);
-    let target = Memo::new(move |_| {
-        hash.read().rsplit_once("line-")?.1.parse::<u32>().ok().filter(|_| cites_lines)
-    });
+    let (slug, cited) = (expect_context::<Slug>(), use_cited_line());
+    let target = Memo::new(move |_| cited.get().filter(|_| cites_lines));
     let (filter, form) =
         (RwSignal::new(show_around(target.get_untracked())), NodeRef::<html::Form>::new());
     let request = Memo::new(move |_| filter.get());

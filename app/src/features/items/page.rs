@@ -3,6 +3,7 @@
 use super::body::{ItemBody, name_item};
 use crate::api::streams::{ItemData, read_item};
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
+use crate::features::logs::PreloadedLines;
 use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
@@ -34,20 +35,22 @@ async fn load(
     slug: Slug,
     id: String,
     at: Option<Micros>,
-) -> Result<Page<(ItemData, ResultMap, PreloadedWarnings)>, ApiError> {
+) -> Result<Page<(ItemData, ResultMap, PreloadedWarnings, PreloadedLines)>, ApiError> {
     let id = id.parse().map_err(|_| ApiError::Missing)?;
     let Page { frame, view: item } = read_item(slug.clone(), id, at).await?;
     let evidence = if let ItemPage::Evidence(record) = &item.page { Some(&**record) } else { None };
     let warnings = PreloadedWarnings::load(&slug, evidence).await;
     let results = preload_result(&slug, evidence).await;
-    Ok(Page { frame, view: (item, results, warnings) })
+    let lines = PreloadedLines::load(&slug, evidence, at).await;
+    Ok(Page { frame, view: (item, results, warnings, lines) })
 }
 
 fn render(
     page: PageContext,
-    (initial, results, warnings): (ItemData, ResultMap, PreloadedWarnings),
+    (initial, results, warnings, lines): (ItemData, ResultMap, PreloadedWarnings, PreloadedLines),
 ) -> AnyView {
     provide_context(warnings);
+    provide_context(lines);
     provide_context(PreloadedResults(StoredValue::new(results)));
     let (id, recorded) = (initial.id, recorded_at(&initial.page));
     let past = use_context::<Live>().unwrap_or_default().past;

@@ -65,7 +65,9 @@ pub(super) fn FileBar(search: Search) -> impl IntoView {
         search.submit();
     };
     let is_whole = move || search.draft.from.read().is_empty();
-    let widen = move |_| search.start(LogQuery { search: untrack(|| search.query()).search, ..LogQuery::default() });
+    let widen = move |_| {
+        search.start(LogQuery { search: untrack(|| search.query()).search, ..LogQuery::default() })
+    };
     view! {
         <div class="stack log-search" role="search" aria-label="This file">
             <form class="log-bar" on:submit=submit>
@@ -119,8 +121,14 @@ fn render_text(search: Search) -> AnyView {
 fn SourceMenu(search: Search, source: Memo<SourceCard>) -> impl IntoView {
     let (card, draft) = (source.get_untracked(), search.draft);
     let default_index = StoredValue::new(card.index.clone());
-    let index = Memo::new(move |_| Some(draft.index.get()).filter(|index| !index.is_empty()).unwrap_or_else(|| default_index.get_value()));
-    let language = move || LANGUAGES.iter().find(|(_, key, _)| *key == draft.language.get()).map(|(.., label)| *label);
+    let index = Memo::new(move |_| {
+        Some(draft.index.get())
+            .filter(|index| !index.is_empty())
+            .unwrap_or_else(|| default_index.get_value())
+    });
+    let language = move || {
+        LANGUAGES.iter().find(|(_, key, _)| *key == draft.language.get()).map(|(.., label)| *label)
+    };
     let is_open = RwSignal::new(false);
     let found = load_values(search, Signal::derive(move || is_open.get().then_some(Task::Indices)));
     let indices = move || {
@@ -144,7 +152,10 @@ fn SourceMenu(search: Search, source: Memo<SourceCard>) -> impl IntoView {
     });
     let editor_links = move || {
         let fields = draft.fields();
-        let open = |language: &str| Fields { language: language.to_owned(), text: String::new(), ..fields.clone() }.to_url(None);
+        let open = |language: &str| {
+            Fields { language: language.to_owned(), text: String::new(), ..fields.clone() }
+                .to_url(None)
+        };
         let links = [
             MenuItem::link("Query DSL", open("dsl")),
             MenuItem::link("ES|QL", open("esql")),
@@ -171,7 +182,12 @@ fn SourceMenu(search: Search, source: Memo<SourceCard>) -> impl IntoView {
     }
 }
 
-fn render_field(label: &'static str, name: &'static str, value: RwSignal<String>, default: String) -> AnyView {
+fn render_field(
+    label: &'static str,
+    name: &'static str,
+    value: RwSignal<String>,
+    default: String,
+) -> AnyView {
     view! {
         <label class="field">
             <b>{label}</b>

@@ -37,7 +37,8 @@ impl Columns {
     }
 
     pub(super) fn render_toggle(self, field: &str) -> AnyView {
-        let (label, field) = (format!("Show {field} as a column"), StoredValue::new(field.to_owned()));
+        let (label, field) =
+            (format!("Show {field} as a column"), StoredValue::new(field.to_owned()));
         view! {
             <button
                 type="button"

@@ -12,7 +12,9 @@ use std::time::Duration;
 const TYPING_PAUSE: Duration = Duration::from_millis(500);
 
 pub(super) fn render_options(id: String, values: Signal<Vec<String>>) -> AnyView {
-    let options = move || values.get().into_iter().map(|value| view! { <option value=value/> }).collect_view();
+    let options = move || {
+        values.get().into_iter().map(|value| view! { <option value=value/> }).collect_view()
+    };
     view! { <datalist id=id>{options}</datalist> }.into_any()
 }
 
@@ -34,7 +36,10 @@ pub(super) fn load_values(search: Search, task: Signal<Option<Task>>) -> Signal<
 }
 
 /// Completes a field's value: from the loaded lines at once, and from all lines after a pause.
-pub(super) fn suggest_values(search: Search, typed: Signal<Option<(String, String)>>) -> Signal<Vec<String>> {
+pub(super) fn suggest_values(
+    search: Search,
+    typed: Signal<Option<(String, String)>>,
+) -> Signal<Vec<String>> {
     let task = RwSignal::new(None);
     effect(move |_| {
         task.set(None);
@@ -50,8 +55,12 @@ pub(super) fn suggest_values(search: Search, typed: Signal<Option<(String, Strin
     let loaded = load_values(search, task.into());
     Signal::derive(move || {
         let (mut values, shown) = (loaded.get(), search.shown.read());
-        let (Some((field, prefix)), Some((_, fields))) = (typed.get(), shown.as_ref()) else { return values };
-        for top in fields.iter().filter(|summary| summary.name == field).flat_map(|summary| &summary.top) {
+        let (Some((field, prefix)), Some((_, fields))) = (typed.get(), shown.as_ref()) else {
+            return values;
+        };
+        for top in
+            fields.iter().filter(|summary| summary.name == field).flat_map(|summary| &summary.top)
+        {
             if top.value.starts_with(&prefix) && !values.contains(&top.value) {
                 values.push(top.value.clone());
             }
@@ -73,9 +82,16 @@ pub(super) fn suggest_queries(search: Search, typed: Signal<String>) -> Signal<V
         if field.is_some() {
             let quote = |value: &String| value.replace('\\', "\\\\").replace('"', "\\\"");
             // The browser shows only the suggestions that contain the typed text.
-            let needs_quotes = |value: &String| before.ends_with('"') || !value.chars().all(char::is_alphanumeric);
+            let needs_quotes =
+                |value: &String| before.ends_with('"') || !value.chars().all(char::is_alphanumeric);
             let start = before.trim_end_matches('"');
-            let complete = |value: &String| if needs_quotes(value) { format!("{start}\"{}\"", quote(value)) } else { format!("{start}{value}") };
+            let complete = |value: &String| {
+                if needs_quotes(value) {
+                    format!("{start}\"{}\"", quote(value))
+                } else {
+                    format!("{start}{value}")
+                }
+            };
             return values.read().iter().map(complete).collect();
         }
         let names = search.list_fields().into_iter();
@@ -94,7 +110,8 @@ struct LastWord<'a> {
 
 fn find_last_word(text: &str) -> LastWord<'_> {
     fn split(text: &str) -> (&str, &str) {
-        let before = text.trim_end_matches(|letter: char| !letter.is_whitespace() && !":\"()".contains(letter));
+        let before = text
+            .trim_end_matches(|letter: char| !letter.is_whitespace() && !":\"()".contains(letter));
         (before, text.strip_prefix(before).unwrap_or_default())
     }
     let (before, prefix) = split(text);

@@ -21,7 +21,11 @@ use std::mem::discriminant;
 pub(crate) struct PreloadedLines(Option<Exploration>);
 
 impl PreloadedLines {
-    pub(crate) async fn load(slug: &Slug, record: Option<&EvidencePage>, at: Option<Micros>) -> Self {
+    pub(crate) async fn load(
+        slug: &Slug,
+        record: Option<&EvidencePage>,
+        at: Option<Micros>,
+    ) -> Self {
         let Some(record) = record.filter(|record| lists_lines(record)) else { return Self(None) };
         Self(read_exploration(slug.clone(), record.id, String::new(), String::new(), at).await.ok())
     }
@@ -45,8 +49,13 @@ pub(super) struct LogContext {
 
 impl LogContext {
     /// Loads the result, and keeps it up to date.
-    pub(super) fn new(evidence: EvidenceId, search: Search, cite: Signal<Option<Callback<String>>>) -> Self {
-        let (live, stream) = (use_context::<Live>().unwrap_or_default(), expect_context::<StreamContext>());
+    pub(super) fn new(
+        evidence: EvidenceId,
+        search: Search,
+        cite: Signal<Option<Callback<String>>>,
+    ) -> Self {
+        let (live, stream) =
+            (use_context::<Live>().unwrap_or_default(), expect_context::<StreamContext>());
         let slug = expect_context::<Slug>();
         let subject = Memo::new(move |_| Subject {
             slug: slug.clone(),
@@ -54,10 +63,12 @@ impl LogContext {
             file_query: search.file_query.map(|query| query.get()),
             at: live.past.at.get(),
         });
-        let activity = Memo::new(move |_| live.shown(|room| count_runs_since(&room?.state, evidence)));
+        let activity =
+            Memo::new(move |_| live.shown(|room| count_runs_since(&room?.state, evidence)));
         let preloaded = use_context::<PreloadedLines>().and_then(|preloaded| preloaded.0);
         let preloaded = preloaded.filter(|result| result.evidence == evidence);
-        let loaded = RwSignal::new(preloaded.map_or(Outcome::Loading, |result| Outcome::from(Ok(result))));
+        let loaded =
+            RwSignal::new(preloaded.map_or(Outcome::Loading, |result| Outcome::from(Ok(result))));
         let request = move || {
             if search.is_file() {
                 return Some(subject.get().run(&Task::Lines));
@@ -105,7 +116,8 @@ impl LogContext {
         let result = self.result.read();
         let recorded = || result.ready().into_iter().flat_map(|result| &result.supporting).rev();
         let is_comparison = matches!(task, Task::Patterns { .. } | Task::Fields { .. });
-        let similar = recorded().find(|(other, _)| is_comparison && discriminant(other) == discriminant(task));
+        let similar = recorded()
+            .find(|(other, _)| is_comparison && discriminant(other) == discriminant(task));
         recorded().find(|(other, _)| other == task).or(similar).map(|(_, id)| *id)
     }
 
@@ -133,6 +145,10 @@ impl LogContext {
 fn count_runs_since(state: &State, result: EvidenceId) -> Option<(usize, usize)> {
     let stream = &state.evidence.get(&result)?.stream;
     let later = state.evidence.values().rev().take_while(|record| record.id >= result);
-    let runs = later.filter(|record| record.stream == *stream).filter_map(|record| state.find_run(record.id));
-    Some(runs.fold((0, 0), |(all, pending), run| (all + 1, pending + usize::from(run.progress == Progress::Pending))))
+    let runs = later
+        .filter(|record| record.stream == *stream)
+        .filter_map(|record| state.find_run(record.id));
+    Some(runs.fold((0, 0), |(all, pending), run| {
+        (all + 1, pending + usize::from(run.progress == Progress::Pending))
+    }))
 }

@@ -32,11 +32,13 @@ pub(super) fn CountBy(context: LogContext) -> impl IntoView {
         event.prevent_default();
         if context.search.is_file() {
             in_file.set(read());
-        } else if let (Some(task), Some(result)) = (read(), context.result.get_untracked().ready()) {
+        } else if let (Some(task), Some(result)) = (read(), context.result.get_untracked().ready())
+        {
             context.search.send(&to_query(result.search.clone(), result.window), &task);
         }
     };
-    let follow_measure = move |_| is_percentiles.set(matches!(read(), Some(Task::Percentiles { .. })));
+    let follow_measure =
+        move |_| is_percentiles.set(matches!(read(), Some(Task::Percentiles { .. })));
     view! {
         <div class="stack log-count">
             <form class="cluster" node_ref=form on:submit=submit on:change=follow_measure>
@@ -53,11 +55,17 @@ pub(super) fn CountBy(context: LogContext) -> impl IntoView {
 
 fn read_task(form: &HtmlFormElement) -> Option<Task> {
     let data = FormData::new_with_form(form).ok()?;
-    let [field, first, second] = ["measure", "by", "then_by"].map(|name| data.get(name).as_string().unwrap_or_default());
-    let mut by = if field.is_empty() && first != second { vec![first, second] } else { vec![first] };
+    let [field, first, second] =
+        ["measure", "by", "then_by"].map(|name| data.get(name).as_string().unwrap_or_default());
+    let mut by =
+        if field.is_empty() && first != second { vec![first, second] } else { vec![first] };
     by.retain(|name| !name.is_empty());
     let over_time = data.has("over_time");
-    Some(if field.is_empty() { Task::Count { by, over_time } } else { Task::Percentiles { field, by, over_time } })
+    Some(if field.is_empty() {
+        Task::Count { by, over_time }
+    } else {
+        Task::Percentiles { field, by, over_time }
+    })
 }
 
 #[component]

@@ -21,11 +21,13 @@ pub(super) fn FieldList(context: LogContext, columns: Columns) -> impl IntoView 
         let (lines, wanted) = (context.lines.read(), wanted.read().to_lowercase());
         let Some(lines) = lines.as_ref() else { return Vec::new() };
         let names = lines.fields.iter().map(|field| field.name.clone());
-        let mut names: Vec<_> = names.filter(|name| name.to_lowercase().contains(&wanted)).collect();
+        let mut names: Vec<_> =
+            names.filter(|name| name.to_lowercase().contains(&wanted)).collect();
         names.sort_by_key(|name| (*name != lines.level_field, *name != lines.service_field));
         names
     };
-    let is_empty = move || context.lines.read().as_ref().is_none_or(|lines| lines.fields.is_empty());
+    let is_empty =
+        move || context.lines.read().as_ref().is_none_or(|lines| lines.fields.is_empty());
     view! {
         <div class="field-list" role="group" aria-label="Field list" hidden=is_empty>
             <button type="button" class="link" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|open| *open = !*open)>
@@ -39,8 +41,12 @@ pub(super) fn FieldList(context: LogContext, columns: Columns) -> impl IntoView 
 
 fn render_field(context: LogContext, columns: Columns, name: String) -> AnyView {
     let field = name.clone();
-    let summary = Memo::new(move |_| context.lines.read().as_ref()?.fields.iter().find(|summary| summary.name == field).cloned());
-    let is_standard = context.lines.read_untracked().as_ref().is_some_and(|lines| [&lines.level_field, &lines.service_field, &lines.message_field].contains(&&name));
+    let summary = Memo::new(move |_| {
+        context.lines.read().as_ref()?.fields.iter().find(|summary| summary.name == field).cloned()
+    });
+    let is_standard = context.lines.read_untracked().as_ref().is_some_and(|lines| {
+        [&lines.level_field, &lines.service_field, &lines.message_field].contains(&&name)
+    });
     let toggle = (!is_standard).then(|| columns.render_toggle(&name));
     let is_open = RwSignal::new(false);
     let distinct = move || summary.read().as_ref().map(|summary| grouped(summary.distinct));
@@ -62,7 +68,9 @@ fn render_field(context: LogContext, columns: Columns, name: String) -> AnyView 
 /// Shows the values of the loaded lines until those of all lines are known.
 #[component]
 fn TopValues(context: LogContext, summary: Memo<Option<FieldSummary>>) -> impl IntoView {
-    let counted = context.load(Signal::derive(move || Some(Task::TopValues { field: summary.read().as_ref()?.name.clone() })));
+    let counted = context.load(Signal::derive(move || {
+        Some(Task::TopValues { field: summary.read().as_ref()?.name.clone() })
+    }));
     let exact = Memo::new(move |_| match &counted.read().ready()?.content {
         Content::Values(view) => Some((view.values.clone(), view.total)),
         _ => None,
@@ -85,7 +93,12 @@ fn TopValues(context: LogContext, summary: Memo<Option<FieldSummary>>) -> impl I
     view! { <div class="field-values">{values} {status}</div> }
 }
 
-fn render_value(context: LogContext, field: &str, ValueCount { value, count }: ValueCount, total: u64) -> AnyView {
+fn render_value(
+    context: LogContext,
+    field: &str,
+    ValueCount { value, count }: ValueCount,
+    total: u64,
+) -> AnyView {
     let share = match count.saturating_mul(200).checked_div(total).unwrap_or(0) {
         0 => "<1%".to_owned(),
         199 => ">99%".to_owned(),

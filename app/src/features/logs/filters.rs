@@ -47,7 +47,11 @@ pub(super) fn render_filter_buttons(context: LogContext, filter: Filter) -> AnyV
     .into_any()
 }
 
-pub(super) fn render_icon_button(label: String, symbol: Icon, run: Box<dyn Fn() + Send>) -> AnyView {
+pub(super) fn render_icon_button(
+    label: String,
+    symbol: Icon,
+    run: Box<dyn Fn() + Send>,
+) -> AnyView {
     view! {
         <button type="button" class="icon-button needs-script" title=label.clone() aria-label=label on:click=move |_| run()>
             {icon(symbol)}
@@ -58,7 +62,9 @@ pub(super) fn render_icon_button(label: String, symbol: Icon, run: Box<dyn Fn() 
 
 #[component]
 pub(super) fn FilterRow(search: Search) -> impl IntoView {
-    let chips = move || search.filters.get().into_iter().map(|filter| render_chip(search, filter)).collect_view();
+    let chips = move || {
+        search.filters.get().into_iter().map(|filter| render_chip(search, filter)).collect_view()
+    };
     view! { <div class="cluster" role="group" aria-label="Filters">{chips} <AddFilter search/></div> }
 }
 
@@ -85,12 +91,19 @@ fn AddFilter(search: Search) -> impl IntoView {
     let (field, value) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
     // Values are requested only once the field has been typed in full.
     let is_editing_value = RwSignal::new(false);
-    let values = suggest_values(search, Signal::derive(move || is_editing_value.get().then(|| (field.get(), value.get()))));
+    let values = suggest_values(
+        search,
+        Signal::derive(move || is_editing_value.get().then(|| (field.get(), value.get()))),
+    );
     let submit = move |event: SubmitEvent| {
         event.prevent_default();
         let data = form.get_untracked().and_then(|form| FormData::new_with_form(&form).ok());
         let chosen = data.and_then(|data| data.get("operator").as_string()).unwrap_or_default();
-        let Some((_, condition, is_negated)) = OPERATORS.into_iter().find(|(label, ..)| *label == chosen) else { return };
+        let Some((_, condition, is_negated)) =
+            OPERATORS.into_iter().find(|(label, ..)| *label == chosen)
+        else {
+            return;
+        };
         let filter = Filter::new(field.get_untracked().trim(), condition, &value.get_untracked());
         search.filters.update(|filters| add_filters(filters, &[Filter { is_negated, ..filter }]));
         search.submit();
@@ -147,7 +160,8 @@ mod tests {
 
     #[test]
     fn a_filter_replaces_its_opposite() {
-        let [error, warn] = ["error", "warn"].map(|level| Filter::new("level", Condition::Equals, level));
+        let [error, warn] =
+            ["error", "warn"].map(|level| Filter::new("level", Condition::Equals, level));
         let not_error = Filter { is_negated: true, ..error.clone() };
         let mut filters = vec![error, warn.clone()];
         add_filters(&mut filters, &[not_error.clone(), not_error.clone()]);

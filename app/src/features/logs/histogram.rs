@@ -17,7 +17,8 @@ use leptos::prelude::*;
 const SECOND: i64 = 1_000_000;
 const DAY_SECS: i64 = 86_400;
 const MAX_TICKS: i64 = 8;
-const TICK_SECS: [i64; 15] = [1, 5, 10, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 10_800, 21_600, 43_200, DAY_SECS];
+const TICK_SECS: [i64; 15] =
+    [1, 5, 10, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 10_800, 21_600, 43_200, DAY_SECS];
 /// Positions are in hundredths of a percent of the chart.
 const FULL: i64 = 10_000;
 
@@ -35,7 +36,9 @@ pub(super) fn Summary(context: LogContext) -> impl IntoView {
             Total::AtLeast(count) => (grouped(count), "lines or more"),
             Total::Unknown => return None,
         };
-        Some(view! { <p><span class="figure">{number}</span> " " <span class="meta">{unit}</span></p> })
+        Some(
+            view! { <p><span class="figure">{number}</span> " " <span class="meta">{unit}</span></p> },
+        )
     };
     view! {
         <div class="log-summary">
@@ -64,7 +67,10 @@ impl Chart {
     fn measure(&self, (first, last): Selection) -> Option<(Window, [u64; 4])> {
         let bars = self.histogram.bars.get(first.min(last)..=first.max(last))?;
         let end = bars.last()?.start.plus_secs(self.histogram.interval_secs.into());
-        let window = Window { start: bars.first()?.start.max(self.window.start), end: end.min(self.window.end) };
+        let window = Window {
+            start: bars.first()?.start.max(self.window.start),
+            end: end.min(self.window.end),
+        };
         let mut sums = [0; 4];
         for bar in bars {
             for (sum, count) in sums.iter_mut().zip(bar.counts) {
@@ -80,13 +86,16 @@ impl Chart {
 
     /// The bar at a position, given as a fraction of the width.
     fn find_bar(&self, fraction: f64) -> usize {
-        let is_reached = |start| i32::try_from(self.locate(start)).is_ok_and(|x| f64::from(x) / 1e4 <= fraction);
+        let is_reached =
+            |start| i32::try_from(self.locate(start)).is_ok_and(|x| f64::from(x) / 1e4 <= fraction);
         self.histogram.bars.iter().rposition(|bar| is_reached(bar.start)).unwrap_or(0)
     }
 
     fn describe(&self, selection: Selection) -> Option<String> {
         let (window, counts) = self.measure(selection)?;
-        let levels: Vec<_> = list_levels(counts).map(|(_, label, count)| format!("{label} {}", grouped(count))).collect();
+        let levels: Vec<_> = list_levels(counts)
+            .map(|(_, label, count)| format!("{label} {}", grouped(count)))
+            .collect();
         let levels = if levels.is_empty() { "no lines".to_owned() } else { levels.join(", ") };
         Some(format!("{}–{}: {levels}", window.start.clock(), window.end.clock()))
     }
@@ -132,7 +141,9 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
     let (chart, plot) = (StoredValue::new(chart), NodeRef::<html::Div>::new());
     let (selection, is_dragging) = (RwSignal::new(None::<Selection>), StoredValue::new(false));
     let zoom = move |window: Window| {
-        context.refine(&|query| [query.from, query.to] = [window.start, window.end].map(format_field_time));
+        context.refine(&|query| {
+            [query.from, query.to] = [window.start, window.end].map(format_field_time)
+        });
     };
     let selected = move || Some(chart.read_value().measure(selection.get()?)?.0);
     let zoom_to_selection = move || {
@@ -141,8 +152,11 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
         }
     };
     let point = move |event: &PointerEvent| {
-        let Some(area) = plot.get_untracked().map(|plot| plot.get_bounding_client_rect()) else { return };
-        let bar = chart.read_value().find_bar((f64::from(event.client_x()) - area.left()) / area.width());
+        let Some(area) = plot.get_untracked().map(|plot| plot.get_bounding_client_rect()) else {
+            return;
+        };
+        let bar =
+            chart.read_value().find_bar((f64::from(event.client_x()) - area.left()) / area.width());
         let anchor = selection.get_untracked().filter(|_| is_dragging.get_value());
         selection.set(Some((anchor.map_or(bar, |(first, _)| first), bar)));
     };
@@ -176,9 +190,14 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
         selection.set(Some((if event.shift_key() { first } else { next }, next)));
     };
     let readout = move || chart.read_value().describe(selection.get()?);
-    let brush = move || selected().map(|window| view! { <div class="log-brush" style=chart.read_value().place(window)></div> });
+    let brush = move || {
+        selected().map(
+            |window| view! { <div class="log-brush" style=chart.read_value().place(window)></div> },
+        )
+    };
     let margin = (window.secs() / 2).max(1);
-    let wider = Window { start: window.start.plus_secs(-margin), end: window.end.plus_secs(margin) };
+    let wider =
+        Window { start: window.start.plus_secs(-margin), end: window.end.plus_secs(margin) };
     let is_fixed = move || !context.can_query.get();
     view! {
         <div class="log-histogram">
@@ -215,12 +234,13 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
 fn render_bars(chart: &Chart) -> AnyView {
     let bars = &chart.histogram.bars;
     let highest = bars.iter().map(|bar| bar.counts.iter().sum::<u64>()).max().unwrap_or(0);
-    let stacks = (0..bars.len()).filter_map(|bar| chart.measure((bar, bar))).map(|(window, counts)| {
-        let parts = list_levels(counts).map(|(class, _, count)| {
+    let stacks =
+        (0..bars.len()).filter_map(|bar| chart.measure((bar, bar))).map(|(window, counts)| {
+            let parts = list_levels(counts).map(|(class, _, count)| {
             view! { <i class=class style=format!("height:{}", format_share(count, highest))></i> }
         });
-        view! { <div class="log-stack" style=chart.place(window)>{parts.collect_view()}</div> }
-    });
+            view! { <div class="log-stack" style=chart.place(window)>{parts.collect_view()}</div> }
+        });
     view! { <span class="log-peak">{grouped(highest)}</span> {stacks.collect_view()} }.into_any()
 }
 
@@ -245,7 +265,10 @@ fn render_ticks(chart: &Chart) -> Vec<AnyView> {
 /// A round step in seconds, and its multiples within the window.
 fn list_ticks(window: Window) -> (i64, Vec<Micros>) {
     let least = window.secs() / MAX_TICKS;
-    let step = TICK_SECS.into_iter().find(|step| *step > least).unwrap_or((least / DAY_SECS + 1) * DAY_SECS);
+    let step = TICK_SECS
+        .into_iter()
+        .find(|step| *step > least)
+        .unwrap_or((least / DAY_SECS + 1) * DAY_SECS);
     let multiples = window.start.secs().div_euclid(step) + 1..=window.end.secs().div_euclid(step);
     (step, multiples.map(|multiple| Micros::from_secs(multiple * step)).collect())
 }
@@ -261,8 +284,12 @@ mod tests {
 
     #[test]
     fn a_selection_stays_within_the_window_in_either_direction() {
-        let bars = [0, 10, 20].map(|secs| Bar { start: Micros::from_secs(secs), counts: [1, 0, 2, 0] });
-        let chart = Chart { histogram: LevelHistogram { interval_secs: 10, bars: bars.to_vec() }, window: window(5, 25) };
+        let bars =
+            [0, 10, 20].map(|secs| Bar { start: Micros::from_secs(secs), counts: [1, 0, 2, 0] });
+        let chart = Chart {
+            histogram: LevelHistogram { interval_secs: 10, bars: bars.to_vec() },
+            window: window(5, 25),
+        };
         assert_eq!([-0.1, 0.2, 0.3, 1.1].map(|fraction| chart.find_bar(fraction)), [0, 0, 1, 2]);
         assert_eq!(chart.measure((1, 0)), Some((window(5, 20), [2, 0, 4, 0])));
         assert_eq!(chart.measure((2, 2)), Some((window(20, 25), [1, 0, 2, 0])));
@@ -270,6 +297,9 @@ mod tests {
 
     #[test]
     fn ticks_are_round_times() {
-        assert_eq!(list_ticks(window(30, 690)), (120, [120, 240, 360, 480, 600].map(Micros::from_secs).to_vec()));
+        assert_eq!(
+            list_ticks(window(30, 690)),
+            (120, [120, 240, 360, 480, 600].map(Micros::from_secs).to_vec())
+        );
     }
 }

@@ -12,6 +12,7 @@ use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task}
 use evidence::time::{Micros, Zone};
 use leptos::html;
 use leptos::prelude::*;
+use leptos::wasm_bindgen::JsCast;
 
 /// A longer value, such as a stack trace, gets a row of its own and no filter.
 const MAX_VALUE_BYTES: usize = 200;
@@ -35,7 +36,7 @@ pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> i
     let is_own = id.evidence == context.evidence && !context.search.is_file();
     effect(move |_| {
         is_cited.set(is_own && cited.get() == Some(id.index));
-        if let Some(row) = row.get_untracked().filter(|_| is_cited.get_untracked()) {
+        if let Some(row) = row.get().filter(|_| is_cited.get_untracked()) {
             is_open.set(true);
             reveal_cited_line(row.into());
         }
@@ -45,27 +46,20 @@ pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> i
     let extra = move || {
         let line = line.read_value();
         let cell = |name: &String| {
-            let value = line.fields.iter().find(|(field, _)| field == name).map(|(_, value)| value.clone());
+            let value =
+                line.fields.iter().find(|(field, _)| field == name).map(|(_, value)| value.clone());
             view! { <td class="log-extra"><span class="truncate">{value}</span></td> }
         };
         columns.names.read().iter().map(cell).collect_view()
     };
-    // Selecting text must not toggle the row.
-    let toggle = move |_| {
-        if !has_selected_text() {
-            is_open.update(|open| *open = !*open);
-        }
-    };
-    let press = move |event: leptos::ev::MouseEvent| {
-        event.stop_propagation();
-        is_open.update(|open| *open = !*open);
-    };
+    // The button's clicks reach the row.
+    let toggle = move |_| is_open.update(|open| *open = !*open);
     let anchor = is_own.then(|| format!("line-{}", id.index));
     view! {
         <tbody id=anchor aria-current=move || is_cited.get().then_some("true") node_ref=row>
             <tr class="log-line" on:click=toggle>
                 <td class="log-toggle">
-                    <button type="button" class="icon-button" aria-label=format!("Details of {}", format_citation(id)) aria-expanded=move || is_open.get().to_string() on:click=press>
+                    <button type="button" class="icon-button" aria-label=format!("Details of {}", format_citation(id)) aria-expanded=move || is_open.get().to_string()>
                         {icon(Icon::Right)}
                     </button>
                 </td>
@@ -80,10 +74,6 @@ pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> i
             </Show>
         </tbody>
     }
-}
-
-fn has_selected_text() -> bool {
-    window().get_selection().ok().flatten().is_some_and(|selection| !selection.is_collapsed())
 }
 
 fn format_citation(id: LineRef) -> String {
@@ -102,7 +92,8 @@ fn render_cells(line: &LogLine) -> AnyView {
 }
 
 fn render_time(at: Micros) -> AnyView {
-    let title = format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
+    let title =
+        format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
     let text = format!("{}.{:03}", at.clock(), at.millis().rem_euclid(1_000));
     view! { <time datetime=at.rfc3339() title=title>{text}</time> }.into_any()
 }
@@ -111,7 +102,9 @@ fn render_cite(context: LogContext, id: LineRef) -> AnyView {
     let button = move || {
         let cite = context.cite.get()?;
         let label = format!("Cite {}", format_citation(id));
-        Some(view! { <button type="button" class="link" aria-label=label on:click=move |_| cite.run(format_citation(id))>"Cite"</button> })
+        Some(
+            view! { <button type="button" class="link" aria-label=label on:click=move |_| cite.run(format_citation(id))>"Cite"</button> },
+        )
     };
     button.into_any()
 }
@@ -129,7 +122,8 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     };
     let surrounding = line.at.map(|_| offer("Surrounding lines", Task::Surrounding { line: id }));
     let trace = line.has_trace.then(|| offer("Same request", Task::Trace { line: id }));
-    let fields = line.fields.iter().map(|(name, value)| render_field(context, columns, name, value));
+    let fields =
+        line.fields.iter().map(|(name, value)| render_field(context, columns, name, value));
     let fields = fields.collect_view();
     view! {
         <div class="stack">
@@ -146,7 +140,12 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
 
 fn render_field(context: LogContext, columns: Columns, name: &str, value: &str) -> AnyView {
     let is_long = value.len() > MAX_VALUE_BYTES || value.contains('\n');
-    let buttons = (!is_long).then(|| (render_filter_buttons(context, Filter::new(name, Condition::Equals, value)), columns.render_toggle(name)));
+    let buttons = (!is_long).then(|| {
+        (
+            render_filter_buttons(context, Filter::new(name, Condition::Equals, value)),
+            columns.render_toggle(name),
+        )
+    });
     view! {
         <div class:whole=is_long>
             <dt>{name.to_owned()}</dt> <dd><code>{value.to_owned()}</code> {buttons}</dd>
@@ -156,7 +155,11 @@ fn render_field(context: LogContext, columns: Columns, name: &str, value: &str) 
 }
 
 #[component]
-fn RelatedLines(context: LogContext, anchor: LineRef, task: RwSignal<Option<Task>>) -> impl IntoView {
+fn RelatedLines(
+    context: LogContext,
+    anchor: LineRef,
+    task: RwSignal<Option<Task>>,
+) -> impl IntoView {
     let (outcome, list) = (context.load(task), NodeRef::<html::Div>::new());
     let rows = move || {
         let outcome = outcome.get();
@@ -181,10 +184,11 @@ fn RelatedLines(context: LogContext, anchor: LineRef, task: RwSignal<Option<Task
 
 /// Scrolls only the list, so that the expanded line stays in place.
 fn centre_anchor(list: NodeRef<html::Div>) {
-    use leptos::wasm_bindgen::JsCast;
     if let Some(list) = list.try_get_untracked().flatten()
         && let Ok(Some(row)) = list.query_selector("[aria-current]")
     {
-        list.set_scroll_top(row.unchecked_into::<web_sys::HtmlElement>().offset_top() - list.client_height() / 2);
+        list.set_scroll_top(
+            row.unchecked_into::<web_sys::HtmlElement>().offset_top() - list.client_height() / 2,
+        );
     }
 }

@@ -4,14 +4,16 @@ use super::task::{Subject, next_command_id, to_json};
 use crate::api::codec::from_json;
 use crate::api::explore::Explore;
 use crate::features::query::fields::{Draft, Fields};
+use crate::ui::menu::MenuItem;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use api::explore::{FieldSummary, Filter, Language, LogQuery, LogSearch, Sort, Task};
 use api::records::RunStarted;
 use evidence::query::Query;
 use evidence::time::Window;
-use ledger::id::{Slug, StreamKey};
+use ledger::id::{EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
+use server_fn::ServerFn;
 
 /// The key and label of each language.
 pub(super) const LANGUAGES: [(Language, &str, &str); 2] =
@@ -64,16 +66,44 @@ impl Search {
         self.file_query.is_some()
     }
 
+    /// An element ID that differs between the page's bar and a file's.
+    pub(super) fn scope_id(self, name: &str) -> String {
+        format!("{}-{name}", if self.is_file() { "file" } else { "log" })
+    }
+
+    pub(super) fn list_fields(self) -> Vec<String> {
+        let shown = self.shown.read();
+        shown.iter().flat_map(|(_, fields)| fields).map(|field| field.name.clone()).collect()
+    }
+
+    /// The evidence that the last search was recorded as.
+    pub(crate) fn started(self) -> Option<EvidenceId> {
+        let RunStarted::InLine { evidence, .. } = self.run.value.get()?.ok()? else { return None };
+        Some(evidence)
+    }
+
+    /// Shows the search of a result that was just expanded. After a search from the bar, the bar
+    /// keeps its relative times and whatever has been typed since.
+    pub(crate) fn follow(self, result: EvidenceId, query: LogQuery) {
+        if untrack(|| self.started()) != Some(result) && !self.run.pending.get_untracked() {
+            self.put(query);
+        }
+    }
+
     /// What the bar shows.
     pub(super) fn query(self) -> LogQuery {
         let Fields { language, text, from, to, index, time_field, .. } = self.draft.fields();
         let language = LANGUAGES.iter().find(|(_, key, _)| *key == language);
         let language = language.map(|(language, ..)| *language).unwrap_or_default();
         let (filters, sort) = (self.filters.get(), self.sort.get());
-        LogQuery { search: LogSearch { index, time_field, language, text, filters, sort }, from, to }
+        LogQuery {
+            search: LogSearch { index, time_field, language, text, filters, sort },
+            from,
+            to,
+        }
     }
 
-    pub(super) fn put(self, query: LogQuery) {
+    fn put(self, query: LogQuery) {
         self.draft.put(to_fields(&query));
         self.filters.set(query.search.filters);
         self.sort.set(query.search.sort);
@@ -84,7 +114,12 @@ impl Search {
         self.put(query.clone());
         match self.file_query {
             Some(applied) => applied.set(query),
-            None => self.send(&query, &Task::Lines),
+            None => {
+                if self.tab.get_untracked() == Tab::Count {
+                    self.tab.set(Tab::Lines);
+                }
+                self.send(&query, &Task::Lines);
+            }
         }
     }
 
@@ -120,6 +155,14 @@ pub(crate) fn find_search(query: &Query) -> Option<LogQuery> {
     Some(to_query(search, query.window))
 }
 
+/// Repeats a search or a count as new evidence. Other tasks only support an earlier result.
+pub(crate) fn build_repeat(id: EvidenceId, query: &Query) -> Option<MenuItem> {
+    let task = query.ask.annotation()?.get("task")?.to_string();
+    let (is_standalone, id) = (from_json::<Task>(&task).ok()?.is_standalone(), id.to_string());
+    is_standalone
+        .then(|| MenuItem::command("Run again", Explore::url(), &[("of", &id), ("task", &task)]))
+}
+
 pub(super) fn to_query(search: LogSearch, window: Window) -> LogQuery {
     let Fields { from, to, .. } = Fields::of_window(window);
     LogQuery { search, from, to }
@@ -128,6 +171,7 @@ pub(super) fn to_query(search: LogSearch, window: Window) -> LogQuery {
 fn to_fields(query: &LogQuery) -> Fields {
     let LogQuery { search, from, to } = query.clone();
     let LogSearch { index, time_field, language, text, .. } = search;
-    let key = LANGUAGES.iter().find(|(other, ..)| *other == language).map_or("", |(_, key, _)| key);
+    let key =
+        LANGUAGES.iter().find(|(other, ..)| *other == language).map_or("", |(_, key, _)| *key);
     Fields { language: key.to_owned(), text, from, to, index, time_field, ..Fields::default() }
 }

@@ -22,26 +22,52 @@ pub(super) fn LineTable(context: LogContext, columns: Columns) -> impl IntoView 
     });
     let lines = Memo::new(move |_| {
         let (first, later) = (context.lines.read(), pages.read());
-        first.iter().chain(later.iter()).flat_map(|page| page.lines.clone()).collect::<Vec<LogLine>>()
+        first
+            .iter()
+            .chain(later.iter())
+            .flat_map(|page| page.lines.clone())
+            .collect::<Vec<LogLine>>()
     });
     let head = Memo::new(move |_| {
         let lines = context.lines.read();
-        let fields = lines.as_ref().map(|lines| (lines.level_field.clone(), lines.service_field.clone()));
-        let sort = context.result.read().ready().filter(|result| result.task == Task::Lines).map(|result| result.search.sort.clone());
+        let fields =
+            lines.as_ref().map(|lines| (lines.level_field.clone(), lines.service_field.clone()));
+        let sort = context
+            .result
+            .read()
+            .ready()
+            .filter(|result| result.task == Task::Lines)
+            .map(|result| result.search.sort.clone());
         (fields.unwrap_or_default(), sort)
     });
     let headers = move || {
         let ((level, service), sort) = head.get();
-        let header = |class, label: &str, field: Option<&str>, extra| render_header(context, class, label, sort.as_ref().zip(field), extra);
+        let header = |class, label: &str, field: Option<&str>, extra| {
+            render_header(context, class, label, sort.as_ref().zip(field), extra)
+        };
         let mut cells = vec![
             header("log-time", "Time (UTC)", Some(""), None),
-            header("log-level", "Level", Some(level.as_str()).filter(|name| !name.is_empty()), None),
-            header("log-service", "Service", Some(service.as_str()).filter(|name| !name.is_empty()), None),
+            header(
+                "log-level",
+                "Level",
+                Some(level.as_str()).filter(|name| !name.is_empty()),
+                None,
+            ),
+            header(
+                "log-service",
+                "Service",
+                Some(service.as_str()).filter(|name| !name.is_empty()),
+                None,
+            ),
             header("log-message", "Message", None, None),
         ];
         for name in columns.names.get() {
             let field = name.clone();
-            let remove = render_icon_button(format!("Remove column {name}"), Icon::Close, Box::new(move || columns.toggle(&field)));
+            let remove = render_icon_button(
+                format!("Remove column {name}"),
+                Icon::Close,
+                Box::new(move || columns.toggle(&field)),
+            );
             cells.push(header("log-extra", &name, Some(&name), Some(remove)));
         }
         cells.into_iter().collect_view()
@@ -60,10 +86,19 @@ pub(super) fn LineTable(context: LogContext, columns: Columns) -> impl IntoView 
 }
 
 /// `sortable` holds the current order and the column's field.
-fn render_header(context: LogContext, class: &'static str, label: &str, sortable: Option<(&Sort, &str)>, extra: Option<AnyView>) -> AnyView {
-    let is_ascending = sortable.filter(|(sort, field)| sort.field == *field).map(|(sort, _)| sort.is_ascending);
-    let order = is_ascending.map(|is_ascending| if is_ascending { "ascending" } else { "descending" });
-    let face = view! { <span class="truncate">{label.to_owned()}</span> {order.map(|_| icon(Icon::Up))} };
+fn render_header(
+    context: LogContext,
+    class: &'static str,
+    label: &str,
+    sortable: Option<(&Sort, &str)>,
+    extra: Option<AnyView>,
+) -> AnyView {
+    let is_ascending =
+        sortable.filter(|(sort, field)| sort.field == *field).map(|(sort, _)| sort.is_ascending);
+    let order =
+        is_ascending.map(|is_ascending| if is_ascending { "ascending" } else { "descending" });
+    let face =
+        view! { <span class="truncate">{label.to_owned()}</span> {order.map(|_| icon(Icon::Up))} };
     let content = match sortable.filter(|_| context.can_query.get()) {
         Some((_, field)) => {
             let next = Sort { field: field.to_owned(), is_ascending: is_ascending == Some(false) };
@@ -72,18 +107,27 @@ fn render_header(context: LogContext, class: &'static str, label: &str, sortable
         }
         None => face.into_any(),
     };
-    view! { <th scope="col" class=class aria-sort=order><div>{content} {extra}</div></th> }.into_any()
+    view! { <th scope="col" class=class aria-sort=order><div>{content} {extra}</div></th> }
+        .into_any()
 }
 
 #[component]
-fn LoadMore(context: LogContext, pages: RwSignal<Vec<LinesView>>, shown: Signal<usize>) -> impl IntoView {
+fn LoadMore(
+    context: LogContext,
+    pages: RwSignal<Vec<LinesView>>,
+    shown: Signal<usize>,
+) -> impl IntoView {
     let offset = Memo::new(move |_| {
         let (first, later) = (context.lines.read(), pages.read());
         later.last().or(first.as_ref())?.next_offset
     });
     let outcome = RwSignal::new(Outcome::NotRun);
     let load = move |_| {
-        let Some(offset) = offset.get_untracked().filter(|_| outcome.get_untracked() != Outcome::Loading) else { return };
+        let Some(offset) =
+            offset.get_untracked().filter(|_| outcome.get_untracked() != Outcome::Loading)
+        else {
+            return;
+        };
         let subject = context.subject.get_untracked();
         let request = subject.clone().run(&Task::More { offset });
         outcome.set(Outcome::Loading);
@@ -98,12 +142,15 @@ fn LoadMore(context: LogContext, pages: RwSignal<Vec<LinesView>>, shown: Signal<
             outcome.try_set(loaded);
         });
     };
-    let caption = move || Some(format!("{} lines", format_portion(shown.get(), context.lines.read().as_ref()?.total)));
+    let caption = move || {
+        Some(format!("{} lines", format_portion(shown.get(), context.lines.read().as_ref()?.total)))
+    };
     let status = move || {
         let outcome = outcome.get();
         matches!(outcome, Outcome::Loading | Outcome::Failed(_)).then(|| outcome.render_status())
     };
-    let is_search = move || context.result.read().ready().is_some_and(|result| result.task == Task::Lines);
+    let is_search =
+        move || context.result.read().ready().is_some_and(|result| result.task == Task::Lines);
     view! {
         <div class="cluster log-more">
             <span class="meta" role="status">{caption}</span>

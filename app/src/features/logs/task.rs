@@ -7,7 +7,7 @@ use crate::ui::form::{CommandSeed, command_id};
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, notice};
 use api::error::ApiError;
-use api::explore::{Exploration, Language, LogQuery, Status, Task};
+use api::explore::{Content, Exploration, Language, LogQuery, Status, Task};
 use api::records::RunStarted;
 use evidence::time::Micros;
 use futures::future::LocalBoxFuture;
@@ -49,7 +49,9 @@ impl From<Result<Exploration, ApiError>> for Outcome {
     fn from(response: Result<Exploration, ApiError>) -> Self {
         match response {
             Ok(Exploration { status: Status::Failed(reason), .. }) => Self::Failed(reason),
-            Ok(Exploration { status: Status::Pending, content: api::explore::Content::Nothing, .. }) => Self::Loading,
+            Ok(Exploration { status: Status::Pending, content: Content::Nothing, .. }) => {
+                Self::Loading
+            }
             Ok(result) => Self::Ready(Arc::new(result)),
             Err(error) => Self::Failed(format!("{} {}", describe(&error), error.hint())),
         }
@@ -79,7 +81,21 @@ impl Subject {
                 return read_exploration(slug, evidence, to_json(&query), task, at).await.into();
             }
             let (of, language, none) = (Some(evidence), Language::default(), String::new);
-            let started = explore(slug, command, task, of, none(), none(), none(), language, none(), none(), none(), none(), none());
+            let started = explore(
+                slug,
+                command,
+                task,
+                of,
+                none(),
+                none(),
+                none(),
+                language,
+                none(),
+                none(),
+                none(),
+                none(),
+                none(),
+            );
             match started.await {
                 Ok(RunStarted::InLine { evidence, .. }) => self.read(evidence).await,
                 Ok(refused) => Outcome::Failed(refused.message()),

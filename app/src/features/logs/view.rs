@@ -9,11 +9,11 @@ use super::histogram::Summary;
 use super::search::{Search, Tab};
 use super::table::LineTable;
 use super::task::Outcome;
+use crate::ui::dialog::Overlays;
 use crate::ui::item::context::is_in_drawer;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::{For, Show, effect};
 use api::explore::{LogQuery, Task};
-use api::records::RunStarted;
 use ledger::id::EvidenceId;
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use leptos::prelude::*;
@@ -35,7 +35,10 @@ pub(crate) fn lists_lines(record: &EvidencePage) -> bool {
 }
 
 #[component]
-pub(crate) fn SearchResult(evidence: EvidenceId, cite: Signal<Option<Callback<String>>>) -> impl IntoView {
+pub(crate) fn SearchResult(
+    evidence: EvidenceId,
+    cite: Signal<Option<Callback<String>>>,
+) -> impl IntoView {
     let of_page = use_context::<Search>().filter(|_| !is_in_drawer());
     let search = of_page.unwrap_or_else(search_on_stream_page);
     let refusal = of_page.is_none().then(|| render_refusal(search));
@@ -53,10 +56,11 @@ pub(crate) fn FileLines(evidence: EvidenceId, cite: Option<Callback<String>>) ->
 /// A search without a bar. It opens the stream page once it has started.
 pub(super) fn search_on_stream_page() -> Search {
     let (search, navigate) = (Search::new(LogQuery::default()), use_navigate());
+    let overlays = Overlays::current();
     effect(move |_| {
-        if let Some(Ok(RunStarted::InLine { evidence, .. })) = search.run.value.get() {
+        if let Some(evidence) = search.started() {
             let (slug, stream) = search.stream.get_value();
-            crate::ui::dialog::Overlays::current().close();
+            overlays.close();
             navigate(&format!("/i/{slug}/s/{stream}?e={evidence}"), NavigateOptions::default());
         }
     });
@@ -81,7 +85,11 @@ fn render_result(context: LogContext) -> AnyView {
         outcome => Some(outcome.render_status()),
     };
     let tabs = move || {
-        let content = if is_search.get() { render_tabs(context, columns) } else { view! { <LineTable context columns/> }.into_any() };
+        let content = if is_search.get() {
+            render_tabs(context, columns)
+        } else {
+            view! { <LineTable context columns/> }.into_any()
+        };
         view! { <Summary context/> {content} }
     };
     let tabs = move || {

@@ -159,7 +159,7 @@ fn save_unsent_input(form: NodeRef<html::Form>, key: String, successes: Memo<usi
 }
 
 /// Starts with the question's time range, and switches when another question has its own.
-fn follow_question(
+pub(crate) fn follow_question(
     draft: Draft,
     question: Signal<Option<QuestionId>>,
     windows: Signal<NamedWindows>,
@@ -181,7 +181,7 @@ fn follow_question(
     Effect::watch(move || range.get(), move |range, _, _| apply(*range), false);
 }
 
-fn render_question(id: QuestionId) -> AnyView {
+pub(crate) fn render_question(id: QuestionId) -> AnyView {
     let chips = expect_context::<StreamContext>().chips;
     let text = move || Some(chips.read().get(&id.into())?.text.clone());
     view! {

@@ -3,6 +3,7 @@
 use super::source::render_health;
 use crate::api::write::OwnStream;
 use crate::ui::dialog::dialog_url;
+use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use api::records::SourceCard;
@@ -15,6 +16,8 @@ pub(super) fn StreamHeader(
     page: PageContext,
     card: Memo<StreamCard>,
     source: Option<Memo<SourceCard>>,
+    /// Lines fill the screen, so the history below them gets a link.
+    shows_lines: Memo<bool>,
 ) -> impl IntoView {
     let health = move || {
         let source = source?.get();
@@ -26,6 +29,9 @@ pub(super) fn StreamHeader(
         <header class="page-header stream-header">
             <h1>{move || card.read().name.clone()}</h1>
             {health}
+            <a class="button quiet" href="#runs" rel="external" hidden=move || !shows_lines.get()>
+                {icon(Icon::Undo)} "History"
+            </a>
             <StreamOwner card page/>
         </header>
     }

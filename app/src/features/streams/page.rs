@@ -1,8 +1,9 @@
 //! The stream page. The query, the expanded result and the page numbers are all in its URL.
 
 use super::access::{QueryAccess, render_access};
+use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
-use super::rail::StreamRail;
+use super::rail::{RailToggle, StreamRail};
 use super::restriction::follow_restriction;
 use crate::api::read::read_paste;
 use crate::api::restrictions::read_restriction;
@@ -10,6 +11,7 @@ use crate::api::streams::{StreamData, StreamSelection, read_workspace};
 use crate::features::evidence::card::ResultCard;
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
 use crate::features::findings::quick_form::CurrentQuestion;
+use crate::features::logs::{PreloadedLines, lists_lines};
 use crate::features::query::editor::{NamedWindows, QueryEditor};
 use crate::features::query::examples::Examples;
 use crate::features::query::fields::{Draft, Fields};
@@ -61,6 +63,7 @@ struct Loaded {
     paste: Option<ParsedPaste>,
     results: ResultMap,
     warnings: PreloadedWarnings,
+    lines: PreloadedLines,
     restriction: SourceRestriction,
 }
 
@@ -81,8 +84,12 @@ async fn load(
     let expanded = data.expanded.as_ref().map(|(record, _)| record);
     let results = preload_result(&slug, expanded).await;
     let warnings = PreloadedWarnings::load(&slug, expanded).await;
+    let lines = PreloadedLines::load(&slug, expanded, at).await;
     let restriction = read_restriction(slug, data.workspace.card.key.clone()).await?;
-    Ok(Page { frame, view: Loaded { data, examples, paste, results, warnings, restriction } })
+    Ok(Page {
+        frame,
+        view: Loaded { data, examples, paste, results, warnings, lines, restriction },
+    })
 }
 
 fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
@@ -92,7 +99,7 @@ fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { data, examples, paste, results, warnings, restriction } = loaded;
+    let Loaded { data, examples, paste, results, warnings, lines, restriction } = loaded;
     let initial = data.workspace.card.clone();
     let (data, selected) = follow_stream(page, data);
     let workspace = Memo::new(move |_| data.read().workspace.clone());
@@ -104,6 +111,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     provide_context(context);
     provide_context(Pasted(paste));
     provide_context(warnings);
+    provide_context(lines);
     provide_context(PreloadedResults(StoredValue::new(results)));
     provide_context(CurrentQuestion(Memo::new(move |_| Some(question.read().as_ref()?.id))));
 
@@ -115,23 +123,37 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let access = Memo::new(move |_| QueryAccess::of(&context.me.read(), &card.read()));
     let can_write = Memo::new(move |_| page.can_write());
     let can_start_solo = Memo::new(move |_| data.read().can_start_solo);
+    let windows = Signal::derive(move || NamedWindows {
+        incident: None,
+        question: question.read().as_ref().and_then(|row| row.window),
+    });
+    let explorer =
+        source.filter(|source| has_explorer(&source.read_untracked())).map(|_| Explorer::new(data));
     let editor = move || match (access.get(), source) {
         _ if !can_write.get() => ().into_any(),
-        (QueryAccess::Runs, Some(source)) => {
-            view! { <Editor source question examples=examples.clone()/> }.into_any()
-        }
+        (QueryAccess::Runs, Some(source)) => match explorer {
+            Some(explorer) if explorer.is_chosen.get() => {
+                untrack(|| explorer.render_bar(source, windows))
+            }
+            _ => view! { <Editor source windows explorer examples=examples.clone()/> }.into_any(),
+        },
         (access, _) => {
             (move || render_access(page, &access, &card.read(), can_start_solo.get())).into_any()
         }
     };
     let expanded = Memo::new(move |_| Some(data.read().expanded.as_ref()?.0.id));
+    let shows_lines = Memo::new(move |_| {
+        data.read().expanded.as_ref().is_some_and(|(record, _)| lists_lines(record))
+    });
+    let is_wide =
+        move || shows_lines.get() && query.read().get_str("list").is_none_or(str::is_empty);
     let absent =
         Signal::derive(move || page.streams.read().iter().all(|(key, _)| *key != initial.key));
     view! {
         <NotYet what=format!("The stream {}", initial.name) absent/>
         <main id="main" class="page stack" tabindex="-1">
-            <StreamHeader page card source/>
-            <div class="with-rail">
+            <StreamHeader page card source shows_lines/>
+            <div class="with-rail" class:collapsed-rail=is_wide>
                 <div class="stack">
                     {restriction}
                     {editor}
@@ -140,7 +162,8 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
                     </For>
                     <History workspace expanded selected/>
                 </div>
-                <StreamRail page workspace/>
+                <StreamRail page workspace can_collapse=shows_lines/>
+                <RailToggle workspace/>
             </div>
         </main>
     }
@@ -211,7 +234,9 @@ fn render_expanded(
 #[component]
 fn Editor(
     source: Memo<SourceCard>,
-    question: Memo<Option<QuestionRow>>,
+    windows: Signal<NamedWindows>,
+    /// Set if the source also has the log explorer.
+    explorer: Option<Explorer>,
     examples: Vec<Query>,
 ) -> impl IntoView {
     let (search, navigate) = (use_location().search, use_navigate());
@@ -226,7 +251,11 @@ fn Editor(
     // A recording answers only its own queries, so start with one of them.
     let example =
         examples.first().filter(|_| linked.read_untracked().text.is_empty()).map(Fields::of);
-    let draft = Draft::new(pasted.or(example).unwrap_or_else(|| linked.get_untracked()));
+    let last_used = explorer
+        .and_then(Explorer::last_editor_fields)
+        .filter(|_| find_param(&search.get_untracked(), "language").is_none());
+    let draft =
+        Draft::new(pasted.or(example).or(last_used).unwrap_or_else(|| linked.get_untracked()));
     let sent = StoredValue::new(Fields::default());
     let follow_link = move |fields: &Fields, _: Option<&Fields>, _| {
         let is_own_navigation = *fields == std::mem::take(&mut *sent.write_value());
@@ -246,12 +275,9 @@ fn Editor(
         let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
         navigate(&url, options);
     });
-    let windows = Signal::derive(move || NamedWindows {
-        incident: None,
-        question: question.read().as_ref().and_then(|row| row.window),
-    });
-    let question = Memo::new(move |_| Some(question.read().as_ref()?.id));
+    let question = expect_context::<CurrentQuestion>().0;
     view! {
+        {explorer.map(|_| Explorer::render_link())}
         <QueryEditor source draft question windows on_sent/>
         <Examples queries=examples draft/>
     }

@@ -9,11 +9,11 @@ use crate::features::analyses::panels::{
 use crate::features::charts::chart::Chart;
 use crate::features::charts::menu::chart_menu;
 use crate::features::charts::refresh::memoize_cards;
-use crate::features::evidence::tables::render_table;
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
+use crate::ui::result_table::render_table;
 use api::charts::ChartLinks;
 use api::records::{LeadershipSection, SectionChart};
 use evidence::time::Micros;

@@ -1,0 +1,102 @@
+//! Chooses between the log explorer and the query editor, and restores the last search.
+
+use crate::api::streams::StreamData;
+use crate::features::findings::quick_form::CurrentQuestion;
+use crate::features::logs::{Search, SearchBar, find_search};
+use crate::features::query::editor::NamedWindows;
+use crate::features::query::fields::Fields;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::query_string::{find_param, with_param};
+use crate::ui::reactive::effect;
+use api::explore::LogQuery;
+use api::records::SourceCard;
+use ledger::id::EvidenceId;
+use ledger::view::evidence::EvidenceBody;
+use leptos::prelude::*;
+use leptos_router::NavigateOptions;
+use leptos_router::hooks::{use_location, use_navigate};
+
+/// The parameters of a link that is meant for the query editor.
+const EDITOR_PARAMS: [&str; 3] = ["language", "text", "paste"];
+
+/// A recording cannot answer the explorer's requests.
+pub(super) fn has_explorer(source: &SourceCard) -> bool {
+    !source.recording && source.descriptor().find_language("dsl").is_some()
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Explorer {
+    /// False while the user works in the query editor.
+    pub(super) is_chosen: Memo<bool>,
+    search: Search,
+    last_editor_fields: StoredValue<Option<Fields>>,
+}
+
+impl Explorer {
+    pub(super) fn new(data: Memo<StreamData>) -> Self {
+        let expanded = Memo::new(move |_| find_expanded_search(&data.read()));
+        let history = data.read_untracked().workspace.history.clone();
+        let own =
+            || history.iter().filter(|row| row.by.by.is_me).filter_map(|row| row.query.as_ref());
+        let last = expanded
+            .get_untracked()
+            .map(|(_, query)| query)
+            .or_else(|| own().find_map(find_search));
+        let search = Search::new(last.unwrap_or_default());
+        provide_context(search);
+        effect(move |has_run: Option<()>| {
+            if let (Some((id, query)), Some(())) = (expanded.get(), has_run) {
+                search.follow(id, query);
+            }
+        });
+        unpin_after_search(search);
+
+        let last_typed =
+            own().next().filter(|query| query.ask.exploration().is_none()).map(Fields::of);
+        let last_typed =
+            last_typed.filter(|fields| ["dsl", "esql"].contains(&fields.language.as_str()));
+        let (url, is_default) = (use_location().search, last_typed.is_none());
+        let is_chosen = Memo::new(move |_| {
+            let has = |name: &str| find_param(&url.read(), name).is_some();
+            !EDITOR_PARAMS.into_iter().any(has) && (is_default || has("explore"))
+        });
+        Self { is_chosen, search, last_editor_fields: StoredValue::new(last_typed) }
+    }
+
+    /// The user's last query, if it was in a language that only the editor has.
+    pub(super) fn last_editor_fields(self) -> Option<Fields> {
+        self.last_editor_fields.get_value()
+    }
+
+    pub(super) fn render_bar(
+        self,
+        source: Memo<SourceCard>,
+        windows: Signal<NamedWindows>,
+    ) -> AnyView {
+        let (search, question) = (self.search, expect_context::<CurrentQuestion>().0);
+        view! { <SearchBar search source question windows/> }.into_any()
+    }
+
+    pub(super) fn render_link() -> AnyView {
+        view! { <div><a class="link" href="?explore=1">{icon(Icon::Left)} "Log explorer"</a></div> }
+            .into_any()
+    }
+}
+
+/// Otherwise a reload would show the result in the URL instead of the new one.
+fn unpin_after_search(search: Search) {
+    let (url, navigate) = (use_location().search, use_navigate());
+    effect(move |_| {
+        let url = url.get_untracked();
+        if search.started().is_some() && find_param(&url, "e").is_some_and(|id| !id.is_empty()) {
+            let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
+            navigate(&with_param(&url, "e", ""), options);
+        }
+    });
+}
+
+fn find_expanded_search(data: &StreamData) -> Option<(EvidenceId, LogQuery)> {
+    let (record, _) = data.expanded.as_ref()?;
+    let EvidenceBody::Run(run) = &record.body else { return None };
+    Some((record.id, find_search(&run.query)?))
+}
