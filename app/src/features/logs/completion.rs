@@ -81,9 +81,9 @@ pub(super) fn suggest_queries(search: Search, typed: Signal<String>) -> Signal<V
         let LastWord { before, field, prefix } = find_last_word(&text);
         if field.is_some() {
             let quote = |value: &String| value.replace('\\', "\\\\").replace('"', "\\\"");
-            // The browser shows only the suggestions that contain the typed text.
+            let is_plain = |letter: char| letter.is_alphanumeric() || "._".contains(letter);
             let needs_quotes =
-                |value: &String| before.ends_with('"') || !value.chars().all(char::is_alphanumeric);
+                |value: &String| before.ends_with('"') || !value.chars().all(is_plain);
             let start = before.trim_end_matches('"');
             let complete = |value: &String| {
                 if needs_quotes(value) {

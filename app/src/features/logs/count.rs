@@ -45,7 +45,7 @@ pub(super) fn CountBy(context: LogContext) -> impl IntoView {
                 <SelectField name="measure" label="Show" options=measures/>
                 <SelectField name="by" label="By" options=groups value=service/>
                 <div hidden=move || is_percentiles.get()><SelectField name="then_by" label="Then by" options=second/></div>
-                <Checkbox name="over_time" label="Over time" checked=!context.search.is_file()/>
+                <Checkbox name="over_time" label="Over time" checked={!context.search.is_file()}/>
                 <button class="button">"Calculate"</button>
             </form>
             <Show when=move || in_file.read().is_some()><FileCounts context task=in_file/></Show>
