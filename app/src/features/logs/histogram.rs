@@ -4,18 +4,22 @@ use super::context::LogContext;
 use super::line::severity_style;
 use crate::features::query::fields::format_field_time;
 use crate::format::{hour_and_minute, span};
+use crate::live::live_view;
 use crate::ui::count::grouped;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use api::explore::{LevelHistogram, Severity};
 use evidence::reading::Total;
 use evidence::time::{Micros, Window};
+use ledger::text::one_line;
+use ledger::timeline::{Axis, Kind, Lanes, items};
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
 
 const SECOND: i64 = 1_000_000;
 const DAY_SECS: i64 = 86_400;
+const MAX_MARKER_CHARS: usize = 40;
 const MAX_TICKS: i64 = 8;
 const TICK_SECS: [i64; 15] =
     [1, 5, 10, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 10_800, 21_600, 43_200, DAY_SECS];
@@ -135,7 +139,8 @@ fn render_legend(chart: &Chart) -> AnyView {
 }
 
 fn render_chart(context: LogContext, chart: Chart) -> AnyView {
-    let (marks, ticks, onset) = (render_bars(&chart), render_ticks(&chart), render_onset(&chart));
+    let (marks, ticks) = (render_bars(&chart), render_ticks(&chart));
+    let markers = follow_markers(chart.window);
     let (window, last) = (chart.window, chart.last_bar());
     let interval = span(i64::from(chart.histogram.interval_secs) * SECOND);
     let (chart, plot) = (StoredValue::new(chart), NodeRef::<html::Div>::new());
@@ -223,7 +228,7 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
                 on:pointerleave=move |_| cancel()
                 on:keydown=on_key
             >
-                {marks} {onset} {brush}
+                {marks} {move || render_markers(&chart.read_value(), markers.get())} {brush}
             </div>
             <div class="log-ticks" aria-hidden="true">{ticks}</div>
         </div>
@@ -244,10 +249,32 @@ fn render_bars(chart: &Chart) -> AnyView {
     view! { <span class="log-peak">{grouped(highest)}</span> {stacks.collect_view()} }.into_any()
 }
 
-fn render_onset(chart: &Chart) -> Option<AnyView> {
-    let onset = use_context::<PageContext>()?.header.read_untracked().onset?;
-    let position = Some(chart.locate(onset)).filter(|position| (1..FULL).contains(position))?;
-    Some(view! { <span class="log-marker" style=format!("left:{}", percent(position))>"Onset"</span> }.into_any())
+/// The onset, changes and actions within the window, oldest first.
+fn follow_markers(window: Window) -> Memo<Vec<(Micros, String)>> {
+    let page = expect_context::<PageContext>();
+    let events = live_view(Vec::new(), move |room| {
+        let events = items(&room.state, &room.names, Lanes::Kind, Axis::Occurred).into_iter();
+        let events =
+            events.filter(|item| matches!(item.kind, Kind::Change | Kind::Action) && !item.fallen);
+        Some(events.map(|item| (item.at, one_line(&item.text, MAX_MARKER_CHARS))).collect())
+    });
+    Memo::new(move |_| {
+        let mut markers = events.get();
+        markers.extend(page.header.read().onset.map(|onset| (onset, "Onset".to_owned())));
+        markers.retain(|(at, _)| window.start < *at && *at < window.end);
+        markers.sort_by_key(|(at, _)| *at);
+        markers
+    })
+}
+
+/// A label ends at its line, and has the room back to the previous one.
+fn render_markers(chart: &Chart, markers: Vec<(Micros, String)>) -> Vec<AnyView> {
+    let mut start = chart.window.start;
+    let render = |(end, label): (Micros, String)| {
+        let style = chart.place(Window { start: std::mem::replace(&mut start, end), end });
+        view! { <span class="log-marker truncate" style=style>{label}</span> }
+    };
+    markers.into_iter().map(render).collect_view()
 }
 
 fn render_ticks(chart: &Chart) -> Vec<AnyView> {
