@@ -1,0 +1,209 @@
+//! What patterns and field differences share: progress, the sample, citations, and their view as
+//! evidence.
+
+use super::bar::render_refusal;
+use super::baseline::render_baseline;
+use super::context::LogContext;
+use super::differences::render_differences;
+use super::patterns::render_patterns;
+use super::task::Outcome;
+use super::view::search_on_stream_page;
+use crate::ui::count::grouped;
+use api::explore::{Content, Exploration, SampleSize, Status};
+use evidence::time::{Micros, Window};
+use ledger::id::EvidenceId;
+use ledger::text::one_line;
+use ledger::view::evidence::{EvidenceBody, EvidencePage};
+use leptos::prelude::*;
+
+const MAX_QUOTED_CHARS: usize = 80;
+
+/// Whether the evidence is a request for patterns or field differences.
+pub(crate) fn is_comparison(record: &EvidencePage) -> bool {
+    let EvidenceBody::Run(run) = &record.body else { return false };
+    let kind = run.query.ask.exploration().map(|label| label.kind);
+    matches!(kind.as_deref(), Some("patterns" | "fields"))
+}
+
+/// Recorded patterns or field differences, as they were cited.
+pub(crate) fn render_comparison(evidence: EvidenceId, cite: Option<Callback<String>>) -> AnyView {
+    let search = search_on_stream_page();
+    let context = LogContext::new(evidence, search, Signal::stored(cite));
+    let outcome = context.result;
+    let has_baseline =
+        move || outcome.read().ready().and_then(super::baseline::find_baseline).is_some();
+    view! {
+        {render_refusal(search)}
+        <div class="log-comparison recorded">
+            <div class="comparison-bar">
+                {render_sample(outcome)} {move || has_baseline().then(|| render_baseline(outcome))}
+            </div>
+            {render_outcome(context, outcome, Place::Evidence)}
+        </div>
+    }
+    .into_any()
+}
+
+/// Where a result is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Place {
+    Tab,
+    /// Beside the patterns, with little room.
+    Aside,
+    Evidence,
+}
+
+/// Progress, notices and the table.
+pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place: Place) -> AnyView {
+    let status = move || {
+        let outcome = outcome.get();
+        let is_pending = outcome.ready().is_some_and(|result| result.status == Status::Pending);
+        if is_pending || outcome == Outcome::Loading {
+            let progress = view! { <progress aria-hidden="true"></progress> };
+            return view! { <p class="cluster meta">{progress} "Reading lines…"</p> }.into_any();
+        }
+        outcome.render_status()
+    };
+    let cited = use_cited_row(context.evidence, place);
+    let table = move || {
+        let outcome = outcome.get();
+        let result = outcome.ready()?;
+        let rows = Rows::new(context, result, place, cited);
+        match &result.content {
+            Content::Patterns(view) => Some(render_patterns(rows, view)),
+            Content::Fields(view) => Some(render_differences(rows, view)),
+            _ => None,
+        }
+    };
+    view! { <div class="comparison-status" role="status">{status}</div> {table} }.into_any()
+}
+
+/// What each row of a result needs. Rows are numbered from 1, and cited as in `E-28:4`.
+#[derive(Clone, Copy)]
+pub(super) struct Rows {
+    pub(super) context: LogContext,
+    pub(super) place: Place,
+    pub(super) window: Window,
+    pub(super) baseline: Option<Window>,
+    /// The row that the viewer's link points to.
+    pub(super) cited: Signal<Option<u32>>,
+    evidence: EvidenceId,
+    /// Until then, the order of the rows may change.
+    is_complete: bool,
+}
+
+impl Rows {
+    fn new(
+        context: LogContext,
+        result: &Exploration,
+        place: Place,
+        cited: Signal<Option<u32>>,
+    ) -> Self {
+        Self {
+            context,
+            place,
+            window: result.window,
+            baseline: super::baseline::find_baseline(result),
+            cited,
+            evidence: result.evidence,
+            is_complete: result.status == Status::Complete,
+        }
+    }
+
+    /// A list item that is marked and scrolled into view while it is the cited row.
+    pub(super) fn render_item(self, number: u32, class: &'static str, content: AnyView) -> AnyView {
+        let (item, is_cited) = (NodeRef::<leptos::html::Li>::new(), move || self.cited.get() == Some(number));
+        crate::ui::reactive::effect(move |_| {
+            if let Some(item) = item.get().filter(|_| is_cited()) {
+                request_animation_frame(move || item.scroll_into_view_with_bool(false));
+            }
+        });
+        let current = move || is_cited().then_some("true");
+        view! { <li class=class aria-current=current node_ref=item>{content}</li> }.into_any()
+    }
+
+    /// Adds the row's name and citation to the finding being written.
+    pub(super) fn render_cite_button(self, number: u32, name: &str) -> AnyView {
+        // In an uploaded log, the number would name a line of the file.
+        let row = (!self.context.search.is_file()).then_some(number);
+        let (citation, label) = (write_citation(name, self.evidence, row), format!("Cite {name}"));
+        let button = move || {
+            let (cite, citation) = (self.context.cite.get()?, citation.clone());
+            let on_click = move |_| cite.run(citation.clone());
+            Some(view! {
+                <button type="button" class="link cite" aria-label=label.clone() on:click=on_click>
+                    "Cite"
+                </button>
+            })
+        };
+        self.is_complete.then_some(button).into_any()
+    }
+}
+
+fn use_cited_row(evidence: EvidenceId, place: Place) -> Signal<Option<u32>> {
+    let hash = leptos_router::hooks::use_location().hash;
+    let _ = evidence;
+    Signal::derive(move || hash.read().rsplit_once("line-")?.1.parse().ok().filter(|_| place == Place::Evidence))
+}
+
+/// The name is log text, so it is quoted as code, in which nothing is a citation or markup.
+fn write_citation(name: &str, evidence: EvidenceId, row: Option<u32>) -> String {
+    let row = row.map(|row| format!(":{row}")).unwrap_or_default();
+    format!("`{}` {evidence}{row}", one_line(name, MAX_QUOTED_CHARS).replace('`', "'"))
+}
+
+/// The window, and how much of it was read.
+pub(super) fn render_sample(outcome: Memo<Outcome>) -> AnyView {
+    let text = move || {
+        let outcome = outcome.get();
+        let result = outcome.ready()?;
+        let sizes = match &result.content {
+            Content::Patterns(view) => {
+                [view.sample, view.baseline.map(|(_, size)| size).unwrap_or_default()]
+            }
+            Content::Fields(view) => [view.selection, view.others],
+            _ => return None,
+        };
+        let window = format_window(result.window, result.window);
+        Some(format!("{window} · {}", describe_sample(sizes)))
+    };
+    view! { <p class="meta grow">{text}</p> }.into_any()
+}
+
+fn describe_sample([selected, others]: [SampleSize; 2]) -> String {
+    let describe = |SampleSize { sampled, total }| {
+        if sampled < total { format!("{} of {}", grouped(sampled), grouped(total)) } else { format!("all {}", grouped(total)) }
+    };
+    let against = if others.total > 0 { format!(" against {}", describe(others)) } else { String::new() };
+    let key = if is_sampled(selected) || is_sampled(others) { " · ~ marks estimates" } else { "" };
+    format!("{} lines{against}{key}", describe(selected))
+}
+
+pub(super) fn is_sampled(size: SampleSize) -> bool {
+    size.sampled < size.total
+}
+
+/// `21:45:30–21:50:30`, with the day of a time that is not on the last day of `reference`.
+pub(super) fn format_window(window: Window, reference: Window) -> String {
+    let format = |at: Micros| if at.day() == reference.end.day() { at.clock() } else { at.short() };
+    let (start, end) = (format(window.start), format(window.end));
+    if start == end { start } else { format!("{start}–{end}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn log_text_in_a_citation_cites_nothing() {
+        let text = write_citation("job ` E-1 failed\nsee F-2", EvidenceId(7), Some(3));
+        assert_eq!(ledger::text::citations(&text), [(EvidenceId(7).into(), Some(3))]);
+    }
+
+    #[test]
+    fn estimates_are_mentioned_only_if_a_side_is_sampled() {
+        let (all, part) = (SampleSize { sampled: 40, total: 40 }, SampleSize { sampled: 50, total: 1_200 });
+        assert_eq!(describe_sample([all, SampleSize::default()]), "all 40 lines");
+        assert_eq!(describe_sample([all, part]), "all 40 lines against 50 of 1,200 · ~ marks estimates");
+    }
+}

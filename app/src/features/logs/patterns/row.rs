@@ -1,0 +1,151 @@
+//! One pattern: its change, counts, trend, message and actions.
+
+use crate::features::logs::comparison::{Place, Rows, format_window};
+use crate::features::logs::filters::add_filters;
+use crate::features::logs::line::severity_style;
+use crate::features::logs::search::Tab;
+use crate::features::query::fields::Fields;
+use crate::ui::count::grouped;
+use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::status::{Tone, badge};
+use api::explore::{Change, Filter, PatternRow, Selection, Severity, Tally};
+use evidence::time::Window;
+use leptos::prelude::*;
+
+const PLACEHOLDER: &str = "<*>";
+/// The height of the trend's coordinate system.
+const TREND_HEIGHT: u64 = 20;
+
+pub(super) fn render(rows: Rows, number: u32, pattern: &PatternRow) -> AnyView {
+    // A pattern that is gone has lines only in the baseline.
+    let (window, tally) = match rows.baseline {
+        Some(baseline) if pattern.current.count == 0 => (baseline, pattern.baseline),
+        _ => (rows.window, pattern.current),
+    };
+    let can_search = rows.context.can_query.get() && !pattern.filters.is_empty();
+    let (template, filters) = (render_template(&pattern.template), pattern.filters.clone());
+    let message = if can_search {
+        let on_click = move |_| show_lines(rows, window, &filters);
+        view! { <button type="button" title="Show lines" on:click=on_click>{template}</button> }.into_any()
+    } else {
+        template
+    };
+    let mut actions = if can_search { list_searches(rows, window, pattern) } else { Vec::new() };
+    actions.push(MenuItem::copy("Copy an example", pattern.example.clone()));
+    let content = view! {
+        <span class="change">{pattern.change.map(|change| render_change(change, pattern))}</span>
+        <b class="now">{format_tally(pattern.current)} <span class="sr-only">" lines"</span></b>
+        <span class="before"><span>"was "</span> {format_tally(pattern.baseline)}</span>
+        {render_trend(&pattern.trend)}
+        <div class="message">{message} {render_details(pattern, tally, rows.window)}</div>
+        <div class="actions">
+            {rows.render_cite_button(number, &pattern.template)}
+            {menu(&format!("Actions for pattern {number}"), actions)}
+        </div>
+    };
+    rows.render_item(number, "pattern", content.into_any())
+}
+
+/// Searches the window in which the lines were counted, so that the numbers agree.
+fn show_lines(rows: Rows, window: Window, filters: &[Filter]) {
+    rows.context.refine(&|query| {
+        let Fields { from, to, .. } = Fields::of_window(window);
+        (query.from, query.to) = (from, to);
+        add_filters(&mut query.search.filters, filters);
+    });
+    rows.context.search.tab.try_set(Tab::Lines);
+}
+
+fn list_searches(rows: Rows, window: Window, pattern: &PatternRow) -> Vec<MenuItem> {
+    let (context, filters) = (rows.context, pattern.filters.clone());
+    let mut items = vec![MenuItem::action("Show lines", move || show_lines(rows, window, &filters))];
+    if rows.place == Place::Tab && pattern.current.count > 0 {
+        let filters = pattern.filters.clone();
+        items.push(MenuItem::action("Compare with other lines", move || {
+            context.search.selection.set(Selection::Matching(filters.clone()));
+            context.search.tab.set(Tab::Fields);
+        }));
+    }
+    // The first filter is the longest phrase. Negating the level as well would hide other patterns.
+    if let Some(phrase) = pattern.filters.first() {
+        let excluded = [Filter { is_negated: true, ..phrase.clone() }];
+        items.push(MenuItem::action("Filter out", move || {
+            context.refine(&|query| add_filters(&mut query.search.filters, &excluded));
+        }));
+    }
+    items
+}
+
+fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
+    let tone = match pattern.severity {
+        Severity::Error => Tone::Danger,
+        Severity::Warn => Tone::Warning,
+        Severity::Info | Severity::Other => Tone::Info,
+    };
+    let mark = if pattern.current.is_estimate || pattern.baseline.is_estimate { "~" } else { "" };
+    let by = |direction: &str, factor: Option<f64>| match factor.filter(|it| it.is_finite()) {
+        Some(factor) => format!("{direction} {mark}{factor:.0}×"),
+        None => direction.to_owned(),
+    };
+    let quiet = |text: &'static str| view! { <span class="meta">{text}</span> }.into_any();
+    match change {
+        Change::New => badge(tone, Icon::Dot, "New"),
+        Change::PossiblyNew => badge(tone, Icon::Ring, "Possibly new"),
+        Change::Grown => badge(tone, Icon::Up, &by("Up", pattern.ratio)),
+        Change::Gone => badge(Tone::Neutral, Icon::None, "Gone"),
+        Change::PossiblyGone => badge(Tone::Neutral, Icon::Ring, "Possibly gone"),
+        Change::Shrunk => badge(Tone::Neutral, Icon::Down, &by("Down", pattern.ratio.map(f64::recip))),
+        Change::Unchanged => quiet("Unchanged"),
+        Change::Rare => quiet("Rare"),
+    }
+}
+
+fn format_tally(tally: Tally) -> String {
+    format!("{}{}", if tally.is_estimate { "~" } else { "" }, grouped(tally.count))
+}
+
+fn render_template(template: &str) -> AnyView {
+    let parts = template.split(PLACEHOLDER).enumerate().map(|(position, text)| {
+        ((position > 0).then(|| view! { <var>{PLACEHOLDER}</var> }), text.to_owned())
+    });
+    view! { <code>{parts.collect_view()}</code> }.into_any()
+}
+
+/// The level, services and times, then the exception and where it was thrown.
+fn render_details(pattern: &PatternRow, tally: Tally, reference: Window) -> AnyView {
+    let (tone, level) = severity_style(pattern.severity);
+    let seen = tally.first.zip(tally.last).map(|(start, end)| Window { start, end });
+    let seen = seen.map(|seen| format_window(seen, reference)).unwrap_or_default();
+    let mark = if tally.is_estimate && !seen.is_empty() { "~" } else { "" };
+    let facts = [pattern.services.join(", "), format!("{mark}{seen}")].into_iter();
+    let facts: String = facts.filter(|fact| !fact.is_empty()).flat_map(|fact| [" · ".to_owned(), fact]).collect();
+    let trace = [pattern.exception.as_str(), pattern.frame.as_str()].into_iter();
+    let trace = trace.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" at ");
+    view! {
+        <p class="meta"><span class=format!("level {tone}")>{level}</span> {facts}</p>
+        {(!trace.is_empty()).then(|| view! { <p class="meta">{trace}</p> })}
+    }
+    .into_any()
+}
+
+fn render_trend(counts: &[u64]) -> AnyView {
+    let view_box = format!("0 0 {} {TREND_HEIGHT}", counts.len().max(1));
+    view! {
+        <svg class="trend" viewBox=view_box preserveAspectRatio="none" role="img" aria-label="Lines over time">
+            <path d=draw_bars(counts)></path>
+        </svg>
+    }
+    .into_any()
+}
+
+/// Any count above zero gets a visible bar.
+fn draw_bars(counts: &[u64]) -> String {
+    let highest = counts.iter().copied().max().unwrap_or(0).max(1);
+    let draw = |(position, count): (usize, &u64)| {
+        let height = count.saturating_mul(TREND_HEIGHT).div_ceil(highest);
+        format!("M{position} {TREND_HEIGHT}v-{height}h.8v{height}z")
+    };
+    counts.iter().enumerate().filter(|(_, count)| **count > 0).map(draw).collect()
+}
