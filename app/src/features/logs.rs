@@ -1,20 +1,25 @@
 //! The log explorer: the search bar, and the lines of a search or an uploaded log.
 
 mod bar;
+mod baseline;
 mod columns;
+mod comparison;
 mod completion;
 mod context;
 mod count;
+mod differences;
 mod field_list;
 mod filters;
 mod histogram;
 mod line;
+mod patterns;
 mod search;
 mod table;
 mod task;
 mod view;
 
 pub(crate) use bar::SearchBar;
+pub(crate) use comparison::{is_comparison, render_comparison};
 pub(crate) use context::PreloadedLines;
 pub(crate) use search::{Search, find_search};
 pub(crate) use view::{FileLines, SearchResult, lists_lines};

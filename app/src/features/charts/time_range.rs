@@ -82,7 +82,11 @@ pub(crate) fn TimeRangePicker(
     }
 }
 
-fn time_field(label: &'static str, name: &'static str, value: RwSignal<String>) -> AnyView {
+pub(crate) fn time_field(
+    label: &'static str,
+    name: &'static str,
+    value: RwSignal<String>,
+) -> AnyView {
     view! {
         <label class="field">
             <b>{label}</b>

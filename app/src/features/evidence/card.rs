@@ -9,6 +9,7 @@ use super::result::{LoadedResult, has_result, load_result, render_result};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{CurrentQuestion, FindingForm, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
+use crate::features::logs::{is_comparison, render_comparison};
 use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
@@ -127,6 +128,7 @@ fn render_content(
             return view! { <FileView evidence compact cite preview/> }.into_any();
         }
         EvidenceBody::Material { title, .. } => title,
+        EvidenceBody::Run(_) if is_comparison(record) => return render_comparison(evidence, cite),
         EvidenceBody::Run(_) => &record.shown.sentence,
     };
     render_result(result, description, cite)

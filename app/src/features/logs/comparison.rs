@@ -2,18 +2,21 @@
 //! evidence.
 
 use super::bar::render_refusal;
-use super::baseline::render_baseline;
+use super::baseline::{find_baseline, render_baseline};
 use super::context::LogContext;
 use super::differences::render_differences;
 use super::patterns::render_patterns;
 use super::task::Outcome;
 use super::view::search_on_stream_page;
 use crate::ui::count::grouped;
+use crate::ui::item::context::{reveal_cited_line, use_cited_line};
+use crate::ui::reactive::effect;
 use api::explore::{Content, Exploration, SampleSize, Status};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::text::one_line;
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
+use leptos::html;
 use leptos::prelude::*;
 
 const MAX_QUOTED_CHARS: usize = 80;
@@ -30,8 +33,7 @@ pub(crate) fn render_comparison(evidence: EvidenceId, cite: Option<Callback<Stri
     let search = search_on_stream_page();
     let context = LogContext::new(evidence, search, Signal::stored(cite));
     let outcome = context.result;
-    let has_baseline =
-        move || outcome.read().ready().and_then(super::baseline::find_baseline).is_some();
+    let has_baseline = move || outcome.read().ready().and_then(find_baseline).is_some();
     view! {
         {render_refusal(search)}
         <div class="log-comparison recorded">
@@ -64,7 +66,8 @@ pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place:
         }
         outcome.render_status()
     };
-    let cited = use_cited_row(context.evidence, place);
+    let line = use_cited_line();
+    let cited = Signal::derive(move || line.get().filter(|_| place == Place::Evidence));
     let table = move || {
         let outcome = outcome.get();
         let result = outcome.ready()?;
@@ -103,7 +106,7 @@ impl Rows {
             context,
             place,
             window: result.window,
-            baseline: super::baseline::find_baseline(result),
+            baseline: find_baseline(result),
             cited,
             evidence: result.evidence,
             is_complete: result.status == Status::Complete,
@@ -112,10 +115,11 @@ impl Rows {
 
     /// A list item that is marked and scrolled into view while it is the cited row.
     pub(super) fn render_item(self, number: u32, class: &'static str, content: AnyView) -> AnyView {
-        let (item, is_cited) = (NodeRef::<leptos::html::Li>::new(), move || self.cited.get() == Some(number));
-        crate::ui::reactive::effect(move |_| {
+        let (item, is_cited) =
+            (NodeRef::<html::Li>::new(), move || self.cited.get() == Some(number));
+        effect(move |_| {
             if let Some(item) = item.get().filter(|_| is_cited()) {
-                request_animation_frame(move || item.scroll_into_view_with_bool(false));
+                reveal_cited_line(item.into());
             }
         });
         let current = move || is_cited().then_some("true");
@@ -140,16 +144,11 @@ impl Rows {
     }
 }
 
-fn use_cited_row(evidence: EvidenceId, place: Place) -> Signal<Option<u32>> {
-    let hash = leptos_router::hooks::use_location().hash;
-    let _ = evidence;
-    Signal::derive(move || hash.read().rsplit_once("line-")?.1.parse().ok().filter(|_| place == Place::Evidence))
-}
-
 /// The name is log text, so it is quoted as code, in which nothing is a citation or markup.
 fn write_citation(name: &str, evidence: EvidenceId, row: Option<u32>) -> String {
     let row = row.map(|row| format!(":{row}")).unwrap_or_default();
-    format!("`{}` {evidence}{row}", one_line(name, MAX_QUOTED_CHARS).replace('`', "'"))
+    let code = format!("`{}`", name.replace('`', "'").replace(['\n', '\r'], " "));
+    format!("`{}` {evidence}{row}", one_line(&code, MAX_QUOTED_CHARS))
 }
 
 /// The window, and how much of it was read.
@@ -172,9 +171,14 @@ pub(super) fn render_sample(outcome: Memo<Outcome>) -> AnyView {
 
 fn describe_sample([selected, others]: [SampleSize; 2]) -> String {
     let describe = |SampleSize { sampled, total }| {
-        if sampled < total { format!("{} of {}", grouped(sampled), grouped(total)) } else { format!("all {}", grouped(total)) }
+        if sampled < total {
+            format!("{} of {}", grouped(sampled), grouped(total))
+        } else {
+            format!("all {}", grouped(total))
+        }
     };
-    let against = if others.total > 0 { format!(" against {}", describe(others)) } else { String::new() };
+    let against =
+        if others.total > 0 { format!(" against {}", describe(others)) } else { String::new() };
     let key = if is_sampled(selected) || is_sampled(others) { " · ~ marks estimates" } else { "" };
     format!("{} lines{against}{key}", describe(selected))
 }
@@ -202,8 +206,12 @@ mod tests {
 
     #[test]
     fn estimates_are_mentioned_only_if_a_side_is_sampled() {
-        let (all, part) = (SampleSize { sampled: 40, total: 40 }, SampleSize { sampled: 50, total: 1_200 });
+        let (all, part) =
+            (SampleSize { sampled: 40, total: 40 }, SampleSize { sampled: 50, total: 1_200 });
         assert_eq!(describe_sample([all, SampleSize::default()]), "all 40 lines");
-        assert_eq!(describe_sample([all, part]), "all 40 lines against 50 of 1,200 · ~ marks estimates");
+        assert_eq!(
+            describe_sample([all, part]),
+            "all 40 lines against 50 of 1,200 · ~ marks estimates"
+        );
     }
 }

@@ -81,7 +81,8 @@ fn describe(selection: &Selection) -> String {
 /// The usual selections and the chosen one, or for a viewer who cannot query, the recorded ones.
 fn list_choices(context: LogContext) -> Vec<Selection> {
     let candidates = if context.can_query.get() {
-        let (window, slowest) = (Selection::Window(Baseline::Automatic), Selection::Slowest(String::new()));
+        let (window, slowest) =
+            (Selection::Window(Baseline::Automatic), Selection::Slowest(String::new()));
         vec![window, slowest, Selection::Severe, context.search.selection.get()]
     } else {
         let result = context.result.get();
@@ -104,7 +105,9 @@ fn list_choices(context: LogContext) -> Vec<Selection> {
 /// Selects lines by a field of the loaded lines.
 fn render_more_choices(context: LogContext) -> AnyView {
     let to_item = |selection: Selection| {
-        MenuItem::action(&describe(&selection), move || context.search.selection.set(selection.clone()))
+        MenuItem::action(&describe(&selection), move || {
+            context.search.selection.set(selection.clone())
+        })
     };
     let lines = context.lines.read();
     let fields = lines.iter().flat_map(|lines| &lines.fields);
@@ -117,10 +120,13 @@ fn render_more_choices(context: LogContext) -> AnyView {
 }
 
 fn list_selections(field: &FieldSummary) -> Vec<Selection> {
-    let matching = |value: &str| Selection::Matching(vec![Filter::new(&field.name, Condition::Equals, value)]);
+    let matching =
+        |value: &str| Selection::Matching(vec![Filter::new(&field.name, Condition::Equals, value)]);
     match field.distinct {
         2..=MAX_DISTINCT => field.top.iter().map(|top| matching(&top.value)).collect(),
-        distinct if distinct > MAX_DISTINCT && field.is_numeric => vec![Selection::Slowest(field.name.clone())],
+        distinct if distinct > MAX_DISTINCT && field.is_numeric => {
+            vec![Selection::Slowest(field.name.clone())]
+        }
         _ => Vec::new(),
     }
 }
@@ -129,7 +135,11 @@ fn list_selections(field: &FieldSummary) -> Vec<Selection> {
 pub(super) fn render_differences(rows: Rows, view: &FieldsView) -> AnyView {
     if view.differences.is_empty() {
         let is_empty = view.selection.total == 0 || view.others.total == 0;
-        let note = if is_empty { "One side has no lines to compare." } else { "No field differs significantly." };
+        let note = if is_empty {
+            "One side has no lines to compare."
+        } else {
+            "No field differs significantly."
+        };
         return view! { <p class="comparison-note meta">{note}</p> }.into_any();
     }
     let (mut groups, mut number) = (Vec::new(), 0);

@@ -59,9 +59,8 @@ pub(super) fn render_patterns(rows: Rows, view: &PatternsView) -> AnyView {
         .zip(view.patterns.iter().cloned())
         .partition(|(_, pattern)| pattern.change.is_some_and(Change::is_significant));
     let is_compared = view.baseline.is_some();
-    let note = (is_compared && changed.is_empty()).then(
-        || view! { <p class="comparison-note meta">"No pattern changed significantly."</p> },
-    );
+    let note = (is_compared && changed.is_empty())
+        .then(|| view! { <p class="comparison-note meta">"No pattern changed significantly."</p> });
     let lists = if changed.is_empty() {
         vec![render_list(rows, others, FIRST_ROWS, "more")]
     } else {
@@ -86,7 +85,12 @@ pub(super) fn render_patterns(rows: Rows, view: &PatternsView) -> AnyView {
     .into_any()
 }
 
-fn render_list(rows: Rows, mut list: NumberedRows, limit: usize, rest_label: &'static str) -> AnyView {
+fn render_list(
+    rows: Rows,
+    mut list: NumberedRows,
+    limit: usize,
+    rest_label: &'static str,
+) -> AnyView {
     let rest = list.split_off(limit.min(list.len()));
     let items = list.iter().map(|(number, pattern)| row::render(rows, *number, pattern));
     view! { <ul>{items.collect_view()}</ul> {render_fold(rows, rest, rest_label)} }.into_any()

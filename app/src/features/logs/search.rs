@@ -6,7 +6,7 @@ use crate::api::explore::Explore;
 use crate::features::query::fields::{Draft, Fields};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use api::explore::{FieldSummary, Filter, Language, LogQuery, LogSearch, Sort, Task};
+use api::explore::{Baseline, FieldSummary, Filter, Language, LogQuery, LogSearch, Selection, Sort, Task};
 use api::records::RunStarted;
 use evidence::query::Query;
 use evidence::time::Window;
@@ -32,6 +32,9 @@ pub(crate) struct Search {
     pub(super) filters: RwSignal<Vec<Filter>>,
     pub(super) sort: RwSignal<Sort>,
     pub(super) tab: RwSignal<Tab>,
+    /// What the Patterns and Fields tabs compare.
+    pub(super) baseline: RwSignal<Baseline>,
+    pub(super) selection: RwSignal<Selection>,
     pub(super) run: Submission<RunStarted>,
     /// The search in effect, if this searches an uploaded log.
     pub(super) file_query: Option<RwSignal<LogQuery>>,
@@ -48,6 +51,8 @@ impl Search {
             filters: RwSignal::new(query.search.filters),
             sort: RwSignal::new(query.search.sort),
             tab: RwSignal::new(Tab::Lines),
+            baseline: RwSignal::new(Baseline::Automatic),
+            selection: RwSignal::new(Selection::Window(Baseline::Automatic)),
             run: Submission::to::<Explore>(),
             file_query: None,
             shown: RwSignal::new(None),

@@ -4,8 +4,10 @@ use super::bar::{FileBar, render_refusal};
 use super::columns::Columns;
 use super::context::LogContext;
 use super::count::CountBy;
+use super::differences::render_fields_tab;
 use super::field_list::FieldList;
 use super::histogram::Summary;
+use super::patterns::render_patterns_tab;
 use super::search::{Search, Tab};
 use super::table::LineTable;
 use super::task::Outcome;
@@ -122,8 +124,8 @@ fn render_panel(tab: Tab, context: LogContext, columns: Columns) -> AnyView {
             <div class="log-lines"><FieldList context columns/> <LineTable context columns/></div>
         }
         .into_any(),
-        Tab::Patterns => ().into_any(),
-        Tab::Fields => ().into_any(),
+        Tab::Patterns => render_patterns_tab(context),
+        Tab::Fields => render_fields_tab(context),
         Tab::Count => view! { <CountBy context/> }.into_any(),
     };
     let label = TABS.iter().find(|(other, _)| *other == tab).map(|(_, label)| *label);

@@ -28,7 +28,8 @@ pub(super) fn render(rows: Rows, number: u32, pattern: &PatternRow) -> AnyView {
     let (template, filters) = (render_template(&pattern.template), pattern.filters.clone());
     let message = if can_search {
         let on_click = move |_| show_lines(rows, window, &filters);
-        view! { <button type="button" title="Show lines" on:click=on_click>{template}</button> }.into_any()
+        view! { <button type="button" title="Show lines" on:click=on_click>{template}</button> }
+            .into_any()
     } else {
         template
     };
@@ -60,7 +61,8 @@ fn show_lines(rows: Rows, window: Window, filters: &[Filter]) {
 
 fn list_searches(rows: Rows, window: Window, pattern: &PatternRow) -> Vec<MenuItem> {
     let (context, filters) = (rows.context, pattern.filters.clone());
-    let mut items = vec![MenuItem::action("Show lines", move || show_lines(rows, window, &filters))];
+    let mut items =
+        vec![MenuItem::action("Show lines", move || show_lines(rows, window, &filters))];
     if rows.place == Place::Tab && pattern.current.count > 0 {
         let filters = pattern.filters.clone();
         items.push(MenuItem::action("Compare with other lines", move || {
@@ -96,7 +98,9 @@ fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
         Change::Grown => badge(tone, Icon::Up, &by("Up", pattern.ratio)),
         Change::Gone => badge(Tone::Neutral, Icon::None, "Gone"),
         Change::PossiblyGone => badge(Tone::Neutral, Icon::Ring, "Possibly gone"),
-        Change::Shrunk => badge(Tone::Neutral, Icon::Down, &by("Down", pattern.ratio.map(f64::recip))),
+        Change::Shrunk => {
+            badge(Tone::Neutral, Icon::Down, &by("Down", pattern.ratio.map(f64::recip)))
+        }
         Change::Unchanged => quiet("Unchanged"),
         Change::Rare => quiet("Rare"),
     }
@@ -120,7 +124,8 @@ fn render_details(pattern: &PatternRow, tally: Tally, reference: Window) -> AnyV
     let seen = seen.map(|seen| format_window(seen, reference)).unwrap_or_default();
     let mark = if tally.is_estimate && !seen.is_empty() { "~" } else { "" };
     let facts = [pattern.services.join(", "), format!("{mark}{seen}")].into_iter();
-    let facts: String = facts.filter(|fact| !fact.is_empty()).flat_map(|fact| [" · ".to_owned(), fact]).collect();
+    let facts: String =
+        facts.filter(|fact| !fact.is_empty()).flat_map(|fact| [" · ".to_owned(), fact]).collect();
     let trace = [pattern.exception.as_str(), pattern.frame.as_str()].into_iter();
     let trace = trace.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" at ");
     view! {

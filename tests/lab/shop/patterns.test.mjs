@@ -1,0 +1,120 @@
+// Patterns and fields in the browser, with no typed query. Causes are from samples/shop/TRUTH.md.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { createToken, restClient } from "../../browser/agents.mjs";
+import { hydrated } from "../../browser/demo.mjs";
+import { sample, startRoom } from "../../browser/stub.mjs";
+import { findBarriers, launchBrowser, openPage } from "../../browser/support.mjs";
+import { chooseFromMenu } from "../../browser/ui.mjs";
+
+const STREAM = "shop-logs";
+const TIMEOUT = /timeout exceeded when trying to connect/;
+const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
+
+let room, browser;
+before(async () => {
+  room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM);
+  browser = await launchBrowser();
+});
+after(async () => {
+  await browser?.close();
+  await room?.stop();
+});
+
+/** Opens the stream of a new incident. `act` presses a control by keyboard, and counts the action. */
+async function openStream({ onset, blind_cutoff }) {
+  const slug = await room.ada.send("open-incident", { title: `Shop at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  const { page, context, complaints } = await openPage(browser, { viewport: { width: 1440, height: 900 } });
+  await room.enter(context, room.ada);
+  // The default range as responders had it: from half an hour before the onset until their "now".
+  const range = `${new Date(Date.parse(onset) - 1_800_000).toISOString()}|${blind_cutoff}`;
+  await context.addInitScript(([key, value]) => localStorage.setItem(key, value), [`inquest:range:${slug}`, range]);
+  await page.goto(`${room.address}/i/${slug}/s/${STREAM}`);
+  await hydrated(page);
+  const actions = [];
+  async function act(role, name) {
+    actions.push(name);
+    await page.getByRole(role, { name, exact: true }).press("Enter");
+  }
+  return { slug, page, complaints, actions, act };
+}
+
+/** Cites a row with one sentence, and returns the finding's citation of it. */
+async function recordFinding({ page, slug }, row, sentence) {
+  await row.getByRole("button", { name: /^Cite/ }).press("Enter");
+  await page.locator("input[name=text]:focus").waitFor();
+  await page.keyboard.type(sentence);
+  await Promise.all([page.waitForResponse(/record-finding/), page.keyboard.press("Enter")]);
+  await page.goto(`${room.address}/i/${slug}/F-1`);
+  await hydrated(page);
+  return page.locator("main a[data-line]").first();
+}
+
+test("the leak's error is the top pattern within three actions, and becomes a finding", async () => {
+  const stream = await openStream(leak);
+  const { page, slug, act } = stream;
+  await act("button", "Run");
+  await act("tab", "Patterns");
+  const top = page.locator("li.pattern").first();
+  assert.match(await top.innerText(), TIMEOUT);
+  assert.match(await top.innerText(), /^New\b.*checkout/s);
+  assert.ok(stream.actions.length <= 3);
+  await page.locator(".pair").first().waitFor();
+  assert.deepEqual(await findBarriers(page), []);
+
+  const search = page.url();
+  const citation = await recordFinding(stream, top, "Checkout cannot get a connection.");
+  await citation.click();
+  assert.match(await page.locator(".drawer li.pattern[aria-current]").innerText(), TIMEOUT);
+  assert.deepEqual(await findBarriers(page), []);
+
+  const reader = await room.open(browser, room.ben, search.slice(room.address.length));
+  await reader.page.getByRole("tab", { name: "Patterns" }).click();
+  assert.match(await reader.page.locator("li.pattern").first().innerText(), TIMEOUT, "someone who cannot query sees the same result");
+  assert.equal(await reader.page.locator("[aria-label=Baseline]").count(), 0);
+
+  await page.goto(search);
+  await hydrated(page);
+  await act("tab", "Patterns");
+  await chooseFromMenu(page, "Baseline", "No comparison");
+  await page.locator(".patterns:not(.compared) li.pattern code", { hasText: TIMEOUT }).first().click();
+  await page.waitForURL((url) => url.pathname.includes(slug) && url.href !== search);
+  await page.locator(".log-message", { hasText: TIMEOUT }).first().waitFor();
+  assert.deepEqual(stream.complaints, []);
+});
+
+test("the slow tenant and its stock source are found within six actions, and become a finding", async () => {
+  const stream = await openStream(slowTenant);
+  const { page, act } = stream;
+  await act("button", "Run");
+  await act("tab", "Fields");
+  await act("button", "Slowest lines");
+  await page.locator(".differences .legend", { hasText: "Other lines" }).waitFor();
+  const leading = (text) => page.locator(".difference:nth-of-type(-n + 6) .pair", { hasText: text }).first();
+  await leading("tenant outdoor").waitFor();
+  await leading("stock_source live").getByRole("button", { name: "Filter for" }).waitFor();
+  assert.ok(stream.actions.length <= 6);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.emulateMedia({ colorScheme: "dark" });
+  assert.deepEqual(await findBarriers(page), []);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+
+  const citation = await recordFinding(stream, leading("stock_source live"), "Slow searches read live stock.");
+  await page.goto(room.address + (await citation.getAttribute("href")));
+  assert.match(await page.locator(".pair[aria-current]").innerText(), /stock_source\s+live/);
+  assert.deepEqual(stream.complaints, []);
+});
+
+test("an uploaded log has patterns too", async () => {
+  const { slug, page, act } = await openStream(leak);
+  const client = restClient(room.address, createToken(room.data, "Uploader", { user: "Ada" }), `/incidents/${slug}`);
+  const text = gunzipSync(await sample("shop/raw/checkout-1.log.gz")).toString();
+  const { id } = await client.call(`/streams/${STREAM}/files?name=checkout-1.log`, text);
+  await page.goto(`${room.address}/i/${slug}/${id}`);
+  await hydrated(page);
+  await act("tab", "Patterns");
+  assert.match(await page.locator("li.pattern").first().innerText(), TIMEOUT);
+});
