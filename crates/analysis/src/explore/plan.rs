@@ -345,9 +345,13 @@ impl Planner<'_> {
                 None
             }
         };
-        let body =
-            sample::build_request(&query, clause.as_ref(), &self.search.time_field, self.window);
-        Ok(self.record(&Task::Fields { selection: resolved }, Part::Main, self.window, body).into())
+        // Slow lines and errors from before the onset would hide those of the incident.
+        let window = match selection {
+            Selection::Matching(_) => self.window,
+            _ => choose_windows(self.window, self.onset, Baseline::Automatic).0,
+        };
+        let body = sample::build_request(&query, clause.as_ref(), &self.search.time_field, window);
+        Ok(self.record(&Task::Fields { selection: resolved }, Part::Main, window, body).into())
     }
 }
 
