@@ -115,6 +115,7 @@ test("an uploaded log has patterns too", async () => {
   const { id } = await client.call(`/streams/${STREAM}/files?name=checkout-1.log`, text);
   await page.goto(`${room.address}/i/${slug}/${id}`);
   await hydrated(page);
+  await page.getByText("Explore lines").click();
   await act("tab", "Patterns");
   assert.match(await page.locator("li.pattern").first().innerText(), TIMEOUT);
 });
