@@ -38,7 +38,7 @@ const PAGE_FIELDS = {
   "action": (at) => page("action-done", { at, text, by: "The storage team" }),
   "paste": (taken_at) => page("add-paste-dated", { stream, title: "A text", text, taken_at }),
   "question": (from) => page("ask-question", { stream, text: `Why since ${from}?`, from }),
-  "query": (from) => page("run-query", { stream, language: "promql", text: "up", from, step: "60" }),
+  "query": (from) => page("run-query", { stream, language: "promql", text: "up", from, to: "now", step: "60" }),
   "update due": (at) => page("set-update-due", { at }),
 };
 const REST_FIELDS = {
