@@ -200,7 +200,8 @@ fn find_option(
         return Some("auth");
     }
     let mut all = HTTP_OPTIONS.iter().chain(connector.config_keys()).copied();
-    all.find(|key| !PLAIN.contains(key) && keys.find(key).is_some())
+    let is_set = |value: &toml::Value| value.as_table().is_none_or(|table| !table.is_empty());
+    all.find(|key| !PLAIN.contains(key) && keys.find(key).is_some_and(is_set))
 }
 
 /// The location of a source's table, for error messages and relative paths.
