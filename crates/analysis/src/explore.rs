@@ -6,6 +6,7 @@
 
 mod annotation;
 mod differences;
+mod file;
 mod filter;
 mod lines;
 mod patterns;
@@ -19,6 +20,7 @@ mod windows;
 
 pub use annotation::find_search;
 pub use differences::{compare_selection, compare_windows};
+pub use file::{FileExplorer, FileRequest, find_entry, find_span};
 pub use filter::passes;
 pub use lines::{build_lines_view, to_log_line};
 pub use patterns::{PatternCount, find_patterns};

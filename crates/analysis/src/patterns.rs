@@ -32,5 +32,6 @@ mod words;
 
 pub use baseline::{Change, Comparison, SourceCount};
 pub use file::{PatternIds, analyze_with_patterns, list_pattern_ids};
+pub(crate) use header::Header;
 pub use miner::{Entry, Miner, Period, Slot};
 pub use pattern::{Pattern, PatternId, Patterns, Tally};

@@ -12,7 +12,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::time::Duration;
 
-const TREND_BUCKETS: u8 = 20;
+pub(super) const TREND_BUCKETS: u8 = 20;
 /// These limits keep a request that counts several patterns short enough to record.
 const MAX_PHRASES: usize = 3;
 const MAX_PHRASE_BYTES: usize = 200;
@@ -72,15 +72,10 @@ pub fn find_patterns(
             let is_sampled = lacking.size().sampled < lacking.total;
             count.is_none() && (comparison.needs_count || is_sampled && !has_level)
         };
-        row.change = Some(match comparison.change {
-            patterns::Change::New if is_open(baseline) => Change::PossiblyNew,
-            patterns::Change::New => Change::New,
-            patterns::Change::Grown => Change::Grown,
-            patterns::Change::Gone if is_open(current) => Change::PossiblyGone,
-            patterns::Change::Gone => Change::Gone,
-            patterns::Change::Shrunk => Change::Shrunk,
-            patterns::Change::Unchanged => Change::Unchanged,
-            patterns::Change::Rare => Change::Rare,
+        row.change = Some(match to_change(comparison.change) {
+            Change::New if is_open(baseline) => Change::PossiblyNew,
+            Change::Gone if is_open(current) => Change::PossiblyGone,
+            change => change,
         });
         PatternRow { ratio: comparison.ratio, ..row }
     };
@@ -92,7 +87,18 @@ pub fn find_patterns(
     }
 }
 
-fn to_entry(line: &LogLine, weight: f64, period: Period) -> Entry<'_> {
+pub(super) fn to_change(change: patterns::Change) -> Change {
+    match change {
+        patterns::Change::New => Change::New,
+        patterns::Change::Grown => Change::Grown,
+        patterns::Change::Gone => Change::Gone,
+        patterns::Change::Shrunk => Change::Shrunk,
+        patterns::Change::Unchanged => Change::Unchanged,
+        patterns::Change::Rare => Change::Rare,
+    }
+}
+
+pub(super) fn to_entry(line: &LogLine, weight: f64, period: Period) -> Entry<'_> {
     let mut entry = Entry::new(&line.message);
     entry.level = Level::parse_value(&line.level);
     entry.service = Some(line.service.as_str()).filter(|service| !service.is_empty());
@@ -101,7 +107,7 @@ fn to_entry(line: &LogLine, weight: f64, period: Period) -> Entry<'_> {
     entry
 }
 
-fn measure(window: Window) -> Duration {
+pub(super) fn measure(window: Window) -> Duration {
     Duration::from_micros(window.end.0.saturating_sub(window.start.0).try_into().unwrap_or(0))
 }
 
@@ -141,7 +147,7 @@ fn confirm(
     clippy::cast_sign_loss,
     reason = "weights are positive, and their sums are rounded"
 )]
-fn describe(pattern: &Pattern, lines: &[&LogLine]) -> PatternRow {
+pub(super) fn describe(pattern: &Pattern, lines: &[&LogLine]) -> PatternRow {
     let tally = |tally: patterns::Tally| Tally {
         count: tally.count,
         is_estimate: tally.sampled < tally.count,

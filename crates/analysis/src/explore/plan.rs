@@ -32,9 +32,9 @@ pub(super) const PATTERNS: &str = "pattern";
 const MAX_COUNTED_PATTERNS: usize = 12;
 /// How far to look, in each direction, for the lines around a line and for those of its trace.
 const CONTEXT_SECS: i64 = 900;
-const SURROUNDING_LINES: u32 = 50;
-const TRACE_LINES: u32 = 200;
-const MAX_VALUES: u32 = 10;
+pub(super) const SURROUNDING_LINES: u32 = 50;
+pub(super) const TRACE_LINES: u32 = 200;
+pub(super) const MAX_VALUES: u32 = 10;
 const MAX_LEVELS: u32 = 20;
 const MAX_INDICES: u32 = 500;
 

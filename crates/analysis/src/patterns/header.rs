@@ -14,7 +14,7 @@ const MAX_BRACKET_BYTES: usize = 300;
 const MAX_SYSLOG_FIELDS: usize = 3;
 
 #[derive(Clone, Copy, Default)]
-pub(super) struct Header {
+pub(crate) struct Header {
     /// The offset of the message.
     pub length: usize,
     pub has_time: bool,

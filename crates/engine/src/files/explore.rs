@@ -1,22 +1,84 @@
 //! Explores uploaded logs.
 
+use super::text::read_times_near;
+use super::{Corrections, StoredFile};
 use crate::Engine;
+use crate::parsing::scan_body;
+use crate::refusal::refuse;
+use analysis::explore::{FileExplorer, FileRequest, find_entry, find_span};
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, LogQuery, Task};
+use evidence::time::Window;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
+use serde_json::json;
 
 impl Engine {
     /// The caller has authorized the reader.
     pub(crate) async fn explore_uploaded_log(
         &self,
-        _session: &Session,
-        (_ledger, _state): (&LedgerId, &State),
-        _file: EvidenceId,
-        _query: LogQuery,
-        _task: Task,
+        session: &Session,
+        (ledger, state): (&LedgerId, &State),
+        id: EvidenceId,
+        LogQuery { search, mut from, mut to }: LogQuery,
+        task: Task,
     ) -> Result<Exploration, ApiError> {
-        Err(ApiError::Missing)
+        // A redaction applies to earlier times too.
+        StoredFile::find(&*self.state(ledger).await?, id)?;
+        let file = StoredFile::find(state, id)?;
+        let span = self.find_file_span(ledger, state, &file).await?;
+        self.convert_local_range(session, state, &mut from, &mut to)?;
+        let window = parse_window(&from, &to, span)?;
+        let onset = state.incident.as_ref().and_then(|incident| incident.onset);
+        let key = (Corrections::find(state, id), json!([search, task, window, onset]).to_string());
+        let explore = async {
+            let (bodies, options) = (self.bodies.as_ref(), file.build_options(state));
+            let anchor = match task {
+                Task::Surrounding { line } | Task::Trace { line } if line.evidence == id => {
+                    let options = file.build_options(state);
+                    scan_body(bodies, ledger, file.body, move |body| {
+                        find_entry(body, &options, line)
+                    })
+                    .await?
+                }
+                _ => None,
+            };
+            let request = FileRequest { evidence: id, search, task, span, window, onset, anchor };
+            let explorer = FileExplorer::new(request).map_err(refuse_search)?;
+            scan_body(bodies, ledger, file.body, move |body| explorer.read(body, &options)).await
+        };
+        self.0.explorations.get_or_parse(ledger, state, id, key, explore).await
     }
+
+    /// A file without times spans the second in which it was added.
+    async fn find_file_span(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        file: &StoredFile<'_>,
+    ) -> Result<Window, ApiError> {
+        let (id, options) = (file.record.id, file.build_options(state));
+        let added = Window { start: options.recorded_at, end: options.recorded_at.plus_secs(1) };
+        let scan = scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
+            Ok(find_span(body, &options)?.unwrap_or(added))
+        });
+        self.0.file_spans.get_or_parse(ledger, state, id, Corrections::find(state, id), scan).await
+    }
+}
+
+/// `None` if neither end is given. Relative times count from the end of the file.
+fn parse_window(from: &str, to: &str, span: Window) -> Result<Option<Window>, ApiError> {
+    let times = read_times_near(span.end);
+    let window = match (times.parse_optional("from", from)?, times.parse_optional("to", to)?) {
+        (None, None) => return Ok(None),
+        (Some(start), None) => Window { start, end: span.end.max(start) },
+        (None, Some(end)) => Window { start: span.start.min(end), end },
+        (Some(_), Some(_)) => times.parse_window(from, to)?,
+    };
+    Ok(Some(window))
+}
+
+fn refuse_search(reason: String) -> ApiError {
+    refuse("could not search the file", reason, "Change the search or the window.")
 }

@@ -52,8 +52,13 @@ impl Engine {
     }
 }
 
+/// Reads typed times as of the end of a log.
+pub(super) fn read_times_near(end: Micros) -> TimeContext {
+    TimeContext::new(end).with_latest(end.plus_secs(END_MARGIN_SECS))
+}
+
 fn parse_filter(filter: &TextFilter, end: Micros) -> Result<Filter, String> {
-    let times = TimeContext::new(end).with_latest(end.plus_secs(END_MARGIN_SECS));
+    let times = read_times_near(end);
     let parse_time =
         |field, text| times.parse_optional(field, text).map_err(|error| error.to_string());
     let min_level = match filter.level.trim() {

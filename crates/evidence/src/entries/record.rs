@@ -53,6 +53,9 @@ const STACK_TRACES: [&str; 8] = [
     "exc_info",
 ];
 
+/// Copies a value, whole or in part.
+type CopyText = fn(&str) -> String;
+
 /// One event of a JSON log.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -117,19 +120,28 @@ impl<'a> LogRecord<'a> {
 
     /// Converts the record to a line whose first field is the level.
     pub fn to_line(&self, index: u32) -> Line {
+        self.build_line(index, shorten)
+    }
+
+    /// Like [`to_line`](Self::to_line), but keeps long values and their line breaks.
+    pub fn to_full_line(&self, index: u32) -> Line {
+        self.build_line(index, str::to_owned)
+    }
+
+    fn build_line(&self, index: u32, copy: CopyText) -> Line {
         let level = self.level.as_deref().map(|level| ("level".to_owned(), shorten(level)));
         Line {
             index,
             at: Some(self.timestamp.at),
-            message: shorten(&self.message()),
-            fields: level.into_iter().chain(self.list_fields()).collect(),
+            message: copy(&self.message()),
+            fields: level.into_iter().chain(self.list_fields(copy)).collect(),
             origin: (String::new(), String::new()),
         }
     }
 
     /// The text is `LEVEL message key=value`, and the author is the pod, host or service.
     pub(super) fn to_entry(&self, index: u32) -> Entry {
-        let mut fields = self.list_fields();
+        let mut fields = self.list_fields(shorten);
         let mut names = ORIGINS.iter().chain(&SERVICES);
         let position = names.find_map(|known| fields.iter().position(|(name, _)| name == known));
         let who = match position {
@@ -145,15 +157,22 @@ impl<'a> LogRecord<'a> {
     }
 
     /// The fields other than time, level and message, flattened with dots.
-    fn list_fields(&self) -> Vec<(String, String)> {
+    fn list_fields(&self, copy: CopyText) -> Vec<(String, String)> {
         let mut fields = Vec::new();
         for object in [self.object, self.resource] {
-            visit_children(object, |key, value| self.flatten(key, value, 1, &mut fields));
+            visit_children(object, |key, value| self.flatten(key, value, 1, copy, &mut fields));
         }
         fields
     }
 
-    fn flatten(&self, name: &str, value: &str, depth: usize, fields: &mut Vec<(String, String)>) {
+    fn flatten(
+        &self,
+        name: &str,
+        value: &str,
+        depth: usize,
+        copy: CopyText,
+        fields: &mut Vec<(String, String)>,
+    ) {
         let Members { time, level, message, .. } = self.members;
         let is_shown =
             [time, level, message].iter().flatten().any(|it| std::ptr::eq(it.value, value));
@@ -173,16 +192,16 @@ impl<'a> LogRecord<'a> {
                 if let Some((key, value)) = find_member(pair, "key").zip(find_member(pair, "value"))
                     && fields.len() < MAX_FIELDS
                 {
-                    fields.push((shorten(&to_text(key)), shorten(&to_text(value))));
+                    fields.push((shorten(&to_text(key)), copy(&to_text(value))));
                 }
             });
         } else if value.starts_with('{') && depth < MAX_FIELD_DEPTH {
             let name = shorten(name);
             visit_children(value, |key, value| {
-                self.flatten(&format!("{name}.{key}"), value, depth + 1, fields);
+                self.flatten(&format!("{name}.{key}"), value, depth + 1, copy, fields);
             });
         } else {
-            fields.push((shorten(name), shorten(&to_text(value))));
+            fields.push((shorten(name), copy(&to_text(value))));
         }
     }
 }

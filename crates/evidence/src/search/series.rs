@@ -13,7 +13,8 @@ use crate::time::{Micros, Window};
 use serde_json::{Value, json};
 
 pub(super) const AGGREGATION: &str = "inquest_series";
-const PERCENTILES: [u8; 3] = [50, 95, 99];
+/// The percentiles that are requested.
+pub const PERCENTILES: [u8; 3] = [50, 95, 99];
 /// A watch keeps the length of its window, so only an edited query could have more.
 const MAX_FILLED_POINTS: usize = 1_000;
 

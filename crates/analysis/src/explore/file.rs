@@ -1,0 +1,190 @@
+//! Carries out the explorer's tasks on a log file, in one pass and in bounded memory.
+
+mod context;
+mod entries;
+mod groups;
+mod kql;
+mod listing;
+mod mining;
+mod sampling;
+
+pub use entries::{find_entry, find_span};
+
+use super::filter::passes;
+use super::windows::choose_windows;
+use crate::Options;
+use api::explore::{
+    Baseline, Content, Exploration, Language, LogLine, LogSearch, Selection, Status, Task,
+};
+use evidence::time::{Micros, Window};
+use kql::Matcher;
+use ledger::id::EvidenceId;
+use std::io::{self, Read};
+
+const NO_BASELINE: &str = "the baseline is outside the file";
+
+/// A task on the entries of a file.
+#[derive(Clone, Debug)]
+pub struct FileRequest {
+    pub evidence: EvidenceId,
+    pub search: LogSearch,
+    pub task: Task,
+    /// From [`find_span`].
+    pub span: Window,
+    /// `None` selects the whole file, including entries without a time.
+    pub window: Option<Window>,
+    pub onset: Option<Micros>,
+    /// The entry that the task refers to, from [`find_entry`].
+    pub anchor: Option<LogLine>,
+}
+
+/// Builds the result of one task.
+trait Collector {
+    /// Receives the selected entries in the order of the file.
+    fn add(&mut self, line: LogLine);
+
+    /// Receives the matching entries of the baseline, if the task has one.
+    fn add_to_baseline(&mut self, _line: &LogLine) {}
+
+    fn finish(self: Box<Self>, notices: &mut Vec<String>) -> Result<Content, String>;
+}
+
+/// A request that has been checked.
+pub struct FileExplorer {
+    /// Without its content so far.
+    result: Exploration,
+    matcher: Matcher,
+    has_search: bool,
+    window: Option<Window>,
+    baseline: Option<Window>,
+    collector: Box<dyn Collector + Send>,
+}
+
+impl FileExplorer {
+    /// # Errors
+    /// Why the task cannot be carried out.
+    pub fn new(request: FileRequest) -> Result<Self, String> {
+        let (window, baseline) = request.choose_windows();
+        let FileRequest { evidence, search, mut task, span, anchor, .. } = request;
+        if search.language != Language::Kql && !search.text.trim().is_empty() {
+            return Err("a file can be searched only with KQL".to_owned());
+        }
+        let matcher = Matcher::parse(&search.text, span.end)
+            .map_err(|cause| format!("the KQL cannot be read: {cause}"))?;
+        let shown = window.unwrap_or(span);
+        let mut notices = Vec::new();
+        if let Some(requested) = find_baseline(&mut task) {
+            if baseline.is_none() && *requested != Baseline::Omitted {
+                notices.push(format!(
+                    "Nothing is compared, because {NO_BASELINE}. Start the window later."
+                ));
+            }
+            *requested = baseline.map_or(Baseline::Omitted, Baseline::Window);
+        }
+        let is_context = matches!(task, Task::Surrounding { .. } | Task::Trace { .. });
+        Ok(Self {
+            matcher,
+            has_search: !is_context && !matches!(task, Task::Complete { .. }),
+            window: window.filter(|_| !is_context),
+            baseline,
+            collector: create_collector(&task, &search, (shown, baseline), anchor)?,
+            result: Exploration {
+                evidence,
+                search,
+                window: shown,
+                task,
+                status: Status::Complete,
+                notices,
+                supporting: Vec::new(),
+                content: Content::Nothing,
+            },
+        })
+    }
+
+    /// # Errors
+    /// Fails only if `source` does.
+    pub fn read(mut self, source: &mut dyn Read, options: &Options) -> io::Result<Exploration> {
+        let evidence = self.result.evidence;
+        let warnings =
+            entries::read_entries(source, options, evidence, u32::MAX, &mut |line| self.add(line))?;
+        let Self { mut result, collector, .. } = self;
+        result.notices.extend(warnings);
+        match collector.finish(&mut result.notices) {
+            Ok(content) => result.content = content,
+            Err(reason) => result.status = Status::Failed(reason),
+        }
+        Ok(result)
+    }
+
+    fn add(&mut self, line: LogLine) {
+        let is_within = |it: Window| line.at.is_some_and(|at| (it.start..it.end).contains(&at));
+        let (is_current, is_baseline) =
+            (self.window.is_none_or(is_within), self.baseline.is_some_and(is_within));
+        let is_match = || {
+            let filters = &self.result.search.filters;
+            filters.iter().all(|filter| passes(&line, filter)) && self.matcher.matches(&line)
+        };
+        if !(is_current || is_baseline) || self.has_search && !is_match() {
+            return;
+        }
+        if is_baseline {
+            self.collector.add_to_baseline(&line);
+        }
+        if is_current {
+            self.collector.add(line);
+        }
+    }
+}
+
+impl FileRequest {
+    /// The window and its baseline, without the time outside the file, which would distort rates.
+    fn choose_windows(&self) -> (Option<Window>, Option<Window>) {
+        let clamp = |window: Window| {
+            let (start, end) = (window.start.max(self.span.start), window.end.min(self.span.end));
+            (start < end).then_some(Window { start, end })
+        };
+        let window = self.window.map(|window| clamp(window).unwrap_or(window));
+        let requested = find_baseline(&mut self.task.clone()).copied();
+        // The file may begin after the onset.
+        let compared = [self.onset, None].into_iter().find_map(|onset| {
+            let (current, baseline) =
+                choose_windows(window.unwrap_or(self.span), onset, requested?);
+            Some((Some(current), Some(clamp(baseline?)?)))
+        });
+        compared.unwrap_or((window, None))
+    }
+}
+
+fn find_baseline(task: &mut Task) -> Option<&mut Baseline> {
+    match task {
+        Task::Patterns { baseline } | Task::Fields { selection: Selection::Window(baseline) } => {
+            Some(baseline)
+        }
+        _ => None,
+    }
+}
+
+fn create_collector(
+    task: &Task,
+    search: &LogSearch,
+    (window, baseline): (Window, Option<Window>),
+    anchor: Option<LogLine>,
+) -> Result<Box<dyn Collector + Send>, String> {
+    let anchor = anchor.ok_or("there is no such line");
+    Ok(match task {
+        Task::Lines => Box::new(listing::Listing::new(&search.sort, 0, Some(window))?),
+        Task::More { offset } => Box::new(listing::Listing::new(&search.sort, *offset, None)?),
+        Task::Surrounding { .. } => Box::new(context::Context::surround(&anchor?)),
+        Task::Trace { .. } => Box::new(context::Context::trace(&anchor?)?),
+        Task::Indices => return Err("a file has no indices".to_owned()),
+        Task::TopValues { .. }
+        | Task::Complete { .. }
+        | Task::Count { .. }
+        | Task::Percentiles { .. } => Box::new(groups::Groups::new(task, window)?),
+        Task::Patterns { .. } => Box::new(mining::Mining::new(window, baseline)),
+        Task::Fields { selection: Selection::Window(_) } if baseline.is_none() => {
+            return Err(NO_BASELINE.to_owned());
+        }
+        Task::Fields { selection } => Box::new(sampling::Samples::new(selection, window, baseline)),
+    })
+}
