@@ -50,6 +50,7 @@ const READER_CALLS = [
   ["wait_for_questions", { wait_secs: 0 }],
   ["get_evidence", { id: "E-1" }],
   ["get_evidence", { id: "E-3" }],
+  ["explore_logs", { show: "patterns", file: "E-3" }],
   ["get_comparison", { id: "E-1" }],
   ["get_item", { id: "N-1" }],
   ["list_items", { kind: "paragraph" }],

@@ -35,6 +35,7 @@ const TOOLS = {
   list_items: [READERS, { kind: "evidence" }],
   get_item: [READERS, { id: "E-1" }],
   get_evidence: [READERS, { id: "E-1" }],
+  explore_logs: [READERS, async () => ({ show: "counts", file: await create("/evidence", { title: "Log", text: `${window.from} ERROR ${text}` }) })],
   search: [READERS, { text: "disks" }],
   analyze_leadership: [READERS],
   analyze_playbooks: [READERS],

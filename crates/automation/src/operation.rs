@@ -28,6 +28,8 @@ pub(crate) enum Route<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Access {
     Read,
+    /// Reads for everyone. The operation checks for `Query` before it uses a source.
+    ReadOrQuery,
     Contribute,
     Query,
     Coordinate,
@@ -54,7 +56,7 @@ impl Access {
     pub fn check(self, role: Option<&AgentRole>) -> Result<(), Problem> {
         let (detail, hint) = match (self, role) {
             (_, None)
-            | (Self::Read, _)
+            | (Self::Read | Self::ReadOrQuery, _)
             | (Self::Contribute | Self::Query, Some(AgentRole::Investigator { .. }))
             | (Self::Contribute | Self::Coordinate, Some(AgentRole::Coordinator)) => return Ok(()),
             (_, Some(AgentRole::Reader)) => {

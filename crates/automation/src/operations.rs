@@ -13,6 +13,7 @@ mod hypotheses;
 pub(crate) mod incidents;
 mod instructions;
 mod items;
+mod logs;
 mod note;
 mod queries;
 mod questions;
@@ -57,6 +58,7 @@ fn list_groups(analyses: &[Descriptor]) -> Vec<(&'static str, Vec<Operation>)> {
         ("Queries", source::operations()),
         ("Queries", source_mode::operations()),
         ("Queries", queries::operations()),
+        ("Queries", logs::operations()),
         ("Queries", diagnosis::operations()),
         ("Queries", comparison::operations()),
         ("Evidence", results::operations()),

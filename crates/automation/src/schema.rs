@@ -93,8 +93,13 @@ impl InputSchema {
             let kind = plain.properties.get(&name).and_then(|schema| schema.get("type"));
             let parsed =
                 kind.filter(|kind| *kind != "string").and_then(|_| text.parse::<Value>().ok());
-            let value = parsed.filter(|value| !value.is_null()).unwrap_or(Value::String(text));
-            if arguments.insert(name.clone(), value).is_some() {
+            let value = parsed.filter(|value| !value.is_null()).unwrap_or_else(|| json!(text));
+            if kind.is_some_and(|kind| kind == "array") && !value.is_array() {
+                // A list repeats its parameter.
+                if let Value::Array(items) = arguments.entry(name).or_insert(json!([])) {
+                    items.push(Value::String(text));
+                }
+            } else if arguments.insert(name.clone(), value).is_some() {
                 return Err(Problem::invalid(format!("`{name}` is given twice")));
             }
         }

@@ -27,7 +27,7 @@ fn describe(operation: &Operation) -> Tool {
     let annotations = ToolAnnotations::new()
         .read_only(operation.is_read_only)
         .destructive(operation.is_destructive)
-        .open_world(operation.access == Access::Query);
+        .open_world(matches!(operation.access, Access::Query | Access::ReadOrQuery));
     Tool::new(
         operation.name.clone(),
         operation.description.clone(),

@@ -64,6 +64,8 @@ struct RunQuery {
     time_field: String,
     /// Lucene and KQL: how many documents to fetch, oldest first. 0 only counts. Default: 20.
     size: Option<u32>,
+    /// The fields to show of each document, such as `http.*`. Default: all but shipper metadata.
+    fields: Option<Vec<String>>,
     /// The question that this is for, such as Q-1.
     #[schema(value_type = Option<String>)]
     question: Option<QuestionId>,
@@ -150,7 +152,13 @@ async fn run_query(context: Context, input: RunQuery) -> Result<Evidence, Proble
         control_of: None,
         expects: input.prediction.map(|text| Expectation { text, hypothesis: None }),
     };
-    submit(context, form, input.wait_secs.unwrap_or(MAX_WAIT_SECS)).await
+    submit(
+        context,
+        form,
+        input.wait_secs.unwrap_or(MAX_WAIT_SECS),
+        input.fields.unwrap_or_default(),
+    )
+    .await
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -187,16 +195,21 @@ async fn run_control(
         control_of: Some(id),
         expects: None,
     };
-    submit(context, form, MAX_WAIT_SECS).await
+    submit(context, form, MAX_WAIT_SECS, Vec::new()).await
 }
 
-async fn submit(mut context: Context, form: RunForm, wait_secs: u64) -> Result<Evidence, Problem> {
+async fn submit(
+    mut context: Context,
+    form: RunForm,
+    wait_secs: u64,
+    fields: Vec<String>,
+) -> Result<Evidence, Problem> {
     let incident = (&context.ledger, context.state.as_ref());
     let started =
         context.engine().run(context.actor()?, incident, &context.command_id, form).await?;
     let id = require_queued(started)?;
     context.wait_until(wait_secs, &|state| !is_pending(state, id)).await?;
-    describe_run(&context, id, None).await
+    describe_run(&context, id, None, fields).await
 }
 
 /// Turns a policy rejection into an error that offers the closest permitted query.

@@ -2,10 +2,13 @@
 
 mod attachment;
 mod data;
+mod fields;
+mod logs;
 mod query;
 mod series;
 
 pub(super) use data::{Table, format_table};
+pub(super) use logs::describe_file_summary;
 pub(super) use query::{Outcome, QuerySpec, TimeRange};
 
 use super::diagnosis::Diagnosis;
@@ -18,7 +21,9 @@ use crate::problem::Problem;
 use attachment::{Attachment, describe_attachment};
 use data::{DataPage, page_data};
 use engine::{is_redacted, raw_of};
+use evidence::reading::Data;
 use evidence::time::Micros;
+use fields::select_fields;
 use ledger::id::EvidenceId;
 use ledger::rules::{Absence, absence_of};
 use ledger::state::{Progress, Run, State};
@@ -29,6 +34,7 @@ use utoipa::ToSchema;
 const TOP_ROWS: usize = 10;
 /// A longer query would crowd out the data.
 const MAX_QUERY_CHARS: usize = 400;
+const PENDING_HINT: &str = "Call get_evidence to wait for the result.";
 const EARLY_END_CAVEAT: &str = "The last real sample may be earlier: Prometheus repeats it for up \
     to five minutes by default. Query timestamp(METRIC) to find it.";
 
@@ -53,6 +59,8 @@ struct GetEvidence {
     series: Option<usize>,
     /// For a file: return the lines that contain this text.
     contains: Option<String>,
+    /// The fields to show of each document, such as `http.*`. Default: all but shipper metadata.
+    fields: Option<Vec<String>>,
 }
 
 #[derive(Default, Serialize, ToSchema)]
@@ -60,6 +68,8 @@ pub(super) struct Evidence {
     /// Cite this in findings.
     id: String,
     stream: String,
+    /// Replaces `request` in a result of explore_logs.
+    title: Option<String>,
     outcome: Option<Outcome>,
     /// The query as it was sent, with absolute times. Only on the first page; long text is cut.
     request: Option<QuerySpec>,
@@ -94,7 +104,7 @@ async fn get_evidence(mut context: Context, input: GetEvidence) -> Result<Eviden
     match (find_run(&context.state, id).is_some(), input.series, input.contains) {
         (true, series, None) => {
             context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
-            describe_run(&context, id, series).await
+            describe_run(&context, id, series, input.fields.unwrap_or_default()).await
         }
         // Models that must fill in every field send 0.
         (false, None | Some(0), filter) => describe_attachment(&context, id, filter).await,
@@ -108,6 +118,7 @@ pub(super) async fn describe_run(
     context: &Context,
     id: EvidenceId,
     series: Option<usize>,
+    fields: Vec<String>,
 ) -> Result<Evidence, Problem> {
     let state = &context.state;
     let run = find_run(state, id).ok_or_else(|| Problem::missing_item(id))?;
@@ -118,6 +129,10 @@ pub(super) async fn describe_run(
     if result.error.is_some() {
         return Ok(result);
     }
+    // Models that must fill in every field send 0.
+    if logs::is_summary(run) && series.is_none_or(|index| index == 0) {
+        return logs::add_summary(context, id, result).await;
+    }
     let is_first_page = series.is_none() && context.pager.cursor.is_none();
     result.request.take_if(|_| !is_first_page);
     result.abbreviate_query();
@@ -126,12 +141,17 @@ pub(super) async fn describe_run(
     }
     let limit = context.pager.limit.or(is_first_page.then_some(TOP_ROWS));
     let (pager, query) = (Pager { limit, ..context.pager }.reserve(&result), run.query.clone());
-    // Whether the warning applies is known only after paging.
-    let pager = pager.reserve(&EARLY_END_CAVEAT);
-    let reduce = move |data| page_data(data, &query, series, pager);
-    if let Some(page) = context.engine().reduce_response(&context.ledger, state, id, reduce).await?
+    let reduce = move |mut data: Data| {
+        let hint = select_fields(&mut data, &fields);
+        // Whether the warning applies is known only after paging.
+        let pager = pager.reserve(&hint.unwrap_or(EARLY_END_CAVEAT));
+        (page_data(data, &query, series, pager), hint)
+    };
+    if let Some((page, hint)) =
+        context.engine().reduce_response(&context.ledger, state, id, reduce).await?
     {
         result.add_page(page?);
+        result.hints.extend(hint.map(str::to_owned));
     }
     Ok(result)
 }
@@ -158,9 +178,7 @@ impl Evidence {
         self.outcome = Some(Outcome::of(run));
         self.request = Some(QuerySpec::from(&run.query));
         match &run.progress {
-            Progress::Pending => {
-                self.hints.push("Call get_evidence to wait for the result.".to_owned())
-            }
+            Progress::Pending => self.set_pending(),
             Progress::Ended { why, .. } => {
                 self.error =
                     Some(QueryError { cause: why.clone(), source_message: None, hint: None })
@@ -180,6 +198,18 @@ impl Evidence {
                 });
             }
         }
+    }
+
+    fn set_pending(&mut self) {
+        self.outcome = Some(Outcome::Pending);
+        if !self.hints.iter().any(|hint| hint == PENDING_HINT) {
+            self.hints.push(PENDING_HINT.to_owned());
+        }
+    }
+
+    fn set_failed(&mut self, cause: String) {
+        self.outcome = Some(Outcome::Failed);
+        self.error = Some(QueryError { cause, source_message: None, hint: None });
     }
 
     fn abbreviate_query(&mut self) {

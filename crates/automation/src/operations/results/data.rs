@@ -1,5 +1,7 @@
 //! One page of a response's series, rows or log lines.
 
+use super::TimeRange;
+use super::logs::{LogDifference, LogPattern, LogSample};
 use super::series::{Coverage, Interval, SeriesSummary, page_intervals, page_series};
 use crate::paging::Pager;
 use crate::problem::Problem;
@@ -30,6 +32,16 @@ pub(super) struct DataPage {
     pub intervals: Option<Vec<Interval>>,
     pub table: Option<Table>,
     pub lines: Option<Vec<Line>>,
+    /// What a table from explore_logs covers.
+    pub window: Option<TimeRange>,
+    /// The lines behind `patterns` or `differences`, and those that they are compared with.
+    pub samples: Option<Vec<LogSample>>,
+    /// Whether only part of those lines was examined.
+    pub is_estimate: Option<bool>,
+    /// Significant changes first, led by new errors. Without a baseline, the most frequent first.
+    pub patterns: Option<Vec<LogPattern>>,
+    /// The largest difference first.
+    pub differences: Option<Vec<LogDifference>>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -85,7 +97,7 @@ impl DataPage {
     }
 }
 
-fn page_table(table: &reading::Table, pager: Pager) -> Paged {
+pub(super) fn page_table(table: &reading::Table, pager: Pager) -> Paged {
     let Table { columns, rows } = format_table(table);
     let (rows, cursor) = pager.reserve(&columns).page(rows);
     (

@@ -1,0 +1,240 @@
+//! The log explorer's patterns, field differences, counts and percentiles.
+
+use super::data::{DataPage, Paged, page_table};
+use super::{Evidence, Outcome, TOP_ROWS, TimeRange};
+use crate::context::{Context, non_empty};
+use crate::paging::Pager;
+use crate::problem::Problem;
+use api::explore::{
+    Change, Condition, Content, Exploration, Explorer, FieldDifference, FieldValue, FieldsView,
+    Filter, PatternRow, PatternsView, SampleSize, Severity, Status,
+};
+use evidence::time::{Micros, Window};
+use ledger::id::EvidenceId;
+use ledger::state::Run;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+const MAX_TEXT_CHARS: usize = 240;
+const MORE_OF_FILE: &str = "For more, repeat the call with `cursor` set to `next_cursor`.";
+
+/// The lines on one side of a comparison.
+#[derive(Serialize, ToSchema)]
+pub(super) struct LogSample {
+    of: String,
+    window: TimeRange,
+    /// The matching lines.
+    lines: u64,
+    /// How many of them were examined.
+    examined: u64,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct LogPattern {
+    /// The message, with `<*>` for values.
+    template: String,
+    /// `error`, `warn`, `info` or `other`.
+    #[schema(value_type = String)]
+    level: Severity,
+    /// `new`, `grown`, `gone`, `shrunk`, `unchanged` or `rare`. `possibly_new` and `possibly_gone`
+    /// rest on a sample alone.
+    #[schema(value_type = Option<String>)]
+    change: Option<Change>,
+    count: u64,
+    baseline_count: Option<u64>,
+    /// Set if a count is estimated. `first` and `last` are then those of the sample.
+    is_estimate: Option<bool>,
+    services: Option<Vec<String>>,
+    first: Option<String>,
+    last: Option<String>,
+    /// The exception and top application frame of a stack trace.
+    exception: Option<String>,
+    frame: Option<String>,
+    example: Option<String>,
+    /// KQL for the pattern's lines. It may also match a longer pattern.
+    query: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct LogDifference {
+    /// As KQL.
+    condition: String,
+    /// The share of the first sample's lines that meet it, from 0 to 1.
+    share: f64,
+    /// The same for the second sample.
+    other_share: f64,
+    /// Conditions that nearly the same lines meet.
+    equivalent: Option<Vec<String>>,
+    /// Conditions that these lines also meet, unlike most others.
+    shared: Option<Vec<String>>,
+}
+
+pub(super) fn is_summary(run: &Run) -> bool {
+    run.query.ask.exploration().is_some_and(|label| {
+        matches!(label.kind.as_str(), "patterns" | "fields" | "count" | "percentiles")
+    })
+}
+
+/// Adds the content of a recorded summary to its result.
+pub(super) async fn add_summary(
+    context: &Context,
+    id: EvidenceId,
+    mut result: Evidence,
+) -> Result<Evidence, Problem> {
+    let Context { slug, state, .. } = context;
+    let exploration = context.engine().read_exploration(context.session(), slug, state, id).await?;
+    // The generated Query DSL would only crowd out the data.
+    result.request = None;
+    let label = state.find_run(id).and_then(|run| run.query.ask.exploration());
+    result.title = label.map(|label| abbreviate(label.title));
+    if let Some(page) = result.add_exploration(exploration, context.pager) {
+        result.add_page(page);
+    }
+    Ok(result)
+}
+
+/// A summary of a file is not stored, so the file is what to cite.
+pub(in crate::operations) fn describe_file_summary(
+    context: &Context,
+    exploration: Exploration,
+) -> Result<Evidence, Problem> {
+    let mut result = Evidence::new(&context.state, exploration.evidence)?;
+    result.outcome = Some(match &exploration.content {
+        Content::Table(table) if table.rows.is_empty() => Outcome::NoData,
+        Content::Patterns(view) if view.patterns.is_empty() => Outcome::NoData,
+        _ => Outcome::Value,
+    });
+    if let Some((page, cursor)) = result.add_exploration(exploration, context.pager) {
+        result.hints.extend(cursor.as_ref().map(|_| MORE_OF_FILE.to_owned()));
+        (result.data, result.next_cursor) = (Some(page), cursor);
+    }
+    Ok(result)
+}
+
+impl Evidence {
+    /// Adds the status and the notices, and returns the page to show.
+    fn add_exploration(&mut self, exploration: Exploration, pager: Pager) -> Option<Paged> {
+        let Exploration { window, status, notices, content, .. } = exploration;
+        for notice in notices {
+            if !self.warnings.iter().any(|known| notice.contains(known.as_str())) {
+                self.warnings.push(notice);
+            }
+        }
+        match status {
+            Status::Complete => {}
+            Status::Pending => self.set_pending(),
+            Status::Failed(cause) => self.set_failed(cause),
+        }
+        let pager = pager.reserve(&*self);
+        let limit = pager.limit.or(pager.cursor.is_none().then_some(TOP_ROWS));
+        match content {
+            Content::Patterns(view) => Some(page_patterns(view, window, Pager { limit, ..pager })),
+            Content::Fields(view) => Some(page_differences(view, window, Pager { limit, ..pager })),
+            Content::Table(table) => {
+                let window = TimeRange::from(window);
+                let (page, cursor) = page_table(&table, pager.reserve(&window));
+                Some((DataPage { window: Some(window), ..page }, cursor))
+            }
+            Content::Nothing | Content::Lines(_) | Content::Values(_) => None,
+        }
+    }
+}
+
+fn page_patterns(view: PatternsView, window: Window, pager: Pager) -> Paged {
+    let current = LogSample::new("This window".to_owned(), window, view.sample);
+    let baseline =
+        view.baseline.map(|(window, size)| LogSample::new("Baseline".to_owned(), window, size));
+    let has_baseline = baseline.is_some();
+    let page = start_page(view.patterns.len(), [current].into_iter().chain(baseline).collect());
+    let rows = view.patterns.into_iter().map(|row| LogPattern::new(row, has_baseline));
+    let (patterns, cursor) = pager.reserve(&page).page(rows);
+    (DataPage { patterns: Some(patterns), ..page }, cursor)
+}
+
+fn page_differences(view: FieldsView, window: Window, pager: Pager) -> Paged {
+    let samples = vec![
+        LogSample::new(view.selection_label, window, view.selection),
+        LogSample::new(view.others_label, view.baseline.unwrap_or(window), view.others),
+    ];
+    let page = start_page(view.differences.len(), samples);
+    let rows = view.differences.iter().map(LogDifference::from);
+    let (differences, cursor) = pager.reserve(&page).page(rows);
+    (DataPage { differences: Some(differences), ..page }, cursor)
+}
+
+fn start_page(total: usize, samples: Vec<LogSample>) -> DataPage {
+    let is_estimate = samples.iter().any(|sample| sample.examined < sample.lines);
+    DataPage {
+        total,
+        samples: Some(samples),
+        is_estimate: Some(is_estimate),
+        ..DataPage::default()
+    }
+}
+
+impl LogSample {
+    fn new(of: String, window: Window, size: SampleSize) -> Self {
+        Self { of, window: window.into(), lines: size.total, examined: size.sampled }
+    }
+}
+
+impl LogPattern {
+    fn new(row: PatternRow, has_baseline: bool) -> Self {
+        let conditions: Vec<_> = row.filters.iter().map(write_kql).collect();
+        let example = non_empty(&row.example).filter(|example| *example != row.template);
+        Self {
+            template: abbreviate(row.template),
+            level: row.severity,
+            change: row.change,
+            count: row.current.count,
+            baseline_count: has_baseline.then_some(row.baseline.count),
+            is_estimate: (row.current.is_estimate || row.baseline.is_estimate).then_some(true),
+            services: Some(row.services).filter(|services| !services.is_empty()),
+            first: row.current.first.map(Micros::rfc3339),
+            last: row.current.last.map(Micros::rfc3339),
+            exception: non_empty(&row.exception),
+            frame: non_empty(&row.frame),
+            example: example.map(abbreviate),
+            query: non_empty(&conditions.join(" and ")),
+        }
+    }
+}
+
+impl From<&FieldDifference> for LogDifference {
+    fn from(difference: &FieldDifference) -> Self {
+        let round = |share: f64| (share * 1e4).round() / 1e4;
+        let list = |values: &[FieldValue]| -> Option<Vec<String>> {
+            (!values.is_empty()).then(|| values.iter().map(|it| write_kql(&it.filter)).collect())
+        };
+        Self {
+            condition: write_kql(&difference.value.filter),
+            share: round(difference.value.selection_share),
+            other_share: round(difference.value.others_share),
+            equivalent: list(&difference.equivalent),
+            shared: list(&difference.shared),
+        }
+    }
+}
+
+fn abbreviate(mut text: String) -> String {
+    if let Some((end, _)) = text.char_indices().nth(MAX_TEXT_CHARS) {
+        text.replace_range(end.., "…");
+    }
+    text
+}
+
+fn write_kql(filter: &Filter) -> String {
+    let quote = |text: &str| format!("\"{}\"", text.replace('\\', r"\\").replace('"', "\\\""));
+    let write = |text: &str| {
+        let is_plain = text.chars().all(|char| char.is_alphanumeric() || "._@".contains(char));
+        if is_plain { text.to_owned() } else { quote(text) }
+    };
+    let (field, value) = (write(&filter.field), filter.value.as_str());
+    let not = if filter.is_negated { "not " } else { "" };
+    match filter.condition {
+        Condition::Equals | Condition::Contains => format!("{not}{field}:{}", quote(value)),
+        Condition::AtLeast => format!("{not}{field} >= {}", write(value)),
+        Condition::Below => format!("{not}{field} < {}", write(value)),
+        Condition::Exists => format!("{not}{field}:*"),
+    }
+}
