@@ -2,6 +2,7 @@
 
 mod cache;
 mod context;
+mod kafka;
 mod source;
 
 pub(crate) use cache::ResultCache;

@@ -1,7 +1,5 @@
 //! Items of earlier releases that Inquest itself no longer uses.
 
-mod kafka;
-
 use crate::auth::{Auth, AuthError, Upload};
 use crate::drawing::{ChartRenderer, Size};
 use crate::{CachedIncident, Engine, failed};
@@ -45,6 +43,16 @@ impl Engine {
     #[doc(hidden)]
     pub async fn drawn(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {
         self.render_svg(option, size).await
+    }
+
+    #[doc(hidden)]
+    pub async fn render_document_charts(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        document: &Document,
+    ) -> Charts {
+        crate::draw_all(&self.0.renderer, self.bodies.as_ref(), ledger, state, document).await
     }
 
     #[doc(hidden)]

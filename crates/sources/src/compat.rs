@@ -25,6 +25,16 @@ impl crate::config::Policy {
 
 impl crate::Sources {
     #[doc(hidden)]
+    pub async fn list_kafka_metrics(
+        &self,
+        scope: crate::LookupScope<'_>,
+    ) -> Result<Vec<String>, evidence::reading::Reason> {
+        let mut names = self.list_metrics(scope, "(?i:.*kafka.*)").await?;
+        names.retain(|name| name.to_ascii_lowercase().contains("kafka"));
+        Ok(names)
+    }
+
+    #[doc(hidden)]
     pub fn line_up(&self, source: &str) -> Vec<crate::QueuedQuery> {
         self.list_queue(source)
     }

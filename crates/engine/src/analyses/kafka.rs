@@ -1,4 +1,4 @@
-//! The released methods that name a Kafka analysis. The released endpoints and tools call them.
+//! The typed operations of the Kafka analyses, which have their own endpoints and tools.
 
 use crate::analyses::StoredEvidence;
 use crate::backend::signed_in;

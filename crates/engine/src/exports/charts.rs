@@ -74,16 +74,6 @@ impl Engine {
     pub async fn render_svg(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {
         self.0.renderer.draw(option, size).await.map_err(failed)
     }
-
-    /// See [`draw_all`].
-    pub async fn render_document_charts(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        document: &Document,
-    ) -> Charts {
-        draw_all(&self.0.renderer, self.bodies.as_ref(), ledger, state, document).await
-    }
 }
 
 /// Renders every chart of a document. A chart that fails is omitted, leaving only its caption.

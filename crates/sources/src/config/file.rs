@@ -169,7 +169,7 @@ pub(super) fn read(
                 location.invalid("name", "is taken by an earlier source; names must be unique")
             );
         }
-        let keys = SourceKeys { table: raw, location, environment };
+        let keys = SourceKeys { table: raw, location };
         let location = &keys.location;
         let Some(connector) = keys.find_connector(&table.kind, &line_of)? else {
             sources.push(read_source(table, None, location, environment)?);

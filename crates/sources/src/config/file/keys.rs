@@ -1,11 +1,11 @@
 //! The keys of a `[[source]]` table that depend on its kind.
 
-use super::{Environment, Location, read_secret};
-use crate::config::{ConfigError, RECORDING_KIND, Secret};
+use super::Location;
+use crate::config::{ConfigError, RECORDING_KIND};
 use crate::connectors::{Connector, list_connectors};
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use toml::{Spanned, Value};
 
 pub(super) type RawTable = BTreeMap<Spanned<String>, Value>;
@@ -21,7 +21,6 @@ pub(super) const PLAIN: &[&str] = &["index", "time_field"];
 pub struct SourceKeys<'a> {
     pub(super) table: &'a RawTable,
     pub(super) location: Location<'a>,
-    pub(super) environment: Environment<'a>,
 }
 
 impl SourceKeys<'_> {
@@ -29,7 +28,7 @@ impl SourceKeys<'_> {
     pub(crate) fn with_empty<T>(name: &str, read: impl FnOnce(&SourceKeys<'_>) -> T) -> T {
         let (file, name, folder) = ("the configuration", name.to_owned(), Path::new(""));
         let location = Location { file, line: 1, name, folder };
-        read(&SourceKeys { table: &RawTable::new(), location, environment: &|_| None })
+        read(&SourceKeys { table: &RawTable::new(), location })
     }
 
     pub fn get<T: DeserializeOwned>(&self, key: &'static str) -> Result<Option<T>, ConfigError> {
@@ -39,17 +38,6 @@ impl SourceKeys<'_> {
 
     pub fn require<T: DeserializeOwned>(&self, key: &'static str) -> Result<T, ConfigError> {
         self.get(key)?.ok_or_else(|| self.invalid(key, "is missing"))
-    }
-
-    /// Reads a path, relative to the configuration file.
-    pub fn require_path(&self, key: &'static str) -> Result<PathBuf, ConfigError> {
-        Ok(self.location.folder.join(self.require::<String>(key)?))
-    }
-
-    /// Reads the environment variable that the key names.
-    pub fn get_secret(&self, key: &'static str) -> Result<Option<Secret>, ConfigError> {
-        let read = |name: String| read_secret(key, &name, &self.location, self.environment);
-        self.get(key)?.map(read).transpose()
     }
 
     /// An error that reads "`key` `why`", with the file, line and source.

@@ -43,13 +43,6 @@ impl From<Reason> for LookupError {
 }
 
 impl Sources {
-    /// Lists the Kafka metrics that have series in the scope.
-    pub async fn list_kafka_metrics(&self, scope: LookupScope<'_>) -> Result<Vec<String>, Reason> {
-        let mut names = self.list_metrics(scope, "(?i:.*kafka.*)").await?;
-        names.retain(|name| name.to_ascii_lowercase().contains("kafka"));
-        Ok(names)
-    }
-
     /// Lists the metric names that match a regular expression, or all names if the source cannot
     /// filter them.
     pub async fn list_metrics(
