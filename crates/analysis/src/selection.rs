@@ -13,12 +13,12 @@ use evidence::{capture_time, reduce};
 use ledger::event::Milestone;
 use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::state::{Evidence, EvidenceKind, State};
 
 /// The query and series count of a PromQL run that returned data.
 pub fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
-    let EvidenceKind::Run(run) = &record.what else { return None };
-    let Progress::Answered(answered) = &run.progress else { return None };
+    let run = record.run()?;
+    let answered = run.answer()?;
     let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
     let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
         && answered.raw.is_some();

@@ -1,7 +1,7 @@
 //! Queries that explain another result, and the diagnoses drawn from them.
 
 use crate::id::EvidenceId;
-use crate::state::{Evidence, EvidenceKind, Run, State};
+use crate::state::{Evidence, Run, State};
 use evidence::query::Query;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -32,10 +32,7 @@ pub struct Diagnosis {
 
 impl State {
     pub fn find_run(&self, id: EvidenceId) -> Option<&Run> {
-        match &self.evidence.get(&id)?.what {
-            EvidenceKind::Run(run) => Some(run),
-            EvidenceKind::Material { .. } => None,
-        }
+        self.evidence.get(&id)?.run()
     }
 
     pub fn find_link(&self, id: EvidenceId) -> Option<RunLink> {

@@ -30,16 +30,6 @@ pub(super) fn type_choices() -> Vec<(String, String)> {
     [options(&[("", Category::Event.label())]), options(&types)].concat()
 }
 
-pub(super) fn milestone_label(milestone: Milestone) -> &'static str {
-    match milestone {
-        Milestone::Onset => "Impact began",
-        Milestone::Detected => "Detected",
-        Milestone::Responding => "First response",
-        Milestone::Mitigated => "Mitigated",
-        Milestone::Resolved => "Resolved",
-    }
-}
-
 pub(super) fn render_milestones(milestones: &[Milestone]) -> AnyView {
     let render = |milestone: &Milestone| {
         let tone = match milestone {
@@ -47,7 +37,7 @@ pub(super) fn render_milestones(milestones: &[Milestone]) -> AnyView {
             Milestone::Detected | Milestone::Responding => Tone::Info,
             Milestone::Mitigated | Milestone::Resolved => Tone::Success,
         };
-        badge(tone, Icon::Flag, milestone_label(*milestone))
+        badge(tone, Icon::Flag, milestone.label())
     };
     milestones.iter().map(render).collect_view().into_any()
 }

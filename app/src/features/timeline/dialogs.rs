@@ -1,7 +1,7 @@
 //! Dialogs that add, edit and import timeline entries.
 
 use super::bulk_entry::PasteForm;
-use super::category::{milestone_label, type_choices};
+use super::category::type_choices;
 use super::import::ImportForm;
 use crate::api::timeline::{NameMilestone, SaveEntry};
 use crate::features::files::upload::FileField;
@@ -68,7 +68,7 @@ impl Draft {
             .into_iter()
             .find(|milestone| request.param("milestone") == Some(milestone.as_str()));
         Self {
-            text: milestone.map_or("", milestone_label).to_owned(),
+            text: milestone.map_or("", Milestone::label).to_owned(),
             at: use_wall_clock().get_untracked().day_time(),
             milestone: milestone.map_or("", Milestone::as_str),
             evidence: request.param("evidence").unwrap_or_default().to_owned(),
@@ -177,7 +177,7 @@ pub(super) fn or_none(choices: Vec<(String, String)>) -> Vec<(String, String)> {
 }
 
 fn milestone_choices() -> Vec<(String, String)> {
-    options(&Milestone::ALL.map(|milestone| (milestone.as_str(), milestone_label(milestone))))
+    options(&Milestone::ALL.map(|milestone| (milestone.as_str(), milestone.label())))
 }
 
 fn set_milestone(id: MomentId) -> Dialog {

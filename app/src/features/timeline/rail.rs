@@ -1,6 +1,5 @@
 //! The cards beside the timeline: milestones, gaps and feeds.
 
-use super::category::milestone_label;
 use crate::api::timeline::FeedTimeline;
 use crate::format::span;
 use crate::ui::chip::id_chip;
@@ -36,7 +35,7 @@ pub(crate) fn render_milestone_times(times: &[MilestoneTime], can_write: bool) -
 }
 
 fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
-    let label = milestone_label(time.milestone);
+    let label = time.milestone.label();
     let offset = time.since_onset_secs.map(|secs| {
         format!(" {}{}", if secs < 0 { '−' } else { '+' }, format_secs(secs.saturating_abs()))
     });

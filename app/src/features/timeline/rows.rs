@@ -1,6 +1,6 @@
 //! The list of entries, grouped by day.
 
-use super::category::{milestone_label, render_category, render_milestones, type_choices};
+use super::category::{render_category, render_milestones, type_choices};
 use super::strip::format_time;
 use crate::api::document::Pin;
 use crate::api::timeline::{NameMilestone, SaveEntry};
@@ -134,7 +134,7 @@ pub(super) fn edit_items(id: MomentId, milestones: &[Milestone]) -> Vec<MenuItem
         MenuItem::item_dialog("Set as milestone", "milestone", id),
     ];
     for milestone in milestones {
-        let text = format!("Clear “{}”", milestone_label(*milestone));
+        let text = format!("Clear “{}”", milestone.label());
         items.push(MenuItem::command(
             &text,
             NameMilestone::url(),

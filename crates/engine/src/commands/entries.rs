@@ -332,10 +332,9 @@ impl Matches {
 
 /// Whether a source answered a query, and in full.
 fn is_complete_result(record: &Evidence) -> bool {
-    let EvidenceKind::Run(run) = &record.what else { return false };
-    let Progress::Answered(answered) = &run.progress else { return false };
-    matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero | Outcome::NoData)
-        && answered.summary.missing.is_empty()
+    let Some(summary) = record.summary() else { return false };
+    matches!(summary.outcome, Outcome::Value | Outcome::Zero | Outcome::NoData)
+        && summary.missing.is_empty()
 }
 
 fn collect_entries(

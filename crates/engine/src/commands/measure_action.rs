@@ -15,7 +15,7 @@ use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::Effect;
 use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId};
 use ledger::rules::{effect_windows, lookback_secs};
-use ledger::state::{EvidenceKind, Progress, State};
+use ledger::state::{Progress, State};
 use ledger::view::action::{EffectRow, action_page};
 use ledger::view::parts::EvidenceLine;
 use ledger::view::timeline::onset;
@@ -176,10 +176,7 @@ impl Metric<'_> {
 }
 
 fn progress_of(state: &State, id: EvidenceId) -> Option<&Progress> {
-    match &state.evidence.get(&id)?.what {
-        EvidenceKind::Run(run) => Some(&run.progress),
-        EvidenceKind::Material { .. } => None,
-    }
+    Some(&state.find_run(id)?.progress)
 }
 
 fn check_succeeded(state: &State, id: EvidenceId) -> Result<(), ApiError> {

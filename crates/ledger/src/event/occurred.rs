@@ -185,6 +185,17 @@ impl Milestone {
             Self::Resolved => "resolved",
         }
     }
+
+    /// The name shown to people.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Onset => "Impact began",
+            Self::Detected => "Detected",
+            Self::Responding => "First response",
+            Self::Mitigated => "Mitigated",
+            Self::Resolved => "Resolved",
+        }
+    }
 }
 
 /// How precisely a time is known.

@@ -4,7 +4,7 @@ use super::format::format_time;
 use super::sections::{prose, table};
 use super::{Block, Section, ids_in, images_in};
 use crate::event::{Material, format_time_range};
-use crate::state::{Evidence, EvidenceKind, Progress, State};
+use crate::state::{Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
@@ -90,11 +90,7 @@ pub(super) fn format_window(window: Window) -> String {
 pub(super) fn describe_origin(record: &Evidence) -> String {
     let (source, verb, raw) = match &record.what {
         EvidenceKind::Run(run) => {
-            let raw = if let Progress::Answered(answered) = &run.progress {
-                answered.raw.as_ref()
-            } else {
-                None
-            };
+            let raw = run.answer().and_then(|answered| answered.raw.as_ref());
             (format!("{} · {}", run.source, run.query.window.text()), "run", raw)
         }
         EvidenceKind::Material { material, raw, .. } => {

@@ -5,7 +5,7 @@ use super::evidence_list::{attachment, describe_outcome, format_window, title_of
 use super::format::single_line;
 use super::sections::prose;
 use crate::id::{AnyId, EvidenceId};
-use crate::state::{Action, Evidence, EvidenceKind, Progress, State};
+use crate::state::{Action, Evidence, EvidenceKind, State};
 use crate::text::Prose;
 use crate::view::action_list::{ActionStatus, action_status, describe_status};
 use crate::view::context::describe_result;
@@ -15,7 +15,7 @@ use evidence::reading::Summary;
 pub(super) fn lead_chart(state: &State) -> Option<Block> {
     let plot = |id: EvidenceId| {
         let record = state.evidence.get(&id).filter(|_| state.retraction_of(id).is_none())?;
-        let summary = summary_of(record)?;
+        let summary = record.summary()?;
         (summary.series > 0 && has_several_values(summary)).then(|| plot_evidence(state, record))
     };
     let is_pinned = |id: &EvidenceId| state.pinned.contains(&(*id).into());
@@ -54,12 +54,6 @@ fn measured_actions(state: &State) -> impl DoubleEndedIterator<Item = &Action> {
     actions.filter(|action| action.measured.is_some() && state.retraction_of(action.id).is_none())
 }
 
-fn summary_of(record: &Evidence) -> Option<&Summary> {
-    let EvidenceKind::Run(run) = &record.what else { return None };
-    let Progress::Answered(answered) = &run.progress else { return None };
-    Some(&answered.summary)
-}
-
 fn has_several_values(summary: &Summary) -> bool {
     summary.series > 1 || summary.items > 1
 }
@@ -72,7 +66,7 @@ fn plot_evidence(state: &State, record: &Evidence) -> Block {
     };
     let caption = format!("**{title}**, {} ({id})", format_window(run.query.window));
     let with_outcome = format!("{caption}: {}", describe_outcome(state, record));
-    if !summary_of(record).is_some_and(has_several_values) {
+    if !record.summary().is_some_and(has_several_values) {
         return prose(with_outcome);
     }
     chart(

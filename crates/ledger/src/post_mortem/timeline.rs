@@ -4,7 +4,7 @@ use super::Block;
 use super::format::{format_time, single_line, with_citations};
 use super::sections::{prose, table};
 use crate::actor::Names;
-use crate::event::{Milestone, Occurred, Precision, format_time_range};
+use crate::event::{Occurred, Precision, format_time_range};
 use crate::id::AnyId;
 use crate::rules::milestone_times;
 use crate::state::{Moment, State};
@@ -36,16 +36,6 @@ fn is_milestone(state: &State, entry: &Moment) -> bool {
     state.milestones.values().any(|id| *id == entry.id)
 }
 
-fn milestone_label(milestone: Milestone) -> &'static str {
-    match milestone {
-        Milestone::Onset => "Impact began",
-        Milestone::Detected => "Detected",
-        Milestone::Responding => "First response",
-        Milestone::Mitigated => "Mitigated",
-        Milestone::Resolved => "Resolved",
-    }
-}
-
 fn format_minutes(occurred: Occurred) -> String {
     match occurred.precision {
         Precision::Second => Occurred { precision: Precision::Minute, ..occurred }.short(),
@@ -71,7 +61,7 @@ pub(super) fn list_key_times(state: &State) -> Vec<Block> {
     let reached = milestones.iter().filter_map(|time| {
         let entry = time.moment.and_then(|id| state.moments.get(&id));
         let text = entry.map_or(format_time(time.at?), |entry| format_minutes(entry.occurred));
-        Some(row(time.at?, text, format!("**{}**", milestone_label(time.milestone))))
+        Some(row(time.at?, text, format!("**{}**", time.milestone.label())))
     });
     let mut pinned: Vec<_> = active_entries(state)
         .filter(|entry| is_pinned(state, entry) && !is_milestone(state, entry))
@@ -95,9 +85,7 @@ pub(super) fn list_public_entries(state: &State) -> Vec<Block> {
         })
         .collect();
     for time in milestone_times(state).iter().filter(|time| time.moment.is_none()) {
-        rows.extend(
-            time.at.map(|at| (at, [format_time(at), milestone_label(time.milestone).to_owned()])),
-        );
+        rows.extend(time.at.map(|at| (at, [format_time(at), time.milestone.label().to_owned()])));
     }
     table(["Time", "Event"], sort_rows(rows))
 }

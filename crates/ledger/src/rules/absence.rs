@@ -3,7 +3,7 @@
 
 use crate::event::CitationKind;
 use crate::id::{AnyId, EvidenceId};
-use crate::state::{Answered, EvidenceKind, Finding, Progress, Run, State};
+use crate::state::{Answered, EvidenceKind, Finding, Run, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 
@@ -92,8 +92,5 @@ fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceI
 
 fn find_answer(what: &EvidenceKind) -> Option<(&Run, &Answered)> {
     let EvidenceKind::Run(run) = what else { return None };
-    match &run.progress {
-        Progress::Answered(answered) => Some((run, answered)),
-        Progress::Pending | Progress::Ended { .. } => None,
-    }
+    Some((run, run.answer()?))
 }

@@ -184,11 +184,7 @@ fn is_same_query(one: &Ask, other: &Ask) -> bool {
 
 /// The number of documents or samples in a result.
 fn item_count(run: &Run) -> Option<u64> {
-    if let Progress::Answered(answered) = &run.progress {
-        Some(answered.summary.items)
-    } else {
-        None
-    }
+    Some(run.answer()?.summary.items)
 }
 
 /// Whether a search starting at the newest entry hit its size limit without finding a newer one.
@@ -201,10 +197,7 @@ fn is_saturated(run: &Run, newest: Micros) -> bool {
 /// Resolves a line citation to its query run.
 fn run_of<'a>(state: &'a State, cite: &Cite) -> Option<(EvidenceId, &'a Run)> {
     match (cite.id, cite.line) {
-        (AnyId::EvidenceId(id), Some(_)) => match &state.evidence.get(&id)?.what {
-            EvidenceKind::Run(run) => Some((id, run)),
-            EvidenceKind::Material { .. } => None,
-        },
+        (AnyId::EvidenceId(id), Some(_)) => Some((id, state.find_run(id)?)),
         _ => None,
     }
 }

@@ -17,9 +17,7 @@ pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId
     };
     let (key, window) = predicted;
     let seen_before = |id: &&EvidenceId| {
-        let Some(EvidenceKind::Run(run)) = state.evidence.get(id).map(|found| &found.what) else {
-            return false;
-        };
+        let Some(run) = state.find_run(**id) else { return false };
         let Progress::Answered(answered) = &run.progress else { return false };
         let overlaps = run.query.window.start <= window.end && window.start <= run.query.window.end;
         prediction.run != Some(**id) && overlaps && answered.executed_at < prediction.sealed.at

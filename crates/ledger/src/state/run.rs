@@ -77,6 +77,14 @@ pub struct Answered {
 }
 
 impl Run {
+    /// `None` while the run is pending, or if it ended without a result.
+    pub fn answer(&self) -> Option<&Answered> {
+        match &self.progress {
+            Progress::Answered(answered) => Some(answered),
+            Progress::Pending | Progress::Ended { .. } => None,
+        }
+    }
+
     /// Groups runs of the same query on the same source, regardless of window.
     pub fn shape_key(&self) -> String {
         shape_key(&self.source, &self.query)
@@ -95,14 +103,24 @@ fn shape_key(source: &str, query: &Query) -> String {
 }
 
 impl Evidence {
+    /// `None` for material.
+    pub fn run(&self) -> Option<&Run> {
+        match &self.what {
+            EvidenceKind::Run(run) => Some(run),
+            EvidenceKind::Material { .. } => None,
+        }
+    }
+
+    /// The summary of a run that has a result.
+    pub fn summary(&self) -> Option<&Summary> {
+        Some(&self.run()?.answer()?.summary)
+    }
+
     /// When the query ran or the material was recorded; never a user-supplied time. `None` for a
     /// run without a result.
     pub fn executed_at(&self) -> Option<Micros> {
         match &self.what {
-            EvidenceKind::Run(run) => match &run.progress {
-                Progress::Answered(answered) => Some(answered.executed_at),
-                Progress::Pending | Progress::Ended { .. } => None,
-            },
+            EvidenceKind::Run(run) => run.answer().map(|answered| answered.executed_at),
             EvidenceKind::Material { .. } => Some(self.recorded.at),
         }
     }

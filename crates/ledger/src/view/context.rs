@@ -66,17 +66,8 @@ impl<'a> ViewContext<'a> {
 
     pub(super) fn evidence_line(&self, id: EvidenceId, line: Option<u32>) -> Option<EvidenceLine> {
         let record = self.state.evidence.get(&id)?;
-        let query = match &record.what {
-            EvidenceKind::Run(run) => Some(&run.query),
-            EvidenceKind::Material { .. } => None,
-        };
-        let took_us = match &record.what {
-            EvidenceKind::Run(run) => match &run.progress {
-                Progress::Answered(answered) => Some(answered.took_us),
-                Progress::Pending | Progress::Ended { .. } => None,
-            },
-            EvidenceKind::Material { .. } => None,
-        };
+        let query = record.run().map(|run| &run.query);
+        let took_us = record.run().and_then(|run| Some(run.answer()?.took_us));
         Some(EvidenceLine {
             id,
             line,

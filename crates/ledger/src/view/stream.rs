@@ -2,7 +2,7 @@
 
 use crate::actor::Names;
 use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
-use crate::state::{Evidence, EvidenceKind, Progress, State, Stream, UnsentQuery};
+use crate::state::{Evidence, EvidenceKind, Progress, Run, State, Stream, UnsentQuery};
 use crate::view::chip::Chips;
 use crate::view::context::{
     ReferencedIds, ViewContext, chart_title, describe_result, evidence_title,
@@ -283,14 +283,8 @@ fn chain_key(state: &State, record: &Evidence) -> ChainKey {
 }
 
 pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> HistoryRow {
-    let run = match &record.what {
-        EvidenceKind::Run(run) => Some(run),
-        EvidenceKind::Material { .. } => None,
-    };
-    let answered = run.and_then(|run| match &run.progress {
-        Progress::Answered(answered) => Some(answered),
-        Progress::Pending | Progress::Ended { .. } => None,
-    });
+    let run = record.run();
+    let answered = run.and_then(Run::answer);
     HistoryRow {
         id: Some(record.id),
         by: context.attribution(&record.recorded),

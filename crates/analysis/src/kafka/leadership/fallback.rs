@@ -12,7 +12,7 @@ use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::state::{EvidenceKind, Progress, Run, State};
+use ledger::state::State;
 
 /// The reading to show, if any, and why it is not the one that the user expects.
 pub(super) struct Selection {
@@ -106,7 +106,7 @@ pub(super) fn are_paired(state: &State, one: EvidenceId, other: EvidenceId) -> b
             query.window.end,
         )
     };
-    let scope = |id| find_run(state, id).map(|run| (&run.source, span(&run.query)));
+    let scope = |id| state.find_run(id).map(|run| (&run.source, span(&run.query)));
     let provenance = |id| find_unfiltered_source(state.evidence.get(&id)?);
     scope(one).is_some_and(|own| Some(own) == scope(other))
         && provenance(one).zip(provenance(other)).is_some_and(|(one, other)| one != other)
@@ -115,8 +115,8 @@ pub(super) fn are_paired(state: &State, one: EvidenceId, other: EvidenceId) -> b
 
 /// `None` unless this is a leadership query that failed or found nothing.
 fn describe_failure(state: &State, id: EvidenceId) -> Option<String> {
-    let run = find_run(state, id)?;
-    let Progress::Answered(answered) = &run.progress else { return None };
+    let run = state.find_run(id)?;
+    let answered = run.answer()?;
     let (summary, window) = (&answered.summary, run.query.window);
     let time = if matches!(run.query.ask, Ask::PromqlRange { .. }) {
         window.text()
@@ -132,8 +132,4 @@ fn describe_failure(state: &State, id: EvidenceId) -> Option<String> {
         return None;
     };
     origin_of(run.query.ask.text()).map(|_| text)
-}
-
-fn find_run(state: &State, id: EvidenceId) -> Option<&Run> {
-    if let EvidenceKind::Run(run) = &state.evidence.get(&id)?.what { Some(run) } else { None }
 }

@@ -32,8 +32,8 @@ pub(super) struct Candidate {
 
 impl Candidate {
     pub(super) fn new(record: &Evidence) -> Option<Self> {
-        let EvidenceKind::Run(run) = &record.what else { return None };
-        let Progress::Answered(answered) = &run.progress else { return None };
+        let run = record.run()?;
+        let answered = run.answer()?;
         let kind = RequestQueryKind::classify(&run.query)?;
         let is_complete = kind == RequestQueryKind::Complete;
         let is_usable =

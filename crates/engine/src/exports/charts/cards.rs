@@ -6,12 +6,12 @@ use analysis::registry::{Context, Registry};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use charts::inline::summarize_option;
 use evidence::query::Ask;
-use evidence::reading::{Outcome, Summary};
+use evidence::reading::Outcome;
 use evidence::time::Window;
 use ledger::event::{Material, Pin};
 use ledger::id::{ActionId, AnyId, LedgerId, Slug};
 use ledger::rules::{Verdict, absence_of, current_verdict};
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::text::{escape_html, one_line};
 use ledger::view::chip::chip;
 use moka::future::Cache;
@@ -151,7 +151,7 @@ impl CardBuilder<'_> {
         }
         card.links.svg.clear();
         card.links.csv.clear();
-        match (&record.what, summary_of(record)) {
+        match (&record.what, record.summary()) {
             _ if is_body_redacted(self.state, record) => {}
             (EvidenceKind::Material { material: Material::Picture { shows }, .. }, _) => {
                 card.html = format!(
@@ -172,7 +172,7 @@ impl CardBuilder<'_> {
 fn list_candidates(state: &State, registry: &Registry) -> Vec<Pin> {
     let rank = |record: &Arc<Evidence>| {
         let id = AnyId::from(record.id);
-        let summary = summary_of(record).filter(|_| !state.fallen.contains_key(&id))?;
+        let summary = record.summary().filter(|_| !state.fallen.contains_key(&id))?;
         let has_values = matches!(summary.outcome, Outcome::Value | Outcome::Zero);
         let rank = [
             summary.series > 0 && summary.items > summary.series,
@@ -215,7 +215,7 @@ fn find_warning(state: &State, record: &Evidence) -> Option<&'static str> {
     if is_body_redacted(state, record) {
         return Some("Redacted");
     }
-    let summary = summary_of(record)?;
+    let summary = record.summary()?;
     match summary.outcome {
         Outcome::CouldNotAsk => Some("Query failed"),
         _ if !summary.missing.is_empty() => Some("Partial result"),
@@ -227,10 +227,4 @@ fn find_warning(state: &State, record: &Evidence) -> Option<&'static str> {
 
 fn is_body_redacted(state: &State, record: &Evidence) -> bool {
     raw_of(record).is_some_and(|raw| is_redacted(state, &raw.body))
-}
-
-fn summary_of(record: &Evidence) -> Option<&Summary> {
-    let EvidenceKind::Run(run) = &record.what else { return None };
-    let Progress::Answered(answered) = &run.progress else { return None };
-    Some(&answered.summary)
 }
