@@ -39,6 +39,8 @@ export async function connect(t, sources, env = {}) {
   const slug = await openIncident(ada, "Sources", { ...streams, solo: "on" });
   const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
   return {
+    ada,
+    slug,
     rest,
     query: (stream, query, fields) => rest.call("/queries", { stream, query, ...fields }),
     read: async (path) => (await ada.get(`/i/${slug}/${path}`)).text(),

@@ -6,7 +6,7 @@ import { prepareMetricChecks } from "./metrics.mjs";
 import { searchEngines } from "./search-engines.mjs";
 import { prepareSearchChecks } from "./searches.mjs";
 
-const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis"];
+const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer"];
 const servers = { ...metricStores, ...searchEngines };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
 const unknown = names.find((name) => !Object.hasOwn(servers, name));
@@ -28,7 +28,7 @@ for (const name of names) {
   const cells = {};
   await test(servers[name].title, async (t) => {
     const checks = await (name in metricStores ? prepareMetricChecks : prepareSearchChecks)(t, servers[name]);
-    for (const column of COLUMNS) cells[column] = await runChecks(t, checks[column]);
+    for (const column of COLUMNS) cells[column] = checks[column] ? await runChecks(t, checks[column]) : "n/a";
   });
   rows.push([servers[name].title, ...COLUMNS.map((column) => cells[column] ?? "not run")]);
 }

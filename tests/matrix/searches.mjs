@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { checkSource, connect, describeSource, forward } from "../browser/connected.mjs";
 import { startSource } from "../browser/stub.mjs";
 import { checkCase, createIndices, listSearchCases } from "../lab/diagnosis-cases.mjs";
+import { createLogIndex, listSourceChecks } from "../lab/explorer-cases.mjs";
 
 const GRAFANA_PATH = "/api/datasources/proxy/uid/logs";
 const hour = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T14:00:00Z" };
@@ -68,12 +69,13 @@ export async function prepareSearchChecks(t, server) {
   const readOnly = await startGateway(t, url, "", (_, path) => /^\/app\/_(search|field_caps)/.test(path));
   const source = (base, ...keys) => describeSource("search", base, 'index = "app"', ...keys);
   const lenient = 'params.ignore_unavailable = "true"';
-  const { query, rest } = await connect(t, {
+  const incident = await connect(t, {
     logs: source(url),
     lenient: source(url, lenient),
     grafana: source(grafana, lenient),
     restricted: describeSource("search", url, 'allowed_indices = ["app*"]'),
   });
+  const { query, rest } = incident;
   const run = (text, fields) => query("logs", text, { ...hour, ...fields });
   const count = async (text, fields) => (await run(text, fields)).data?.hits;
   const expectHealth = (config, code, expected) => async () => {
@@ -149,5 +151,6 @@ export async function prepareSearchChecks(t, server) {
       },
     },
     Diagnosis: Object.fromEntries(diagnosisCases.map((one) => [one.name, () => checkCase(rest, "logs", one)])),
+    Explorer: listSourceChecks(incident, "logs", (await createLogIndex(url)).index),
   };
 }
