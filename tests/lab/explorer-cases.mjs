@@ -40,7 +40,7 @@ export async function createLogIndex(url) {
 }
 
 const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
-const countBy = (key) => Object.fromEntries(Object.entries(Object.groupBy(current, key)).map(([name, group]) => [name, group.length]));
+const countBy = (key) => current.map(key).reduce((counts, name) => ({ ...counts, [name]: (counts[name] ?? 0) + 1 }), {});
 const numberOf = (line) => Number(line.fields.find(([name]) => name === "n")[1]);
 const numbersOf = ({ content }) => content.lines.lines.map(numberOf);
 const valuesOf = ({ content }) => Object.fromEntries(content.values.values.map(({ value, count }) => [value, count]));
