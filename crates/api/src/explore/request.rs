@@ -13,7 +13,10 @@ pub struct ExploreRequest {
 
 /// The lines that a task is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::large_enum_variant, reason = "there is one per request")]
+#[cfg_attr(
+    target_pointer_width = "64",
+    expect(clippy::large_enum_variant, reason = "there is one per request")
+)]
 pub enum Scope {
     /// A new search, whose result is ordinary evidence.
     Stream(StreamKey, LogQuery),
