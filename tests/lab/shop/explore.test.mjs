@@ -14,7 +14,7 @@ const micros = (time) => Date.parse(time) * 1000;
 const within = (start, end) => documents.filter((document) => micros(document["@timestamp"]) >= start && micros(document["@timestamp"]) < end);
 const matching = within(micros(incident.from), micros(incident.to));
 const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
-const countBy = (list, key) => Object.fromEntries(Object.entries(Object.groupBy(list, key)).map(([name, group]) => [name, group.length]));
+const countBy = (list, key) => list.map(key).reduce((counts, name) => ({ ...counts, [name]: (counts[name] ?? 0) + 1 }), {});
 const field = (line, name) => line.fields.find(([other]) => other === name)?.[1];
 
 let proxy, room, slug, search;
@@ -57,9 +57,9 @@ async function explore(task, fields = { of: search.evidence }) {
 test("an empty query lists everything, newest first, and counts it by level", async () => {
   const { total, histogram, lines, next_offset } = search.content.lines;
   assert.deepEqual(total, { is: "exact", of: matching.length });
-  const levels = countBy(matching, (document) => document.log?.level);
+  const levels = countBy(matching, (document) => document.log?.level?.toLowerCase());
   const [errors, warnings, ...rest] = [0, 1, 2, 3].map((position) => sum(histogram.bars.map((bar) => bar.counts[position])));
-  assert.deepEqual([errors, warnings], [levels.error + (levels.fatal ?? 0), levels.warn + (levels.warning ?? 0)]);
+  assert.deepEqual([errors, warnings], [levels.error, levels.warn + (levels.warning ?? 0)]);
   assert.equal(errors + warnings + sum(rest), matching.length);
   assert.ok(lines.every((line) => line.service === field(line, "service.name")));
 
@@ -94,6 +94,8 @@ test("values, indices, counts and percentiles agree with the documents", async (
     const rows = content.table.rows.filter((row) => row.some((cell) => cell.of === "checkout"));
     assert.equal(sum(rows.map((row) => Number(row.at(-1).of))), services.checkout);
     assert.ok((await get(`/i/${slug}/${evidence}/chart.json`)).series.length);
+    await room.ada.send("pin-chart", { slug, evidence, pinned: "true" });
+    await room.ada.send("pin-watch", { slug, evidence, every_secs: "3600" });
   }
 
   const durations = matching.map((document) => document.event?.duration).filter((value) => value !== undefined).sort((a, b) => a - b);
