@@ -10,6 +10,7 @@ use crate::ui::item::context::can_write;
 use crate::ui::item::retraction::render_retraction;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
+use evidence::query::Ask;
 use evidence::reading::RemarkLevel;
 use ledger::linked_runs::RunLink;
 use ledger::view::chip::Chips;
@@ -42,7 +43,7 @@ pub(super) fn render_notices(
         notices.extend(
             run.control_of.map(|id| notice(Tone::Info, view! { "Control for " <Chip id chips/> })),
         );
-        notices.extend(run.answer.iter().flat_map(render_remarks));
+        notices.extend(run.answer.iter().flat_map(|answer| render_remarks(answer, &run.query.ask)));
     }
     notices
 }
@@ -72,8 +73,16 @@ pub(crate) fn render_problems(shown: &ResultDisplay) -> Vec<AnyView> {
     notices
 }
 
-fn render_remarks(answer: &AnswerRecord) -> impl Iterator<Item = AnyView> {
-    let remarks = answer.summary.remarks.iter().map(|remark| match remark.level {
+/// Whether the remark is about an unindexed field that a search of the explorer does not use.
+fn is_about_unused_field(remark: &str, ask: &Ask) -> bool {
+    let Some((field, _)) = remark.split_once(" was not indexed in ") else { return false };
+    ask.exploration().is_some() && !ask.text().contains(field.trim_end_matches(".keyword"))
+}
+
+fn render_remarks(answer: &AnswerRecord, ask: &Ask) -> impl Iterator<Item = AnyView> {
+    let remarks = answer.summary.remarks.iter();
+    let remarks = remarks.filter(move |remark| !is_about_unused_field(&remark.text, ask));
+    let remarks = remarks.map(|remark| match remark.level {
         RemarkLevel::Warning => render_labelled(Tone::Warning, "Warning", &remark.text),
         RemarkLevel::Info => render_labelled(Tone::Neutral, "Note", &remark.text),
     });
