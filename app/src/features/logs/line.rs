@@ -122,13 +122,30 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     };
     let surrounding = line.at.map(|_| offer("Surrounding lines", Task::Surrounding { line: id }));
     let trace = line.has_trace.then(|| offer("Same request", Task::Trace { line: id }));
-    let fields =
-        line.fields.iter().map(|(name, value)| render_field(context, columns, name, value));
-    let fields = fields.collect_view();
+    // The field list leaves out the shipper's metadata.
+    let is_listed = move |name: &str| {
+        context
+            .lines
+            .read_untracked()
+            .iter()
+            .flat_map(|lines| &lines.fields)
+            .any(|field| field.name == name)
+    };
+    let (all, shows_all) = (line.fields, RwSignal::new(false));
+    let is_complete = all.iter().all(|(name, _)| is_listed(name));
+    let all_label = format!("All {} fields", all.len());
+    let fields = move || {
+        let shown = all.iter().filter(|(name, _)| shows_all.get() || is_listed(name));
+        shown.map(|(name, value)| render_field(context, columns, name, value)).collect_view()
+    };
+    let toggle_all = move |_| shows_all.update(|is_on| *is_on = !*is_on);
     view! {
         <div class="stack">
             <div class="cluster log-actions">
                 {render_cite(context, id)} {surrounding} {trace}
+                <button type="button" class="link" hidden=is_complete aria-expanded=move || shows_all.get().to_string() on:click=toggle_all>
+                    {all_label}
+                </button>
                 <span class="meta push">{line.at.map(|at| format!("{} · ", at.day()))} {format_citation(id)}</span>
             </div>
             <Show when=move || related.read().is_some()><RelatedLines context anchor=id task=related/></Show>
