@@ -29,4 +29,4 @@ pub use read::read;
 pub use sample::Sample;
 pub use schema::Schema;
 pub use stored::list_supporting;
-pub use windows::choose_windows;
+pub use windows::{choose_windows, find_active_window};

@@ -108,6 +108,13 @@ test("the slow tenant and its stock source are found within six actions, and bec
   assert.deepEqual(stream.complaints, []);
 });
 
+test("the time after the logs end is not examined", async () => {
+  const { page, act } = await openStream({ ...leak, blind_cutoff: new Date(Date.parse(leak.end) + 6 * 3_600_000).toISOString() });
+  await act("button", "Run");
+  await act("tab", "Patterns");
+  assert.match(await page.locator("li.pattern").first().innerText(), /^New\b.*Error/s);
+});
+
 test("an uploaded log has patterns too", async () => {
   const { slug, page, act } = await openStream(leak);
   const client = restClient(room.address, createToken(room.data, "Uploader", { user: "Ada" }), `/incidents/${slug}`);

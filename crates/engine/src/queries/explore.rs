@@ -140,11 +140,19 @@ impl Job {
         // Without the mapping, requests take forms that work for most fields.
         let fields = sources.complete_fields(&self.source, &search.index).await.unwrap_or_default();
         let schema = Schema::new(fields.into_iter().map(|field| (field.name, field.detail)));
+        let onset = self.state.incident.as_ref().and_then(|incident| incident.onset);
+        let window = match (parent, &task) {
+            (Some(parent), Task::Patterns { .. } | Task::Fields { .. }) => {
+                let store = self.open(&self.state);
+                explore::find_active_window(&store, parent, onset).await.unwrap_or(window)
+            }
+            _ => window,
+        };
         let planner = Planner {
             search: &search,
             window,
             schema: &schema,
-            onset: self.state.incident.as_ref().and_then(|incident| incident.onset),
+            onset,
             all_indices: &self.list_index_patterns()?,
         };
         let Plan { alternatives, companion } = planner.plan(&self.open(&self.state), &task).await?;
