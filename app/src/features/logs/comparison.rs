@@ -179,7 +179,7 @@ fn describe_sample([selected, others]: [SampleSize; 2]) -> String {
     };
     let against =
         if others.total > 0 { format!(" against {}", describe(others)) } else { String::new() };
-    let key = if is_sampled(selected) || is_sampled(others) { " · ~ marks estimates" } else { "" };
+    let key = if is_sampled(selected) || is_sampled(others) { " · ~ estimated" } else { "" };
     format!("{} lines{against}{key}", describe(selected))
 }
 
@@ -187,11 +187,13 @@ pub(super) fn is_sampled(size: SampleSize) -> bool {
     size.sampled < size.total
 }
 
-/// `21:45:30–21:50:30`, with the day of a time that is not on the last day of `reference`.
+/// `21:45:30–21:50:30`, with the day unless that is the one on which `reference` starts.
 pub(super) fn format_window(window: Window, reference: Window) -> String {
-    let format = |at: Micros| if at.day() == reference.end.day() { at.clock() } else { at.short() };
-    let (start, end) = (format(window.start), format(window.end));
-    if start == end { start } else { format!("{start}–{end}") }
+    let format = |at: Micros, known: Micros| {
+        if at.day() == known.day() { at.clock() } else { at.day_time() }
+    };
+    let (start, end) = (format(window.start, reference.start), format(window.end, window.start));
+    if window.start.secs() == window.end.secs() { start } else { format!("{start}–{end}") }
 }
 
 #[cfg(test)]
@@ -209,9 +211,6 @@ mod tests {
         let (all, part) =
             (SampleSize { sampled: 40, total: 40 }, SampleSize { sampled: 50, total: 1_200 });
         assert_eq!(describe_sample([all, SampleSize::default()]), "all 40 lines");
-        assert_eq!(
-            describe_sample([all, part]),
-            "all 40 lines against 50 of 1,200 · ~ marks estimates"
-        );
+        assert_eq!(describe_sample([all, part]), "all 40 lines against 50 of 1,200 · ~ estimated");
     }
 }

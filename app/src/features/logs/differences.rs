@@ -173,12 +173,13 @@ fn render_value(rows: Rows, number: u32, value: &FieldValue, view: &FieldsView) 
         ("neutral", &view.others_label, value.others_share, view.others),
     ];
     let bars = sides.map(|(class, label, share, size)| {
-        let mark = if is_sampled(size) { "~" } else { "" };
+        let text = format_share(share);
+        let mark = if is_sampled(size) && !text.starts_with(['<', '>']) { "~" } else { "" };
         view! {
             <p class=class>
                 <svg aria-hidden="true"><rect width=format!("{:.1}%", share * 100.0) height="100%"></rect></svg>
                 <span class="sr-only">{format!("{label}: ")}</span>
-                {format!("{mark}{}", format_share(share))}
+                {format!("{mark}{text}")}
             </p>
         }
     });

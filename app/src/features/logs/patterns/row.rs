@@ -117,22 +117,19 @@ fn render_template(template: &str) -> AnyView {
     view! { <code>{parts.collect_view()}</code> }.into_any()
 }
 
-/// The level, services and times, then the exception and where it was thrown.
+/// The level, the services, the exception with its frame, and the first and last time.
 fn render_details(pattern: &PatternRow, tally: Tally, reference: Window) -> AnyView {
     let (tone, level) = severity_style(pattern.severity);
     let seen = tally.first.zip(tally.last).map(|(start, end)| Window { start, end });
     let seen = seen.map(|seen| format_window(seen, reference)).unwrap_or_default();
     let mark = if tally.is_estimate && !seen.is_empty() { "~" } else { "" };
-    let facts = [pattern.services.join(", "), format!("{mark}{seen}")].into_iter();
-    let facts: String =
-        facts.filter(|fact| !fact.is_empty()).flat_map(|fact| [" · ".to_owned(), fact]).collect();
     let trace = [pattern.exception.as_str(), pattern.frame.as_str()].into_iter();
     let trace = trace.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" at ");
-    view! {
-        <p class="meta"><span class=format!("level {tone}")>{level}</span> {facts}</p>
-        {(!trace.is_empty()).then(|| view! { <p class="meta">{trace}</p> })}
-    }
-    .into_any()
+    let facts = [pattern.services.join(", "), trace, format!("{mark}{seen}")].into_iter();
+    let facts: String =
+        facts.filter(|fact| !fact.is_empty()).flat_map(|fact| [" · ".to_owned(), fact]).collect();
+    view! { <p class="meta"><span class=format!("level {tone}")>{level}</span> {facts}</p> }
+        .into_any()
 }
 
 fn render_trend(counts: &[u64]) -> AnyView {
