@@ -55,7 +55,7 @@ async function recordFinding({ page, slug }, row, sentence) {
 
 test("the leak's error is the top pattern within three actions, and becomes a finding", async () => {
   const stream = await openStream(leak);
-  const { page, slug, act } = stream;
+  const { page, act } = stream;
   await act("button", "Run");
   await act("tab", "Patterns");
   const top = page.locator("li.pattern").first();
@@ -75,14 +75,16 @@ test("the leak's error is the top pattern within three actions, and becomes a fi
   await reader.page.getByRole("tab", { name: "Patterns" }).click();
   assert.match(await reader.page.locator("li.pattern").first().innerText(), TIMEOUT, "someone who cannot query sees the same result");
   assert.equal(await reader.page.locator("[aria-label=Baseline]").count(), 0);
+  await reader.context.close();
 
   await page.goto(search);
   await hydrated(page);
   await act("tab", "Patterns");
   await chooseFromMenu(page, "Baseline", "No comparison");
   await page.locator(".patterns:not(.compared) li.pattern code", { hasText: TIMEOUT }).first().click();
-  await page.waitForURL((url) => url.pathname.includes(slug) && url.href !== search);
-  await page.locator(".log-message", { hasText: TIMEOUT }).first().waitFor();
+  const documents = gunzipSync(await sample("shop/logs.ndjson.gz")).toString().split("\n").filter((line) => new RegExp(leak.cause_logs[0].regex).test(line));
+  const { length } = documents.filter((line) => Date.parse(JSON.parse(line)["@timestamp"]) < Date.parse(leak.blind_cutoff));
+  await page.locator(".log-summary").getByText(String(length), { exact: true }).first().waitFor();
   assert.deepEqual(stream.complaints, []);
 });
 
