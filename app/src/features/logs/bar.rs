@@ -145,7 +145,14 @@ fn SourceMenu(search: Search, source: Memo<SourceCard>) -> impl IntoView {
         let is_chosen = move || draft.language.get() == key;
         view! {
             <label class="choice">
-                <input type="radio" name="language" value=key checked=untrack(is_chosen) prop:checked=is_chosen on:change=move |_| draft.language.set(key.to_owned())/>
+                <input
+                    type="radio"
+                    name="language"
+                    value=key
+                    checked=untrack(is_chosen)
+                    prop:checked=is_chosen
+                    on:change=move |_| draft.language.set(key.to_owned())
+                />
                 {label}
             </label>
         }
@@ -165,7 +172,11 @@ fn SourceMenu(search: Search, source: Memo<SourceCard>) -> impl IntoView {
         links.into_iter().map(MenuItem::render).collect_view()
     };
     view! {
-        <details class="menu-anchor log-source" aria-label="Index and language" on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())>
+        <details
+            class="menu-anchor log-source"
+            aria-label="Index and language"
+            on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())
+        >
             <summary title="Index and language">
                 <span class="truncate">{index}</span> <span class="meta">{language}</span> {icon(Icon::Down)}
             </summary>

@@ -30,10 +30,21 @@ pub(super) fn FieldList(context: LogContext, columns: Columns) -> impl IntoView 
         move || context.lines.read().as_ref().is_none_or(|lines| lines.fields.is_empty());
     view! {
         <div class="field-list" role="group" aria-label="Field list" hidden=is_empty>
-            <button type="button" class="link" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|open| *open = !*open)>
+            <button
+                type="button"
+                class="link"
+                aria-expanded=move || is_open.get().to_string()
+                on:click=move |_| is_open.update(|open| *open = !*open)
+            >
                 "Field list"
             </button>
-            <input class="input needs-script" type="search" aria-label="Find a field" placeholder="Find a field" on:input=move |event| wanted.set(event_target_value(&event))/>
+            <input
+                class="input needs-script"
+                type="search"
+                aria-label="Find a field"
+                placeholder="Find a field"
+                on:input=move |event| wanted.set(event_target_value(&event))
+            />
             <ul><For each=fields key=String::clone let:name>{render_field(context, columns, name)}</For></ul>
         </div>
     }
@@ -52,7 +63,9 @@ fn render_field(context: LogContext, columns: Columns, name: String) -> AnyView 
     let distinct = move || summary.read().as_ref().map(|summary| grouped(summary.distinct));
     view! {
         <li class="field-item">
-            <details on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())>
+            <details
+                on:toggle=move |event| is_open.set(event_target::<HtmlDetailsElement>(&event).open())
+            >
                 <summary>
                     {icon(Icon::Right)} <span class="truncate grow" title=name.clone()>{name.clone()}</span> " "
                     <span class="meta" title="Distinct values in the loaded lines">{distinct}</span>

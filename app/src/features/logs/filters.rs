@@ -53,7 +53,13 @@ pub(super) fn render_icon_button(
     run: Box<dyn Fn() + Send>,
 ) -> AnyView {
     view! {
-        <button type="button" class="icon-button needs-script" title=label.clone() aria-label=label on:click=move |_| run()>
+        <button
+            type="button"
+            class="icon-button needs-script"
+            title=label.clone()
+            aria-label=label
+            on:click=move |_| run()
+        >
             {icon(symbol)}
         </button>
     }

@@ -59,7 +59,12 @@ pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> i
         <tbody id=anchor aria-current=move || is_cited.get().then_some("true") node_ref=row>
             <tr class="log-line" on:click=toggle>
                 <td class="log-toggle">
-                    <button type="button" class="icon-button" aria-label=format!("Details of {}", format_citation(id)) aria-expanded=move || is_open.get().to_string()>
+                    <button
+                        type="button"
+                        class="icon-button"
+                        aria-label=format!("Details of {}", format_citation(id))
+                        aria-expanded=move || is_open.get().to_string()
+                    >
                         {icon(Icon::Right)}
                     </button>
                 </td>
@@ -143,7 +148,13 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
         <div class="stack">
             <div class="cluster log-actions">
                 {render_cite(context, id)} {surrounding} {trace}
-                <button type="button" class="link" hidden=is_complete aria-expanded=move || shows_all.get().to_string() on:click=toggle_all>
+                <button
+                    type="button"
+                    class="link"
+                    hidden=is_complete
+                    aria-expanded=move || shows_all.get().to_string()
+                    on:click=toggle_all
+                >
                     {all_label}
                 </button>
                 <span class="meta push">{line.at.map(|at| format!("{} · ", at.day()))} {format_citation(id)}</span>
@@ -193,7 +204,14 @@ fn RelatedLines(
     };
     view! {
         <div class="stack tight log-status" role="status">{move || outcome.read().render_status()}</div>
-        <div class="log-related" tabindex="0" role="group" aria-label="Related lines" hidden=move || outcome.read().ready().is_none() node_ref=list>
+        <div
+            class="log-related"
+            tabindex="0"
+            role="group"
+            aria-label="Related lines"
+            hidden=move || outcome.read().ready().is_none()
+            node_ref=list
+        >
             <table class="table log-table"><tbody>{rows}</tbody></table>
         </div>
     }

@@ -74,7 +74,11 @@ pub(super) fn LineTable(context: LogContext, columns: Columns) -> impl IntoView 
     };
     view! {
         <div class="log-scroll" hidden=move || lines.read().is_empty()>
-            <table class="table log-table" aria-label="Lines" style=move || format!("--columns:{}", columns.names.read().len())>
+            <table
+                class="table log-table"
+                aria-label="Lines"
+                style=move || format!("--columns:{}", columns.names.read().len())
+            >
                 <thead><tr><th scope="col" class="log-toggle"><span class="sr-only">"Details"</span></th> {headers}</tr></thead>
                 <For each=move || lines.get() key=|line| (line.id.evidence.0, line.id.index) let:line>
                     <LineRow context columns line/>

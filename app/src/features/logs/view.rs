@@ -114,7 +114,14 @@ fn render_tabs(context: LogContext, columns: Columns) -> AnyView {
         let class = if tab == Tab::Lines { "tab" } else { "tab needs-script" };
         let is_hidden = move || tab == Tab::Count && !context.can_query.get();
         view! {
-            <button type="button" role="tab" class=class hidden=is_hidden aria-selected=is_selected on:click=move |_| chosen.set(tab)>
+            <button
+                type="button"
+                role="tab"
+                class=class
+                hidden=is_hidden
+                aria-selected=is_selected
+                on:click=move |_| chosen.set(tab)
+            >
                 {label}
             </button>
         }

@@ -56,7 +56,11 @@ pub(super) fn StreamRail(
     let search = use_location().search;
     view! {
         <div class="stack stream-rail">
-            <a class="link rail-close" href=move || with_param(&search.read(), "list", "") hidden=move || !can_collapse.get()>
+            <a
+                class="link rail-close"
+                href=move || with_param(&search.read(), "list", "")
+                hidden=move || !can_collapse.get()
+            >
                 "Hide this column"
             </a>
             <section class="card" id="findings" aria-label="Findings and questions">
