@@ -110,7 +110,7 @@ step("a search works without JavaScript", async () => {
   await plain.goto(`${room.address}/i/${slug}/s/${STREAM}`);
   await plain.getByLabel("Query", { exact: true }).fill("service.name: gateway");
   await Promise.all([plain.waitForEvent("load"), searchIncident(plain)]);
-  await room.ada.answered(slug, await plain.locator(".run-row .chip").first().textContent());
+  await room.ada.answered(slug, await plain.locator(".run-row .chip").first().getAttribute("data-item"));
   await plain.reload();
   await waitForTotal(inIncident.filter((document) => isError(document) && document.service.name === "gateway"), plain);
 });

@@ -92,6 +92,9 @@ impl Search {
     /// Shows the search of a result that was just expanded. After a search from the bar, the bar
     /// keeps its relative times and whatever has been typed since.
     pub(crate) fn follow(self, result: EvidenceId, query: LogQuery) {
+        if self.tab.get_untracked() == Tab::Count {
+            self.tab.set(Tab::Lines);
+        }
         if untrack(|| self.started()) != Some(result) && !self.run.pending.get_untracked() {
             self.put(query);
         }
@@ -121,12 +124,7 @@ impl Search {
         self.put(query.clone());
         match self.file_query {
             Some(applied) => applied.set(query),
-            None => {
-                if self.tab.get_untracked() == Tab::Count {
-                    self.tab.set(Tab::Lines);
-                }
-                self.send(&query, &Task::Lines);
-            }
+            None => self.send(&query, &Task::Lines),
         }
     }
 
