@@ -169,7 +169,7 @@ export function listSourceChecks({ ada, slug, rest }, stream, index) {
       const { id, data, hints } = await run();
       assert.deepEqual([data.lines[0].fields["agent.type"], data.lines[0].fields.n], [undefined, "1801"]);
       assert.match(String(hints), /Shipper metadata/);
-      assert.equal((await rest.call(`/evidence/${id}?fields=*`)).data.lines[0].fields["agent.type"], "filebeat");
+      assert.equal((await rest.call(`/evidence/${id}`)).data.lines[0].fields["agent.type"], "filebeat");
       const chosen = { "host.name": "web-1", "agent.type": "filebeat" };
       assert.deepEqual((await rest.call(`/evidence/${id}?fields=host&fields=agent.*`)).data.lines[0].fields, chosen);
       const partly = await run(["n", "absent"]);

@@ -59,7 +59,7 @@ struct GetEvidence {
     series: Option<usize>,
     /// For a file: return the lines that contain this text.
     contains: Option<String>,
-    /// The fields to show of each document, such as `http.*`. Default: all but shipper metadata.
+    /// The fields to show of each document, such as `http.*`. Default: all.
     fields: Option<Vec<String>>,
 }
 
@@ -104,7 +104,8 @@ async fn get_evidence(mut context: Context, input: GetEvidence) -> Result<Eviden
     match (find_run(&context.state, id).is_some(), input.series, input.contains) {
         (true, series, None) => {
             context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
-            describe_run(&context, id, series, input.fields.unwrap_or_default()).await
+            let fields = input.fields.unwrap_or_else(|| vec!["*".to_owned()]);
+            describe_run(&context, id, series, fields).await
         }
         // Models that must fill in every field send 0.
         (false, None | Some(0), filter) => describe_attachment(&context, id, filter).await,

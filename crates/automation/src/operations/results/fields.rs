@@ -3,8 +3,7 @@
 use analysis::fields::is_shipper_metadata;
 use evidence::reading::Data;
 
-const METADATA_HINT: &str =
-    "Shipper metadata is omitted. For all fields, call get_evidence with `fields` set to [\"*\"].";
+const METADATA_HINT: &str = "Shipper metadata is omitted. get_evidence shows all fields.";
 const MISSING_HINT: &str = "Some of `fields` are in none of the lines. [\"*\"] shows all fields.";
 
 /// Keeps the wanted fields, or by default all but shipper metadata. Returns a hint if something is
@@ -25,7 +24,7 @@ pub(super) fn select_fields(data: &mut Data, wanted: &[String]) -> Option<&'stat
     // The message is the text of a line.
     let is_found = |pattern: &String| {
         let mut fields = lines.iter().flat_map(|line| &line.fields);
-        pattern == "message" || fields.any(|(name, _)| selects(pattern, name))
+        pattern == "message" || pattern == "*" || fields.any(|(name, _)| selects(pattern, name))
     };
     (!lines.is_empty() && !wanted.iter().all(is_found)).then_some(MISSING_HINT)
 }
