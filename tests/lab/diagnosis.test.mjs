@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
+import { retry } from "../browser/cluster.mjs";
 import { hydrated, readState as readDemoState, startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
@@ -158,8 +159,14 @@ test("the demo's recording answers the probes for its misleading search", async 
 
 async function diagnoseAndCompare(page) {
   const click = (name) => page.getByRole("button", { name, exact: true }).click();
-  await page.locator(".cm-content").pressSequentially("lev");
-  await page.getByRole("option", { name: "level", exact: true }).click();
+  const option = page.getByRole("option", { name: "level", exact: true });
+  // Completion is refused while the source is busy, so type again as a user would.
+  await retry("the completion", async () => {
+    await page.locator(".cm-content").fill("");
+    await page.keyboard.insertText("lev");
+    await option.click({ timeout: 3_000 });
+    return true;
+  });
   await page.keyboard.insertText(": info");
   await click("Run");
   await click("Why is this empty?");

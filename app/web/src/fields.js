@@ -25,6 +25,7 @@ export function completeFields(listFields, language) {
     if (!(word || context.explicit) || !expectsField(context.state.sliceDoc(0, from), language)) return null;
     // Metadata fields such as _id come last.
     const options = (await listFields()).map((label) => ({ label, boost: label.startsWith("_") ? -99 : 0 }));
-    return { from, options, validFor: /^[\w@.-]*$/ };
+    // A busy source lists nothing. Without a result, the next key asks again.
+    return options.length > 0 ? { from, options, validFor: /^[\w@.-]*$/ } : null;
   };
 }
