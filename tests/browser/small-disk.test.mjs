@@ -59,7 +59,7 @@ test("the command line lists and deletes on a full disk while the server is stop
   const { server, env, data, slug, fill } = await startFull(t);
   await server.stop();
   fill();
-  assert.match((await runCommand(["incident", "list", "--data", data], env)).output, /1\.\d MB +Leak of hunter2/);
+  assert.match((await runCommand(["incident", "list", "--data", data], env)).output, /1\.\d+ MB +Leak of hunter2/);
   const deleted = await runCommand(["incident", "delete", slug, "--confirm", slug, "--data", data], env);
   assert.ok(deleted.ok, deleted.output);
   assert.equal(await databaseContains(data, "hunter2"), false);

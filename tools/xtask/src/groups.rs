@@ -71,10 +71,10 @@ impl Group {
         Self::Integration,
         Self::Browser,
         Self::Postgres,
+        Self::Lab,
         Self::Clippy,
         Self::Doc,
         Self::Pure,
-        Self::Lab,
     ];
 
     /// The name on the command line.

@@ -33,7 +33,7 @@ usage: cargo xtask COMMAND
   build                 set up and build one self-contained release binary
   test [GROUP ...]      set up the tests and run every group, or only those named
        [--keep-going]   continue after a group fails
-                        groups: fmt js site unit integration browser postgres clippy doc pure lab
+                        groups: fmt js site unit integration browser postgres lab clippy doc pure
   unit [NAME]           run the Rust tests whose name contains NAME
   site [--release]      rebuild only the web assets
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
