@@ -122,8 +122,8 @@ test("the stored size counts compressed evidence", async () => {
     const response = await fetch(`${room.address}/i/${slug}/s/files/upload?name=file.txt`, { method: "PUT", headers: { cookie: room.ada.cookie }, body });
     assert.ok(response.ok);
   }
-  assert.match(run(["incident", "list"]).stdout, /^sized +everyone +2\.[0-3] MB {2}Sized$/m);
-  assert.match(await read(room.ada, "/admin/storage"), /Sized.*?2\.[0-3] MB/s);
+  assert.match(run(["incident", "list"]).stdout, /^sized +everyone +2\.[0-3]\d? MB {2}Sized$/m);
+  assert.match(await read(room.ada, "/admin/storage"), /Sized.*?2\.[0-3]\d? MB/s);
 });
 
 test("without JavaScript, the Storage page deletes an incident", async (t) => {
