@@ -1,7 +1,13 @@
 //! "What changed": the leads that scans of metrics and logs have found.
 
+mod services;
+
+pub use services::{
+    Call, Comparison, Event, EventKind, STANDS_OUT, Service, ServiceState, ServicesView, Signal,
+    SignalKind,
+};
+
 use crate::explore::{FieldDifference, PatternRow};
-use evidence::code::{find_revision, name_release};
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, MomentId, StreamKey};
 use serde::{Deserialize, Serialize};
@@ -100,14 +106,7 @@ pub struct Change {
 impl Change {
     /// The revisions before and after a deploy, if its labels give them.
     pub fn find_revisions(&self) -> Option<(String, String)> {
-        let find = |version: &str, read: fn(&LabelChange) -> &str| {
-            let labels: Vec<(&str, &str)> =
-                self.labels.iter().map(|label| (label.name.as_str(), read(label))).collect();
-            find_revision(&self.subject, &labels).or_else(|| name_release(&self.subject, version))
-        };
-        let before = find(&self.before, |label| &label.before)?;
-        let after = find(&self.after, |label| &label.after)?;
-        (self.kind == ChangeKind::Deploy && before != after).then_some((before, after))
+        Event::from(self.clone()).find_revisions()
     }
 
     /// The other fields are empty.
@@ -161,7 +160,7 @@ pub struct MetricLead {
 }
 
 /// How the most changed series of a metric differs from its baseline.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct MetricShift {
     /// Identifies the lead across scans.
     pub key: String,
