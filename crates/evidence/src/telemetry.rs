@@ -2,6 +2,7 @@
 //!
 //! [`LabelRole`] says which label of a series is the service, the instance or the broker, and
 //! `FieldRole` does the same for structured logs. Other code asks here and keeps no list of its own.
+//! [`Roles`] adds the names that a source's configuration gives.
 //!
 //! Some roles have several lists. Merging them changes results: label names are part of generated
 //! queries, and field names decide the rows that are read from a stored response, which are cited
@@ -11,6 +12,8 @@
 pub(crate) mod fields;
 mod labels;
 pub mod logfmt;
+mod roles;
+mod services;
 mod units;
 pub(crate) mod versions;
 
@@ -20,6 +23,8 @@ pub use fields::{
     name_level, pick_duration,
 };
 pub use labels::LabelRole;
+pub use roles::Roles;
+pub use services::{normalize_service, workload_of_job, workload_of_pod};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, unit_of_field};
 pub use versions::{VERSION_WORDS, rank_version_label};

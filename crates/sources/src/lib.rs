@@ -53,6 +53,7 @@ use connectors::{Client, Connector, Descriptor, Progress, SourceKeys, find_by_ki
 use evidence::paste::KnownSource;
 use evidence::query::{Query, SourceKind};
 use evidence::reading::Reason;
+use evidence::telemetry::Roles;
 use evidence::time::Micros;
 use fetch::Fetcher;
 use futures::future::join_all;
@@ -286,6 +287,11 @@ impl Sources {
 
     pub fn find(&self, source: &str) -> Option<&Source> {
         self.target(source).ok()
+    }
+
+    /// The labels and fields that a source's configuration names for the service, level and so on.
+    pub fn roles(&self, source: &str) -> Roles {
+        self.find(source).map(|source| source.options.roles.clone()).unwrap_or_default()
     }
 
     /// The base URLs that pasted links are matched against.

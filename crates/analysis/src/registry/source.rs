@@ -6,6 +6,7 @@ use api::records::RunStarted;
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reason;
+use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::state::State;
 
@@ -17,6 +18,10 @@ pub trait Source: Sync {
     fn state(&self) -> &State;
     /// Whether the source answers PromQL.
     fn has_metrics(&self) -> bool;
+    /// The labels and fields that the source's configuration names.
+    fn roles(&self) -> Roles {
+        Roles::default()
+    }
     fn now(&self) -> Micros;
     /// Reads the times that the caller typed.
     fn times(&self) -> &TimeContext;

@@ -11,6 +11,7 @@ use api::records::{RunForm, RunStarted};
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reason;
+use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext};
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId, StreamKey};
@@ -74,6 +75,10 @@ impl Source for StreamSource<'_> {
     fn has_metrics(&self) -> bool {
         let source = self.engine.sources.find(&self.name);
         source.is_some_and(|source| source.config().descriptor().has_metrics())
+    }
+
+    fn roles(&self) -> Roles {
+        self.engine.sources.roles(&self.name)
     }
 
     fn now(&self) -> Micros {

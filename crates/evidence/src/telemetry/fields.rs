@@ -1,5 +1,8 @@
 //! The fields of structured logs, and their numeric levels.
 
+use super::Roles;
+use super::versions::{VERSION_NAMES, normalize};
+
 /// The usual time fields of an index.
 pub const TIME_FIELDS: &[&str] = &["@timestamp", "timestamp"];
 /// The message of a search hit, in order of preference. Unlike [`FieldRole::Message`], it lacks `msg`.
@@ -24,6 +27,8 @@ pub(crate) const ORIGINS: [&str; 12] = [
     "kubernetes.container_name",
     "container",
 ];
+/// In the form that [`normalize`] gives.
+const PODS: [&str; 4] = ["kubernetes_pod_name", "k8s_pod_name", "pod", "pod_name"];
 pub(crate) const SERVICES: [&str; 2] = ["service.name", "service"];
 /// Other fields that name a service, in order of preference.
 const PROGRAMS: [&str; 9] = [
@@ -165,17 +170,31 @@ pub enum FieldRole {
     /// A trace or request ID.
     TraceId,
     StackTrace,
+    Pod,
+    Version,
+    /// The caller checks that the value is a number.
+    Duration,
 }
 
 impl FieldRole {
     /// `None` unless the dotted name is usual for this role. Among several, the lowest rank wins.
     pub fn rank(self, field: &str) -> Option<usize> {
         let find = |names: &[&str]| names.iter().position(|name| *name == field);
+        let find_normalized = |names: &[&str]| {
+            let field = normalize(field);
+            names.iter().position(|name| *name == field)
+        };
         match self {
             Self::Service => find(&SERVICES).or_else(|| Some(SERVICES.len() + find(&PROGRAMS)?)),
             Self::Origin => find(&ORIGINS),
             Self::TraceId => find(&TRACE_IDS),
             Self::StackTrace => find(&STACK_TRACES),
+            Self::Pod => find_normalized(&PODS),
+            Self::Version => find_normalized(&VERSION_NAMES),
+            Self::Duration => {
+                let lower = field.to_ascii_lowercase();
+                DURATION_NAMES.iter().position(|part| lower.contains(part))
+            }
             Self::Message if matches!(field, "log" | "body.text") => Some(3),
             Self::Level | Self::Message => match (self, Role::of_path(field)?) {
                 (Self::Level, (Role::Level(rank, _), penalty))
@@ -209,6 +228,45 @@ impl FieldRole {
             | "@x" => (Self::StackTrace, 0),
             _ => return None,
         })
+    }
+}
+
+impl Roles {
+    /// The field that the configuration names for a role.
+    pub fn get(&self, role: FieldRole) -> Option<&str> {
+        match role {
+            FieldRole::Level => self.level.as_deref(),
+            FieldRole::Message => self.message.as_deref(),
+            FieldRole::Service => self.service.as_deref(),
+            FieldRole::Origin | FieldRole::Pod => self.pod.as_deref(),
+            FieldRole::TraceId => self.trace_id.as_deref(),
+            FieldRole::Version => self.version.as_deref(),
+            FieldRole::Duration => self.duration.as_deref(),
+            FieldRole::StackTrace => None,
+        }
+    }
+
+    /// Like [`FieldRole::rank`], with the configured field first.
+    pub fn rank(&self, role: FieldRole, field: &str) -> Option<usize> {
+        if self.get(role) == Some(field) { Some(0) } else { Some(role.rank(field)? + 1) }
+    }
+
+    /// The name and value of the best field for a role that has a value.
+    pub fn find<'a>(
+        &self,
+        role: FieldRole,
+        fields: &'a [(String, String)],
+    ) -> Option<(&'a str, &'a str)> {
+        let set = fields.iter().filter(|(_, value)| !matches!(value.as_str(), "" | "null"));
+        let ranked = set.filter_map(|(name, value)| Some((self.rank(role, name)?, name, value)));
+        let (_, name, value) = ranked.min_by_key(|(rank, ..)| *rank)?;
+        Some((name.as_str(), value.as_str()))
+    }
+
+    /// The numeric field that is most likely to hold a duration.
+    pub fn pick_duration<'a>(&self, fields: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+        let rank = |name: &'a str| Some((self.rank(FieldRole::Duration, name)?, name.len(), name));
+        fields.filter_map(rank).min().map(|(_, _, name)| name)
     }
 }
 
@@ -247,11 +305,7 @@ impl Scale {
 
 /// The numeric field that is most likely to hold a duration.
 pub fn pick_duration<'a>(fields: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let rank = |name: &'a str| {
-        let lower = name.to_ascii_lowercase();
-        Some((DURATION_NAMES.iter().position(|part| lower.contains(part))?, name.len(), name))
-    };
-    fields.filter_map(rank).min().map(|(_, _, name)| name)
+    Roles::default().pick_duration(fields)
 }
 
 /// Whether the field describes how a log was collected, not what happened.

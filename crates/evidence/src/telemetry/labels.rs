@@ -12,6 +12,7 @@ pub enum LabelRole {
     KubernetesObject,
     /// Together, these tell one deployable unit from another.
     Deployable,
+    Pod,
     /// One process of a service.
     Instance,
     /// Changes when a process is replaced or moved.
@@ -53,6 +54,7 @@ impl LabelRole {
                 "app_kubernetes_io_name",
                 "container",
             ],
+            Self::Pod => &["pod", "k8s_pod_name", "kubernetes_pod_name", "pod_name"],
             Self::Instance => &["pod", "instance"],
             Self::Ephemeral => {
                 &["instance", "pod", "node", "uid", "id", "container_id", "image", "version"]

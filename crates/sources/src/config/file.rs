@@ -3,7 +3,8 @@
 mod keys;
 mod options;
 
-pub use keys::SourceKeys;
+pub use evidence::telemetry::Roles;
+use keys::SourceKeys;
 
 use super::options::SourceOptions;
 use super::{
@@ -81,6 +82,8 @@ struct SourceTable {
     proxy: Option<ProxyTable>,
     #[serde(default)]
     params: BTreeMap<String, String>,
+    #[serde(default)]
+    roles: Roles,
     file: Option<String>,
     #[serde(default)]
     policy: PolicyTable,

@@ -2,6 +2,7 @@
 
 use super::Secret;
 use crate::connectors::Client;
+use evidence::telemetry::Roles;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
@@ -28,6 +29,7 @@ pub(crate) struct SourceOptions {
     pub params: BTreeMap<String, String>,
     /// The time limit that Prometheus is asked to enforce.
     pub query_timeout_secs: Option<u64>,
+    pub roles: Roles,
     pub client: Option<Arc<dyn Client>>,
 }
 

@@ -13,7 +13,7 @@ pub(super) type RawTable = BTreeMap<Spanned<String>, Value>;
 const COMMON: &[&str] = &["name", "kind", "ui_url", "check_syntax", "policy"];
 const HTTP: &[&str] = &["url", "auth", "ca_file", "headers"];
 pub(super) const HTTP_OPTIONS: &[&str] =
-    &["headers_env", "cert_file", "key_file", "proxy", "params"];
+    &["headers_env", "cert_file", "key_file", "proxy", "params", "roles"];
 /// The connectors' keys that `SourceConfig` can hold.
 pub(super) const PLAIN: &[&str] = &["index", "time_field"];
 

@@ -5,6 +5,7 @@ use crate::config::options::{
     ClientIdentity, DynamicAuth, ProxyConfig, SigV4Config, SourceOptions,
 };
 use crate::config::{ConfigError, Policy, Secret};
+use evidence::telemetry::Roles;
 use reqwest::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, HOST, HeaderName, PROXY_AUTHORIZATION,
 };
@@ -52,8 +53,17 @@ impl OptionsReader<'_> {
                 .policy
                 .timeout_secs
                 .or(Some(Policy::default().timeout.as_secs())),
+            roles: self.read_roles()?,
             client: None,
         })
+    }
+
+    fn read_roles(&self) -> Result<Roles, ConfigError> {
+        let roles = &self.table.roles;
+        match roles.find_fault() {
+            Some(why) => Err(self.location.invalid("roles", why)),
+            None => Ok(roles.clone()),
+        }
     }
 
     fn read_secret(&self, key: &'static str, variable: &str) -> Result<Secret, ConfigError> {
