@@ -9,23 +9,26 @@ mod deployment;
 mod deploys;
 mod describe;
 mod events;
+mod identity;
 mod logs;
 mod promql;
-mod rank;
 mod report;
 mod request;
+mod samples;
 mod scan;
 mod score;
 mod screen;
+mod select;
 mod series;
-mod signal;
+mod services;
+mod track;
 mod view;
 
 pub use client::{Interruption, Reply, Request, Transport};
 pub use deployment::find_deployment;
 pub use report::{Report, read_response};
 pub use request::ScanRequest;
-pub use scan::{Limits, scan};
+pub use scan::{Limits, scan, scan_with_roles};
 
 use crate::registry::{Analysis, Context, Source, with_details};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
@@ -63,22 +66,25 @@ impl Analysis for ChangesAnalysis {
     }
 
     async fn analyze(&self, context: &dyn Context, _: &Params) -> Result<AnalysisResult, ApiError> {
-        let view = view::build(context).await?;
-        let mut result = with_details(&view)?;
-        result.headline = view::summarize(&view);
-        let coverage: Vec<&str> = view.scans.iter().map(|scan| scan.coverage.as_str()).collect();
-        result.coverage = coverage.join(" ").trim().to_owned();
-        for scan in &view.scans {
-            match &scan.status {
+        let details = view::build(context).await?;
+        let (view, comparisons) = (&details.leads, &details.services.comparisons);
+        let mut result = with_details(&details)?;
+        result.headline = view::summarize(&details);
+        let scans = view.scans.iter().map(|it| (it.evidence, &it.source, &it.status, &it.coverage));
+        let others =
+            comparisons.iter().map(|it| (it.evidence, &it.source, &it.status, &it.coverage));
+        for (evidence, source, status, coverage) in scans.chain(others) {
+            match status {
                 ScanStatus::Running { .. } => result.is_pending = true,
                 ScanStatus::Stopped(why) => {
-                    result.warnings.push(format!("The scan of {} stopped: {why}.", scan.source));
+                    result.warnings.push(format!("The scan of {source} stopped: {why}."));
                 }
                 ScanStatus::Complete => {}
             }
-            result.warnings.extend(scan.skipped.iter().cloned());
-            result.evidence.push(scan.evidence);
+            result.coverage = format!("{} {coverage}", result.coverage).trim().to_owned();
+            result.evidence.push(evidence);
         }
+        result.warnings.extend(view.scans.iter().flat_map(|scan| &scan.skipped).cloned());
         result.evidence.extend(view.fields.iter().map(|lead| lead.evidence));
         result.evidence.sort();
         result.evidence.dedup();

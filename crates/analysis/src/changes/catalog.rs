@@ -1,10 +1,15 @@
 //! Finds out which metrics a source has, how large they are, and how often it scrapes.
 
 use super::client::{Client, Range, Request};
-use super::promql::{select, select_all};
+use super::identity::is_named;
+use super::promql::{
+    WORKLOAD_LABEL, add_workload, join_with_or, select, select_all, tag, write_label,
+};
 use super::series::{Series, round};
 use api::changes::Windows;
+use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
+use evidence::telemetry::{LabelRole, Quantity, Roles};
 use evidence::time::Window;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,14 +18,15 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_PATTERN_BYTES: usize = 12_000;
 const SCRAPE_INTERVALS: [i64; 11] = [1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600];
 const DEFAULT_SCRAPE_SECS: i64 = 15;
-/// Buckets repeat their histogram's sum and count, and the others hold no measurement.
-const IGNORED_SUFFIXES: [&str; 3] = ["_bucket", "_created", "_info"];
-const IGNORED_PREFIXES: [&str; 2] = ["ALERTS", "scrape_"];
 
 #[derive(Default)]
 pub(super) struct Catalog {
     pub names: BTreeSet<String>,
+    pub roles: Roles,
+    labels: Vec<String>,
     metadata: BTreeMap<String, Vec<Metadata>>,
+    /// Some sources accept no pattern for the name of a metric.
+    needs_exact_names: bool,
 }
 
 #[derive(Deserialize)]
@@ -35,7 +41,7 @@ struct Metadata {
 pub(super) type SizedMetric<'a> = (&'a str, usize);
 
 impl Catalog {
-    pub fn load(client: &mut Client<'_>, windows: Windows) -> Result<Self, Reason> {
+    pub fn load(client: &mut Client<'_>, windows: Windows, roles: Roles) -> Result<Self, Reason> {
         let mut names = BTreeSet::new();
         for window in [windows.incident, windows.baseline] {
             let request = list_within("/api/v1/label/__name__/values", window);
@@ -44,7 +50,53 @@ impl Catalog {
         // Many sources have no metadata.
         let params = vec![("limit_per_metric".to_owned(), "1".to_owned())];
         let metadata = client.fetch(&Request::List { path: "/api/v1/metadata", params });
-        Ok(Self { names, metadata: metadata.unwrap_or_default() })
+        let labels = client.fetch(&list_within("/api/v1/labels", windows.incident));
+        let ask = Ask::PromqlInstant { text: select_all(&["scanned_first", "scanned_second"], "") };
+        let window = Window { start: windows.incident.end, ..windows.incident };
+        let probe = client.fetch::<serde::de::IgnoredAny>(&Request::Query(Query { ask, window }));
+        let (labels, metadata) = (labels.unwrap_or_default(), metadata.unwrap_or_default());
+        Ok(Self { names, roles, labels, metadata, needs_exact_names: probe.is_err() })
+    }
+
+    /// Queries that together apply `wrap` to these metrics. It must keep their names.
+    pub fn write_for_all(
+        &self,
+        names: &[&str],
+        matchers: &str,
+        wrap: &dyn Fn(&str) -> String,
+    ) -> Vec<String> {
+        if self.needs_exact_names {
+            let parts = names.iter().map(|name| tag(&wrap(&select(name, matchers)), name));
+            return join_with_or(&parts.collect::<Vec<_>>());
+        }
+        let write = |batch: &Vec<SizedMetric<'_>>| {
+            wrap(&select_all(&batch.iter().map(|(name, _)| *name).collect::<Vec<_>>(), matchers))
+        };
+        split(names.iter().map(|name| (*name, 0)), usize::MAX).iter().map(write).collect()
+    }
+
+    pub fn list_labels(&self) -> impl Iterator<Item = &str> {
+        self.labels.iter().map(String::as_str)
+    }
+
+    pub fn find_pod_label(&self) -> &str {
+        let spell = |name: &str| self.list_labels().find(|label| is_named(label, name));
+        self.roles.list_labels(LabelRole::Pod).find_map(spell).unwrap_or("pod")
+    }
+
+    /// Aggregates by workload and by these labels, also as the source spells them.
+    pub fn group(&self, operator: &str, names: &[&str], expression: &str) -> String {
+        let pod = self.find_pod_label();
+        let spelled = self.list_labels().filter(|label| names.iter().any(|it| is_named(label, it)));
+        let labels: BTreeSet<String> =
+            names.iter().copied().chain(spelled).map(write_label).collect();
+        let labels = Vec::from_iter(labels).join(", ");
+        format!("{operator} by ({WORKLOAD_LABEL}, {labels}) ({})", add_workload(expression, pod))
+    }
+
+    pub fn list_measurements(&self) -> Vec<&str> {
+        let names = self.names.iter().map(String::as_str);
+        names.filter(|name| Quantity::of(name) != Quantity::Description).collect()
     }
 
     fn find_metadata(&self, name: &str) -> Option<&Metadata> {
@@ -82,15 +134,9 @@ impl Catalog {
         matchers: &str,
         ranges: [Range; 2],
     ) -> Vec<SizedMetric<'_>> {
-        let is_measurement = |name: &&str| {
-            !IGNORED_SUFFIXES.iter().any(|suffix| name.ends_with(suffix))
-                && !IGNORED_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
-        };
-        let names = self.names.iter().map(String::as_str).filter(is_measurement);
+        let count = |selector: &str| format!("count by (__name__) ({selector})");
         let mut sizes = BTreeMap::new();
-        for batch in split(names.map(|name| (name, 0)), usize::MAX) {
-            let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
-            let text = format!("count by (__name__) ({})", select_all(&names, matchers));
+        for text in self.write_for_all(&self.list_measurements(), matchers, &count) {
             for range in ranges {
                 let counts = client.query_range("the metrics of one request", &text, range);
                 for series in counts.unwrap_or_default() {
@@ -106,7 +152,7 @@ impl Catalog {
     }
 }
 
-pub(super) fn list_within(path: &'static str, window: Window) -> Request {
+fn list_within(path: &'static str, window: Window) -> Request {
     let params = [("start", window.start), ("end", window.end)]
         .map(|(name, at)| (name.to_owned(), at.secs().to_string()));
     Request::List { path, params: params.into() }

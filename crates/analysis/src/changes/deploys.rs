@@ -1,13 +1,16 @@
 //! Finds deploys: new values of the version labels of `*_info` metrics.
 
-use super::catalog::list_within;
-use super::client::Client;
-use super::events::{Search, find_subject};
-use super::promql::{is_identifier, join_matchers, join_with_or, match_labels, select, tag};
+use super::catalog::{Catalog, find_scrape_interval};
+use super::client::{Client, Range};
+use super::events::Search;
+use super::identity::{Identity, find_first, is_named};
+use super::promql::{
+    WORKLOAD_LABEL, join_matchers, join_with_or, match_any, match_labels, select, tag, write_label,
+};
 use super::series::{Labels, Series};
-use api::changes::{Change, ChangeKind, LabelChange};
-use evidence::telemetry::{LabelRole, VERSION_WORDS, rank_version_label};
-use evidence::time::{Micros, Window};
+use api::changes::{Event, EventKind, LabelChange};
+use evidence::telemetry::{LabelRole, POD_SUFFIX, Quantity, Roles, VERSION_WORDS};
+use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_VERSION_LABELS: usize = 40;
@@ -16,87 +19,130 @@ const MAX_UNITS: usize = 50;
 const MIN_ABSENT_STEPS: usize = 3;
 /// The info metrics of one process change within this time.
 const SAME_DEPLOY_SECS: i64 = 60;
+const MAX_ORDINARY_METRICS: usize = 3;
 const SUBJECT: &str = "deploys";
 
 /// The versions that were running, by time.
 type History = BTreeMap<i64, BTreeSet<Labels>>;
+/// By metric and unit, each with the seconds between its samples.
+type Histories = BTreeMap<(String, Labels), (History, i64)>;
 
-pub(super) fn find_deploys(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Change> {
-    let mut deploys: Vec<Change> = Vec::new();
+pub(super) fn find_deploys(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Event> {
+    let (mut deploys, roles) = (Vec::<Event>::new(), &search.catalog.roles);
     let mut histories = Vec::from_iter(load_histories(client, search));
     // A program's own version says more than that of its runtime.
     histories.sort_by_key(|((name, _), _)| !name.ends_with("build_info"));
-    for ((name, unit), history) in &histories {
-        let subject = find_subject(name, unit);
+    for ((name, unit), (history, interval)) in &histories {
+        let subject = Identity::of(name, unit, roles).service;
         let known = deploys.len();
         for (at, old, new) in find_replacements(history) {
-            let is_same = |other: &Change| {
-                other.subject == subject && (other.at.secs() - at).abs() <= SAME_DEPLOY_SECS
+            let step = search.far.filter(|far| at <= far.end).unwrap_or(search.near).step;
+            let (time, uncertainty_secs) = (Micros::from_secs(at), step + interval);
+            let is_same = |other: &&mut Event| {
+                other.subject == subject
+                    && (other.at.secs() - at).abs() <= SAME_DEPLOY_SECS.max(uncertainty_secs)
             };
-            if deploys.iter().take(known).any(is_same) {
+            if let Some(other) = deploys.iter_mut().take(known).find(is_same) {
+                if time < other.at {
+                    (other.at, other.uncertainty_secs) = (time, uncertainty_secs);
+                }
                 continue;
             }
             let has_run_before = history.range(..at).any(|(_, running)| running.contains(new));
             let verb = if has_run_before { "rolled back" } else { "deployed" };
-            let labels = compare(old, new);
-            let (before, after) = labels
-                .first()
-                .map(|label| (label.before.clone(), label.after.clone()))
-                .unwrap_or_default();
-            deploys.push(Change {
+            let labels = compare(old, new, roles);
+            let (before, after) = labels.first().map(shorten_images).unwrap_or_default();
+            deploys.push(Event {
+                kind: EventKind::Deploy,
+                at: time,
+                uncertainty_secs,
+                subject: subject.clone(),
                 title: format!("{subject} {verb}"),
                 before,
                 after,
                 labels,
-                query: select(name, &match_labels(unit)),
-                ..Change::new(ChangeKind::Deploy, Micros::from_secs(at), subject)
+                query: select(name, &match_unit(unit, search.catalog)),
+                ..Event::default()
             });
         }
+    }
+    deploys.sort_by_key(|deploy| deploy.at);
+    let mut services = BTreeSet::new();
+    for deploy in deploys.iter_mut().rev() {
+        deploy.is_live = services.insert(deploy.subject.clone());
     }
     deploys
 }
 
-/// By metric and unit, for the units that had more than one version.
-fn load_histories(
-    client: &mut Client<'_>,
-    search: &Search<'_>,
-) -> BTreeMap<(String, Labels), History> {
-    let mut histories: BTreeMap<(String, Labels), History> = BTreeMap::new();
-    if !search.catalog.names.iter().any(|name| name.ends_with("_info")) {
-        return histories;
-    }
+/// The `pod` of a unit is its workload.
+fn match_unit(unit: &Labels, catalog: &Catalog) -> String {
+    let mut labels = unit.clone();
+    let pods = labels
+        .remove("pod")
+        .map(|it| match_any(catalog.find_pod_label(), &[it.as_str()].into(), POD_SUFFIX));
+    join_matchers(&match_labels(&labels), &pods.unwrap_or_default())
+}
+
+/// Those of the units that had more than one version.
+fn load_histories(client: &mut Client<'_>, search: &Search<'_>) -> Histories {
+    let (catalog, matchers) = (search.catalog, &search.request.matchers);
     let (start, end) = (search.far.unwrap_or(search.near).start, search.near.end);
-    let window = Window { start: Micros::from_secs(start), end: Micros::from_secs(end) };
-    let (units, versions) =
-        (LabelRole::Deployable.names().join(", "), list_version_labels(client, window).join(", "));
-    let list_versions = |selector: &str, secs: i64| {
-        format!("count by (__name__, {units}, {versions}) (last_over_time({selector}[{secs}s]))")
+    let is_version = |name: &&str| {
+        *name != "resource_version" && catalog.roles.rank_version_label(name).is_some()
     };
-    let matchers = &search.request.matchers;
-    let all = format!("{{{}}}", join_matchers("__name__=~\".+_info\"", matchers));
-    let text = format!(
-        "topk({MAX_UNITS}, count by (__name__, {units}) ({}) > 1)",
-        list_versions(&all, end - start)
+    let mut versions =
+        Vec::from_iter(catalog.list_labels().filter(is_version).take(MAX_VERSION_LABELS));
+    versions.extend(VERSION_WORDS);
+    let mut units = Vec::from_iter(
+        LabelRole::Deployable.names().iter().copied().chain(catalog.roles.service.as_deref()),
     );
-    let changed = client.query_instant(SUBJECT, &text, end).unwrap_or_default();
+    units.extend(catalog.list_labels().filter(|label| is_named(label, "service_name")));
+    let labels = [&["__name__"], units.as_slice(), &versions].concat();
+    let list_versions = |selector: &str, secs: i64| {
+        catalog.group("count", &labels, &format!("last_over_time({selector}[{secs}s])"))
+    };
+    let by_unit =
+        Vec::from_iter(units.iter().copied().map(write_label).collect::<BTreeSet<_>>()).join(", ");
+    let find_changed = |selector: &str| {
+        let versions = list_versions(selector, end - start);
+        format!(
+            "topk({MAX_UNITS}, count by (__name__, {WORKLOAD_LABEL}, {by_unit}) ({versions}) > 1)"
+        )
+    };
+    let mut changed = Vec::new();
+    for text in catalog.write_for_all(&list_versioned_metrics(catalog), matchers, &find_changed) {
+        changed.extend(client.query_instant(SUBJECT, &text, end).unwrap_or_default());
+    }
     if changed.len() >= MAX_UNITS {
+        changed.truncate(MAX_UNITS);
         client.skip(format!(
             "Deploys were looked for in only {MAX_UNITS} of the services with several versions."
         ));
     }
+    let last = Range { start: search.near.start, end, step: (end - search.near.start).max(1) };
+    let names: BTreeSet<&str> = changed.iter().map(|it| it.name.as_str()).collect();
+    let intervals: BTreeMap<&str, i64> = names
+        .into_iter()
+        .map(|name| (name, find_scrape_interval(client, name, matchers, last)))
+        .collect();
+    let find_interval = |name: &str| intervals.get(name).copied().unwrap_or(search.scrape_secs);
+    let mut histories = Histories::new();
     for range in search.ranges() {
         let write = |Series { name, labels, .. }: &Series| {
-            let selector = select(name, &join_matchers(&match_labels(labels), matchers));
-            tag(&list_versions(&selector, range.step), name)
+            let selector = select(name, &join_matchers(&match_unit(labels, catalog), matchers));
+            tag(&list_versions(&selector, range.step.max(3 * find_interval(name) / 2)), name)
         };
         for text in join_with_or(&changed.iter().map(write).collect::<Vec<_>>()) {
-            for series in client.query_range(SUBJECT, &text, range).unwrap_or_default() {
-                let (unit, version): (Labels, Labels) = series
-                    .labels
+            for Series { name, labels, points, .. } in
+                client.query_range(SUBJECT, &text, range).unwrap_or_default()
+            {
+                let (unit, version): (Labels, Labels) = labels
                     .into_iter()
-                    .partition(|(name, _)| LabelRole::Deployable.includes(name));
-                let history = histories.entry((series.name, unit)).or_default();
-                for (at, _) in series.points {
+                    .partition(|(name, _)| name == "pod" || units.contains(&name.as_str()));
+                let Some(version) = settle_image(version) else { continue };
+                let empty = (History::new(), find_interval(&name));
+                let (history, _) = histories.entry((name, unit)).or_insert(empty);
+                for (at, _) in points {
                     history.entry(at).or_default().insert(version.clone());
                 }
             }
@@ -105,19 +151,54 @@ fn load_histories(
     histories
 }
 
-fn list_version_labels(client: &mut Client<'_>, window: Window) -> Vec<String> {
-    let names: Vec<String> =
-        client.fetch(&list_within("/api/v1/labels", window)).unwrap_or_default();
-    let is_version = |name: &String| {
-        is_identifier(name) && name != "resource_version" && rank_version_label(name).is_some()
+/// Some sources put the attributes of an OpenTelemetry resource on every series, and in no `target_info`.
+fn list_versioned_metrics(catalog: &Catalog) -> Vec<&str> {
+    let names = || catalog.names.iter().map(String::as_str);
+    let has_version = catalog.roles.version.is_some()
+        || !catalog.names.contains("target_info")
+            && catalog.list_labels().any(|label| is_named(label, "service_version"));
+    let is_request_count = |name: &&str| {
+        has_version && name.ends_with("_count") && Quantity::of(name) == Quantity::Latency
     };
-    let found = names.into_iter().filter(is_version).take(MAX_VERSION_LABELS);
-    let usual = VERSION_WORDS.iter().copied().map(str::to_owned);
-    Vec::from_iter(found.chain(usual).collect::<BTreeSet<_>>())
+    let ordinary = names().filter(is_request_count).take(MAX_ORDINARY_METRICS);
+    names().filter(|name| name.ends_with("_info")).chain(ordinary).collect()
+}
+
+/// A container has no image ID while it is being created, so the ID counts only where the tag says
+/// nothing, like `latest`. `None` until such a container has one.
+fn settle_image(mut version: Labels) -> Option<Labels> {
+    let Some((label, image)) = find_first(&version, ["image_spec", "image"]) else {
+        return Some(version);
+    };
+    let is_specific =
+        find_tag(image).contains(|letter: char| letter.is_ascii_digit()) || image.contains('@');
+    let (label, is_requested) = (label.to_owned(), label == "image_spec");
+    version.retain(|name, _| {
+        *name == label || !name.starts_with("image") || name == "image_id" && !is_specific
+    });
+    (is_specific || !is_requested || version.contains_key("image_id")).then_some(version)
+}
+
+/// The tag of an image, or else the start of its digest. Any other text is unchanged.
+fn find_tag(image: &str) -> &str {
+    let (name, digest) = image.split_once("sha256:").unwrap_or((image, ""));
+    let tag = name.trim_end_matches('@').rsplit('/').next().and_then(|last| last.split_once(':'));
+    tag.map(|(_, tag)| tag).or(digest.get(..12)).unwrap_or(image)
+}
+
+/// The registry and repository of two images are mostly the same.
+fn shorten_images(LabelChange { name, before, after }: &LabelChange) -> (String, String) {
+    let tags = (find_tag(before), find_tag(after));
+    let (before, after) = if name.contains("image") && tags.0 != tags.1 {
+        tags
+    } else {
+        (before.as_str(), after.as_str())
+    };
+    (before.to_owned(), after.to_owned())
 }
 
 /// The labels that differ, the most readable first.
-fn compare(old: &Labels, new: &Labels) -> Vec<LabelChange> {
+fn compare(old: &Labels, new: &Labels, roles: &Roles) -> Vec<LabelChange> {
     let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
     let changes = names.into_iter().filter(|name| old.get(*name) != new.get(*name)).map(|name| {
         let [before, after] =
@@ -125,7 +206,7 @@ fn compare(old: &Labels, new: &Labels) -> Vec<LabelChange> {
         LabelChange { name: name.clone(), before, after }
     });
     let mut changes: Vec<LabelChange> = changes.collect();
-    changes.sort_by_key(|change| rank_version_label(&change.name));
+    changes.sort_by_key(|change| roles.rank_version_label(&change.name));
     changes
 }
 
@@ -162,6 +243,7 @@ fn find_replacements(history: &History) -> Vec<(i64, &Labels, &Labels)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::changes::series::parse_labels;
 
     /// Each word is a step, and each letter a version.
     fn find(steps: &str) -> Vec<String> {
@@ -182,15 +264,25 @@ mod tests {
 
     #[test]
     fn a_pinned_image_is_shown_with_its_tag() {
-        let pod = |spec: &str, digest: &str| {
-            let labels = [("image", digest), ("image_id", digest), ("image_spec", spec)];
-            let versions =
-                labels.into_iter().filter(|(name, _)| rank_version_label(name).is_some());
-            Labels::from_iter(versions.map(|(name, value)| (name.to_owned(), value.to_owned())))
+        let pod = |version: &str| {
+            let labels = format!(
+                "image=sha256:{version}b image_spec=host:5000/a:{version}@sha256:{version}a"
+            );
+            settle_image(parse_labels(&labels)).unwrap()
         };
-        let changes =
-            compare(&pod("a:1@sha256:0a", "sha256:0b"), &pod("a:2@sha256:1a", "sha256:1b"));
-        assert_eq!(changes[0].after, "a:2@sha256:1a");
+        let changes = compare(&pod("1"), &pod("2"), &Roles::default());
+        assert_eq!(shorten_images(&changes[0]), ("1".to_owned(), "2".to_owned()));
+    }
+
+    #[test]
+    fn a_container_that_is_being_created_has_no_new_version() {
+        let settle = |labels| settle_image(parse_labels(labels));
+        assert_eq!(settle("image_spec=a:1"), settle("image_spec=a:1 image=host/a:1 image_id=b"));
+        assert_eq!(settle("image_spec=a:latest"), None);
+        assert_ne!(
+            settle("image_spec=a:latest image_id=b"),
+            settle("image_spec=a:latest image_id=c")
+        );
     }
 
     #[test]

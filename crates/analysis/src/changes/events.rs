@@ -1,4 +1,4 @@
-//! Finds restarts, rollouts, kills, targets and alerts, by the conventions of common exporters.
+//! Finds restarts, rollouts, jobs, targets and alerts, by the conventions of common exporters.
 //!
 //! Each query returns only the steps at which something happened, so its response stays small.
 
@@ -6,12 +6,12 @@ use super::ScanRequest;
 use super::catalog::Catalog;
 use super::client::{Client, Range};
 use super::deploys::find_deploys;
+use super::identity::Identity;
 use super::promql::{join_matchers, match_labels, select};
-use super::series::{Labels, Series, find_instance, find_label, find_service, round};
-use super::signal::divide_up;
-use api::changes::{Change, ChangeKind};
+use super::samples::divide_up;
+use super::series::{Series, round};
+use api::changes::{Event, EventKind};
 use evidence::display::format_count;
-use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
@@ -25,11 +25,12 @@ const MAX_NEAR_POINTS: i64 = 360;
 const MERGE_SECS: i64 = 60;
 const MAX_EVENTS_PER_STEP: usize = 20;
 const MAX_CHANGES: usize = 30;
-const MAX_START_TIME_METRICS: usize = 6;
+const MAX_TIME_METRICS: usize = 6;
 const MAX_NAMED_INSTANCES: usize = 3;
 
 const CONTAINER_RESTARTS: &str = "kube_pod_container_status_restarts_total";
 const TERMINATION_REASON: &str = "kube_pod_container_status_last_terminated_reason";
+const JOB_START: &str = "kube_job_status_start_time";
 const OOM_COUNTERS: [&str; 2] = ["container_oom_events_total", "node_vmstat_oom_kill"];
 /// A workload's generation, and its size, which also changes the generation.
 const WORKLOADS: [(&str, &str); 3] = [
@@ -45,7 +46,7 @@ pub(super) struct Search<'a> {
     pub near: Range,
     /// The hours before `near`, if the source's policy leaves any.
     pub far: Option<Range>,
-    scrape_secs: i64,
+    pub scrape_secs: i64,
 }
 
 impl<'a> Search<'a> {
@@ -59,14 +60,19 @@ impl<'a> Search<'a> {
         let (start, end) =
             (request.windows.incident.start.secs(), request.windows.incident.end.secs());
         let intervals = MAX_NEAR_POINTS.min(max_points - 1).max(1);
-        let fit = |start: i64, end: i64, step: i64| {
-            let step = step.max(divide_up(end - start, intervals));
-            Range { start: end - (end - start) / step * step, end, step }
-        };
-        let near = fit((start - NEAR_SECS).max(end - max_secs), end, scrape_secs);
+        // A query frontend moves a range to multiples of its step, so the two meet at one.
         let earliest = (start - LOOKBACK_SECS).max(end - max_secs);
-        let far = (earliest + FAR_STEP_SECS < near.start)
-            .then(|| fit(earliest, near.start - near.step, FAR_STEP_SECS.max(scrape_secs)));
+        let far_step = FAR_STEP_SECS.max(scrape_secs).max(divide_up(start - earliest, intervals));
+        let boundary = (start - NEAR_SECS).div_euclid(far_step) * far_step;
+        let near_start = boundary.max(end - max_secs);
+        let step = scrape_secs.max(divide_up(end - near_start, intervals));
+        let near = Range { start: near_start, end: end - (end - near_start) % step, step };
+        let far = Range {
+            start: divide_up(earliest, far_step) * far_step,
+            end: boundary,
+            step: far_step,
+        };
+        let far = (far.start < far.end).then_some(far);
         Self { catalog, request, near, far, scrape_secs }
     }
 
@@ -92,26 +98,43 @@ impl<'a> Search<'a> {
         let start_times = self.catalog.names.iter().filter(|name| is_start_time(name));
         let (standard, others): (Vec<_>, Vec<_>) =
             start_times.partition(|name| name.starts_with("process_"));
-        for name in standard.into_iter().chain(others).take(MAX_START_TIME_METRICS) {
+        for name in standard.into_iter().chain(others).take(MAX_TIME_METRICS) {
             // Some exporters derive the time from an uptime, so it jitters.
-            add(ChangeKind::Restart, name.as_str(), format!("{} + 5", rose(name)));
+            add(EventKind::Restart, name.as_str(), format!("{} + 5", rose(name)));
         }
-        add(ChangeKind::Restart, CONTAINER_RESTARTS, rose(CONTAINER_RESTARTS));
+        let reloads = self
+            .catalog
+            .names
+            .iter()
+            .filter(|it| it.contains("reload") && it.contains("_timestamp"));
+        for name in reloads.take(MAX_TIME_METRICS) {
+            add(EventKind::Reload, name.as_str(), rose(name));
+        }
+        let (jobs, active) = (now(&all(JOB_START)), now(&all("kube_job_status_active")));
+        add(EventKind::JobStart, JOB_START, format!("{jobs} unless {}", earlier(&all(JOB_START))));
+        add(
+            EventKind::JobUnfinished,
+            JOB_START,
+            format!("{jobs} and on(namespace, job_name) {active} > 0"),
+        );
+        add(EventKind::Restart, CONTAINER_RESTARTS, rose(CONTAINER_RESTARTS));
         let was_killed = now(&only(TERMINATION_REASON, "reason=\"OOMKilled\""));
         let text = format!(
             "{} and on(namespace, pod, container) {was_killed} == 1",
             rose(CONTAINER_RESTARTS)
         );
-        add(ChangeKind::OomKill, TERMINATION_REASON, text);
+        add(EventKind::OomKill, TERMINATION_REASON, text);
         for name in OOM_COUNTERS {
-            add(ChangeKind::OomKill, name, rose(name));
+            add(EventKind::OomKill, name, rose(name));
         }
         for (generation, size) in WORKLOADS {
             let mut text = rose(generation);
             if has(size) {
-                text = format!("{text} unless {} != {}", now(&all(size)), earlier(&all(size)));
+                let scaled = format!("{} != {}", now(&all(size)), earlier(&all(size)));
+                text = format!("{text} unless {scaled}");
+                add(EventKind::Scaling, size, scaled);
             }
-            add(ChangeKind::Rollout, generation, text);
+            add(EventKind::Rollout, generation, text);
         }
         let (up, span) = (all("up"), step.max(3 * self.scrape_secs));
         let (seen, seen_before) = (
@@ -120,30 +143,89 @@ impl<'a> Search<'a> {
         );
         // When the source itself starts or stops, no target has changed.
         let text = format!("{} unless {} and on() count({seen_before})", now(&up), earlier(&up));
-        add(ChangeKind::TargetAppeared, "up", text);
+        add(EventKind::TargetAppeared, "up", text);
+        // A target that is scraped less often than most is missing from many spans.
         let text = format!(
-            "{seen_before} unless {seen} and on() count(last_over_time({up}[{}s]))",
+            "count_over_time({up}[{span}s] offset {span}s) > 1 unless {seen} and on() count(last_over_time({up}[{}s]))",
             self.scrape_secs
         );
-        add(ChangeKind::TargetVanished, "up", text);
-        add(ChangeKind::TargetDown, "up", format!("{seen} == 0 and {seen_before} == 1"));
+        add(EventKind::TargetVanished, "up", text);
+        add(EventKind::TargetDown, "up", format!("{seen} == 0 and {seen_before} == 1"));
         let firing = only("ALERTS", "alertstate=\"firing\"");
         let text = format!("{} unless last_over_time({firing}[5m] offset {step}s)", now(&firing));
-        add(ChangeKind::Alert, "ALERTS", text);
+        add(EventKind::Alert, "ALERTS", text);
         rules
     }
 
-    /// When an event happened that a query found at `at`.
-    fn find_time(&self, rule: &Rule<'_>, (at, value): (i64, f64), step: i64) -> i64 {
-        match rule.kind {
-            ChangeKind::Restart if (at - LOOKBACK_SECS..=at).contains(&round(value)) => {
-                round(value)
-            }
-            ChangeKind::TargetDown | ChangeKind::TargetVanished => {
-                at - step.max(3 * self.scrape_secs) + self.scrape_secs
-            }
-            _ => at,
-        }
+    /// When the events of a series happened, how much earlier that may have been, and their values.
+    fn list_times(&self, rule: &Rule<'_>, series: &Series, range: Range) -> Vec<(i64, i64, f64)> {
+        let (step, scrape) = (range.step, self.scrape_secs);
+        let find = |&(at, value): &(i64, f64)| {
+            let is_time = (at - LOOKBACK_SECS..=at).contains(&round(value));
+            let (at, uncertainty) = match rule.kind {
+                EventKind::JobUnfinished if at + step <= range.end => return None,
+                // When an exporter starts, it reports all earlier jobs.
+                EventKind::JobStart if round(value) < range.start - step => return None,
+                EventKind::JobStart | EventKind::JobUnfinished => (round(value), 0),
+                EventKind::Restart | EventKind::Reload if is_time => (round(value), 0),
+                EventKind::TargetDown | EventKind::TargetVanished => {
+                    (at - step.max(3 * scrape) + scrape, step + scrape)
+                }
+                _ => (at, step + scrape),
+            };
+            Some((at, uncertainty, value))
+        };
+        series.points.iter().filter_map(find).collect()
+    }
+
+    fn build_event(
+        &self,
+        rule: &Rule<'_>,
+        Series { labels, .. }: &Series,
+        (at, uncertainty_secs, value): (i64, i64, f64),
+    ) -> Merged {
+        let identity = Identity::of(rule.metric, labels, &self.catalog.roles);
+        let find = |name: &str| labels.get(name).map_or("", String::as_str);
+        let subject = if rule.kind == EventKind::Alert {
+            find("alertname")
+        } else {
+            identity.service.as_str()
+        };
+        let what = match rule.kind {
+            EventKind::Rollout => " rolled out",
+            EventKind::OomKill => ": out-of-memory kill",
+            EventKind::JobStart => ": job started",
+            EventKind::JobUnfinished => ": job started and has not finished",
+            EventKind::Scaling => " scaled",
+            EventKind::Reload => " reloaded its configuration",
+            EventKind::TargetAppeared => ": target appeared",
+            EventKind::TargetVanished => ": target vanished",
+            EventKind::TargetDown => ": scrapes failed",
+            EventKind::Alert => " fired",
+            _ if rule.metric == "node_boot_time_seconds" => " rebooted",
+            _ => " restarted",
+        };
+        let place = match (rule.kind, identity.instance.1) {
+            (EventKind::Rollout | EventKind::Scaling, _) => find("namespace"),
+            (EventKind::JobStart | EventKind::JobUnfinished, _) => find("job_name"),
+            (EventKind::Alert, "") => identity.origin.1,
+            (_, instance) => instance,
+        };
+        let event = Event {
+            kind: rule.kind,
+            at: Micros::from_secs(at),
+            uncertainty_secs,
+            subject: subject.to_owned(),
+            title: format!("{subject}{what}"),
+            after: if rule.kind == EventKind::Scaling {
+                format_count(round(value), "replica")
+            } else {
+                String::new()
+            },
+            query: select(rule.metric, &match_labels(labels)),
+            ..Event::default()
+        };
+        Merged { last: event.at, event, instances: [place.to_owned()].into() }
     }
 }
 
@@ -154,139 +236,123 @@ fn is_start_time(name: &str) -> bool {
 }
 
 struct Rule<'a> {
-    kind: ChangeKind,
+    kind: EventKind,
     /// The metric that shows the event.
     metric: &'a str,
     text: String,
 }
 
-/// A change, with the instances and the last time of the events that it stands for.
-struct Event {
-    change: Change,
+/// An event, with the instances and the last time of those that it stands for.
+struct Merged {
+    event: Event,
     instances: BTreeSet<String>,
     last: Micros,
 }
 
 /// The most relevant first.
-pub(super) fn find_changes(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Change> {
-    let mut deploys = find_deploys(client, search);
-    let mut events = Vec::new();
+pub(super) fn find_events(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Event> {
+    let mut events = find_deploys(client, search);
+    let mut found = Vec::new();
     for range in search.ranges() {
-        let is_near = range.end == search.near.end;
+        let is_near = range.start == search.near.start;
         for rule in
             search.list_rules(range.step).iter().filter(|it| is_near || rank_kind(it.kind) == 0)
         {
             let text = format!("topk({MAX_EVENTS_PER_STEP}, {})", rule.text);
             let subject = format!("changes in {}", rule.metric);
             for series in client.query_range(&subject, &text, range).unwrap_or_default() {
-                let times =
-                    series.points.iter().map(|point| search.find_time(rule, *point, range.step));
-                events.extend(times.map(|at| build_event(rule, &series, at)));
+                let times = search.list_times(rule, &series, range).into_iter();
+                found.extend(times.map(|time| search.build_event(rule, &series, time)));
             }
         }
     }
-    let mut changes: Vec<Change> = Vec::new();
-    // A kill comes first, because it explains the restart that follows.
-    let mut events = merge(events);
-    events.sort_by_key(|event| event.change.kind != ChangeKind::OomKill);
-    for Event { mut change, instances, .. } in events {
-        let step =
-            if change.at.secs() < search.near.start { FAR_STEP_SECS } else { search.near.step };
-        let is_same = |other: &Change| {
-            other.subject == change.subject
-                && (other.at.secs() - change.at.secs()).abs() <= step + MERGE_SECS
+    let mut found = merge(found);
+    found.sort_by_key(|it| list_explanations(it.event.kind).len());
+    for Merged { mut event, instances, .. } in found {
+        event.detail = list_instances(&instances);
+        let explains = |other: &&mut Event| {
+            let margin = MERGE_SECS + other.uncertainty_secs.max(event.uncertainty_secs);
+            other.subject == event.subject
+                && list_explanations(event.kind).contains(&other.kind)
+                && (other.at.secs() - event.at.secs()).abs() <= margin
         };
-        let is_side_effect = matches!(
-            change.kind,
-            ChangeKind::Restart | ChangeKind::TargetAppeared | ChangeKind::TargetVanished
-        );
-        let detail = list_instances(&instances);
-        if let Some(deploy) =
-            deploys.iter_mut().find(|it| is_side_effect && is_same(it) && it.detail.is_empty())
-        {
-            if change.kind == ChangeKind::Restart {
-                (deploy.at, deploy.detail) = (change.at, detail);
+        match events.iter_mut().find(explains) {
+            // The start of its process, or an earlier rollout, dates a deploy better than its version.
+            Some(deploy) if deploy.kind == EventKind::Deploy => {
+                let is_restart = event.kind == EventKind::Restart;
+                let is_start =
+                    is_restart && event.uncertainty_secs == 0 || event.kind == EventKind::Rollout;
+                if is_start && event.at < deploy.at {
+                    (deploy.at, deploy.uncertainty_secs) = (event.at, event.uncertainty_secs);
+                }
+                if is_restart && deploy.detail.is_empty() {
+                    deploy.detail = event.detail;
+                }
             }
-        } else if !(is_side_effect
-            && changes.iter().any(|it| it.kind == ChangeKind::OomKill && is_same(it)))
-        {
-            change.detail = detail;
-            changes.push(change);
+            Some(_) => {}
+            None => events.push(event),
         }
     }
-    changes.append(&mut deploys);
-    sort_changes(&mut changes, search.request.windows.incident.start);
-    if changes.len() > MAX_CHANGES {
-        let count = format_count(changes.len() - MAX_CHANGES, "more distant event");
+    sort_events(&mut events, search.request.windows.incident.start);
+    let (found, mut position) = (events.len(), 0);
+    events.retain(|event| {
+        position += 1;
+        position <= MAX_CHANGES || event.is_live
+    });
+    if events.len() < found {
+        let count = format_count(found - events.len(), "more distant event");
         client.skip(format!("Left out {count}, such as restarts and alerts."));
-        changes.truncate(MAX_CHANGES);
     }
-    changes
+    events
 }
 
-/// Actions on the system come before observations.
-fn rank_kind(kind: ChangeKind) -> u8 {
+/// The kinds of which an event at the same time is a side effect. Each has a shorter list itself.
+fn list_explanations(kind: EventKind) -> &'static [EventKind] {
+    use EventKind::{Deploy, JobStart, JobUnfinished, OomKill, Restart, Rollout, Scaling};
     match kind {
-        ChangeKind::TargetAppeared | ChangeKind::TargetVanished | ChangeKind::TargetDown => 1,
-        ChangeKind::Alert => 2,
+        Rollout => &[Deploy],
+        JobStart => &[JobUnfinished],
+        Restart => &[Deploy, OomKill],
+        EventKind::Reload => &[Deploy, OomKill, Restart],
+        EventKind::TargetAppeared | EventKind::TargetVanished => {
+            &[Deploy, OomKill, Rollout, Scaling, JobStart, JobUnfinished]
+        }
+        _ => &[],
+    }
+}
+
+/// Actions on the system come before routine ones, and those before observations.
+fn rank_kind(kind: EventKind) -> u8 {
+    match kind {
+        EventKind::JobStart | EventKind::JobUnfinished | EventKind::Scaling => 1,
+        EventKind::TargetAppeared | EventKind::TargetVanished | EventKind::TargetDown => 2,
+        EventKind::Alert => 3,
         _ => 0,
     }
 }
 
 /// What precedes the onset can have caused it, so it counts as nearer than what follows.
-pub(super) fn sort_changes(changes: &mut [Change], onset: Micros) {
-    changes.sort_by_key(|change| {
-        let secs = change.at.secs() - onset.secs();
-        (rank_kind(change.kind), if secs < 0 { -secs } else { 4 * secs })
+pub(super) fn sort_events(events: &mut [Event], onset: Micros) {
+    events.sort_by_key(|event| {
+        let secs = event.at.secs() - onset.secs();
+        (rank_kind(event.kind), if secs < 0 { -secs } else { 4 * secs })
     });
 }
 
-fn build_event(rule: &Rule<'_>, Series { labels, .. }: &Series, at: i64) -> Event {
-    let subject = find_subject(rule.metric, labels);
-    let title = match rule.kind {
-        ChangeKind::Rollout => format!("{subject} rolled out"),
-        ChangeKind::OomKill => format!("{subject}: out-of-memory kill"),
-        ChangeKind::TargetAppeared => format!("{subject}: target appeared"),
-        ChangeKind::TargetVanished => format!("{subject}: target vanished"),
-        ChangeKind::TargetDown => format!("{subject}: scrapes failed"),
-        ChangeKind::Alert => format!("{subject} fired"),
-        _ if rule.metric == "node_boot_time_seconds" => format!("{subject} rebooted"),
-        _ => format!("{subject} restarted"),
-    };
-    let place = match (rule.kind, find_instance(labels)) {
-        (ChangeKind::Rollout, _) => find_label(labels, &["namespace"]),
-        (ChangeKind::Alert, "") => find_service(labels),
-        (_, instance) => instance,
-    };
-    let at = Micros::from_secs(at);
-    let query = select(rule.metric, &match_labels(labels));
-    let change = Change { title, query, ..Change::new(rule.kind, at, subject) };
-    Event { change, instances: [place.to_owned()].into(), last: at }
-}
-
-/// An exporter of Kubernetes objects is not the service that its series describe.
-pub(super) fn find_subject<'a>(metric: &str, labels: &'a Labels) -> &'a str {
-    let own: &[&str] = match metric.split('_').next() {
-        Some("ALERTS") => &["alertname"],
-        Some("kube" | "container") => LabelRole::KubernetesObject.names(),
-        _ => &[],
-    };
-    let names = [find_label(labels, own), find_service(labels), find_instance(labels)];
-    names.into_iter().find(|name| !name.is_empty()).unwrap_or("A target")
-}
-
-fn merge(mut events: Vec<Event>) -> Vec<Event> {
-    events.sort_by(|Event { change: left, .. }, Event { change: right, .. }| {
+fn merge(mut events: Vec<Merged>) -> Vec<Merged> {
+    events.sort_by(|Merged { event: left, .. }, Merged { event: right, .. }| {
         (left.kind, &left.title, left.at).cmp(&(right.kind, &right.title, right.at))
     });
     events.dedup_by(|next, kept| {
-        // One target that stops must not hide among others that fail now and then.
-        let is_same = next.change.title == kept.change.title
-            && next.change.at <= kept.last.plus_secs(MERGE_SECS)
-            && (next.change.kind != ChangeKind::TargetDown
-                || next.change.at <= kept.change.at.plus_secs(MERGE_SECS));
+        let is_same = next.event.title == kept.event.title
+            && match next.event.kind {
+                // One target that stops must not hide among others that fail now and then.
+                EventKind::TargetDown => next.event.at <= kept.event.at.plus_secs(MERGE_SECS),
+                _ => next.event.at <= kept.last.plus_secs(MERGE_SECS),
+            };
         if is_same {
             kept.last = next.last;
+            kept.event.after.clone_from(&next.event.after);
             kept.instances.append(&mut next.instances);
         }
         is_same

@@ -11,6 +11,7 @@ use api::explore::{
 };
 use evidence::display::format_grouped;
 use evidence::query::Query;
+use evidence::telemetry::FieldRole;
 use ledger::id::EvidenceId;
 
 const MAX_PATTERNS: usize = 8;
@@ -96,13 +97,18 @@ pub(super) async fn add_leads(
 
 fn list_fields(evidence: EvidenceId, fields: FieldsView) -> Vec<FieldLead> {
     let FieldsView { differences, selection_label, others_label, .. } = fields;
-    let leads = differences.into_iter().map(|difference| FieldLead {
-        key: to_key(&format!("field {}", difference.value.filter.label())),
-        evidence,
-        difference,
-        selection_label: selection_label.clone(),
-        others_label: others_label.clone(),
-    });
+    // One long request is no change.
+    let is_trace = |field: &str| FieldRole::TraceId.rank(field).is_some();
+    let leads =
+        differences.into_iter().filter(|it| !is_trace(&it.value.filter.field)).map(|difference| {
+            FieldLead {
+                key: to_key(&format!("field {}", difference.value.filter.label())),
+                evidence,
+                difference,
+                selection_label: selection_label.clone(),
+                others_label: others_label.clone(),
+            }
+        });
     leads.collect()
 }
 

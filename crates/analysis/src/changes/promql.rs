@@ -2,9 +2,13 @@
 
 use super::series::Labels;
 use evidence::promql::{check_structure, quote};
+use evidence::telemetry::POD_SUFFIX;
+use std::collections::BTreeSet;
 
 /// Carries a metric's name through operators that drop or ignore it.
 pub(super) const NAME_LABEL: &str = "scanned_metric";
+/// Holds the workload of a pod in a query, and is read as its `pod`.
+pub(super) const WORKLOAD_LABEL: &str = "scanned_workload";
 /// Leaves room for what a caller wraps around joined parts.
 const MAX_JOINED_CHARS: usize = 14_000;
 const MAX_JOINED_PARTS: usize = 50;
@@ -16,11 +20,29 @@ pub(super) fn is_identifier(text: &str) -> bool {
 
 /// Equality matchers without braces.
 pub(super) fn match_labels(labels: &Labels) -> String {
-    let matchers = labels.iter().map(|(name, value)| {
-        let name = if is_identifier(name) { name.clone() } else { quote(name) };
-        format!("{name}={}", quote(value))
-    });
+    let matchers =
+        labels.iter().map(|(name, value)| format!("{}={}", write_label(name), quote(value)));
     matchers.collect::<Vec<_>>().join(",")
+}
+
+pub(super) fn write_label(name: &str) -> String {
+    if is_identifier(name) { name.to_owned() } else { quote(name) }
+}
+
+/// Matches any of the values, followed by what the pattern `suffix` matches.
+pub(super) fn match_any(label: &str, values: &BTreeSet<&str>, suffix: &str) -> String {
+    if let (1, Some(value), "") = (values.len(), values.first(), suffix) {
+        return format!("{}={}", write_label(label), quote(value));
+    }
+    let escaped: Vec<String> =
+        values.iter().map(|it| regex::escape(it).replace("\\-", "-")).collect();
+    format!("{}=~{}", write_label(label), quote(&format!("({}){suffix}", escaped.join("|"))))
+}
+
+/// Adds [`WORKLOAD_LABEL`] to the series that have the label `pod`.
+pub(super) fn add_workload(expression: &str, pod: &str) -> String {
+    let [pod, pattern] = [quote(pod), quote(&format!("(.+?){POD_SUFFIX}"))];
+    format!("label_replace({expression}, \"{WORKLOAD_LABEL}\", \"$1\", {pod}, {pattern})")
 }
 
 pub(super) fn join_matchers(first: &str, second: &str) -> String {

@@ -1,7 +1,7 @@
 //! The outcome of a scan of metrics, which is the first line of its stored body.
 
 use super::ScanRequest;
-use api::changes::{Change, MetricShift};
+use api::changes::{Change, Event, MetricShift, Signal};
 use evidence::display::format_count;
 use evidence::number::Number;
 use evidence::query::Query;
@@ -23,10 +23,14 @@ pub struct Report {
     pub skipped: Vec<String>,
     /// Why the scan ended early.
     pub stopped: Option<Reason>,
+    /// Those of the events that have a released kind.
     pub changes: Vec<Change>,
-    /// Each with its similar metrics.
+    /// Each with the other label sets of its metric that moved.
     pub leads: Vec<(MetricShift, Vec<MetricShift>)>,
     pub weaker: Vec<MetricShift>,
+    /// Scans of 0.2.0 have neither of these.
+    pub events: Vec<Event>,
+    pub signals: Vec<Signal>,
 }
 
 impl Report {
@@ -36,10 +40,25 @@ impl Report {
 
     /// Whether there is nothing to show.
     pub fn is_empty(&self) -> bool {
-        self.checked == 0 && self.changes.is_empty()
+        self.checked == 0 && self.changes.is_empty() && self.events.is_empty()
     }
 
-    /// The report as a query result: a table of the leads and the other changes.
+    /// With their rows in the table, which has the leads, then the events, and then the signals.
+    pub(super) fn number_rows(&self) -> (Vec<Event>, Vec<Signal>) {
+        let (mut events, mut signals) = (self.events.clone(), self.signals.clone());
+        if events.is_empty() {
+            events.extend(self.changes.iter().cloned().map(Event::from));
+        }
+        let leads: usize = self.leads.iter().map(|(_, similar)| 1 + similar.len()).sum();
+        let rows =
+            events.iter_mut().map(|it| &mut it.row).chain(signals.iter_mut().map(|it| &mut it.row));
+        for (number, row) in (leads + 1..).zip(rows) {
+            *row = Some(number);
+        }
+        (events, signals)
+    }
+
+    /// The report as a query result: a table whose rows are cited by position.
     pub fn to_reading(&self) -> Reading {
         if let Some(Reason { code, what, detail, todo }) =
             self.stopped.clone().filter(|_| self.is_empty())
@@ -65,22 +84,23 @@ impl Report {
             };
         let shifts =
             self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar));
-        let mut rows: Vec<Vec<Cell>> = shifts
-            .map(|it| {
-                build_row(
-                    [&it.title, &it.scope, &it.query],
-                    [it.before, it.after].map(number),
-                    it.began,
-                )
-            })
-            .collect();
-        rows.extend(self.changes.iter().map(|it| {
+        let to_row = |it: &MetricShift| {
+            build_row(
+                [&it.title, &it.scope, &it.query],
+                [it.before, it.after].map(number),
+                it.began,
+            )
+        };
+        let (events, signals) = self.number_rows();
+        let mut rows: Vec<Vec<Cell>> = shifts.map(to_row).collect();
+        rows.extend(events.iter().map(|it| {
             build_row(
                 [&it.title, &it.detail, &it.query],
                 [text(&it.before), text(&it.after)],
                 Some(it.at),
             )
         }));
+        rows.extend(signals.iter().map(|it| to_row(&it.shift)));
         let headline = match self.checked {
             0 => "no metrics to compare".to_owned(),
             count => format!(

@@ -3,20 +3,27 @@
 use super::catalog::{Catalog, SizedMetric, find_scrape_interval, split};
 use super::client::{Client, Range, Transport, explain};
 use super::describe::Describer;
-use super::events::{Search, find_changes};
-use super::promql::select_all;
-use super::rank::{Group, count_healthy_leads, rank};
+use super::events::{Search, find_events};
+use super::samples::{Grid, Samples};
 use super::screen::Screen;
-use super::signal::{Grid, Samples, Signal};
+use super::select::{MAX_SERVICES, select};
+use super::track::build_tracks;
 use super::{Report, ScanRequest};
+use api::changes::Event;
 use evidence::display::{format_count, format_grouped, format_size};
+use evidence::telemetry::{Quantity, Roles};
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
 
 /// A source with at most this many samples is read whole.
 const MAX_WHOLE_POINTS: i64 = 260_000;
-/// Of a larger one, the smallest metrics are read whole up to this many samples.
+/// Of a larger one, so many samples of its symptoms and traffic are read whole,
+const MAX_SYMPTOM_POINTS: i64 = 140_000;
+/// so many of its smallest other metrics,
 const MAX_SMALL_POINTS: i64 = 80_000;
+/// and so many of the totals by service of its large counters of requests.
+const MAX_TOTAL_POINTS: i64 = 40_000;
+const MAX_TOTALLED_METRICS: usize = 16;
 const POINTS_PER_REQUEST: i64 = 70_000;
 const MAX_SERIES: usize = 500_000;
 const MAX_NAMED_METRICS: usize = 5;
@@ -34,8 +41,18 @@ pub fn scan(
     limits: Limits,
     transport: &mut dyn Transport,
 ) -> (Report, Vec<u8>) {
+    scan_with_roles(request, Roles::default(), limits, transport)
+}
+
+/// Like [`scan`], for a source whose configuration names its labels.
+pub fn scan_with_roles(
+    request: &ScanRequest,
+    roles: Roles,
+    limits: Limits,
+    transport: &mut dyn Transport,
+) -> (Report, Vec<u8>) {
     let mut client = Client::new(transport);
-    let mut report = match Catalog::load(&mut client, request.windows) {
+    let mut report = match Catalog::load(&mut client, request.windows, roles) {
         Ok(catalog) => compare(&mut client, &catalog, request, limits),
         Err(reason) => Report { stopped: Some(reason), ..Report::default() },
     };
@@ -67,33 +84,42 @@ fn compare(
     let scrape_secs =
         typical.map_or(60, |(name, _)| find_scrape_interval(client, name, matchers, ranges[0]));
     let search = Search::new(catalog, request, scrape_secs, max_secs, max_points);
-    let report = Report {
-        total: metrics.len(),
-        changes: find_changes(client, &search),
-        ..Report::default()
-    };
+    let events = find_events(client, &search);
+    let changes = events.iter().filter_map(Event::to_change).collect();
+    let report = Report { total: metrics.len(), changes, events, ..Report::default() };
     let grid = Grid::new(*windows, scrape_secs, max_secs, max_points);
     let (samples, screened) = (Samples::default(), BTreeSet::new());
     let mut scan = Scan { catalog, matchers, grid, samples, screened, series: 0, report };
     scan.publish(client);
     let (small, large) = split_by_size(&metrics, grid);
     scan.read_whole(client, small);
-    scan.screen(client, large);
+    scan.read_totals(client, &large);
+    scan.screen(client, &large);
     scan.finish(client)
 }
 
-/// The metrics to read whole, and those to screen at the source.
-fn split_by_size<'a, 'b>(
-    metrics: &'a [SizedMetric<'b>],
+/// The metrics to read whole, and those to screen at the source, smallest first.
+fn split_by_size<'a>(
+    metrics: &[SizedMetric<'a>],
     grid: Grid,
-) -> (&'a [SizedMetric<'b>], &'a [SizedMetric<'b>]) {
-    let count = count_within(metrics, grid.count_series(MAX_WHOLE_POINTS));
-    let count = if count == metrics.len() {
-        count
-    } else {
-        count_within(metrics, grid.count_series(MAX_SMALL_POINTS))
-    };
-    metrics.split_at(count)
+) -> (Vec<SizedMetric<'a>>, Vec<SizedMetric<'a>>) {
+    if count_within(metrics, grid.count_series(MAX_WHOLE_POINTS)) == metrics.len() {
+        return (metrics.to_vec(), Vec::new());
+    }
+    let (symptoms, others): (Vec<_>, Vec<_>) = (metrics.iter().copied()).partition(|(name, _)| {
+        !matches!(Quantity::of(name), Quantity::Incidental | Quantity::Other)
+    });
+    let (mut small, mut large) = (Vec::new(), Vec::new());
+    for (mut list, points) in [(symptoms, MAX_SYMPTOM_POINTS), (others, MAX_SMALL_POINTS)] {
+        let mut count = count_within(&list, grid.count_series(points));
+        // A sum is useless without its count, which precedes it.
+        let is_sum = |count: usize| list.get(count).is_some_and(|(name, _)| name.ends_with("_sum"));
+        count += usize::from(is_sum(count));
+        large.append(&mut list.split_off(count));
+        small.append(&mut list);
+    }
+    large.sort_by_key(|(_, size)| *size);
+    (small, large)
 }
 
 /// How many of the first metrics have at most `max_series` in all.
@@ -118,9 +144,8 @@ struct Scan<'a> {
 }
 
 impl Scan<'_> {
-    fn read_whole(&mut self, client: &mut Client<'_>, metrics: &[SizedMetric<'_>]) {
+    fn read_whole(&mut self, client: &mut Client<'_>, mut metrics: Vec<SizedMetric<'_>>) {
         let Grid { baseline, recent, .. } = self.grid;
-        let mut metrics = metrics.to_vec();
         // A sum and its count then arrive together.
         metrics.sort_unstable();
         for batch in split(metrics.into_iter(), self.grid.count_series(POINTS_PER_REQUEST)) {
@@ -129,16 +154,43 @@ impl Scan<'_> {
                 self.publish(client);
             }
             let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
-            let (subject, text) = (
-                format_count(names.len(), "metric"),
-                self.grid.sample(&select_all(&names, self.matchers)),
-            );
-            if let Some(old) = client.query_range(&subject, &text, baseline)
-                && let Some(new) = client.query_range(&subject, &text, recent)
-            {
-                self.samples.add(old, new);
+            let (subject, sample) =
+                (format_count(names.len(), "metric"), |it: &str| self.grid.sample(it));
+            let mut is_complete = true;
+            for text in self.catalog.write_for_all(&names, self.matchers, &sample) {
+                if let Some(old) = client.query_range(&subject, &text, baseline)
+                    && let Some(new) = client.query_range(&subject, &text, recent)
+                {
+                    self.samples.add(old, new);
+                } else {
+                    is_complete = false;
+                }
+            }
+            if is_complete {
                 self.count(&batch);
             }
+        }
+    }
+
+    /// Lets the source add up the requests of each service, where they are too many series to read.
+    fn read_totals(&mut self, client: &mut Client<'_>, metrics: &[SizedMetric<'_>]) {
+        let screen = Screen { catalog: self.catalog, grid: self.grid, matchers: self.matchers };
+        let is_counted = |name: &&str| {
+            matches!(Quantity::of(name), Quantity::Latency | Quantity::Requests)
+                && (screen.catalog.is_counter(name) || screen.catalog.is_native_histogram(name))
+        };
+        let mut room = self.grid.count_series(MAX_TOTAL_POINTS);
+        // The largest metrics are those that most services share.
+        for name in metrics
+            .iter()
+            .rev()
+            .map(|(name, _)| *name)
+            .filter(is_counted)
+            .take(MAX_TOTALLED_METRICS)
+        {
+            room = room.saturating_sub(
+                screen.read_totals(client, name, room, &mut self.samples).unwrap_or(0),
+            );
         }
     }
 
@@ -162,7 +214,7 @@ impl Scan<'_> {
             }
             rest = later;
         }
-        screen.fetch(client, candidates, &mut self.samples);
+        self.samples.0.extend(screen.fetch(client, candidates).0);
         // Screening alone yields no leads.
         if client.stopped.is_none() {
             self.count(&done);
@@ -188,31 +240,30 @@ impl Scan<'_> {
         client.transport.publish(&self.report);
     }
 
-    /// Returns the signals that the leads were chosen from.
-    fn update_leads(&mut self) -> Vec<Signal> {
-        let Self { catalog, grid, .. } = *self;
-        let has_baseline = self.samples.0.values().any(|raw| raw.baseline.len() >= 2);
-        let signals =
-            if has_baseline { self.samples.to_signals(catalog, grid) } else { Vec::new() };
-        let describer = Describer { catalog, grid, signals: &signals, screened: &self.screened };
-        let describe_all = |groups: &[Group<'_>]| {
-            groups.iter().map(|group| describer.describe(group)).collect::<Vec<_>>()
+    fn has_baseline(&self) -> bool {
+        self.samples.0.values().any(|raw| raw.baseline.len() >= 2)
+    }
+
+    /// Returns the number of services.
+    fn update_leads(&mut self) -> usize {
+        let Self { catalog, grid, matchers, .. } = *self;
+        let tracks = if self.has_baseline() {
+            build_tracks(&self.samples, catalog, grid)
+        } else {
+            Vec::new()
         };
-        let ranking = rank(&signals, grid);
-        self.report.leads = ranking
-            .leads
-            .iter()
-            .map(|lead| (describer.describe(lead), describe_all(&lead.similar)))
-            .collect();
-        self.report.weaker = describe_all(&ranking.weaker);
-        signals
+        let selection = select(&Describer { catalog, grid, matchers, tracks: &tracks });
+        let report = &mut self.report;
+        (report.signals, report.leads, report.weaker) =
+            (selection.signals, selection.leads, selection.weaker);
+        selection.services
     }
 
     fn finish(mut self, client: &mut Client<'_>) -> Report {
-        let signals = self.update_leads();
+        let services = self.update_leads();
         let Report { checked, total, .. } = self.report;
-        let has_window =
-            signals.iter().any(|it| it.recent.iter().any(|(at, _)| *at >= self.grid.start));
+        let mut recent = self.samples.0.values().filter_map(|raw| raw.recent.last());
+        let has_window = self.has_baseline() && recent.any(|(at, _)| *at >= self.grid.start);
         let mut coverage = format!(
             "{} with {} series checked, {} skipped, in {} and {}.",
             format_count(checked, "metric"),
@@ -227,24 +278,30 @@ impl Scan<'_> {
             let time = Micros::from_secs(first).clock();
             coverage.push_str(&format!(" The baseline has no samples before {time} UTC."));
         }
+        let hidden = self.catalog.list_measurements().len().saturating_sub(total);
+        if !self.matchers.is_empty() && total > 0 && hidden > 0 {
+            let count = format_count(hidden, "other metric");
+            coverage.push_str(&format!(" The label filter left out {count}."));
+        }
+        if services > MAX_SERVICES {
+            coverage.push_str(&format!(
+                " Of {services} services, the {MAX_SERVICES} that moved most are shown."
+            ));
+        }
         if total == 0 && client.stopped.is_none() && client.last_failure.is_none() {
             let filter = if self.matchers.is_empty() { "" } else { " that match the label filter" };
             client.skip(format!(
                 "Not enough data: the source has no series{filter} in these windows."
             ));
         } else if !has_window && !self.samples.0.is_empty() {
-            let window = if signals.is_empty() { "baseline" } else { "incident window" };
+            let window = if self.has_baseline() { "incident window" } else { "baseline" };
             let what = format!("the {window} has no samples");
             client.stopped.get_or_insert(explain("no_data", &what, "Choose another."));
             coverage = "No metrics were compared.".to_owned();
         } else if !self.screened.is_empty() {
             let count = format_count(self.screened.len(), "large metric");
-            coverage.push_str(&format!(" The source scored {count}, and only their most changed series were read. A healthy window often gives up to 3 leads."));
-        } else if let Some(count) = count_healthy_leads(&signals, self.grid).filter(|_| has_window)
-        {
             coverage.push_str(&format!(
-                " As a control, comparing two parts of the baseline gave {}.",
-                format_count(count, "lead")
+                " The source scored {count}, and only their most changed series were read."
             ));
         }
         Report {

@@ -1,135 +1,264 @@
-//! Scores how far one series moved from its baseline, and finds when.
+//! Scores how far a track moved beyond its baseline, and finds when and on which instances.
 
-use super::signal::{Grid, Measure, Signal, divide_up};
-use evidence::statistics::{median, standard_deviation};
+use super::samples::{Grid, Slots};
+use super::track::{Measure, Track, Values, combine};
+use api::changes::SignalKind;
+use evidence::statistics::median;
+use std::collections::BTreeMap;
+use std::ops::Range;
 
-/// The noise that is assumed even for a flat baseline, as a share of its level.
-const LEVEL_NOISE: f64 = 0.01;
-/// The same for whole numbers, where a step of one is common.
-const STEP_NOISE: f64 = 0.2;
-/// How much the baseline's own largest sustained shift adds to the noise.
-const CONTROL_WEIGHT: f64 = 0.3;
-/// Beyond this many times the noise, a larger change is hardly better evidence.
-const KNEE: f64 = 5.0;
-/// A count that rises also gets this much noise for the square root of its level.
-const COUNT_NOISE: f64 = 0.4;
-/// A change counts in full if it lasts this share of the window, or this long.
-const FULL_SHARE: f64 = 0.6;
-const FULL_SECS: i64 = 180;
-const VANISHED_STRENGTH: f64 = 7.5;
-/// A restart drops a rare counter until its next event, so a counter must miss this many.
-const MIN_MISSED_EVENTS: f64 = 50.0;
+/// A level is measured over this time, and at least three samples.
+const LEVEL_SECS: i64 = 60;
+/// Differences below these mean nothing.
+const FLOOR_SECS: f64 = 0.01;
+const FLOOR_SHARE: f64 = 0.02;
+const FLOOR_CORES: f64 = 0.05;
+const FLOOR_BYTES: f64 = 16_777_216.0;
+const FLOOR_EVENTS_PER_MINUTE: f64 = 3.0;
+const FLOOR_INSTANCES: f64 = 0.25;
+/// What is no symptom must move twice as far, in doublings.
+pub(super) const DETAIL_WEIGHT: f64 = 0.5;
+/// Below this many doublings, a track is described by its typical level instead of its worst.
+pub(super) const MOVED: f64 = 0.5;
 
-/// A sustained difference from the baseline.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shift {
+    /// The typical level of the baseline, and the worst of the window.
     pub before: f64,
-    /// `None` if the series vanished.
-    pub after: Option<f64>,
-    pub strength: f64,
-    /// `None` if the change was already there at the start of the lead-in.
-    pub began: Option<i64>,
-    /// When it reached most of its size.
-    pub settled: i64,
+    pub after: f64,
+    /// How far the window's worst level is beyond the baseline's.
+    pub doublings: f64,
+    /// The same for the window's typical level.
+    pub lasting_doublings: f64,
+    pub is_fall: bool,
+    /// The baseline's worst level.
+    limit: f64,
 }
 
-impl Shift {
-    pub fn is_rise(&self) -> bool {
-        self.after.is_some_and(|after| after > self.before)
-    }
+/// A track that was compared with its baseline.
+pub(super) struct Scored<'a> {
+    pub track: &'a Track<'a>,
+    /// `None` if either window has too few samples.
+    pub shift: Option<Shift>,
+    /// The instances that moved, unless most did.
+    pub outliers: Vec<&'a str>,
+    /// Those of the one outlier, if they say more than the track's.
+    pub own_values: Option<Values>,
 }
 
-/// `None` if the series did not move, or has too few samples.
-pub(super) fn find_shift(signal: &Signal, grid: Grid) -> Option<Shift> {
-    let baseline: Vec<f64> = signal.baseline.iter().map(|(_, value)| *value).collect();
-    let in_window = signal.recent.iter().filter(|(at, _)| *at >= grid.start);
-    let window: Vec<f64> = in_window.map(|(_, value)| *value).collect();
-    let before = median(&mut baseline.clone()).filter(|_| baseline.len() >= 2)?;
-    let is_missed = |at: &i64| match signal.measure {
-        Measure::Rate => before * (grid.recent.end - at) as f64 >= MIN_MISSED_EVENTS,
-        _ => before != 0.0,
-    };
-    if let Some(at) = signal.vanished_at.filter(is_missed) {
-        let strength = VANISHED_STRENGTH;
-        return Some(Shift { before, after: None, strength, began: Some(at), settled: at });
-    }
-    if window.len() < 2 || window.iter().all(|value| *value == before) {
-        return None;
-    }
-    // A fault may start late or end early, so a third of the window is enough.
-    let full_length = usize::try_from(divide_up(FULL_SECS, grid.recent.step)).unwrap_or(0).max(3);
-    let length = window.len().div_ceil(3).clamp(3, full_length);
-    let after = find_furthest_median(&window, length, before)?;
-    let (size, sign) = ((after - before).abs(), (after - before).signum());
-    let control = find_furthest_median(&baseline, length.min(baseline.len() / 3), before)?;
-    let noise = standard_deviation(&baseline)? * (1.0 + 1.5 / baseline.len() as f64)
-        + CONTROL_WEIGHT * (control - before).abs()
-        + assume_noise(signal, grid, before, after);
-    let ratio = Some(size / noise).filter(|ratio| ratio.is_finite() && *ratio > 0.0)?;
-    let exceeds = |value: f64, level: f64| sign * (value - before) > level;
-    let lasting = window.iter().filter(|value| exceeds(**value, size / 2.0)).count();
-    let share =
-        (lasting as f64 / (FULL_SHARE * window.len() as f64).min(full_length as f64)).min(1.0);
-    let damped = if ratio < KNEE { ratio } else { KNEE + 3.0 * (ratio / KNEE).ln() };
-    let level = (3.0 * noise).max(size / 10.0).min(size / 2.0);
-    let first = find_run_start(signal, grid, &|value| exceeds(value, level));
-    let mut run = signal.recent.iter().skip(first);
-    let began = run.clone().next().filter(|_| first > 0 || !grid.has_gap()).map(|(at, _)| *at);
-    let settled = run.find(|(_, value)| exceeds(*value, 0.8 * size)).map_or(grid.start, |it| it.0);
-    Some(Shift { before, after: Some(after), strength: damped * share.sqrt(), began, settled })
-}
-
-/// The noise that a baseline is too short or too coarse to show.
-fn assume_noise(signal: &Signal, grid: Grid, before: f64, after: f64) -> f64 {
-    let size = (after - before).abs();
-    let values = || signal.baseline.iter().chain(&signal.recent).map(|(_, value)| *value);
-    let is_health = signal.name == "up" || signal.name.ends_with("_up");
-    // A median can fall between two whole numbers.
-    let is_count =
-        signal.baseline.iter().all(|it| it.1.fract() == 0.0) && (2.0 * size).fract() == 0.0;
-    // For a success ratio, what matters is the distance from 1 or 100%.
-    let ceiling = [1.0, 100.0].into_iter().find(|top| {
-        signal.measure == Measure::Level && before >= 0.9 * top && values().all(|it| it <= *top)
-    });
-    let scale = ceiling.map_or(before.abs(), |top| 1.05 * top - before);
-    let resolution = match signal.measure {
-        Measure::Rate if signal.is_whole => 0.5 / grid.rate_secs() as f64,
-        // Two milliseconds per second.
-        Measure::Rate if signal.name.ends_with("seconds_total") => 0.002,
-        Measure::Level if is_count && after > before => STEP_NOISE + COUNT_NOISE * scale.sqrt(),
-        // One replica fewer matters, however many there are.
-        Measure::Level if is_count && !is_health => STEP_NOISE,
-        _ => 0.0,
-    };
-    // A baseline of zero has no scale, so the change supplies one.
-    let share_of_change = match signal.measure {
-        _ if before != 0.0 => 0.0,
-        _ if resolution == 0.0 => 0.03,
-        Measure::Rate => 0.0,
-        _ => 0.004,
-    };
-    resolution + LEVEL_NOISE * scale + share_of_change * size
-}
-
-/// The index at which the longest mostly unbroken run of changed samples starts, among the runs that
-/// reach into the window.
-fn find_run_start(signal: &Signal, grid: Grid, is_changed: &dyn Fn(f64) -> bool) -> usize {
-    let (mut start, mut balance, mut best_start, mut best_balance) = (0, 0, 0, 0);
-    for (index, (at, value)) in signal.recent.iter().enumerate() {
-        if balance <= 0 {
-            (start, balance) = (index, 0);
+impl<'a> Scored<'a> {
+    pub fn new(track: &'a Track<'a>, grid: Grid, slots: &Slots) -> Self {
+        let scale = Scale::new(track, grid);
+        let compare = |old: &Values, new: &Values| {
+            scale.compare(
+                &scale.list_levels(old, &slots.baseline),
+                &scale.list_levels(new, &slots.window),
+            )
+        };
+        let shift = compare(&track.values, &track.values);
+        let mut scored = Self { track, shift, outliers: Vec::new(), own_values: None };
+        let mut instances: BTreeMap<&str, Vec<&Values>> = BTreeMap::new();
+        for member in &track.members {
+            instances.entry(member.identity.instance.1).or_default().push(&member.values);
         }
-        balance += if is_changed(*value) { 1 } else { -1 };
-        if balance > best_balance && *at >= grid.start {
-            (best_start, best_balance) = (start, balance);
+        if instances.len() < 2 || track.key.is_total {
+            return scored;
+        }
+        let mut peers: Vec<(&str, Shift, Option<Values>)> = Vec::new();
+        for (name, parts) in instances {
+            let values = combine(track.key.measure, parts.into_iter());
+            if let Some(shift) = compare(&values, &values) {
+                peers.push((name, shift, Some(values)));
+            } else if track.key.measure != Measure::Rate || track.is_new {
+                // A new instance is compared with its predecessors.
+                peers.extend(compare(&track.values, &values).map(|shift| (name, shift, None)));
+            }
+        }
+        peers.sort_by(|left, right| right.1.doublings.total_cmp(&left.1.doublings));
+        let worst = peers.first().map_or(0.0, |it| it.1.doublings);
+        let moved = peers.iter().take_while(|it| it.1.doublings >= worst / 2.0).count();
+        if worst < 2.0 * MOVED || 2 * moved > peers.len() {
+            return scored;
+        }
+        scored.outliers = peers.iter().take(moved).map(|it| it.0).collect();
+        // Of two instances, one takes the whole load whenever the other is replaced.
+        let is_comparable = peers.len() > 2 || track.key.measure != Measure::Rate;
+        if let Some((_, own, Some(values))) = peers.into_iter().next()
+            && is_comparable
+            && own.doublings > scored.doublings()
+        {
+            (scored.shift, scored.own_values) = (Some(own), Some(values));
+        }
+        scored
+    }
+
+    pub fn values(&self) -> &Values {
+        self.own_values.as_ref().unwrap_or(&self.track.values)
+    }
+
+    pub fn doublings(&self) -> f64 {
+        self.shift.map_or(0.0, |shift| shift.doublings)
+    }
+
+    /// A level that falls is no sign of trouble.
+    pub fn kind(&self) -> SignalKind {
+        let has_fallen = self.shift.is_some_and(|shift| shift.is_fall);
+        match self.track.key.kind {
+            SignalKind::Gauge if has_fallen => SignalKind::Other,
+            kind => kind,
         }
     }
-    best_start
+
+    pub fn score(&self) -> f64 {
+        self.doublings() * if self.kind().is_symptom() { 1.0 } else { DETAIL_WEIGHT }
+    }
+
+    /// The start of the longest mostly unbroken run of changed samples, traced back to the baseline's
+    /// limit. `None` if the change was already there when the lead-in starts.
+    pub fn find_onset(&self, grid: Grid, slots: &Slots) -> Option<i64> {
+        let shift = self.shift.filter(|shift| shift.doublings >= MOVED)?;
+        let samples = Scale::new(self.track, grid).list_samples(self.values(), &slots.lead_in);
+        let progress = |sample: &Sample| (sample.value - shift.limit) / (shift.after - shift.limit);
+        let (mut start, mut balance, mut best) = (0, 0, None);
+        for (index, sample) in samples.iter().enumerate() {
+            if balance <= 0 {
+                (start, balance) = (index, 0);
+            }
+            balance += if progress(sample) > 0.1 { 2 } else { -1 };
+            if sample.slot >= slots.window.start && balance > best.map_or(0, |(_, most)| most) {
+                best = Some((start, balance));
+            }
+        }
+        let earlier = samples.get(..best?.0)?;
+        let first = earlier.iter().rposition(|it| progress(it) <= 0.01).map_or(0, |it| it + 1);
+        grid.times().nth(samples.get(first).filter(|_| first > 0 || !grid.has_gap())?.slot)
+    }
 }
 
-/// Of the medians of all runs of `length` values, the one furthest from `centre`.
-fn find_furthest_median(values: &[f64], length: usize, centre: f64) -> Option<f64> {
-    let medians =
-        values.windows(length.min(values.len()).max(1)).filter_map(|run| median(&mut run.to_vec()));
-    medians.max_by(|left, right| (left - centre).abs().total_cmp(&(right - centre).abs()))
+/// The doublings of the last third of the baseline against the rest; `None` if it is too short.
+pub(super) fn score_control(track: &Track<'_>, grid: Grid, slots: &Slots) -> Option<f64> {
+    let (scale, end) = (Scale::new(track, grid), slots.baseline.end);
+    let split = end - Some(end / 3).filter(|length| *length >= 3)?;
+    let [old, new] = [0..split, split..end].map(|part| scale.list_levels(&track.values, &part));
+    Some(scale.compare(&old, &new)?.doublings)
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Sample {
+    pub slot: usize,
+    pub value: f64,
+    /// Its share of a mean: the number of requests, or else 1.
+    weight: f64,
+}
+
+pub(super) fn average(samples: &[Sample]) -> f64 {
+    let total: f64 = samples.iter().map(|it| it.value * it.weight).sum();
+    total / samples.iter().map(|it| it.weight).sum::<f64>().max(f64::MIN_POSITIVE)
+}
+
+#[derive(Clone, Copy)]
+struct Level {
+    measured: f64,
+    /// Without what is no evidence.
+    scored: f64,
+}
+
+/// How the values of one track are read.
+pub(super) struct Scale {
+    measure: Measure,
+    kind: SignalKind,
+    step: f64,
+    width: usize,
+    /// `None` for a fraction of unknown size.
+    floor: Option<f64>,
+}
+
+impl Scale {
+    pub fn new(track: &Track<'_>, grid: Grid) -> Self {
+        let (measure, kind, step) = (track.key.measure, track.key.kind, grid.recent.step);
+        let has = |words: &[&str]| words.iter().any(|word| track.key.metric.contains(word));
+        let is_whole = || track.values.sums.iter().all(|it| it.is_nan() || it.fract() == 0.0);
+        let floor = match measure {
+            Measure::Share | Measure::Shortfall(_) => Some(FLOOR_SHARE),
+            Measure::Down => Some(FLOOR_INSTANCES),
+            Measure::Rate if kind == SignalKind::Restarts => Some(FLOOR_INSTANCES / 60.0),
+            Measure::Rate if track.key.metric.ends_with("_count") => {
+                Some(FLOOR_EVENTS_PER_MINUTE / 60.0)
+            }
+            _ if has(&["bytes"]) => Some(FLOOR_BYTES),
+            Measure::Rate if has(&["seconds", "_time"]) => Some(FLOOR_CORES),
+            Measure::Rate => Some(FLOOR_EVENTS_PER_MINUTE / 60.0),
+            _ if has(&["milliseconds", "_ms"]) => Some(1_000.0 * FLOOR_SECS),
+            _ if has(&["seconds"]) => Some(FLOOR_SECS),
+            _ => is_whole().then_some(1.0),
+        };
+        let width = usize::try_from(LEVEL_SECS / step).unwrap_or(0).max(3);
+        Self { measure, kind, step: step as f64, width, floor }
+    }
+
+    /// The slots that have data. A share without requests is zero.
+    pub fn list_samples(&self, values: &Values, slots: &Range<usize>) -> Vec<Sample> {
+        let read = |slot: usize| {
+            let sum = *values.sums.get(slot)?;
+            let (value, weight) = match (self.measure, values.counts.get(slot)) {
+                (Measure::Share, Some(count)) if *count == 0.0 => (0.0, 0.0),
+                (_, Some(count)) => (sum / count, *count),
+                (Measure::Rate, None) => (sum / self.step, 1.0),
+                _ => (sum, 1.0),
+            };
+            value.is_finite().then_some(Sample { slot, value, weight })
+        };
+        slots.clone().filter_map(read).collect()
+    }
+
+    /// A burst of failures counts. Anything else must fill half of the time.
+    fn list_levels(&self, values: &Values, slots: &Range<usize>) -> Vec<Level> {
+        let samples = self.list_samples(values, slots);
+        if samples.len() < slots.len().saturating_sub(1).clamp(2, 3) {
+            return Vec::new();
+        }
+        let measure = |run: &[Sample]| {
+            if self.measure == Measure::Share {
+                let (measured, requests) =
+                    (average(run), run.iter().map(|it| it.weight).sum::<f64>());
+                // One failure is no evidence.
+                let scored =
+                    (measured * requests - 1.0).max(0.0) / requests.max(FLOOR_EVENTS_PER_MINUTE);
+                return Level { measured, scored };
+            }
+            let mut sorted: Vec<f64> = run.iter().map(|it| it.value).collect();
+            sorted.sort_by(f64::total_cmp);
+            let measured = match (self.measure, self.kind) {
+                (Measure::Rate, SignalKind::Errors | SignalKind::Restarts) => average(run),
+                _ => sorted.get((run.len() - 1) / 2).copied().unwrap_or_default(),
+            };
+            Level { measured, scored: measured }
+        };
+        samples.windows(self.width.min(samples.len())).map(measure).collect()
+    }
+
+    /// The last level counts like any other, so a ramp scores by where it got to.
+    fn compare(&self, old: &[Level], new: &[Level]) -> Option<Shift> {
+        let order = |left: &&Level, right: &&Level| left.scored.total_cmp(&right.scored);
+        let find_range =
+            |levels: &[Level]| Some((*levels.iter().min_by(order)?, *levels.iter().max_by(order)?));
+        let typical =
+            |levels: &[Level]| median(&mut levels.iter().map(|it| it.measured).collect::<Vec<_>>());
+        let ((low, high), (lowest, highest)) = (find_range(old)?, find_range(new)?);
+        let floor = self.floor.unwrap_or((high.scored / 4.0).clamp(FLOOR_SECS, 1.0));
+        // An unsteady track must move further. One that can be negative is measured from its lowest.
+        let slack = floor + high.scored - low.scored - low.scored.min(lowest.scored).min(0.0);
+        let rise = |level: f64| ((level + slack) / (high.scored + slack)).log2();
+        let fall = |level: f64| ((low.scored + slack) / (level + slack)).log2();
+        let (before, middle) = (typical(old)?, typical(new)?);
+        let is_fall =
+            !self.kind.is_symptom() && fall(lowest.scored) > rise(highest.scored).max(0.0);
+        let (doublings, lasting_doublings, worst, limit) = if is_fall {
+            (fall(lowest.scored), fall(middle), lowest.measured, low.measured)
+        } else {
+            (rise(highest.scored).max(0.0), rise(middle), highest.measured, high.measured)
+        };
+        let after = if doublings < MOVED { middle } else { worst };
+        Some(Shift { before, after, doublings, lasting_doublings, is_fall, limit })
+    }
 }

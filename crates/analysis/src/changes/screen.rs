@@ -1,11 +1,14 @@
-//! Finds the most changed series of large metrics at the source, so that only those are fetched.
+//! Reads large metrics in part: their totals by service, and their most changed series.
 
 use super::catalog::{Catalog, SizedMetric};
 use super::client::Client;
-use super::promql::{join_first, join_with_or, match_labels, select, tag};
-use super::series::{Labels, Series, drop_ephemeral};
-use super::signal::{Grid, Samples};
-use evidence::telemetry::LabelRole;
+use super::identity::Identity;
+use super::promql::{
+    join_first, join_matchers, join_with_or, match_any, match_labels, select, tag,
+};
+use super::samples::{Grid, Samples};
+use super::series::{Labels, Series};
+use evidence::telemetry::{CALLEE_LABELS, LabelRole, POD_SUFFIX, STATUS_LABELS, workload_of_pod};
 use std::collections::{BTreeSet, HashMap};
 
 const MAX_METRICS_PER_REQUEST: usize = 20;
@@ -16,6 +19,8 @@ const CANDIDATES_PER_REQUEST: usize = 25;
 const MAX_CANDIDATES: usize = 600;
 /// The samples that the candidates of a scan may have in all.
 const MAX_POINTS: i64 = 60_000;
+/// The doublings by which the average of a candidate must move.
+const MIN_DOUBLINGS: f64 = 0.5;
 
 pub(super) struct Screen<'a> {
     pub catalog: &'a Catalog,
@@ -24,6 +29,42 @@ pub(super) struct Screen<'a> {
 }
 
 impl Screen<'_> {
+    /// Reads a counter's totals by service, status and callee, unless they are more than `limit`
+    /// series. Returns how many they are.
+    pub fn read_totals(
+        &self,
+        client: &mut Client<'_>,
+        name: &str,
+        limit: usize,
+        samples: &mut Samples,
+    ) -> Option<usize> {
+        let Grid { baseline, recent, .. } = self.grid;
+        let mut labels = Vec::from_iter(self.catalog.roles.list_labels(LabelRole::Service));
+        labels.extend([LabelRole::AlertPlace.names(), STATUS_LABELS, CALLEE_LABELS].concat());
+        let selector = select(name, self.matchers);
+        let text = format!(
+            "count({})",
+            self.catalog.group("count", &labels, &self.grid.sample(&selector))
+        );
+        let counts = client.query_instant(name, &text, recent.start.midpoint(recent.end))?;
+        counts.first().filter(|count| count.max_value() <= limit as f64)?;
+        let rate = format!("rate({selector}[{}s])", self.grid.rate_secs());
+        let text = tag(&self.catalog.group("sum", &labels, &rate), name);
+        let mut old = client.query_range(name, &text, baseline)?;
+        let mut new = client.query_range(name, &text, recent)?;
+        // The rates become a counter again, to be read like any other.
+        for series in old.iter_mut().chain(&mut new) {
+            let mut total = 0.0;
+            for (_, value) in &mut series.points {
+                total += *value * recent.step as f64;
+                *value = total;
+            }
+        }
+        let count = new.len();
+        samples.add(old, new);
+        Some(count)
+    }
+
     /// Screens the first of `metrics` in one request. Returns how many, and their candidates unless
     /// the request failed.
     pub fn run(
@@ -48,54 +89,33 @@ impl Screen<'_> {
         self.grid.recent.end.max(self.grid.baseline.end)
     }
 
-    /// A rough form of the score. Series on new instances are compared with their predecessors, and
-    /// other new or vanished series get a fixed score.
+    /// A rough form of the score. The largest series without a baseline get a fixed one.
     fn write_score(&self, name: &str) -> String {
         let Grid { baseline, recent, start, .. } = self.grid;
-        let offset = |end: i64| match self.find_end() - end {
-            0 => String::new(),
-            secs => format!(" offset {secs}s"),
-        };
-        let length = baseline.end - baseline.start;
-        let before = format!("[{length}s]{}", offset(baseline.end));
-        let during = format!("[{}s]{}", recent.end - start, offset(recent.end));
-        let selector = select(name, self.matchers);
-        let (old, new, spread) = match [&before, &during].map(|it| self.write_rate(name, it)) {
-            [Some(old), Some(new)] => {
-                let span = self.grid.rate_secs().max(length / 10);
-                let rate = self.write_rate(name, &format!("[{span}s]")).unwrap_or_default();
-                let range = format!("[{length}s:{span}s]{}", offset(baseline.end));
-                // One event more or less is no change.
-                let floor = if self.find_count(name).is_some() { 0.0 } else { 0.5 / span as f64 };
-                (old, new, format!("stddev_over_time({rate}{range}) + {floor:.6}"))
-            }
-            _ => (
-                format!("avg_over_time({selector}{before})"),
-                format!("avg_over_time({selector}{during})"),
-                format!("stddev_over_time({selector}{before})"),
-            ),
-        };
-        let labels = LabelRole::Ephemeral.names().join(",");
-        let terms = [
-            format!("abs({new} - {old}) / ({spread} + abs({old}) / 100 + 0.000001)"),
-            format!(
-                "5 * abs({new} / ignoring({labels}) group_left() avg without({labels}) ({old}) - 1)"
-            ),
-            format!("0 * ({new} > 0) + 20"),
-            format!("0 * ({old} > 0 unless ignoring({labels}) {new}) + 5"),
-        ];
-        format!("topk({CANDIDATES_PER_METRIC}, ({}) > 1.5)", terms.join(" or "))
+        let [old, new] =
+            [(baseline.start, baseline.end), (start, recent.end)].map(|(start, end)| {
+                let offset = match self.find_end() - end {
+                    0 => String::new(),
+                    secs => format!(" offset {secs}s"),
+                };
+                self.write_average(name, &format!("[{}s]{offset}", end - start))
+            });
+        let moved = format!("abs(log2(({new} + 0.01) / ({old} + 0.01))) > {MIN_DOUBLINGS}");
+        let appeared = format!("topk({CANDIDATES_PER_METRIC}, {new} > 0 unless {old} >= 0)");
+        format!("topk({CANDIDATES_PER_METRIC}, {moved}) or 0 * {appeared} + 1")
     }
 
-    /// The rate of a counter or the average of a histogram over `range`; `None` for a gauge.
-    fn write_rate(&self, name: &str, range: &str) -> Option<String> {
+    /// The level of a gauge, the rate of a counter or the mean of a histogram over `range`.
+    fn write_average(&self, name: &str, range: &str) -> String {
         let rate = |name: &str| format!("rate({}{range})", select(name, self.matchers));
         if self.catalog.is_native_histogram(name) {
-            Some(format!("(histogram_sum({0}) / histogram_count({0}))", rate(name)))
+            format!("(histogram_sum({0}) / histogram_count({0}))", rate(name))
         } else if let Some(count) = self.find_count(name) {
-            Some(format!("({} / {})", rate(name), rate(&count)))
+            format!("({} / {})", rate(name), rate(&count))
+        } else if self.catalog.is_counter(name) {
+            rate(name)
         } else {
-            self.catalog.is_counter(name).then(|| rate(name))
+            format!("avg_over_time({}{range})", select(name, self.matchers))
         }
     }
 
@@ -105,8 +125,8 @@ impl Screen<'_> {
         self.catalog.names.contains(&count).then_some(count)
     }
 
-    /// Fetches the best candidates, and a baseline for those on new instances.
-    pub fn fetch(&self, client: &mut Client<'_>, candidates: Vec<Series>, samples: &mut Samples) {
+    /// Fetches the best candidates. Those on new instances get the baseline of their predecessors.
+    pub fn fetch(&self, client: &mut Client<'_>, candidates: Vec<Series>) -> Samples {
         let Grid { baseline, recent, .. } = self.grid;
         let limit = self.grid.count_series(MAX_POINTS).min(MAX_CANDIDATES);
         let mut wanted: BTreeSet<(String, Labels)> = BTreeSet::new();
@@ -117,7 +137,7 @@ impl Screen<'_> {
             wanted.extend(self.find_count(&name).map(|count| (count, labels.clone())));
             wanted.insert((name, labels));
         }
-        let subject = "some of the most changed series";
+        let (subject, mut samples) = ("some of the most changed series", Samples::default());
         let write = |(name, labels): &(String, Labels)| {
             tag(&self.grid.sample(&select(name, &match_labels(labels))), name)
         };
@@ -128,20 +148,42 @@ impl Screen<'_> {
                 samples.add(old, new);
             }
         }
-        let is_new =
-            |key: &&(String, Labels)| samples.0.get(*key).is_some_and(|raw| raw.baseline.len() < 2);
-        let peers: BTreeSet<String> = (wanted.iter().filter(is_new))
-            .map(|(name, labels)| {
-                let selector =
-                    self.grid.sample(&select(name, &match_labels(&drop_ephemeral(labels))));
-                let ephemeral = LabelRole::Ephemeral.names().join(",");
-                tag(&format!("avg without({ephemeral}) ({selector})"), name)
-            })
+        samples.0.values_mut().for_each(|raw| raw.is_picked = true);
+        let mut new: Vec<_> = samples
+            .0
+            .iter_mut()
+            .filter(|(_, raw)| raw.baseline.len() < 2 && !raw.is_native)
             .collect();
-        for text in join_with_or(&Vec::from_iter(peers)) {
-            samples
-                .add(client.query_range(subject, &text, baseline).unwrap_or_default(), Vec::new());
+        let peers = new.iter().enumerate().map(|(index, ((name, labels), _))| {
+            tag(
+                &format!("avg({})", self.grid.sample(&self.select_peers(name, labels))),
+                &index.to_string(),
+            )
+        });
+        for text in join_with_or(&peers.collect::<Vec<_>>()) {
+            for peer in client.query_range(subject, &text, baseline).unwrap_or_default() {
+                if let Some((_, raw)) =
+                    peer.name.parse::<usize>().ok().and_then(|index| new.get_mut(index))
+                {
+                    raw.baseline = peer.points;
+                }
+            }
         }
+        samples
+    }
+
+    /// The same series on all instances of its service.
+    fn select_peers(&self, name: &str, labels: &Labels) -> String {
+        let identity = Identity::of(name, labels, &self.catalog.roles);
+        let lasting = match_labels(&identity.keep_lasting(name, labels, &self.catalog.roles));
+        let origin = match identity.origin {
+            ("", _) => String::new(),
+            (label, pod) if identity.is_from_pod => {
+                match_any(label, &[workload_of_pod(pod)].into(), POD_SUFFIX)
+            }
+            (label, value) => match_any(label, &[value].into(), ""),
+        };
+        select(name, &join_matchers(&lasting, &origin))
     }
 }
 

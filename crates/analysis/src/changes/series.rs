@@ -1,7 +1,6 @@
 //! The series of a response. Times are in whole seconds.
 
-use super::promql::NAME_LABEL;
-use evidence::telemetry::LabelRole;
+use super::promql::{NAME_LABEL, WORKLOAD_LABEL};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -47,6 +46,9 @@ impl QueryData {
         for Item { metric: mut labels, value, values, histograms } in self.result {
             let tagged = labels.remove(NAME_LABEL);
             let name = labels.remove("__name__").or(tagged).unwrap_or_default();
+            if let Some(workload) = labels.remove(WORKLOAD_LABEL) {
+                labels.insert("pod".to_owned(), workload);
+            }
             if histograms.is_empty() {
                 let samples = value.iter().chain(&values);
                 let points = samples.filter_map(|(at, text)| read_point(*at, text)).collect();
@@ -81,24 +83,11 @@ pub(super) fn round(value: f64) -> i64 {
     value.round() as i64
 }
 
-/// The value of the first of these labels that is present, or an empty text.
-pub(super) fn find_label<'a>(labels: &'a Labels, names: &[&str]) -> &'a str {
-    names.iter().find_map(|name| labels.get(*name)).map_or("", String::as_str)
-}
-
-pub(super) fn find_service(labels: &Labels) -> &str {
-    find_label(labels, LabelRole::Service.names())
-}
-
-pub(super) fn find_instance(labels: &Labels) -> &str {
-    find_label(labels, LabelRole::Instance.names())
-}
-
-/// The labels that a series shares with its counterparts on other instances.
-pub(super) fn drop_ephemeral(labels: &Labels) -> Labels {
-    let mut labels = labels.clone();
-    labels.retain(|name, _| !LabelRole::Ephemeral.includes(name));
-    labels
+/// Reads `name=value` pairs that are separated by spaces.
+#[cfg(test)]
+pub(super) fn parse_labels(text: &str) -> Labels {
+    let pairs = text.split(' ').filter_map(|pair| pair.split_once('='));
+    pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
 }
 
 #[cfg(test)]

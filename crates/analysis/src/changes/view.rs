@@ -1,24 +1,44 @@
 //! Combines the latest scan of each source with the timeline.
 
-use super::events::sort_changes;
+use super::events::sort_events;
 use super::request::{choose_default, suggest_matchers};
-use super::{Report, ScanRequest, logs};
+use super::{Report, ScanRequest, logs, services};
 use crate::registry::Context;
 use crate::text::truncate;
-use api::changes::{Change, ChangeKind, ChangesView, MetricLead, Scan, ScanKind, ScanStatus};
+use api::changes::{
+    ChangesView, Comparison, Event, EventKind, MetricLead, Scan, ScanKind, ScanStatus,
+    ServicesView, Signal,
+};
 use api::error::ApiError;
-use evidence::display::format_count;
 use evidence::time::Window;
 use ledger::event::{EntryType, MomentKind};
 use ledger::state::{Evidence, Progress, State};
 use ledger::text::escape_markdown;
+use serde::Serialize;
 
 const TIMELINE_LOOKBACK_SECS: i64 = 86_400;
 const MAX_TIMELINE_ENTRIES: usize = 20;
 const MAX_KEY_BYTES: usize = 400;
 const MAX_TITLE_BYTES: usize = 200;
 
-pub(super) async fn build(context: &dyn Context) -> Result<ChangesView, ApiError> {
+/// Either view can be read from its JSON.
+#[derive(Serialize)]
+pub(super) struct Details {
+    #[serde(flatten)]
+    pub leads: ChangesView,
+    #[serde(flatten)]
+    pub services: ServicesView,
+}
+
+/// What the scans contribute to the rows of services.
+#[derive(Default)]
+pub(super) struct Collected {
+    pub signals: Vec<Signal>,
+    pub events: Vec<Event>,
+    pub comparisons: Vec<Comparison>,
+}
+
+pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let state = context.evidence().state();
     let (default_matchers, narrower_matchers) = suggest_matchers(state);
     let default_windows = Some(choose_default(state, context.now()));
@@ -38,18 +58,28 @@ pub(super) async fn build(context: &dyn Context) -> Result<ChangesView, ApiError
             scans.push(scan);
         }
     }
+    let mut found = Collected::default();
     for scan in &mut scans {
         match scan.kind {
-            ScanKind::Metrics => add_metric_leads(context, scan, &mut view).await?,
+            ScanKind::Metrics => add_metric_leads(context, scan, &mut view, &mut found).await?,
             ScanKind::Logs => logs::add_leads(context, scan, &mut view).await?,
         }
     }
     view.metrics.sort_by(|left, right| right.shift.score.total_cmp(&left.shift.score));
-    if let Some(window) = scans.first().map(|scan| scan.windows.incident) {
-        add_timeline(state, window, &mut view.changes);
-        sort_changes(&mut view.changes, window.start);
+    let Collected { signals, mut events, comparisons } = found;
+    let mut services = ServicesView::default();
+    if let Some(windows) =
+        scans.first().map(|it| it.windows).or(comparisons.first().map(|it| it.windows))
+    {
+        add_timeline(state, windows.incident, &mut events);
+        sort_events(&mut events, windows.incident.start);
+        view.changes = events.iter().filter_map(Event::to_change).collect();
+        let mut patterns = view.patterns.clone();
+        patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
+        services = services::build(signals, events, &patterns, windows);
     }
-    Ok(ChangesView { scans, ..view })
+    services.comparisons = comparisons;
+    Ok(Details { leads: ChangesView { scans, ..view }, services })
 }
 
 fn find_scan(record: &Evidence) -> Option<Scan> {
@@ -75,6 +105,7 @@ async fn add_metric_leads(
     context: &dyn Context,
     scan: &mut Scan,
     view: &mut ChangesView,
+    found: &mut Collected,
 ) -> Result<(), ApiError> {
     let (store, evidence) = (context.evidence(), scan.evidence);
     let report = match &store.state().find_run(evidence).ok_or(ApiError::Missing)?.progress {
@@ -101,13 +132,17 @@ async fn add_metric_leads(
             }
         }
     };
+    let (events, signals) = report.number_rows();
+    found.events.extend(events.into_iter().map(|it| Event { evidence: Some(evidence), ..it }));
+    for mut signal in signals {
+        signal.evidence = Some(evidence);
+        found.signals.push(signal);
+    }
     if let Some(reason) = report.stopped {
         let parts = [reason.what.as_str(), reason.todo.trim_end_matches('.')];
         scan.status = ScanStatus::Stopped(parts.join(". ").trim_end_matches(". ").to_owned());
     }
     (scan.coverage, scan.skipped) = (report.coverage, report.skipped);
-    view.changes
-        .extend(report.changes.into_iter().map(|it| Change { evidence: Some(evidence), ..it }));
     view.metrics.extend(report.leads.into_iter().map(|(shift, similar)| MetricLead {
         evidence,
         shift,
@@ -118,13 +153,13 @@ async fn add_metric_leads(
 }
 
 /// An entry that was made from a detected change marks that change instead of repeating it.
-fn add_timeline(state: &State, window: Window, changes: &mut Vec<Change>) {
+fn add_timeline(state: &State, window: Window, changes: &mut Vec<Event>) {
     let times = window.start.plus_secs(-TIMELINE_LOOKBACK_SECS)..=window.end;
     let mut entries = Vec::new();
     for entry in state.moments.values().filter(|entry| !state.fallen.contains_key(&entry.id.into()))
     {
         let at = entry.occurred.at;
-        let is_same = |change: &&mut Change| {
+        let is_same = |change: &&mut Event| {
             (change.at.secs() - at.secs()).abs() <= 1
                 && [&change.title, &escape_markdown(&change.title)]
                     .iter()
@@ -137,37 +172,20 @@ fn add_timeline(state: &State, window: Window, changes: &mut Vec<Change>) {
         } else if is_change && times.contains(&at) && state.merged_into(entry.id).is_none() {
             let title =
                 truncate(entry.text.lines().next().unwrap_or_default(), MAX_TITLE_BYTES).to_owned();
-            entries.push(Change {
-                title,
-                entry: Some(entry.id),
-                ..Change::new(ChangeKind::Timeline, at, "")
-            });
+            let (kind, entry) = (EventKind::Timeline, Some(entry.id));
+            entries.push(Event { kind, at, title, entry, ..Event::default() });
         }
     }
-    sort_changes(&mut entries, window.start);
+    sort_events(&mut entries, window.start);
     changes.extend(entries.into_iter().take(MAX_TIMELINE_ENTRIES));
 }
 
 /// Empty until there is a scan.
-pub(super) fn summarize(view: &ChangesView) -> String {
-    let counts = [
-        (ScanKind::Metrics, view.metrics.len(), "metric lead"),
-        (ScanKind::Logs, view.patterns.len(), "log pattern"),
-        (ScanKind::Logs, view.fields.len(), "log field"),
-    ];
-    let has_result =
-        |kind| view.scans.iter().any(|scan| scan.kind == kind && !scan.coverage.is_empty());
-    let counts = counts.into_iter().filter(|(kind, ..)| has_result(*kind));
-    let parts: Vec<String> = counts.map(|(_, count, noun)| format_count(count, noun)).collect();
-    if view.scans.is_empty() {
-        String::new()
-    } else if view.scans.iter().any(|scan| matches!(scan.status, ScanStatus::Running { .. })) {
-        "A scan is still running, so the leads are incomplete.".to_owned()
-    } else if parts.is_empty() {
-        "No scan has a complete result.".to_owned()
-    } else {
-        format!("{}. These are leads to check, not causes.", parts.join(", "))
+pub(super) fn summarize(Details { leads, services }: &Details) -> String {
+    if leads.scans.is_empty() && services.comparisons.is_empty() {
+        return String::new();
     }
+    services.summarize(leads, &|_| true)
 }
 
 /// A lead's key is one short line.

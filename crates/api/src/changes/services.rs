@@ -1,13 +1,15 @@
 //! "What changed" by service: what scans measured, and the rows that are made from it.
 
-use super::{Change, ChangeKind, LabelChange, MetricShift, ScanStatus, Windows};
+use super::{Change, ChangeKind, ChangesView, LabelChange, MetricShift, ScanStatus, Windows};
 use evidence::code::{find_revision, name_release};
+use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, MomentId, StreamKey};
 use serde::{Deserialize, Serialize};
 
 /// The score at which a signal stands out: three times the worst level of its baseline.
 pub const STANDS_OUT: f64 = 1.584;
+const MAX_NAMED_SERVICES: usize = 3;
 
 /// The details of the analysis have these fields beside those of [`super::ChangesView`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -21,6 +23,50 @@ pub struct ServicesView {
     pub events: Vec<Event>,
     /// What other sources than metrics and logs have contributed.
     pub comparisons: Vec<Comparison>,
+}
+
+impl ServicesView {
+    /// One sentence that is true of all leads whose key `is_shown`.
+    pub fn summarize(&self, leads: &ChangesView, is_shown: &dyn Fn(&str) -> bool) -> String {
+        let statuses = || {
+            leads
+                .scans
+                .iter()
+                .map(|it| &it.status)
+                .chain(self.comparisons.iter().map(|it| &it.status))
+        };
+        if statuses().any(|it| matches!(it, ScanStatus::Running { .. })) {
+            return "A scan is still running, so the leads are incomplete.".to_owned();
+        }
+        let flagged = self.services.iter().filter(|it| it.state == ServiceState::StandsOut);
+        let (shown, dismissed): (Vec<&Service>, Vec<_>) = flagged.partition(|it| is_shown(&it.key));
+        let mut names: Vec<String> = shown.iter().map(|it| it.name.clone()).collect();
+        if names.len() > MAX_NAMED_SERVICES + 1 {
+            names.truncate(MAX_NAMED_SERVICES);
+            names.push(format_count(shown.len() - MAX_NAMED_SERVICES, "other service"));
+        }
+        let series = leads.metrics.iter().filter(|it| is_shown(&it.shift.key)).count();
+        let mut logs =
+            leads.patterns.iter().map(|it| &it.key).chain(leads.fields.iter().map(|it| &it.key));
+        let is_whole = statuses().all(|it| *it == ScanStatus::Complete)
+            && leads.scans.iter().all(|it| it.skipped.is_empty());
+        let text = match (names.split_last(), series, logs.any(|key| is_shown(key))) {
+            (Some((only, [])), ..) => return format!("{only} stands out."),
+            (Some((last, others)), ..) => {
+                return format!("{} and {last} stand out.", others.join(", "));
+            }
+            _ if !dismissed.is_empty() => "The services that stand out are dismissed.",
+            (None, 0, false) if is_whole => "Nothing stands out.",
+            (None, 0, false) if statuses().all(|it| *it != ScanStatus::Complete) => {
+                "No scan has a complete result."
+            }
+            (None, 0, false) => "Nothing stands out, but not everything could be compared.",
+            (None, 0, true) => "The logs differ from the baseline.",
+            (None, _, false) => "Single series differ from the baseline.",
+            (None, _, true) => "Single series and the logs differ from the baseline.",
+        };
+        text.to_owned()
+    }
 }
 
 /// A scan of a source that has neither metrics nor logs.
@@ -99,6 +145,11 @@ impl Signal {
             row: None,
             link,
         }
+    }
+
+    /// Such as `E-4:17`.
+    pub fn cite(&self) -> Option<String> {
+        cite(self.evidence, self.row)
     }
 
     /// What it adds to the score of its service.
@@ -209,7 +260,16 @@ const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
     (EventKind::Timeline, ChangeKind::Timeline),
 ];
 
+fn cite(evidence: Option<EvidenceId>, row: Option<usize>) -> Option<String> {
+    Some(format!("{}{}", evidence?, row.map(|row| format!(":{row}")).unwrap_or_default()))
+}
+
 impl Event {
+    /// Such as `E-4:17`.
+    pub fn cite(&self) -> Option<String> {
+        cite(self.evidence, self.row)
+    }
+
     /// The revisions before and after a deploy, if its labels give them.
     pub fn find_revisions(&self) -> Option<(String, String)> {
         let find = |version: &str, read: fn(&LabelChange) -> &str| {

@@ -1,4 +1,4 @@
-//! What changed: deploys and restarts, and leads from metrics and logs.
+//! What changed: the services that stand out, their changes, and leads from metrics and logs.
 
 use crate::context::{Context, non_empty, to_strings};
 use crate::operations::results::{LogPattern, TimeRange};
@@ -6,7 +6,10 @@ use crate::problem::Problem;
 use crate::share::round_share;
 use crate::shorten::{remove_nulls, size_of_json};
 use api::analyses::{Analyses, Params};
-use api::changes::{Change, ChangeKind, ChangesView, FieldLead, MetricShift, NAME, ScanStatus};
+use api::changes::{
+    Change, ChangeKind, ChangesView, Event, EventKind, FieldLead, MetricShift, NAME, ScanStatus,
+    Service, ServiceState, ServicesView, Signal, SignalKind,
+};
 use api::explore::{Condition, FieldValue};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -16,6 +19,11 @@ use utoipa::ToSchema;
 const NO_SCAN: &str = "No scan yet. The owner of a metrics or logs stream starts one with \
     run_analysis_queries and `analysis` set to `changes`.";
 const DEFAULT_BYTES: usize = 8_000;
+/// At the default size, so many services fit however long their names are.
+const FIRST_SERVICES: usize = 6;
+/// The percentage of the result that services may take.
+const SERVICES_SHARE: usize = 60;
+const MAX_CHANGES_PER_SERVICE: usize = 4;
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzeChanges {}
@@ -33,9 +41,13 @@ pub(super) struct WhatChanged {
     /// Cite these in findings.
     evidence: Vec<String>,
     scans: Vec<ChangesScan>,
+    /// Those that stand out or had a change near the onset, in the order in which to check them.
+    services: Vec<ChangedService>,
+    /// Pass it as `cursor` for the other services.
+    next_cursor: Option<String>,
     changes: Vec<SystemChange>,
     metrics: Vec<MetricChange>,
-    /// The best metrics of other services, which moved too little to be leads.
+    /// Series that moved too briefly to be leads.
     weaker: Vec<WeakerMetric>,
     patterns: Vec<LogPattern>,
     fields: Vec<FieldChange>,
@@ -52,6 +64,52 @@ struct ChangesScan {
     matchers: Option<String>,
     /// Such as `120 of 450`, while it runs.
     progress: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct ChangedService {
+    name: String,
+    /// `stands_out`, `moved` (less than that) or `changed` (only by a deploy, a job or the like).
+    #[schema(value_type = String)]
+    state: ServiceState,
+    signals: Vec<ServiceSignal>,
+    changes: Vec<ServiceChange>,
+    /// Its first new or grown error or warning.
+    log: Option<String>,
+    /// How many of its signals and changes did not fit.
+    omitted: Option<usize>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct ServiceSignal {
+    /// Such as `errors`, `latency`, `restarts`, `memory` or `traffic`.
+    #[schema(value_type = String)]
+    kind: SignalKind,
+    /// The metric.
+    name: String,
+    /// Whose series, and which.
+    scope: String,
+    /// Set if it measures calls.
+    callee: Option<String>,
+    /// The typical level of the baseline, and the worst of the window.
+    before: String,
+    after: String,
+    began: Option<String>,
+    /// The row to cite, which also has its PromQL.
+    cite: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct ServiceChange {
+    /// Those of `changes`, and `job_start`, `job_unfinished`, `scaling` or `reload`.
+    #[schema(value_type = String)]
+    kind: EventKind,
+    at: String,
+    /// How much earlier it may have happened.
+    uncertainty_secs: Option<i64>,
+    /// The versions of a deploy.
+    before: Option<String>,
+    after: Option<String>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -84,6 +142,8 @@ struct MetricChange {
     query: String,
     /// Metrics that moved with it.
     similar: Option<Vec<String>>,
+    /// The other label sets of the metric that moved, each with its values.
+    also: Option<Vec<String>>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -115,6 +175,15 @@ pub(super) async fn analyze(context: Context, _: AnalyzeChanges) -> Result<WhatC
     view.metrics.retain(|lead| !state.is_lead_dismissed(&lead.shift.key));
     view.patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
     view.fields.retain(|lead| !state.is_lead_dismissed(&lead.key));
+    let ServicesView { mut services, .. } =
+        serde_json::from_str(&result.details).map_err(Problem::internal)?;
+    services.retain(|it| it.state != ServiceState::Unchanged && !state.is_lead_dismissed(&it.key));
+    let max_bytes = context.pager.requested_bytes.unwrap_or(DEFAULT_BYTES);
+    let mut pager = context.pager;
+    pager.max_bytes = max_bytes * SERVICES_SHARE / 100;
+    let room = pager.max_bytes / services.len().clamp(1, FIRST_SERVICES + 1);
+    let (services, next_cursor) =
+        pager.page(services.iter().map(|it| ChangedService::new(it, &view, room)));
     let scans = view.scans.into_iter().map(|scan| ChangesScan {
         evidence: scan.evidence.into(),
         stream: scan.stream.to_string(),
@@ -135,6 +204,8 @@ pub(super) async fn analyze(context: Context, _: AnalyzeChanges) -> Result<WhatC
         warnings: result.warnings,
         evidence: to_strings(result.evidence),
         scans: scans.collect(),
+        services,
+        next_cursor,
         changes: view.changes.into_iter().map(SystemChange::from).collect(),
         metrics: metrics.collect(),
         weaker: weaker.collect(),
@@ -142,7 +213,7 @@ pub(super) async fn analyze(context: Context, _: AnalyzeChanges) -> Result<WhatC
         fields: view.fields.iter().map(FieldChange::from).collect(),
         omitted: None,
     };
-    changed.fit(context.pager.requested_bytes.unwrap_or(DEFAULT_BYTES));
+    changed.fit(max_bytes);
     Ok(changed)
 }
 
@@ -180,6 +251,74 @@ fn measure(part: &impl Serialize) -> usize {
     size_of_json(&json)
 }
 
+impl ChangedService {
+    /// Keeps as many signals and changes as fit in `room` bytes, and at least one of each.
+    fn new(service: &Service, view: &ChangesView, room: usize) -> Self {
+        // A live deploy and an unfinished job are never left out before another change.
+        let mut events: Vec<&Event> = service.events.iter().rev().collect();
+        events.sort_by_key(|it| (!it.is_live, it.kind != EventKind::JobUnfinished, it.kind));
+        let seen = service
+            .overall
+            .iter()
+            .flatten()
+            .filter(|it| it.service != service.name && it.stands_out());
+        let signals: Vec<ServiceSignal> =
+            seen.chain(&service.signals).map(ServiceSignal::from).collect();
+        let total = signals.len() + events.len();
+        let pattern = view.patterns.iter().find(|it| service.patterns.contains(&it.key));
+        let mut row = Self {
+            name: service.name.clone(),
+            state: service.state,
+            signals,
+            changes: events
+                .into_iter()
+                .take(MAX_CHANGES_PER_SERVICE)
+                .map(ServiceChange::from)
+                .collect(),
+            log: pattern.map(|it| evidence::display::shorten(&it.pattern.template, 80)),
+            omitted: None,
+        };
+        while measure(&row) > room && row.signals.len().max(row.changes.len()) > 1 {
+            if row.signals.len() >= row.changes.len() {
+                row.signals.pop();
+            } else {
+                row.changes.pop();
+            }
+        }
+        row.changes.sort_by(|left, right| left.at.cmp(&right.at));
+        row.omitted = Some(total - row.signals.len() - row.changes.len()).filter(|it| *it > 0);
+        row
+    }
+}
+
+impl From<&Signal> for ServiceSignal {
+    fn from(signal: &Signal) -> Self {
+        let MetricShift { name, scope, before_text, after_text, began, .. } = signal.shift.clone();
+        Self {
+            kind: signal.kind,
+            name,
+            scope,
+            callee: signal.callee.clone(),
+            before: before_text,
+            after: after_text,
+            began: began.map(Micros::rfc3339),
+            cite: signal.cite(),
+        }
+    }
+}
+
+impl From<&Event> for ServiceChange {
+    fn from(event: &Event) -> Self {
+        Self {
+            kind: event.kind,
+            at: event.at.rfc3339(),
+            uncertainty_secs: Some(event.uncertainty_secs).filter(|secs| *secs > 0),
+            before: non_empty(&event.before),
+            after: non_empty(&event.after),
+        }
+    }
+}
+
 impl From<Change> for SystemChange {
     fn from(Change { kind, at, title, detail, labels, .. }: Change) -> Self {
         let labels = labels.into_iter().map(|label| (label.name, vec![label.before, label.after]));
@@ -190,7 +329,12 @@ impl From<Change> for SystemChange {
 
 impl MetricChange {
     fn new(shift: MetricShift, similar: Vec<MetricShift>) -> Self {
-        let similar: Vec<String> = similar.into_iter().map(|other| other.name).collect();
+        let (same, others): (Vec<_>, Vec<_>) =
+            similar.into_iter().partition(|it| it.name == shift.name);
+        let describe =
+            |it: &MetricShift| format!("{}: {} to {}", it.scope, it.before_text, it.after_text);
+        let also: Vec<String> = same.iter().map(describe).collect();
+        let similar: Vec<String> = others.into_iter().map(|other| other.name).collect();
         Self {
             name: shift.name,
             labels: shift.labels.into_iter().collect(),
@@ -200,6 +344,7 @@ impl MetricChange {
             began: shift.began.map(Micros::rfc3339),
             score: (shift.score * 10.0).round() / 10.0,
             query: shift.query,
+            also: Some(also).filter(|list| !list.is_empty()),
             similar: Some(similar).filter(|names| !names.is_empty()),
         }
     }
