@@ -30,7 +30,10 @@ const MAX_FINDINGS: usize = 30;
 /// After this, the numbers of a request are reported as unsearched.
 const MAX_WAIT: Duration = Duration::from_secs(10);
 
-/// Each check holds its indexes in memory. Static, because that is the memory of the process.
+/// The indexes of one text, and the one that is being built.
+const CHECK_MIB: u32 = 64;
+
+/// Static because it protects the memory of the whole process.
 static CHECKS: FairQueue = FairQueue::new(2);
 
 #[async_trait]
@@ -102,7 +105,7 @@ impl Engine {
         if !has_measurements(&claim.text) {
             return Ok(Vec::new());
         }
-        let permit = CHECKS.wait(ledger).await?;
+        let permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
         let (engine, ledger, state) = (self.clone(), ledger.clone(), Arc::clone(state));
         let claim = claim.clone();
         let checking = tokio::spawn(async move {
@@ -127,7 +130,7 @@ impl Engine {
             if support.evidence.is_empty() || !has_measurements(&claim.text) {
                 continue;
             }
-            let _permit = CHECKS.wait(ledger).await?;
+            let _permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
             let check = checker.check(&claim.text, support).await?;
             for number in check.unmatched().map(str::to_owned) {
                 match points.last_mut().filter(|point| point.place == place) {

@@ -7,7 +7,7 @@ mod search;
 mod stream;
 
 pub(crate) use outage::{check_reads, read_failed, require_reads, track_reads};
-pub(crate) use queue::FairQueue;
+pub(crate) use queue::{FairQueue, Reservation};
 pub(crate) use search::SEARCHES;
 
 use crate::failed;

@@ -15,6 +15,7 @@ mod execute;
 mod fetch;
 mod health;
 mod lookup;
+pub mod memory;
 mod offload;
 mod outcomes;
 mod pieces;

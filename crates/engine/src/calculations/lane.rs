@@ -1,15 +1,14 @@
-//! Bounds the memory of all calculations together: one may have the full limit, beside two small ones.
+//! One calculation may have the full memory limit, beside two small ones.
 
 use super::FAILED;
 use crate::failed;
-use crate::parsing::FairQueue;
+use crate::parsing::{FairQueue, Reservation};
 use analysis::calculation::MEMORY_LIMIT;
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use ledger::refusal::{Refusal, RefusalKind};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::SemaphorePermit;
 
 const MAX_WAIT: Duration = Duration::from_secs(40);
 const SMALL_MEMORY_BYTES: usize = 24 * 1024 * 1024;
@@ -28,7 +27,7 @@ pub(super) enum Lane {
 #[derive(Clone)]
 pub(crate) struct Turn {
     pub(super) lane: Lane,
-    _permit: Arc<SemaphorePermit<'static>>,
+    _permit: Arc<Reservation>,
 }
 
 impl Lane {
@@ -40,15 +39,16 @@ impl Lane {
     }
 
     pub async fn wait(self, ledger: &LedgerId) -> Result<Turn, ApiError> {
-        let queue = match self {
-            Self::Small => &SMALL,
-            Self::Large => &LARGE,
+        // The process itself takes memory too, and so does a table while it is sent there.
+        let (queue, mib) = match self {
+            Self::Small => (&SMALL, 32),
+            Self::Large => (&LARGE, 320),
         };
-        let permit = tokio::time::timeout(MAX_WAIT, queue.wait(ledger)).await.map_err(|_| {
-            let why =
-                format!("other calculations kept it waiting for {} seconds", MAX_WAIT.as_secs());
-            Refusal::new(RefusalKind::Conflict, FAILED, why, "Try again. Nothing was recorded.")
-        })?;
+        let permit =
+            tokio::time::timeout(MAX_WAIT, queue.reserve(ledger, mib)).await.map_err(|_| {
+                let why = format!("other work kept it waiting for {} seconds", MAX_WAIT.as_secs());
+                Refusal::new(RefusalKind::Conflict, FAILED, why, "Try again. Nothing was recorded.")
+            })?;
         Ok(Turn { lane: self, _permit: Arc::new(permit?) })
     }
 }

@@ -6,6 +6,9 @@ use ledger::id::LedgerId;
 use std::sync::{Arc, Weak};
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 
+/// A turn in a queue, and a share of the server's memory.
+pub(crate) type Reservation = [SemaphorePermit<'static>; 2];
+
 pub(crate) struct FairQueue {
     permits: Semaphore,
     /// Only the task that holds its incident's lock waits for a permit.
@@ -21,6 +24,15 @@ impl FairQueue {
         let lock = self.find_lock(ledger).await;
         let _first_in_incident = lock.lock().await;
         self.permits.acquire().await.map_err(failed)
+    }
+
+    /// Waits for a turn, and then for `mib` of the memory that all heavy work shares.
+    pub async fn reserve(
+        &'static self,
+        ledger: &LedgerId,
+        mib: u32,
+    ) -> Result<Reservation, ApiError> {
+        Ok([self.wait(ledger).await?, sources::memory::reserve(mib).await.map_err(failed)?])
     }
 
     /// `None` unless a permit is free and nobody waits for it.

@@ -6,10 +6,12 @@
 
 use super::FairQueue;
 use super::stream::OpenBody;
+use crate::failed;
 use crate::refusal::refuse;
 use api::error::ApiError;
 use ledger::event::BodyRef;
 use ledger::id::LedgerId;
+use sources::memory::{self, MAX_LIGHT_MIB};
 use std::io::{self, Read};
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,6 +25,8 @@ const PART_BYTES: u64 = 256 * 1024 * 1024;
 const GZIP_RATIO: u64 = 20;
 /// Only the first 1 GiB of it is read.
 const MAX_GZIP_PARTS: u64 = 4;
+/// What a search keeps is limited, so its memory stops growing with the file.
+const MAX_MEMORY_MIB: u32 = 128;
 
 /// Static because it protects the memory of the whole process.
 pub(crate) static SEARCHES: Searches =
@@ -50,12 +54,16 @@ impl Searches {
         search: impl Fn(&mut dyn Read, &CancellationToken) -> io::Result<T> + Send + Sync + 'static,
     ) -> Result<T, ApiError> {
         let search = Arc::new(search);
+        let reserve = |is_gzip: bool, max_mib: u32| {
+            memory::reserve(estimate_memory_mib(raw.size_bytes, is_gzip).min(max_mib))
+        };
         let permit = match self.long_lane.try_enter() {
             Some(permit) => permit,
             None => {
                 let permit = self.short_lane.wait(ledger).await?;
                 let (body, search) =
                     (OpenBody::open(bodies, ledger, &raw.body).await?, Arc::clone(&search));
+                let permit = [permit, reserve(body.is_gzip, MAX_LIGHT_MIB).await.map_err(failed)?];
                 let attempt = body.scan(permit, move |source, cancel| search(source, cancel));
                 if let Ok(result) = timeout(self.short_turn, attempt).await {
                     return result;
@@ -64,6 +72,7 @@ impl Searches {
             }
         };
         let body = OpenBody::open(bodies, ledger, &raw.body).await?;
+        let permit = [permit, reserve(body.is_gzip, MAX_MEMORY_MIB).await.map_err(failed)?];
         let limit = self.time_limit.saturating_mul(count_parts(raw.size_bytes, body.is_gzip));
         let attempt = body.scan(permit, move |source, cancel| search(source, cancel));
         timeout(limit, attempt).await.map_err(|_| {
@@ -74,6 +83,11 @@ impl Searches {
             )
         })?
     }
+}
+
+fn estimate_memory_mib(size_bytes: u64, is_gzip: bool) -> u32 {
+    let text_mib = size_bytes.saturating_mul(if is_gzip { GZIP_RATIO } else { 1 }) >> 20;
+    u32::try_from(16 + 3 * text_mib).unwrap_or(u32::MAX)
 }
 
 fn count_parts(size_bytes: u64, is_gzip: bool) -> u32 {

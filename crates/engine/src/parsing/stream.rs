@@ -8,7 +8,6 @@ use futures::{StreamExt, TryStreamExt};
 use ledger::id::{BodyId, LedgerId};
 use std::io::{self, Cursor, Read};
 use store::blobs::BlobStore;
-use tokio::sync::SemaphorePermit;
 use tokio_util::io::{StreamReader, SyncIoBridge};
 use tokio_util::sync::CancellationToken;
 
@@ -36,7 +35,7 @@ impl OpenBody {
     /// until it has ended.
     pub async fn scan<T: Send + 'static>(
         self,
-        permit: SemaphorePermit<'static>,
+        permit: impl Send + 'static,
         scan: impl FnOnce(&mut dyn Read, &CancellationToken) -> io::Result<T> + Send + 'static,
     ) -> Result<T, ApiError> {
         let cancel = CancellationToken::new();

@@ -3,12 +3,12 @@
 //! Git cannot say in advance what a command needs. A command therefore starts with a small
 //! allowance, and is repeated with the large one if that runs out.
 
-use tokio::sync::Semaphore;
+use tokio::sync::{AcquireError, Semaphore, SemaphorePermit};
 
 /// A limit on the heap of one process, and the number of processes that may have it at once.
 pub(super) struct Allowance {
     mib: u32,
-    pub slots: Semaphore,
+    slots: Semaphore,
 }
 
 pub(super) static SMALL: Allowance = Allowance { mib: 32, slots: Semaphore::const_new(4) };
@@ -34,6 +34,11 @@ pub(super) const FETCH_SETTINGS: [&str; 7] = [
 ];
 
 impl Allowance {
+    /// Waits for a slot, and then for its share of the server's memory.
+    pub async fn reserve(&self) -> Result<[SemaphorePermit<'_>; 2], AcquireError> {
+        Ok([self.slots.acquire().await?, crate::memory::reserve(self.mib).await?])
+    }
+
     /// A shell script that sets the limit and becomes the program in its arguments. `ulimit` fails
     /// if the server's own limit is lower, which then applies.
     pub fn format_script(&self) -> String {

@@ -136,7 +136,7 @@ impl Repository {
         arguments: &[impl AsRef<OsStr>],
         input: &str,
     ) -> Result<Vec<u8>, Problem> {
-        let _slot = allowance.slots.acquire().await.map_err(|error| Cause::Git.with(error))?;
+        let _turn = allowance.reserve().await.map_err(|error| Cause::Git.with(error))?;
         let mut command = Command::from(prepare(&self.path, Some(allowance)));
         command.args(arguments).kill_on_drop(true);
         self.run(command, input).await

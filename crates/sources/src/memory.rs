@@ -1,0 +1,39 @@
+//! The memory that heavy work shares: git commands, calculations, searches in files and number checks.
+//!
+//! Each kind also limits how many run at once, so that it cannot crowd out the others. Those limits
+//! alone would add up to more than a server with 1 GiB has.
+
+use tokio::sync::{AcquireError, Semaphore, SemaphorePermit};
+
+/// Work up to this size has a pool of its own, so that it never waits behind larger work.
+pub const MAX_LIGHT_MIB: u32 = 96;
+const LIGHT_POOL_MIB: u32 = 224;
+const HEAVY_POOL_MIB: u32 = 448;
+
+static LIGHT_POOL: Semaphore = Semaphore::const_new(LIGHT_POOL_MIB as usize);
+static HEAVY_POOL: Semaphore = Semaphore::const_new(HEAVY_POOL_MIB as usize);
+
+/// Waits until `mib` are free. Work that holds a reservation must not wait for another.
+///
+/// # Errors
+/// Never in practice, because the pools are not closed.
+pub async fn reserve(mib: u32) -> Result<SemaphorePermit<'static>, AcquireError> {
+    let pool = if mib <= MAX_LIGHT_MIB { &LIGHT_POOL } else { &HEAVY_POOL };
+    pool.acquire_many(mib.min(HEAVY_POOL_MIB)).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    #[tokio::test]
+    async fn heavy_work_waits_for_memory_and_light_work_passes_it() {
+        let running = reserve(300).await.unwrap();
+        let mut waiting = Box::pin(reserve(300));
+        assert!((&mut waiting).now_or_never().is_none());
+        drop(reserve(MAX_LIGHT_MIB).await.unwrap());
+        drop(running);
+        drop(waiting.await.unwrap());
+    }
+}
