@@ -1,19 +1,18 @@
 //! Marks a calculation: SQL over stored evidence.
 //!
-//! It is recorded as a [custom query](CustomQuery) whose index lists its inputs. Its stored response
-//! is the JSON of a [`Reading`].
+//! It is recorded as a [`Statement`] with the setting `inputs`. Its stored response is the
+//! JSON of a [`Reading`].
 
-use crate::connector::{CustomQuery, FieldName};
 use crate::explore::ANNOTATION_KEY;
 use crate::kql::TEXT_KEY;
-use crate::query::Ask;
+use crate::query::{Ask, Statement};
 use crate::reading::Reading;
 use serde_json::{Map, Value};
 
 /// Takes the place of a source's name.
 pub const SOURCE: &str = "stored evidence";
-const LANGUAGE: &str = "calculation";
-const SEPARATOR: &str = ", ";
+pub(crate) const LANGUAGE: &str = "calculation";
+pub(crate) const INPUTS: &str = "inputs";
 /// The most lines that one search returns: the default of `index.max_result_window`.
 pub const MAX_PAGE_SIZE: u32 = 10_000;
 const DEFAULT_PAGE_SIZE: u64 = 10;
@@ -22,20 +21,11 @@ const AGGREGATION_KEYS: [&str; 2] = ["aggs", "aggregations"];
 impl Ask {
     /// `inputs` are the IDs of the evidence that the SQL reads.
     pub fn calculation(sql: &str, inputs: &[String]) -> Self {
-        let inputs = inputs.join(SEPARATOR);
-        let fields = vec![(FieldName::Index, inputs.as_str())];
-        CustomQuery { language: LANGUAGE, text: sql, fields, ..Default::default() }.encode()
+        Statement::new(LANGUAGE, sql).with(INPUTS, inputs).into()
     }
 
     pub fn is_calculation(&self) -> bool {
         self.language_key() == LANGUAGE
-    }
-
-    /// The IDs that a calculation reads; none for any other query.
-    pub fn inputs(&self) -> impl Iterator<Item = &str> {
-        let own = self.custom().filter(|query| query.language == LANGUAGE);
-        let inputs = own.and_then(|query| query.field(FieldName::Index));
-        inputs.unwrap_or_default().split_terminator(SEPARATOR)
     }
 
     /// How many lines a search asks for. `None` for other queries, and for those requests of the
@@ -81,7 +71,7 @@ impl Ask {
     /// The comment on the first line of a calculation, or else its inputs.
     pub(crate) fn name_calculation(&self) -> String {
         let comment = self.text().lines().next().and_then(|line| line.strip_prefix("--"));
-        let inputs = self.inputs().collect::<Vec<_>>().join(SEPARATOR);
+        let inputs = self.inputs().collect::<Vec<_>>().join(", ");
         match comment.map(str::trim).filter(|comment| !comment.is_empty()) {
             Some(comment) => comment.to_owned(),
             None if inputs.is_empty() => "Calculation".to_owned(),

@@ -1,5 +1,7 @@
 //! Released items that have since been renamed or replaced. Do not use them in new code.
 
+pub(crate) mod carrier;
+
 use crate::reading::{Data, Headline, Outcome, Reading};
 use crate::time::{LocalError, Micros, Zone};
 

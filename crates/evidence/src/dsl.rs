@@ -94,7 +94,7 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
             }
             Ok((search_path(index)?, Value::Object(body)))
         }
-        Ask::Esql { .. } if ask.custom().is_some() => Err(DslError::WrongLanguage(ask.language())),
+        Ask::Esql { .. } if !ask.is_esql() => Err(DslError::WrongLanguage(ask.language())),
         Ask::Esql { text, time_field } => {
             let mut body = Map::new();
             body.insert("query".to_owned(), json!(text));

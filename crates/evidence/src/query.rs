@@ -1,5 +1,9 @@
 //! A source query: its text, absolute time window and step.
 
+mod statement;
+
+pub use statement::{SCAN, Statement};
+
 use crate::time::Window;
 use serde::{Deserialize, Serialize};
 
@@ -21,9 +25,8 @@ pub struct Query {
     pub window: Window,
 }
 
-/// The query text and its parameters, by language.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "language", rename_all = "snake_case")]
+/// The query text and its parameters, by language. Any other language is a [`Statement`].
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ask {
     /// PromQL over the window, one point every `step_secs` (`/api/v1/query_range`).
     PromqlRange {
@@ -32,7 +35,6 @@ pub enum Ask {
         step_secs: u32,
         /// Splits the window into consecutive requests of at most this many seconds. `None` sends a
         /// single request.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         piece_secs: Option<u32>,
     },
     /// PromQL at the end of the window (`/api/v1/query`).
@@ -58,7 +60,7 @@ pub enum Ask {
         /// The number of documents to return, oldest first. Zero returns only the count.
         size: u32,
     },
-    /// ES|QL, if the source supports it. Also carries a [custom](Ask::custom) query.
+    /// ES|QL, if the source supports it. Also carries a [`Statement`], so ask [`Ask::is_esql`].
     Esql {
         text: String,
         /// The date field to filter by the window. If empty, no filter is added.
@@ -124,7 +126,7 @@ impl Ask {
             Self::QueryDsl { .. } if self.kql().is_some() => "KQL",
             Self::QueryDsl { .. } => "Query DSL",
             Self::QueryString { .. } => "query string",
-            Self::Esql { .. } if self.custom().is_some() => "a custom language",
+            Self::Esql { .. } if !self.is_esql() => "a custom language",
             Self::Esql { .. } => "ES|QL",
         }
     }

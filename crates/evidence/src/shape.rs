@@ -1,7 +1,7 @@
 //! Normalizes queries so that the same query can be recognized across time windows.
 
 use crate::connector::FieldName;
-use crate::query::{Ask, Query};
+use crate::query::{Ask, Query, Statement};
 use serde_json::Value;
 
 impl Query {
@@ -12,10 +12,13 @@ impl Query {
     /// (`logs-2026.09.10`) are ignored. Component filters are kept, because a result for one
     /// component proves nothing about another.
     pub fn shape(&self) -> String {
-        if let Some(mut custom) = self.ask.custom() {
-            custom.fields.retain(|(name, _)| *name != FieldName::Size);
-            let fields: Vec<_> = custom.fields.iter().map(|(_, value)| *value).collect();
-            return format!("{} {} {}", custom.language, fields.join(" "), custom.text.trim());
+        if let Some(statement) = self.ask.statement() {
+            let Statement { language, text, mut settings, .. } = statement.without_description();
+            settings.shift_remove(FieldName::Size.as_str());
+            let write =
+                |value: &Value| value.as_str().map_or_else(|| value.to_string(), String::from);
+            let values: Vec<String> = settings.values().map(write).collect();
+            return format!("{language} {} {}", values.join(" "), text.trim());
         }
         match &self.ask {
             Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } => {

@@ -32,11 +32,21 @@ const DOMAIN: &[u8] = b"inquest ledger record 1";
 
 /// The event type of a ledger, serialized as `{kind: body}`.
 pub trait LedgerEvent: Serialize + DeserializeOwned {
-    /// Every kind this build reads, with the version it writes.
+    /// Every kind this build reads, with its latest version.
     const KINDS: &'static [(&'static str, u16)];
 
     /// The kind in storage and on the wire.
     fn kind(&self) -> &'static str;
+
+    /// Turns the event's JSON into its stored form, and returns the version of that form.
+    fn encode_body(&self, _body: &mut Value) -> u16 {
+        Self::KINDS.iter().find(|known| known.0 == self.kind()).map_or(1, |known| known.1)
+    }
+
+    /// Turns a stored body of any known version into the event's JSON.
+    fn decode_body(_kind: &str, body: Value) -> serde_json::Result<Value> {
+        Ok(body)
+    }
 }
 
 /// A stored event.
@@ -103,11 +113,12 @@ pub fn seal<E: LedgerEvent>(
     nonce: [u8; 32],
 ) -> Result<Record, TooLarge> {
     let kind = event.kind();
-    let version = E::KINDS.iter().find(|known| known.0 == kind).map_or(1, |known| known.1);
     // Serialization fails only for non-string map keys, which no event has. `decode` would report
     // the resulting null.
     let mut tagged = serde_json::to_value(event).unwrap_or_default();
-    let body = tagged.get_mut(kind).map(Value::take).unwrap_or_default().to_string().into_bytes();
+    let mut body = tagged.get_mut(kind).map(Value::take).unwrap_or_default();
+    let version = event.encode_body(&mut body);
+    let body = body.to_string().into_bytes();
     if body.len() > MAX_BODY_BYTES {
         return Err(TooLarge { kind, size_bytes: body.len() });
     }
@@ -131,8 +142,6 @@ pub fn seal<E: LedgerEvent>(
 }
 
 /// Decodes a record. Failures become [`Content::Unreadable`].
-///
-/// Upcasts from older versions belong here, between JSON parsing and typed deserialization.
 pub fn decode<E: LedgerEvent>(record: &Record) -> Entry<E> {
     let event = match &record.body {
         None => Content::Redacted,
@@ -153,6 +162,7 @@ fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> 
             Err(format!("this version of Inquest reads it up to version {version}"))
         }
         Some(_) => serde_json::from_slice::<Value>(body)
+            .and_then(|body| E::decode_body(&record.kind, body))
             .and_then(|body| {
                 serde_json::from_value(Value::Object(
                     [(record.kind.clone(), body)].into_iter().collect(),

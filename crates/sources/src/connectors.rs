@@ -27,8 +27,7 @@ use crate::completion::unsupported;
 use crate::config::{ConfigError, SourceConfig};
 use crate::policy::{max_window_secs, split_window};
 use crate::{CompletionRequest, Offer, QueryRejection, RequestPreview, Source};
-use evidence::connector::CustomQuery;
-use evidence::query::{Ask, Query};
+use evidence::query::{Ask, Query, Statement};
 use evidence::reading::{Reading, Reason, Remark};
 use evidence::time::Window;
 use futures::future::BoxFuture;
@@ -92,14 +91,16 @@ pub trait Connector: Sync {
         false
     }
 
-    /// Turns a form into the query that is recorded. [`Ask::custom`] reads the default encoding.
+    /// Turns a form into the query that is recorded. By default, that is a [`Statement`].
     fn build_query(&self, _source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
         form.parse_size()?;
-        let filled = FieldName::ALL.map(|name| (name, form.field(name)));
-        let fields = filled.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-        let (Language { key, view, .. }, text) = (form.language, form.text);
-        let is_timeless = self.is_timeless(text);
-        Ok(CustomQuery { language: key, text, fields, view: *view, is_timeless }.encode())
+        let mut statement = Statement::new(&form.language.key, form.text);
+        statement.view = if form.language.view == View::Code { "code" } else { "" }.to_owned();
+        statement.is_timeless = self.is_timeless(form.text);
+        for name in FieldName::ALL.into_iter().filter(|name| !form.field(*name).is_empty()) {
+            statement = statement.with(name.as_str(), form.field(name));
+        }
+        Ok(statement.into())
     }
 
     /// Checks syntax and parameters. Runs before the shared window limit.

@@ -4,18 +4,16 @@ use super::promql::is_identifier;
 use crate::explore::choose_windows;
 use crate::registry::{Source, refuse};
 use api::analyses::QueryRequest;
-use api::changes::{NAME, Windows};
+use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::Baseline;
-use evidence::connector::CustomQuery;
 use evidence::promql::{are_matchers, quote};
-use evidence::query::Query;
+use evidence::query::{Query, SCAN, Statement};
 use evidence::telemetry::LabelRole;
-use evidence::time::{Micros, Window, parse_timestamp};
+use evidence::time::{Micros, Window};
 use ledger::state::State;
 
 const OPERATION: &str = "scan for changes";
-const TEXT_START: &str = "What changed, compared with ";
 const MIN_SECS: i64 = 30;
 const DAY_SECS: i64 = 86_400;
 const MAX_SECS: i64 = 7 * DAY_SECS;
@@ -78,23 +76,20 @@ impl ScanRequest {
 
     pub(super) fn to_query(&self) -> Query {
         let Window { start, end } = self.windows.baseline;
-        let mut text = format!("{TEXT_START}{} to {}", start.rfc3339(), end.rfc3339());
+        let mut text =
+            format!("What changed, compared with {} to {}", start.rfc3339(), end.rfc3339());
         if !self.matchers.is_empty() {
             text = format!("{text} in {}", self.matchers);
         }
-        let ask = CustomQuery { language: NAME, text: &text, ..Default::default() }.encode();
-        Query { ask, window: self.windows.incident }
+        let scan = Statement::new(SCAN, &text).with("baseline", &self.windows.baseline);
+        Query { ask: scan.with("matchers", &self.matchers).into(), window: self.windows.incident }
     }
 
     /// `None` unless the query records a scan of metrics.
     pub fn from_query(query: &Query) -> Option<Self> {
-        let text = query.ask.custom().filter(|query| query.language == NAME)?.text;
-        let (start, rest) = text.strip_prefix(TEXT_START)?.split_once(" to ")?;
-        let (end, matchers) = rest.split_once(" in ").unwrap_or((rest, ""));
-        let parse = |text| parse_timestamp(text, query.window.end).ok();
-        let baseline = Window::new(parse(start)?, parse(end)?)?;
-        let windows = Windows { baseline, incident: query.window };
-        Some(Self { windows, matchers: matchers.to_owned() })
+        let scan = query.ask.statement_in(SCAN)?;
+        let windows = Windows { baseline: scan.get("baseline")?, incident: query.window };
+        Some(Self { windows, matchers: scan.get("matchers")? })
     }
 }
 

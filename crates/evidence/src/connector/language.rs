@@ -83,7 +83,7 @@ impl Language {
     }
 
     /// Returns lines of tab-separated values, of which the first says what the line describes.
-    pub(super) fn encode(&self) -> Vec<String> {
+    pub(crate) fn encode(&self) -> Vec<String> {
         let mut lines = Vec::new();
         let mut add = |values: &[&str]| {
             let values: Vec<String> = values.iter().map(|value| value.replace('\t', " ")).collect();
@@ -106,7 +106,7 @@ impl Language {
         lines
     }
 
-    pub(super) fn decode_all<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Self> {
+    pub(crate) fn decode_all<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Self> {
         let mut languages: Vec<Self> = Vec::new();
         for line in lines {
             let values: Vec<&str> = line.split('\t').collect();
@@ -168,7 +168,7 @@ impl FieldName {
         }
     }
 
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|name| name.as_str() == text)
     }
 }

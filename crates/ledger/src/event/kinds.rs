@@ -2,9 +2,10 @@
 
 use super::Event;
 use crate::record::LedgerEvent;
+use evidence::query::Ask;
+use serde_json::Value;
 
 impl LedgerEvent for Event {
-    /// Every kind is at version 1. Upcasts belong in [`decode`](crate::record::decode).
     const KINDS: &'static [(&'static str, u16)] = &[
         ("incident.opened", 1),
         ("incident.described", 1),
@@ -24,10 +25,10 @@ impl LedgerEvent for Event {
         ("question.reassigned", 1),
         ("question.answered", 1),
         ("question.closed", 1),
-        ("query.asked", 1),
+        ("query.asked", 2),
         ("query.answered", 1),
         ("query.ended", 1),
-        ("query.not_sent", 1),
+        ("query.not_sent", 2),
         ("evidence.added", 1),
         ("finding.recorded", 1),
         ("finding.completed", 1),
@@ -44,12 +45,12 @@ impl LedgerEvent for Event {
         ("evidence.rated", 1),
         ("answer.expected", 1),
         ("absence.excused", 1),
-        ("prediction.sealed", 1),
+        ("prediction.sealed", 2),
         ("prediction.scored", 1),
         ("contradiction.noted", 1),
         ("contradiction.explained", 1),
         ("action.proposed", 1),
-        ("action.expects", 1),
+        ("action.expects", 2),
         ("action.decided", 1),
         ("action.done", 1),
         ("action.corrected", 1),
@@ -81,7 +82,7 @@ impl LedgerEvent for Event {
         ("text.redacted", 1),
         ("attribute.set", 1),
         ("query.linked", 1),
-        ("result.diagnosed", 1),
+        ("result.diagnosed", 2),
         ("text.edited", 1),
         ("chart.pinned", 1),
         ("trap.raised", 1),
@@ -93,8 +94,22 @@ impl LedgerEvent for Event {
         ("incident.visibility_set", 1),
         ("source.mode_set", 1),
         ("status.backdated", 1),
-        ("action.metric_chosen", 1),
+        ("action.metric_chosen", 2),
     ];
+
+    /// Uses the lowest version that can hold the event, so that older releases read most of them.
+    fn encode_body(&self, _body: &mut Value) -> u16 {
+        let ask = match self {
+            Self::QueryAsked { query, .. } | Self::QueryNotSent { query, .. } => Some(&query.ask),
+            Self::PredictionSealed { concerns, .. } => concerns.as_ref().map(|it| &it.query.ask),
+            Self::ResultDiagnosed(diagnosis) => diagnosis.correction.as_ref().map(|it| &it.ask),
+            Self::ActionExpects { effect, .. } | Self::MetricChosen { effect, .. } => {
+                Some(&effect.ask)
+            }
+            _ => None,
+        };
+        if ask.is_some_and(Ask::has_new_form) { 2 } else { 1 }
+    }
 
     fn kind(&self) -> &'static str {
         match self {

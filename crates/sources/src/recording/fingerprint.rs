@@ -14,6 +14,9 @@ pub(super) fn fingerprint(query: &Query) -> String {
         return json!(request).to_string();
     }
     let mut query = query.clone();
+    if let Some(statement) = query.ask.statement() {
+        query.ask = statement.without_description().into();
+    }
     if query.ask.is_timeless() {
         query.window = Window { start: Micros(0), end: Micros(0) };
     } else if let Ask::PromqlInstant { .. } = query.ask {

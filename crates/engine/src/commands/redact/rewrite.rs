@@ -77,7 +77,10 @@ impl<'a> Rewriter<'a> {
         let is_erased = |id: &EvidenceId| self.reach.erased.contains(id);
         match event {
             Event::QueryAsked { evidence, .. } if self.reach.quoting.contains(evidence) => {
-                edit(record, |body| erase(body, &["/query/ask/text"]))
+                edit(record, |body| {
+                    erase(body, &["/query/ask/text"]);
+                    replace(body, "/query/ask/explore", Value::Null);
+                })
             }
             Event::QueryAnswered { evidence, .. } if is_erased(evidence) => edit(record, |body| {
                 erase(body, SUMMARY_FIELDS);
