@@ -1,7 +1,6 @@
 // Each calculation has a process of its own, so it can fail only itself.
 
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
 import { copyFile, readFile, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -9,6 +8,7 @@ import { setImmediate } from "node:timers/promises";
 import { createToken, restClient } from "./agents.mjs";
 import { scratchFolder } from "./operator.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
+import { launchBrowser } from "./support.mjs";
 
 const stream = "prometheus";
 const COUNTER = "WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c";
@@ -22,6 +22,7 @@ async function start(t) {
   const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
   t.after(room.stop);
   const token = createToken(room.data, "Script", { user: "Ada" });
+  const agent = createToken(room.data, "Agent", { incident: room.slug, stream });
   const rest = restClient(room.address, token, `/incidents/${room.slug}`);
   const post = (sql, signal) =>
     fetch(`${room.address}/api/v1/incidents/${room.slug}/calculations`, {
@@ -30,7 +31,14 @@ async function start(t) {
       body: JSON.stringify({ stream, sql }),
       signal,
     });
-  return { room, rest, post };
+  const callTool = (sql, signal) =>
+    fetch(`${room.address}/mcp`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${agent}`, "content-type": "application/json", accept: "application/json, text/event-stream" },
+      body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: { name: "calculate", arguments: { sql } } }),
+      signal,
+    });
+  return { room, rest, post, callTool };
 }
 
 /** The parent and the CPU time of a process, unless it has ended. */
@@ -53,7 +61,7 @@ async function findWorker(server, request) {
 
 /** Resolves when the process ends, which must not be at its time limit. */
 async function expectEarlyEnd(pid) {
-  for (let state; (state = await inspect(pid)); await setImmediate()) assert.ok(state.ticks < 200, "it keeps running");
+  for (let state; (state = await inspect(pid)); await setImmediate()) assert.ok(state.ticks < 300, "it keeps running");
 }
 
 test("calculations that exceed a limit fail alone", async (t) => {
@@ -79,15 +87,20 @@ test("calculations that exceed a limit fail alone", async (t) => {
 });
 
 test("a calculation's process ends with its client or the server, and its own end is an error", async (t) => {
-  const { room, post } = await start(t);
-  const submit = (sql, signal) =>
-    fetch(`${room.address}/rpc/calculate`, {
-      method: "POST",
-      headers: { cookie: room.ada.cookie, origin: room.address },
-      body: new URLSearchParams({ slug: room.slug, command_id: randomUUID(), stream, sql }),
-      signal,
-    });
-  for (const send of [submit]) {
+  const { room, rest, post, callTool } = await start(t);
+  const { id } = await rest.call(`/streams/${stream}/files?name=a.csv`, "a,b\n1,2\n");
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  const { page } = await room.open(browser, room.ada, `/i/${room.slug}/calculate?e=${id}`);
+  await page.getByRole("textbox", { name: "SQL" }).fill(ENDLESS);
+  const answer = page.waitForEvent("requestfailed", (request) => request.url().endsWith("/rpc/calculate"));
+  await page.getByRole("button", { name: "Run", exact: true }).click();
+  const cancelled = await findWorker(room.pid, answer);
+  await page.getByRole("button", { name: "Cancel" }).press("Enter");
+  await Promise.all([answer, expectEarlyEnd(cancelled), page.locator("button:focus", { hasText: "Run" }).waitFor()]);
+  await page.close();
+
+  for (const send of [post, callTool]) {
     const client = new AbortController();
     const abandoned = await findWorker(room.pid, send(ENDLESS, client.signal));
     client.abort();

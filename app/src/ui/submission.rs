@@ -10,13 +10,16 @@ use super::toast::Toasts;
 use crate::api::codec::from_json;
 use crate::live::{Live, Past};
 use api::error::ApiError;
+use futures::future::{AbortHandle, abortable};
 use ledger::command::CommandResult;
 use ledger::id::AnyId;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use leptos::server::ServerActionError;
 use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::{FormData, Headers, HtmlFormElement, RequestInit, Response, UrlSearchParams};
+use leptos::web_sys::{
+    AbortController, FormData, Headers, HtmlFormElement, RequestInit, Response, UrlSearchParams,
+};
 use serde::de::DeserializeOwned;
 use server_fn::ServerFn;
 use server_fn::error::ServerFnUrlError;
@@ -33,6 +36,7 @@ pub struct Submission<Out: 'static> {
     pub pending: RwSignal<bool>,
     /// Nothing is sent while the page shows an earlier time.
     past: Option<Past>,
+    last_call: StoredValue<Option<AbortHandle>>,
 }
 
 impl<Out> Clone for Submission<Out> {
@@ -58,6 +62,7 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Submission<Out> {
             version: RwSignal::new(0),
             pending: RwSignal::new(false),
             past: use_context::<Live>().map(|live| live.past),
+            last_call: StoredValue::new(None),
         }
     }
 
@@ -80,13 +85,27 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Submission<Out> {
         self.send_encoded(pairs.join("&"), |_| ());
     }
 
+    /// Disconnects the pending call, which the server may already have finished.
+    pub(crate) fn cancel(self) {
+        if let Some(call) = self.last_call.get_value() {
+            call.abort();
+        }
+    }
+
     fn send_encoded(self, fields: String, then: impl FnOnce(&Out) + 'static) {
         if self.past.is_some_and(|past| past.at.with_untracked(Option::is_some)) {
             return;
         }
         self.pending.set(true);
+        let url = self.url;
+        let (call, handle) = abortable(async move { post(url, &fields).await });
+        self.last_call.try_set_value(Some(handle));
         spawn_local(async move {
-            let response = post(self.url, &fields).await.and_then(|text| {
+            let Ok(response) = call.await else {
+                let _ = self.pending.try_set(false);
+                return;
+            };
+            let response = response.and_then(|text| {
                 from_json(&text).map_err(|error| ApiError::Unreached {
                     detail: format!("invalid response: {error}"),
                 })
@@ -147,10 +166,21 @@ fn extend_command_id(fields: &UrlSearchParams, suffix: &str) {
     }
 }
 
+/// Ends a request when nobody waits for it any more.
+struct AbortOnDrop(AbortController);
+
+impl Drop for AbortOnDrop {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
 /// Returns the body of a successful response.
 async fn post(url: &str, fields: &str) -> Result<String, ApiError> {
     let unreached = |detail: &str| ApiError::Unreached { detail: detail.to_owned() };
     let request = RequestInit::new();
+    let abort = AbortController::new().ok().map(AbortOnDrop);
+    request.set_signal(abort.as_ref().map(|abort| abort.0.signal()).as_ref());
     request.set_method("POST");
     request.set_body(&fields.into());
     if let Ok(headers) = Headers::new() {

@@ -132,9 +132,11 @@ impl ServerHandler for Server {
         call: Call,
     ) -> Result<CallToolResponse, ErrorData> {
         let context = load_context(&call).await?;
-        Ok(tools::call(&self.0, context, &request.name, request.arguments.unwrap_or_default())
-            .await?
-            .into())
+        let arguments = request.arguments.unwrap_or_default();
+        let calling = tools::call(&self.0, context, &request.name, arguments);
+        // The token is cancelled when the client disconnects.
+        let result = call.ct.run_until_cancelled(calling).await;
+        Ok(result.ok_or_else(|| Problem::invalid("the call was cancelled"))??.into())
     }
 
     async fn list_prompts(

@@ -50,6 +50,8 @@ pub(crate) struct Operation {
     pub is_destructive: bool,
     /// Whether the result may contain the names of people or agents.
     shows_names: bool,
+    /// Whether it ends when its client leaves. The engine then has to finish a write that has begun.
+    is_cancellable: bool,
     pub input: InputSchema,
     pub output: NamedSchema,
     handler: Box<Handler>,
@@ -100,6 +102,7 @@ impl Operation {
             is_tool: true,
             is_destructive: false,
             shows_names: true,
+            is_cancellable: access == Access::ReadOrQuery,
             input: NamedSchema::of::<Input>().into_input(),
             output: NamedSchema::of::<Output>(),
             handler: Box::new(move |context, arguments| {
@@ -131,6 +134,10 @@ impl Operation {
 
     pub fn destructive(self) -> Self {
         Self { is_destructive: true, ..self }
+    }
+
+    pub fn cancellable(self) -> Self {
+        Self { is_cancellable: true, ..self }
     }
 
     /// Saves loading the names.
@@ -165,9 +172,7 @@ impl Operation {
         }
         // In its own task, a write runs to its end even if the client disconnects.
         let task = tokio::spawn((self.handler)(context, arguments));
-        // A search in a file must not. The engine has a task of its own for a search in a source.
-        let _search =
-            matches!(self.access, Access::ReadOrQuery).then(|| AbortOnDrop(task.abort_handle()));
+        let _abort = self.is_cancellable.then(|| AbortOnDrop(task.abort_handle()));
         let mut result = task.await.map_err(Problem::internal)??;
         remove_nulls(&mut result);
         Ok(shorten(result, max_bytes))

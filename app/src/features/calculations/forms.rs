@@ -38,7 +38,7 @@ pub(super) fn render_comparison_form(
                 <div class="field-row">
                     <SelectField name="label" label="Label" options/>
                     <SelectField name="statistic" label="Statistic" options=statistics/>
-                    {render_submit("button", "Compare", action.pending)}
+                    {render_submit("button", "Compare", action)}
                 </div>
             </CommandForm>
         }
@@ -122,7 +122,7 @@ fn render_editor(page: PageContext, name: String, sql: String, stream: String) -
                 <p id="sql-functions" class="meta">{FUNCTIONS}</p>
                 <div class="field-row">
                     <SelectField name="stream" label="Save in stream" options value=stream/>
-                    {render_submit("button primary", "Run", action.pending)}
+                    {render_submit("button primary", "Run", action)}
                 </div>
             </div>
         </CommandForm>
@@ -130,9 +130,19 @@ fn render_editor(page: PageContext, name: String, sql: String, stream: String) -
     .into_any()
 }
 
-fn render_submit(class: &'static str, text: &'static str, is_pending: RwSignal<bool>) -> AnyView {
+fn render_submit(class: &'static str, text: &'static str, action: Submission<()>) -> AnyView {
+    let (submit, is_pending) = (NodeRef::<leptos::html::Button>::new(), action.pending);
     let text = move || if is_pending.get() { "Calculating…" } else { text };
-    view! { <button type="submit" class=class>{text}</button> }.into_any()
+    let cancel = move |_| {
+        action.cancel();
+        // The button that has the focus is about to disappear.
+        let _ = submit.get_untracked().map(|button| button.focus());
+    };
+    view! {
+        <button type="submit" class=class node_ref=submit>{text}</button>
+        <button type="button" class="button" hidden=move || !is_pending.get() on:click=cancel>"Cancel"</button>
+    }
+    .into_any()
 }
 
 fn render_card(title: &'static str, content: AnyView) -> AnyView {

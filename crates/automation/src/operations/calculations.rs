@@ -20,6 +20,7 @@ pub(super) fn operations() -> Vec<Operation> {
                  is the table E_7: time, value and labels, or line, time, message and fields. \
                  Adds median, percentile(x,99), time_bucket(time,60) and regexp_extract(text,re).",
             )
+            .cancellable()
             .with_page_fields(&["limit", "max_bytes"]),
         Operation::new(
             "fetch_all_lines",
