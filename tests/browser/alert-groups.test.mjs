@@ -101,7 +101,7 @@ test("Go's escapes and whitespace do not change the stored payload", async () =>
   assert.equal((await api.call(`/incidents/${incident}`)).title, "Errors (3 alerts)");
 });
 
-test("resolving alerts takes one write for every 500", async () => {
+test("the alerts of a notification are added in one write, and resolved in one", async () => {
   for (const count of [500, 5_000]) {
     const alerts = repeat(count, (index) => alert({ pod: `web-${index}` }, { fingerprint: index.toString(16) }));
     const { incident } = await notify(`resolve ${count}`, alerts);
@@ -109,7 +109,8 @@ test("resolving alerts takes one write for every 500", async () => {
     const ends = Object.values((await readState(incident)).moments).map(({ occurred }) => occurred.until);
     assert.deepEqual(ends, repeat(count, () => Date.parse(endsAt) * 1_000));
     const { records } = await api.call(`/incidents/${incident}/exports/bundle`);
-    assert.equal(new Set(records.slice(-count).map(({ command }) => command)).size, count / 500);
+    const writes = Object.values(records.reduce((sizes, { command }) => ({ ...sizes, [command]: (sizes[command] ?? 0) + 1 }), {}));
+    assert.equal(writes.filter((events) => events >= count).length, 2, String(writes));
   }
 });
 

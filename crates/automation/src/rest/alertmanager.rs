@@ -83,6 +83,8 @@ async fn process_notification(
     let body = body.map_err(refuse_body)?;
     let parsing = tokio::task::spawn_blocking(move || AlertGroup::parse(&body));
     let (group, payload) = parsing.await.map_err(Problem::internal)??;
+    // Otherwise a refused notification would leave its incident behind.
+    caller.engine.check_upload_size(payload.len() as u64)?;
     let id = group.id(sender);
     // The members of an Alertmanager cluster may send the same notification at once.
     let lock_name = format!("alerts/{id}");

@@ -205,6 +205,14 @@ impl Engine {
         self.0.max_file_mib.get_or_init(|| limit);
     }
 
+    /// # Errors
+    /// If a file of this size exceeds the limit of uploads.
+    pub fn check_upload_size(&self, size_bytes: u64) -> Result<(), UploadError> {
+        let limit_mib = self.0.max_file_mib.get().copied().unwrap_or(DEFAULT_MAX_FILE_MIB);
+        let fits = size_bytes <= u64::from(limit_mib) * 1024 * 1024;
+        fits.then_some(()).ok_or(UploadError::TooLarge(limit_mib))
+    }
+
     /// Creates a URL at which an agent can upload the file `name` without its token. Returns the
     /// URL and its expiry.
     pub async fn create_upload_url(
@@ -277,7 +285,7 @@ impl Engine {
         };
         Ok(UploadReceipt {
             evidence,
-            import_summary: self.import_upload(&actor, &ledger, evidence, upload).await,
+            import_summary: self.import_upload(&actor, &ledger, evidence, upload).await?,
         })
     }
 
@@ -308,9 +316,7 @@ impl Engine {
         let may_be_unused = match executed {
             Ok(executed) => executed.repeated,
             // After an outage, the write may still be committed.
-            Err(error) => {
-                *error != ApiError::unavailable() && !matches!(error, ApiError::Failed { .. })
-            }
+            Err(error) => !is_failure(error),
         };
         if !may_be_unused {
             return;
@@ -332,14 +338,11 @@ impl Engine {
         mut chunks: ByteStream,
     ) -> Result<(BodyRef, String), UploadError> {
         let mut writer = self.bodies.begin(ledger, media_type).await.map_err(failed)?;
-        let limit_mib = self.0.max_file_mib.get().copied().unwrap_or(DEFAULT_MAX_FILE_MIB);
         let mut size = 0;
         while let Some(chunk) = chunks.next().await {
             let chunk = chunk.map_err(|_| UploadError::Interrupted)?;
             size += chunk.len() as u64;
-            if size > u64::from(limit_mib) * 1024 * 1024 {
-                return Err(UploadError::TooLarge(limit_mib));
-            }
+            self.check_upload_size(size)?;
             writer.write(&chunk).await.map_err(explain_failure)?;
         }
         writer.finish(false).await.map_err(explain_failure)
@@ -373,25 +376,29 @@ impl Engine {
         ledger: &LedgerId,
         evidence: EvidenceId,
         upload: NewUpload,
-    ) -> Option<String> {
+    ) -> Result<Option<String>, ApiError> {
         let NewUpload { command_id, stream, import_as, zone, .. } = upload;
+        let Some(kind) = import_as else { return Ok(None) };
         let form = TimelineImportForm {
             evidence,
             lines: String::new(),
             all: true,
-            kind: import_as?,
+            kind,
             zone,
             channel: String::new(),
             stream,
         };
-        Some(
-            match self
-                .import_entries(actor, ledger, &ids::derive_command(&command_id, "timeline"), &form)
-                .await
-            {
-                Ok(result) => result.hint.unwrap_or_default(),
-                Err(error) => format!("Nothing went on the timeline: {error}"),
-            },
-        )
+        let command_id = ids::derive_command(&command_id, "timeline");
+        match self.import_entries(actor, ledger, &command_id, &form).await {
+            Ok(result) => Ok(Some(result.hint.unwrap_or_default())),
+            // Alertmanager sends it again only after an error, and the file is not stored twice.
+            Err(error) if kind == MomentKind::Alert && is_failure(&error) => Err(error),
+            Err(error) => Ok(Some(format!("Nothing went on the timeline: {error}"))),
+        }
     }
+}
+
+/// Whether the server is at fault, and not the request.
+fn is_failure(error: &ApiError) -> bool {
+    *error == ApiError::unavailable() || matches!(error, ApiError::Failed { .. })
 }
