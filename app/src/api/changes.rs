@@ -4,7 +4,7 @@
 
 use super::codec::Text;
 use crate::features::code::links::list_code_streams;
-use api::changes::ChangesView;
+use api::changes::{ChangesView, NAME};
 use api::error::ApiError;
 use api::records::{Page, SourceCard};
 use evidence::time::{Micros, Window};
@@ -20,13 +20,12 @@ use server_fn::codec::GetUrl;
 use {
     super::request::{execute, invalid, now, parse_optional_window, request_context},
     api::analyses::{Params, QueryRequest},
+    api::batch::Batch,
     api::records::RunStarted,
     ledger::command::Command,
+    ledger::linked_runs::AnalysisRequest,
     ledger::refusal::{Refusal, RefusalKind},
 };
-
-/// Starts the question that asks a stream for a scan, and identifies it later.
-const REQUEST: &str = "What changed? Compare the incident with a baseline on the What changed page";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ChangesPage {
@@ -65,8 +64,8 @@ impl SharedState {
             let kind = source.descriptor();
             let request = state.questions.values().find(|question| {
                 question.stream == stream.key
-                    && question.text.starts_with(REQUEST)
                     && state.is_open(question)
+                    && state.find_analysis_request(question).is_some_and(|it| it.analysis == NAME)
             });
             (kind.has_metrics() || kind.find_language("dsl").is_some()).then(|| ScanStream {
                 key: stream.key.clone(),
@@ -99,7 +98,7 @@ pub async fn read_changes(
 ) -> Result<Page<ChangesPage>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let (name, params) = (api::changes::NAME, Params::default());
+    let (name, params) = (NAME, Params::default());
     let result =
         backend.analyses()?.analyze(&session, &slug, &snapshot.state, name, &params).await?;
     let view = super::codec::from_json(&result.details)
@@ -223,7 +222,7 @@ async fn run_scans(
     for (index, stream) in streams.into_iter().enumerate() {
         let matchers = if stream.has_metrics { form.matchers.clone() } else { String::new() };
         let request = QueryRequest { stream: stream.key, matchers, ..form.clone() };
-        let (id, name) = (derive_id(command_id, index), api::changes::NAME);
+        let (id, name) = (derive_id(command_id, index), NAME);
         let runs = backend.analyses()?.run_analysis_queries(&session, slug, &id, name, request);
         for run in runs.await? {
             if let RunStarted::NotSent { reason, .. } = run {
@@ -243,11 +242,16 @@ async fn ask_for_scans(
     form: QueryRequest,
 ) -> Result<(), ApiError> {
     let window = parse_optional_window(&form.from, &form.to, now()?)?;
-    let settings = form.options.0.iter().map(|(name, value)| (name.as_str(), value));
-    let settings = settings.chain([("matchers", &form.matchers)]).filter(|it| !it.1.is_empty());
-    let settings: String =
-        settings.map(|(name, value)| format!(", `{name}: {}`", value.replace('`', "'"))).collect();
-    let text = format!("{REQUEST} (analysis `{}`{settings}).", api::changes::NAME);
+    let mut settings = form.options.0;
+    settings.insert("matchers".to_owned(), form.matchers);
+    settings.retain(|_, value| !value.is_empty());
+    let request = AnalysisRequest::new(NAME, settings);
+    let describe =
+        |(name, value): (&String, &String)| format!(", `{name}: {}`", value.replace('`', "'"));
+    let text = format!(
+        "What changed? Compare the incident with a baseline on the What changed page (analysis `{NAME}`{}).",
+        request.settings.iter().map(describe).collect::<String>()
+    );
     let mut streams = list_streams(slug, false).await?;
     streams.retain(|stream| {
         stream.request.is_none() && (form.stream.0.is_empty() || form.stream == stream.key)
@@ -259,6 +263,7 @@ async fn ask_for_scans(
         component: None,
         metric: None,
     };
-    let questions: Vec<Command> = streams.into_iter().map(ask).collect();
-    execute(slug.clone(), command_id, questions).await.map(drop)
+    let questions = streams.into_iter().map(ask).collect();
+    let batch = Batch::with_attribute_on_each(questions, request.to_attribute());
+    execute(slug.clone(), command_id, batch).await.map(drop)
 }

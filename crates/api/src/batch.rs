@@ -4,7 +4,7 @@ use ledger::command::Command;
 use ledger::event::Attribute;
 use ledger::id::AnyId;
 
-type BuildCommands = dyn Fn(AnyId) -> Vec<Command> + Send + Sync;
+type BuildCommands = dyn Fn(&[AnyId]) -> Vec<Command> + Send + Sync;
 
 /// Commands in the order in which they apply. Each sees the changes of those before it.
 pub struct Batch {
@@ -19,7 +19,21 @@ impl Batch {
         command: Command,
         build: impl Fn(AnyId) -> Vec<Command> + Send + Sync + 'static,
     ) -> Self {
+        let build =
+            move |created: &[AnyId]| created.first().map(|id| build(*id)).unwrap_or_default();
         Self { commands: vec![command], for_created: Some(Box::new(build)) }
+    }
+
+    /// Runs `commands`, then sets one attribute on every item that they created.
+    pub fn with_attribute_on_each(
+        commands: Vec<Command>,
+        (attribute, value): (Attribute, String),
+    ) -> Self {
+        let build = move |created: &[AnyId]| {
+            let set = |item: &AnyId| Command::set_attribute(Some(*item), attribute, value.clone());
+            created.iter().map(set).collect::<Vec<_>>()
+        };
+        Self { commands, for_created: Some(Box::new(build)) }
     }
 
     /// Runs `command`, then sets `values` on the `existing` item or else on the one it created.
@@ -44,10 +58,7 @@ impl Batch {
 
     /// The commands that follow [`commands`](Self::commands), given the IDs that those created.
     pub fn build_dependent(&self, created: &[AnyId]) -> Vec<Command> {
-        match (&self.for_created, created.first()) {
-            (Some(build), Some(item)) => build(*item),
-            _ => Vec::new(),
-        }
+        self.for_created.as_ref().map(|build| build(created)).unwrap_or_default()
     }
 }
 

@@ -1,5 +1,6 @@
 //! Aliases that keep previously released paths compiling. Do not use them in new code.
 
+mod attributes;
 mod markup;
 
 pub(crate) mod root {

@@ -1,5 +1,9 @@
 //! Queries that explain another result, and the diagnoses drawn from them.
 
+mod analysis;
+
+pub use analysis::{AnalysisRequest, AnalysisRun};
+
 use crate::id::EvidenceId;
 use crate::state::{Evidence, Run, State};
 use evidence::query::Query;

@@ -1,12 +1,10 @@
 //! "How it happened": the ordered steps of a hypothesis.
-//!
-//! They are stored in [`Attribute::Steps`], one per line: `role | time | finding | text`.
 
 use crate::command::Command;
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
 use crate::state::State;
-use evidence::time::{Micros, parse_timestamp};
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 pub const MAX_STEPS: usize = 7;
@@ -20,6 +18,9 @@ pub enum StepRole {
     ContributingFactor,
     Effect,
     Impact,
+    /// Of a stored step that cannot be read. It cannot be written.
+    #[serde(skip_deserializing)]
+    Unknown,
 }
 
 impl StepRole {
@@ -46,11 +47,13 @@ impl StepRole {
             Self::ContributingFactor => ("contributing_factor", "Contributing factor"),
             Self::Effect => ("effect", "Effect"),
             Self::Impact => ("impact", "Impact"),
+            Self::Unknown => ("unknown", "Step"),
         }
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Step {
     pub role: StepRole,
@@ -64,29 +67,12 @@ impl Step {
     pub fn new(role: StepRole, at: Option<Micros>, finding: Option<FindingId>, text: &str) -> Self {
         Self { role, at, finding, text: text.split_whitespace().collect::<Vec<_>>().join(" ") }
     }
-
-    pub(crate) fn parse(line: &str) -> Option<Self> {
-        let mut fields = line.splitn(4, '|').map(str::trim);
-        let role = StepRole::parse(fields.next()?)?;
-        let mut optional =
-            || fields.next().map(|field| Some(field).filter(|text| !text.is_empty()));
-        let at = optional()?.map(|text| parse_timestamp(text, Micros(0))).transpose().ok()?;
-        let finding = optional()?.map(str::parse).transpose().ok()?;
-        Some(Self::new(role, at, finding, fields.next()?))
-    }
-
-    fn to_line(&self) -> String {
-        let at = self.at.map(Micros::rfc3339).unwrap_or_default();
-        let finding = self.finding.map(String::from).unwrap_or_default();
-        format!("{} | {at} | {finding} | {}", self.role.as_str(), self.text)
-    }
 }
 
 impl Command {
     /// Replaces the steps of a hypothesis. An empty list removes them.
     pub fn write_steps(hypothesis: HypothesisId, steps: &[Step]) -> Self {
-        let lines: Vec<String> = steps.iter().map(Step::to_line).collect();
-        Self::set_attribute(Some(hypothesis.into()), Attribute::Steps, lines.join("\n"))
+        Self::set_attribute(Some(hypothesis.into()), Attribute::Steps, Step::write_all(steps))
     }
 }
 
@@ -94,6 +80,6 @@ impl State {
     /// The written steps of a hypothesis, in order.
     pub fn steps(&self, id: HypothesisId) -> Vec<Step> {
         let text = self.attribute(Some(id.into()), Attribute::Steps).unwrap_or_default();
-        text.lines().filter_map(Step::parse).take(MAX_STEPS).collect()
+        Step::read_all(text).take(MAX_STEPS).collect()
     }
 }

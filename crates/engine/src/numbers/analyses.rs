@@ -13,9 +13,6 @@ use ledger::state::State;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The queries of one analysis are recorded within this time of each other, in microseconds.
-const BATCH_MICROS: u64 = 2_000_000;
-
 impl Checker<'_> {
     /// An analysis sees only `cited` and what was collected with it, so that a later run does not
     /// change the result.
@@ -37,11 +34,8 @@ impl Checker<'_> {
 
     fn list_inputs(self, cited: &[EvidenceId]) -> BTreeSet<EvidenceId> {
         let records: Vec<_> = cited.iter().filter_map(|id| self.state.evidence.get(id)).collect();
-        let batch = self.state.evidence.values().filter(|other| {
-            records.iter().any(|record| {
-                (&record.stream, &record.recorded.by) == (&other.stream, &other.recorded.by)
-                    && record.recorded.at.0.abs_diff(other.recorded.at.0) <= BATCH_MICROS
-            })
+        let batch = (self.state.evidence.values()).filter(|other| {
+            records.iter().any(|record| self.state.are_from_one_run(record, other))
         });
         let mut inputs: BTreeSet<EvidenceId> = batch.map(|record| record.id).collect();
         // Links are in order, so this includes the requests that support a supporting request.

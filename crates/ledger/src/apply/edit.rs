@@ -35,6 +35,9 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                     (reopened.closed, reopened.seen, reopened.taken) = (None, None, None);
                 }
             }
+            if attribute.is_internal() {
+                return Ok(Touched::EVIDENCE);
+            }
         }
         Event::TextEdited { item, text, cites } => edit_text(state, stamp, *item, text, cites)?,
         Event::ChartPinned { pin, pinned } => {

@@ -5,6 +5,7 @@ use super::{Context, Decision, incident, merge, revision, steps};
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::id::AnyId;
+use crate::linked_runs::AnalysisRequest;
 use crate::may::{Act, may};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{is_web_url, parse_key_figure};
@@ -51,7 +52,7 @@ pub(super) fn set_attribute(
     value: &str,
 ) -> Result<Option<Event>, Refusal> {
     let label = attribute.label();
-    if !attribute.applies_to(item) {
+    if !attribute.applies_to(item) || attribute.is_internal() {
         let target = item.map_or_else(|| "the incident".to_owned(), |id| id.to_string());
         return Err(context.refuse(
             RefusalKind::Invalid,
@@ -90,7 +91,10 @@ pub(super) fn set_attribute(
 
 fn max_chars(attribute: Attribute) -> usize {
     match attribute {
-        Attribute::RootCause | Attribute::Resolution | Attribute::Steps => MAX_PARAGRAPH_CHARS,
+        Attribute::RootCause
+        | Attribute::Resolution
+        | Attribute::Steps
+        | Attribute::AnalysisRequest => MAX_PARAGRAPH_CHARS,
         Attribute::NextStep
         | Attribute::ContributingFactor
         | Attribute::CallLink
@@ -114,6 +118,10 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
         Attribute::CallLink => {
             (is_web_url(value), "Enter a URL that starts with https://.".to_owned())
         }
+        Attribute::AnalysisRequest => (
+            serde_json::from_str::<AnalysisRequest>(value).is_ok(),
+            "Give a JSON object with `analysis` and `settings`.".to_owned(),
+        ),
         Attribute::CaptureTime => (
             parse_timestamp(value, context.now).is_ok_and(|at| at <= context.now),
             "Enter a date and time in the past.".to_owned(),

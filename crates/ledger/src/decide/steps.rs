@@ -17,13 +17,13 @@ pub(super) fn write(
 ) -> Result<Vec<Event>, Refusal> {
     context.active_hypothesis(id)?;
     super::revision::check_may_revise(context, id)?;
-    for (line, number) in lines.trim().lines().zip(1..) {
-        check_step(context, line, number)?;
-    }
-    Ok(Vec::from_iter(set_attribute(context, Some(id.into()), Attribute::Steps, lines)?))
+    let steps =
+        lines.trim().lines().zip(1..).map(|(line, number)| check_step(context, line, number));
+    let value = Step::write_all(&steps.collect::<Result<Vec<_>, _>>()?);
+    Ok(Vec::from_iter(set_attribute(context, Some(id.into()), Attribute::Steps, &value)?))
 }
 
-fn check_step(context: &Context<'_>, line: &str, number: usize) -> Result<(), Refusal> {
+fn check_step(context: &Context<'_>, line: &str, number: usize) -> Result<Step, Refusal> {
     let refuse =
         |why: String, next_step: &str| context.refuse(RefusalKind::Invalid, why, next_step);
     if number > MAX_STEPS {
@@ -41,11 +41,11 @@ fn check_step(context: &Context<'_>, line: &str, number: usize) -> Result<(), Re
         return Err(refuse(format!("step {number} is in the future"), "Enter an earlier time."));
     }
     match step.finding {
-        Some(finding) => context.finding(finding).map(drop),
+        Some(finding) => context.finding(finding).map(|_| step),
         None if step.text.is_empty() => {
             let why = format!("step {number} has no text and no finding");
             Err(refuse(why, "Say what happened, or choose a finding."))
         }
-        None => Ok(()),
+        None => Ok(step),
     }
 }

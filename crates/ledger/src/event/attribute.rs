@@ -3,7 +3,7 @@
 use crate::id::{AnyId, EvidenceId};
 use serde::{Deserialize, Serialize};
 
-/// An optional field. Values are stored as text; [`State`](crate::state::State) has typed getters.
+/// An optional field. [`State`](crate::state::State) has typed getters for its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -49,6 +49,10 @@ pub enum Attribute {
     DismissedLead,
     /// Removes a key from [`Self::DismissedLead`].
     RestoredLead,
+    /// An [`AnalysisRequest`](crate::linked_runs::AnalysisRequest).
+    AnalysisRequest,
+    /// An [`AnalysisRun`](crate::linked_runs::AnalysisRun).
+    AnalysisRun,
 }
 
 impl Attribute {
@@ -90,6 +94,8 @@ impl Attribute {
             Self::Steps => "list of steps",
             Self::DismissedLead => "dismissed lead",
             Self::RestoredLead => "restored lead",
+            Self::AnalysisRequest => "request for an analysis",
+            Self::AnalysisRun => "run of an analysis",
         }
     }
 
@@ -107,17 +113,31 @@ impl Attribute {
             | Self::RestoredLead
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
-            Self::Dispute => matches!(item, Some(AnyId::QuestionId(_))),
+            Self::Dispute | Self::AnalysisRequest => matches!(item, Some(AnyId::QuestionId(_))),
             Self::ContributingFactor | Self::SupersededBy | Self::Steps => {
                 matches!(item, Some(AnyId::HypothesisId(_)))
             }
             Self::EntryType | Self::MergedInto => matches!(item, Some(AnyId::MomentId(_))),
             Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
             Self::Outcome | Self::OutcomeNote => matches!(item, Some(AnyId::ActionId(_))),
-            Self::FileKind | Self::CaptureTime | Self::TimeZone | Self::Unit => {
+            Self::FileKind
+            | Self::CaptureTime
+            | Self::TimeZone
+            | Self::Unit
+            | Self::AnalysisRun => {
                 matches!(item, Some(AnyId::EvidenceId(_)))
             }
         }
+    }
+
+    /// Whether the value is a JSON object, which people never see.
+    pub(crate) fn is_structured(self) -> bool {
+        self.is_internal() || self == Self::AnalysisRequest
+    }
+
+    /// Whether only the server sets it, on evidence. Such a value is structured.
+    pub(crate) fn is_internal(self) -> bool {
+        matches!(self, Self::AnalysisRun)
     }
 
     /// Whether the value is Markdown that can cite items.

@@ -80,7 +80,7 @@ impl LedgerEvent for Event {
         ("post_mortem.published", 1),
         ("post_mortem.signed", 1),
         ("text.redacted", 1),
-        ("attribute.set", 1),
+        ("attribute.set", 2),
         ("query.linked", 1),
         ("result.diagnosed", 2),
         ("text.edited", 1),
@@ -98,7 +98,11 @@ impl LedgerEvent for Event {
     ];
 
     /// Uses the lowest version that can hold the event, so that older releases read most of them.
-    fn encode_body(&self, _body: &mut Value) -> u16 {
+    fn encode_body(&self, body: &mut Value) -> u16 {
+        if let Some((field, value)) = body.get_mut("value").zip(self.find_structured_value()) {
+            *field = value;
+            return 2;
+        }
         let ask = match self {
             Self::QueryAsked { query, .. } | Self::QueryNotSent { query, .. } => Some(&query.ask),
             Self::PredictionSealed { concerns, .. } => concerns.as_ref().map(|it| &it.query.ask),
@@ -109,6 +113,10 @@ impl LedgerEvent for Event {
             _ => None,
         };
         if ask.is_some_and(Ask::has_new_form) { 2 } else { 1 }
+    }
+
+    fn decode_body(kind: &str, body: Value) -> serde_json::Result<Value> {
+        if kind == "attribute.set" { Self::decode_attribute(body) } else { Ok(body) }
     }
 
     fn kind(&self) -> &'static str {

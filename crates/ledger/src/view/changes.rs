@@ -462,7 +462,7 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             value,
             ..
         } => row(None, attribute.label(), &format_code(value)),
-        Event::AttributeSet { item, attribute, value, .. } => {
+        Event::AttributeSet { item, attribute, value, .. } if !attribute.is_structured() => {
             let verb = match attribute {
                 Attribute::Dispute => Some("disputed"),
                 Attribute::ContributingFactor => Some("marked as a contributing factor"),

@@ -15,8 +15,6 @@ use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries, sho
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
-const CHANGE: &str = "Change";
-
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct StepsView {
@@ -74,7 +72,9 @@ pub fn draft_steps(state: &State, hypothesis: &Hypothesis) -> Vec<Step> {
         return written;
     }
     let to_step = |row: StepRow| {
-        let role = if row.label == CHANGE { StepRole::Trigger } else { StepRole::Effect };
+        let is_trigger = matches!(row.source, Some(AnyId::MomentId(id))
+            if state.moments.get(&id).is_some_and(|entry| is_change(state, entry)));
+        let role = if is_trigger { StepRole::Trigger } else { StepRole::Effect };
         Step::new(role, row.occurred.map(|occurred| occurred.at), row.finding, &row.text.0)
     };
     list_steps(state, hypothesis).into_iter().map(to_step).collect()
@@ -95,7 +95,7 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
         let evidence = list_evidence(state, &entry.text, &entry.cites);
         let finding = evidence.iter().find_map(|(id, _)| findings_of(state, *id).next());
         StepRow {
-            label: if is_change(state, entry) { CHANGE } else { "Event" }.to_owned(),
+            label: if is_change(state, entry) { "Change" } else { "Event" }.to_owned(),
             occurred: Some(entry.occurred),
             text: Prose(entry.text.clone()),
             finding: finding.map(|finding| finding.id),

@@ -1,5 +1,6 @@
 //! Queues the queries of the request path.
 
+use super::runs::BASELINE;
 use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
 use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
@@ -26,7 +27,7 @@ pub async fn run_queries(
     let mut runs =
         vec![source.submit("incident", selection.build_query(incident, max_points)).await?];
     if let Some(healthy) = healthy {
-        runs.push(source.submit("healthy", selection.build_query(healthy, max_points)).await?);
+        runs.push(source.submit(BASELINE, selection.build_query(healthy, max_points)).await?);
     }
     // The wider window only improves a suggestion, so it is skipped where the source's policy
     // forbids it.

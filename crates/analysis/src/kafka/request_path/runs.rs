@@ -5,7 +5,9 @@ use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, EvidenceKind, State};
 
-/// The queries of one run are queued within this time.
+/// The part of a run that covers the healthy window.
+pub(super) const BASELINE: &str = "healthy";
+/// Version 0.2.0 queued the queries of one run within this time, and did not link them.
 const SAME_RUN_SECS: i64 = 5;
 
 #[derive(Clone, Copy)]
@@ -17,18 +19,26 @@ pub(super) struct AnalysisRun {
 
 struct Sent<'a> {
     record: &'a Evidence,
+    /// The first query of its run, and its own part, if the ledger links them.
+    link: Option<(EvidenceId, String)>,
     kind: RequestQueryKind,
     window: Window,
 }
 
-/// The unretracted runs, newest first, whether or not their queries succeeded. A run queues its
-/// incident window, then its baseline, then the scrapes around the incident window.
+impl Sent<'_> {
+    fn baseline_of(&self) -> Option<EvidenceId> {
+        self.link.as_ref().filter(|(_, part)| part == BASELINE).map(|(first, _)| *first)
+    }
+}
+
+/// The unretracted runs, newest first, whether or not their queries succeeded.
 pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
     let sent = state.primary_evidence().filter_map(|record| {
         let EvidenceKind::Run(run) = &record.what else { return None };
         let kind = RequestQueryKind::classify(&run.query)?;
         (kind != RequestQueryKind::Subset).then_some(Sent {
             record,
+            link: state.find_analysis_run(record.id).map(|run| (run.first, run.part)),
             kind,
             window: run.query.window,
         })
@@ -40,13 +50,19 @@ pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
     for stream in sent.chunk_by(|one, other| one.record.stream == other.record.stream) {
         let mut queries = stream.iter();
         while let Some(first) = queries.next() {
-            if first.kind != RequestQueryKind::Complete {
+            let id = first.record.id;
+            if first.kind != RequestQueryKind::Complete
+                || first.baseline_of().is_some_and(|of| of != id)
+            {
                 continue;
             }
-            let healthy =
-                if starts_with_baseline(queries.as_slice(), first) { queries.next() } else { None };
+            let healthy = match first.link {
+                Some(_) => queries.clone().find(|next| next.baseline_of() == Some(id)),
+                None if starts_with_baseline(queries.as_slice(), first) => queries.next(),
+                None => None,
+            };
             runs.push(AnalysisRun {
-                incident: first.record.id,
+                incident: id,
                 window: first.window,
                 healthy: healthy.map(|healthy| healthy.record.id).filter(is_active),
             });
@@ -57,10 +73,11 @@ pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
     runs
 }
 
+/// For unlinked queries: a run queued its incident window, its baseline, then the scrapes.
 fn starts_with_baseline(following: &[Sent<'_>], incident: &Sent<'_>) -> bool {
     let middle = |window: Window| window.start.0.midpoint(window.end.0);
     match following {
-        [next, ..] if next.kind != RequestQueryKind::Complete => false,
+        [next, ..] if next.kind != RequestQueryKind::Complete || next.link.is_some() => false,
         [_, scrapes, ..] if scrapes.kind == RequestQueryKind::Scrapes => {
             middle(scrapes.window) == middle(incident.window)
         }

@@ -1,0 +1,108 @@
+//! Fits structured values into the text of the released [`Event::AttributeSet`], and reads what
+//! version 0.2.0 recorded without fields. No other module knows these encodings.
+//!
+//! Version 2 of `attribute.set` stores such a value as JSON. In memory it is the text of that JSON,
+//! except for steps. Those keep the form of version 1, which commands still accept: one line of
+//! `role | time | finding | text` each.
+
+use crate::event::{Attribute, Event};
+use crate::linked_runs::AnalysisRequest;
+use crate::state::{Evidence, State};
+use crate::steps::{Step, StepRole};
+use evidence::time::{Micros, parse_timestamp};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// How 0.2.0 started a question that asks for a scan. Never reword it.
+const OLD_REQUEST: &str =
+    "What changed? Compare the incident with a baseline on the What changed page";
+/// The queries of one analysis were recorded within this time of each other, in microseconds.
+const OLD_RUN_MICROS: u64 = 2_000_000;
+
+impl Event {
+    /// The `value` to store in version 2. `None` for other events, and for a value that is text.
+    pub(crate) fn find_structured_value(&self) -> Option<Value> {
+        let Self::AttributeSet { attribute, value, .. } = self else { return None };
+        let stored = match attribute {
+            _ if value.is_empty() => return None,
+            Attribute::Steps => json!(value.lines().map(Step::parse).collect::<Option<Vec<_>>>()?),
+            _ if attribute.is_structured() => serde_json::from_str(value).ok()?,
+            _ => return None,
+        };
+        // Reading the event again must give the state that applying it gave.
+        (to_text(*attribute, &stored).ok()? == *value).then_some(stored)
+    }
+
+    /// Turns the body of an `attribute.set` of any version into the event's JSON.
+    pub(crate) fn decode_attribute(mut body: Value) -> serde_json::Result<Value> {
+        let attribute = Attribute::deserialize(body.get("attribute").unwrap_or(&Value::Null))?;
+        if let Some(value) = body.get_mut("value").filter(|value| !value.is_string()) {
+            *value = to_text(attribute, value)?.into();
+        }
+        Ok(body)
+    }
+}
+
+fn to_text(attribute: Attribute, stored: &Value) -> serde_json::Result<String> {
+    match stored {
+        Value::Array(_) if attribute == Attribute::Steps => {
+            Vec::<Step>::deserialize(stored).map(|steps| Step::write_all(&steps))
+        }
+        _ if attribute.is_structured() && !stored.is_string() => Ok(stored.to_string()),
+        _ => String::deserialize(stored),
+    }
+}
+
+impl Step {
+    pub(crate) fn parse(line: &str) -> Option<Self> {
+        let mut fields = line.splitn(4, '|').map(str::trim);
+        let role = StepRole::parse(fields.next()?)?;
+        let mut optional =
+            || fields.next().map(|field| Some(field).filter(|text| !text.is_empty()));
+        let at = optional()?.map(|text| parse_timestamp(text, Micros(0))).transpose().ok()?;
+        let finding = optional()?.map(str::parse).transpose().ok()?;
+        Some(Self::new(role, at, finding, fields.next()?))
+    }
+
+    /// A line that cannot be read, as after a redaction in version 1, is shown as it is.
+    pub(crate) fn read_all(text: &str) -> impl Iterator<Item = Self> {
+        let keep = |line| Self::new(StepRole::Unknown, None, None, line);
+        text.lines().map(move |line| Self::parse(line).unwrap_or_else(|| keep(line)))
+    }
+
+    pub(crate) fn write_all(steps: &[Self]) -> String {
+        let to_line = |step: &Self| {
+            let at = step.at.map(Micros::rfc3339).unwrap_or_default();
+            let finding = step.finding.map(String::from).unwrap_or_default();
+            let text = step.text.replace('\n', " ");
+            format!("{} | {at} | {finding} | {text}", step.role.as_str())
+        };
+        steps.iter().map(to_line).collect::<Vec<_>>().join("\n").trim_end().to_owned()
+    }
+}
+
+impl AnalysisRequest {
+    /// The settings followed the fixed start, each as `name: value` in backquotes.
+    pub(crate) fn read_old(question: &str) -> Option<Self> {
+        let quoted = question.strip_prefix(OLD_REQUEST)?.split('`').skip(1).step_by(2);
+        let settings = quoted.filter_map(|setting| setting.split_once(": "));
+        let settings = settings.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        Some(Self::new(evidence::query::SCAN, settings.collect()))
+    }
+}
+
+impl State {
+    /// Whether one run of an analysis collected both. Evidence without that link, such as all of
+    /// 0.2.0, counts if one person recorded it in one stream at about the same time.
+    pub fn are_from_one_run(&self, one: &Evidence, other: &Evidence) -> bool {
+        let find_run = |record: &Evidence| self.find_analysis_run(record.id).map(|run| run.first);
+        one.stream == other.stream
+            && match (find_run(one), find_run(other)) {
+                (None, None) => {
+                    one.recorded.by == other.recorded.by
+                        && one.recorded.at.0.abs_diff(other.recorded.at.0) <= OLD_RUN_MICROS
+                }
+                (first, other_first) => first == other_first,
+            }
+    }
+}
