@@ -95,6 +95,21 @@ async fn import_is_idempotent_and_rejects_records_of_another_ledger() {
 }
 
 #[tokio::test]
+async fn a_refused_import_saves_nothing() {
+    let (origin, target) = (Fixture::with_demo().await, Fixture::new().await);
+    let exported = origin.export(false).await;
+    let mut incomplete = exported.clone();
+    incomplete.bodies.pop();
+    let refused = import(&target.store, &target.bodies, &incomplete, &slug(), NOW).await;
+    assert!(matches!(refused, Err(BundleError::NotWhole(_))), "{refused:?}");
+    let (other, kind) = ("another".into(), store::LedgerKind::Incident);
+    target.store.create_ledger(&other, kind, &slug(), NOW).await.unwrap();
+    let refused = import(&target.store, &target.bodies, &exported, &slug(), NOW).await;
+    assert!(matches!(refused, Err(BundleError::SlugTaken(_))), "{refused:?}");
+    assert_eq!(target.store.find_slug(&exported.ledger).await.unwrap(), None);
+}
+
+#[tokio::test]
 async fn an_open_incident_exports_without_ratings_and_still_verifies() {
     let exported = Fixture::with_demo().await.export(true).await;
     let ratings: Vec<_> =
