@@ -5,7 +5,7 @@ use api::error::ApiError;
 use api::numbers::{Claim, TracedNumber};
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::post_mortem::UnmatchedNumbers;
+use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -29,17 +29,28 @@ pub async fn read_unmatched_numbers(
 ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    list_unmatched(&*backend, &session, &slug, &snapshot.state).await
+    let Ok(numbers) = backend.numbers() else { return Ok(Vec::new()) };
+    numbers.list_unmatched_numbers(&session, &slug, &snapshot.state).await
+}
+
+#[server(prefix = "/rpc", endpoint = "number-points", input = GetUrl, output = Text)]
+pub async fn read_number_points(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<NumberPoints, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    list_points(&*backend, &session, &slug, &snapshot.state).await
 }
 
 /// Empty for a backend that does not check numbers.
 #[cfg(feature = "ssr")]
-pub(super) async fn list_unmatched(
+pub(super) async fn list_points(
     backend: &dyn api::services::Services,
     session: &api::backend::Session,
     slug: &Slug,
     state: &ledger::state::State,
-) -> Result<Vec<UnmatchedNumbers>, ApiError> {
-    let Ok(numbers) = backend.numbers() else { return Ok(Vec::new()) };
-    numbers.list_unmatched_numbers(session, slug, state).await
+) -> Result<NumberPoints, ApiError> {
+    let Ok(numbers) = backend.numbers() else { return Ok(NumberPoints::default()) };
+    numbers.list_number_points(session, slug, state).await
 }

@@ -21,7 +21,7 @@ use ledger::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
 use ledger::post_mortem::{Appendix, attribute_for};
 #[cfg(feature = "ssr")]
-use ledger::{event::Attribute, view::post_mortem::post_mortem_editor_with_numbers};
+use ledger::{event::Attribute, view::post_mortem::build_post_mortem_editor};
 
 #[server(prefix = "/rpc", endpoint = "post-mortem-editor", input = GetUrl, output = Text)]
 pub async fn read_editor(
@@ -32,15 +32,14 @@ pub async fn read_editor(
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let viewer = &snapshot.frame.me.actor.id;
-    let unmatched =
-        super::numbers::list_unmatched(&*backend, &session, &slug, &snapshot.state).await?;
-    let view = post_mortem_editor_with_numbers(
+    let numbers = super::numbers::list_points(&*backend, &session, &slug, &snapshot.state).await?;
+    let view = build_post_mortem_editor(
         &snapshot.state,
         &snapshot.names,
         viewer,
         profile,
         &Appendix::defaults(),
-        &unmatched,
+        &numbers,
     );
     Ok(Page { frame: snapshot.frame, view: view.ok_or(ApiError::Missing)? })
 }

@@ -6,7 +6,11 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use {
     crate::{backend::Session, error::ApiError},
-    ledger::{id::Slug, post_mortem::UnmatchedNumbers, state::State},
+    ledger::{
+        id::Slug,
+        post_mortem::{NumberPoints, UnmatchedNumbers},
+        state::State,
+    },
 };
 
 #[cfg(feature = "backend")]
@@ -38,6 +42,17 @@ pub trait Numbers: Send + Sync {
         slug: &Slug,
         state: &State,
     ) -> Result<Vec<UnmatchedNumbers>, ApiError>;
+
+    /// Like [`list_unmatched_numbers`](Self::list_unmatched_numbers), but names the texts that it
+    /// could not check in time instead of failing.
+    async fn list_number_points(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<NumberPoints, ApiError> {
+        self.list_unmatched_numbers(session, slug, state).await.map(NumberPoints::from)
+    }
 }
 
 /// A recorded text or a draft.

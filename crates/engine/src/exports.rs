@@ -10,6 +10,7 @@ mod steps;
 pub use render::{ExportContent, ExportFormat};
 
 use crate::backend::signed_in;
+use crate::numbers::MAX_EXPORT_WAIT;
 use crate::parsing::require_reads;
 use crate::{Engine, failed};
 use api::backend::Session;
@@ -21,8 +22,8 @@ use futures::FutureExt;
 use ledger::event::Profile;
 use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, brief_with_names, build, build_with_open_points,
-    findings_file, markdown, running_note,
+    Appendix, Charts, Document, ExportOptions, NumberPoints, brief_with_names, build,
+    build_with_number_points, findings_file, markdown, running_note,
 };
 use ledger::state::State;
 use ledger::view::steps::StepsView;
@@ -137,12 +138,12 @@ impl Engine {
         profile: Profile,
         appendices: &[Appendix],
     ) -> Result<(Document, Vec<String>), ApiError> {
-        let unmatched = match profile {
-            Profile::Internal => self.find_unmatched_numbers(ledger, state).await?,
-            Profile::Management | Profile::Customer => Vec::new(),
+        let numbers = match profile {
+            Profile::Internal => self.find_number_points(ledger, state, MAX_EXPORT_WAIT).await?,
+            Profile::Management | Profile::Customer => NumberPoints::default(),
         };
         let names = self.load_incident_names(state).await?;
-        build_with_open_points(state, &names, profile, appendices, &unmatched)
+        build_with_number_points(state, &names, profile, appendices, &numbers)
             .ok_or(ApiError::Missing)
     }
 

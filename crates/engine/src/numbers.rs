@@ -6,7 +6,7 @@ mod indexes;
 
 pub(crate) use indexes::IndexCache;
 
-use crate::parsing::{FairQueue, track_reads};
+use crate::parsing::{FairQueue, check_reads, track_reads};
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::numbers::{Check, Cited, Support, has_measurements, list_claims};
@@ -15,7 +15,7 @@ use api::error::ApiError;
 use api::numbers::{CheckedNumber, Claim, Numbers, TracedNumber};
 use async_trait::async_trait;
 use ledger::id::{LedgerId, Slug};
-use ledger::post_mortem::UnmatchedNumbers;
+use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
 use ledger::state::State;
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,6 +29,8 @@ const MAX_TEXT_BYTES: usize = 100_000;
 const MAX_FINDINGS: usize = 30;
 /// After this, the numbers of a request are reported as unsearched.
 const MAX_WAIT: Duration = Duration::from_secs(10);
+/// The same for an export, which nobody can reload.
+pub(crate) const MAX_EXPORT_WAIT: Duration = Duration::from_secs(30);
 
 /// The indexes of one text, and the one that is being built.
 const CHECK_MIB: u32 = 64;
@@ -65,10 +67,7 @@ impl Numbers for Engine {
         }
         let (mut results, deadline) = (Vec::new(), Instant::now() + MAX_WAIT);
         for claim in claims {
-            let traced = match Instant::now() < deadline {
-                true => timeout_at(deadline, self.trace_claim(&ledger, &state, claim)).await.ok(),
-                false => None,
-            };
+            let traced = run_until(deadline, self.trace_claim(&ledger, &state, claim)).await;
             results.push(match traced {
                 Some(numbers) => numbers?,
                 None => {
@@ -87,10 +86,19 @@ impl Numbers for Engine {
         slug: &Slug,
         state: &State,
     ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
+        require_complete(self.list_number_points(session, slug, state).await?)
+    }
+
+    async fn list_number_points(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<NumberPoints, ApiError> {
         let (ledger, current) = self.authorize_incident(session, slug).await?;
         // Redactions apply to earlier times too.
         let state = State { redactions: current.redactions.clone(), ..state.clone() };
-        self.find_unmatched_numbers(&ledger, &state).await
+        self.find_number_points(&ledger, &state, MAX_WAIT).await
     }
 }
 
@@ -116,32 +124,32 @@ impl Engine {
         checking.await.map_err(failed)?
     }
 
-    /// The numbers that are open points of the post-mortem. A text that cites no evidence is left
-    /// out, because the ledger already reports it.
+    /// The numbers that are open points of the post-mortem. Fails unless all texts were checked.
     pub async fn find_unmatched_numbers(
         &self,
         ledger: &LedgerId,
         state: &State,
     ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
-        let checker = Checker { engine: self, ledger, state };
-        let mut points: Vec<UnmatchedNumbers> = Vec::new();
-        for (place, claim) in list_claims(state) {
-            let support = Support::of(state, &claim);
-            if support.evidence.is_empty() || !has_measurements(&claim.text) {
-                continue;
-            }
-            let _permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
-            let check = checker.check(&claim.text, support).await?;
-            for number in check.unmatched().map(str::to_owned) {
-                match points.last_mut().filter(|point| point.place == place) {
-                    Some(point) if point.numbers.contains(&number) => {}
-                    Some(point) => point.numbers.push(number),
-                    None => points.push(UnmatchedNumbers { place, numbers: vec![number] }),
-                }
-            }
-        }
-        Ok(points)
+        require_complete(self.find_number_points(ledger, state, MAX_EXPORT_WAIT).await?)
     }
+
+    /// Checks the texts of the post-mortem until `max_wait` is over or the evidence store fails. A
+    /// text that cites no evidence is left out, because the ledger already reports it.
+    pub async fn find_number_points(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        max_wait: Duration,
+    ) -> Result<NumberPoints, ApiError> {
+        let checker = Checker { engine: self, ledger, state };
+        track_reads(checker.check_all(Instant::now() + max_wait)).await.0
+    }
+}
+
+fn require_complete(points: NumberPoints) -> Result<Vec<UnmatchedNumbers>, ApiError> {
+    let why = "some of the evidence could not be searched in time";
+    let refusal = || refuse("could not check the numbers", why, "Try again.");
+    points.unsearched.is_empty().then_some(points.unmatched).ok_or_else(refusal)
 }
 
 /// An incident that the caller may read.
@@ -153,6 +161,36 @@ struct Checker<'a> {
 }
 
 impl Checker<'_> {
+    async fn check_all(self, deadline: Instant) -> Result<NumberPoints, ApiError> {
+        let mut points = NumberPoints::default();
+        for (place, claim) in list_claims(self.state) {
+            let support = Support::of(self.state, &claim);
+            if support.evidence.is_empty() || !has_measurements(&claim.text) {
+                continue;
+            }
+            let checking = async {
+                let _permit = CHECKS.reserve(self.ledger, CHECK_MIB).await?;
+                self.check(&claim.text, support).await
+            };
+            let check = run_until(deadline, checking).await.transpose()?;
+            let Some(check) = check.filter(|it| it.is_conclusive() || check_reads().is_ok()) else {
+                points.unsearched.push(place);
+                continue;
+            };
+            for number in check.unmatched().map(str::to_owned) {
+                match points.unmatched.last_mut().filter(|point| point.place == place) {
+                    Some(point) if point.numbers.contains(&number) => {}
+                    Some(point) => point.numbers.push(number),
+                    None => {
+                        points.unmatched.push(UnmatchedNumbers { place, numbers: vec![number] })
+                    }
+                }
+            }
+        }
+        points.unsearched.dedup();
+        Ok(points)
+    }
+
     /// Also looks for the unmatched numbers in the incident's other evidence.
     async fn check_and_suggest(self, claim: &Claim) -> Result<Vec<TracedNumber>, ApiError> {
         let support = Support::of(self.state, claim);
@@ -201,6 +239,11 @@ impl Checker<'_> {
         }
         Ok(check.extend(run_check(text, cited).await?.0))
     }
+}
+
+/// `None` if the deadline passes. After it, `work` does not even start.
+async fn run_until<T>(deadline: Instant, work: impl Future<Output = T>) -> Option<T> {
+    if Instant::now() < deadline { timeout_at(deadline, work).await.ok() } else { None }
 }
 
 async fn run_check(text: &str, cited: Cited) -> Result<(Check, Cited), ApiError> {

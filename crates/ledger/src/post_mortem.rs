@@ -43,11 +43,11 @@ pub use html::{Article, html, html_with_attachments};
 pub use lint::{Lint, Place, lint};
 pub use markdown::{chart_file, markdown, markdown_with_attachments};
 pub use note::running_note;
-pub use profile::{build, build_with_open_points, for_profile};
+pub use profile::{build, build_with_number_points, build_with_open_points, for_profile};
 pub use proof::Quote;
 pub use sections::heading;
 pub use summary::{attribute_for, section_text};
-pub use unmatched::UnmatchedNumbers;
+pub use unmatched::{NumberPoints, UnmatchedNumbers};
 
 #[doc(hidden)]
 pub use crate::compat::post_mortem::*;

@@ -6,7 +6,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
 use ledger::id::AnyId;
-use ledger::post_mortem::{Lint, Place, UnmatchedNumbers};
+use ledger::post_mortem::{Lint, NumberPoints, Place};
 use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -24,7 +24,7 @@ struct Point {
 pub(super) fn OpenPoints(
     context: PageContext,
     page: Memo<PostMortemPage>,
-    unmatched: Memo<Vec<UnmatchedNumbers>>,
+    numbers: Memo<NumberPoints>,
 ) -> impl IntoView {
     let of_lint = move |lint: &Lint| Point {
         group: group_of(lint),
@@ -32,15 +32,18 @@ pub(super) fn OpenPoints(
         item: lint.target(),
         url: find_url(context, lint),
     };
-    let of_numbers = move |numbers: &UnmatchedNumbers| Point {
-        group: "Numbers not found in the evidence",
-        message: numbers.message(),
-        item: numbers.target(),
-        url: find_text_url(context, numbers.place),
+    let of_numbers = move |(place, message): (Place, String)| Point {
+        group: match numbers.read().unsearched.contains(&place) {
+            true => "Numbers not searched",
+            false => "Numbers not found in the evidence",
+        },
+        message,
+        item: if let Place::Thing(id) = place { Some(id) } else { None },
+        url: find_text_url(context, place),
     };
     let points = Memo::new(move |_| {
         let mut points: Vec<Point> = page.read().document.lint.iter().map(of_lint).collect();
-        points.extend(unmatched.read().iter().map(of_numbers));
+        points.extend(numbers.get().list().map(of_numbers));
         points
     });
     let groups = move || points.read().iter().map(|point| point.group).collect::<BTreeSet<_>>();

@@ -5,7 +5,7 @@ use super::follow_ups::FollowUps;
 use super::open_points::OpenPoints;
 use super::preview::Preview;
 use super::versions::Versions;
-use crate::api::numbers::read_unmatched_numbers;
+use crate::api::numbers::read_number_points;
 use crate::api::post_mortem::read_editor;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
@@ -20,10 +20,8 @@ use api::records::Page;
 use evidence::time::Micros;
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::{Appendix, UnmatchedNumbers};
-use ledger::view::post_mortem::{
-    PostMortemEditor, PostMortemPage, post_mortem_editor_with_numbers,
-};
+use ledger::post_mortem::{Appendix, NumberPoints};
+use ledger::view::post_mortem::{PostMortemEditor, PostMortemPage, build_post_mortem_editor};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -43,18 +41,18 @@ pub fn PostMortemPageView() -> impl IntoView {
     in_frame(page, || Tab::PostMortem, render)
 }
 
-type Content = (PostMortemEditor, Vec<UnmatchedNumbers>);
+type Content = (PostMortemEditor, NumberPoints);
 
 async fn load(slug: Slug, profile: Profile, at: Option<Micros>) -> Result<Page<Content>, ApiError> {
     let Page { frame, view } = read_editor(slug.clone(), profile, at).await?;
-    Ok(Page { frame, view: (view, read_unmatched_numbers(slug, at).await?) })
+    Ok(Page { frame, view: (view, read_number_points(slug, at).await?) })
 }
 
-fn render(context: PageContext, (initial, unmatched): Content) -> AnyView {
-    let unmatched = follow_unmatched(context, unmatched);
+fn render(context: PageContext, (initial, numbers): Content) -> AnyView {
+    let numbers = follow_numbers(context, numbers);
     let profile = initial.page.profile;
     let appendices = RwSignal::new(initial.appendices.clone());
-    let editor = follow_editor(context, initial, appendices, unmatched);
+    let editor = follow_editor(context, initial, appendices, numbers);
     let page = Memo::new(move |_| editor.read().page.clone());
     let chips = Signal::from(Memo::new(move |_| page.read().chips.clone()));
     let writes = Memo::new(move |_| context.can_write());
@@ -76,7 +74,7 @@ fn render(context: PageContext, (initial, unmatched): Content) -> AnyView {
             <div class="with-rail">
                 <Preview slug=context.slug() editor/>
                 <div class="stack screen-only">
-                    <OpenPoints context page unmatched/>
+                    <OpenPoints context page numbers/>
                     {options}
                     <FollowUps page chips writes/>
                     <Versions page writes/>
@@ -88,15 +86,12 @@ fn render(context: PageContext, (initial, unmatched): Content) -> AnyView {
 }
 
 /// Only the server can check numbers, so it is asked again after each event.
-fn follow_unmatched(
-    context: PageContext,
-    initial: Vec<UnmatchedNumbers>,
-) -> Memo<Vec<UnmatchedNumbers>> {
+fn follow_numbers(context: PageContext, initial: NumberPoints) -> Memo<NumberPoints> {
     let (live, slug) = (use_context::<Live>().unwrap_or_default(), context.slug());
     let shown = Memo::new(move |_| live.shown(|room| room.map(|it| (it.state.seq, it.state.at))));
     reloading(initial, move || {
         let at = shown.get().filter(|_| live.past.is_on()).map(|(_, at)| at);
-        read_unmatched_numbers(slug.clone(), at)
+        read_number_points(slug.clone(), at)
     })
 }
 
@@ -105,20 +100,20 @@ fn follow_editor(
     context: PageContext,
     initial: PostMortemEditor,
     appendices: RwSignal<Vec<Appendix>>,
-    unmatched: Memo<Vec<UnmatchedNumbers>>,
+    numbers: Memo<NumberPoints>,
 ) -> Memo<PostMortemEditor> {
     let (live, slug, me) =
         (use_context::<Live>().unwrap_or_default(), context.slug(), context.me());
     Memo::new(move |previous: Option<&PostMortemEditor>| {
         let rebuilt = live.shown(|room| {
             let room = room.filter(|room| room.slug == slug)?;
-            post_mortem_editor_with_numbers(
+            build_post_mortem_editor(
                 &room.state,
                 &room.names,
                 &me,
                 initial.page.profile,
                 &appendices.get(),
-                &unmatched.get(),
+                &numbers.get(),
             )
         });
         rebuilt.unwrap_or_else(|| previous.unwrap_or(&initial).clone())

@@ -407,6 +407,21 @@ async fn a_slow_file_does_not_block_another_import() {
     assert_eq!(second.expect("nobody waits for the other file").unwrap().ids.len(), 2);
 }
 
+#[tokio::test]
+async fn numbers_past_the_deadline_are_unsearched_only_that_time() {
+    let fixture = Fixture::new().await;
+    let Fixture { engine, ledger, .. } = &fixture;
+    let evidence = fixture.paste("first-paste", "served in 87 ms\n").await;
+    let note = Command::WriteImpact { text: format!("It took 4,321 ms ({evidence}).") };
+    engine.execute(fixture.actor(), ledger, &ids::command(), &note).await.unwrap();
+    let state = engine.state(ledger).await.unwrap();
+    let late = engine.find_number_points(ledger, &state, Duration::ZERO).await.unwrap();
+    assert_eq!((late.unmatched.len(), late.unsearched.len()), (0, 1));
+    let again = engine.find_number_points(ledger, &state, TIMEOUT).await.unwrap();
+    assert_eq!(again.unsearched, []);
+    assert_eq!(again.unmatched.first().unwrap().numbers, ["4,321 ms"]);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leadership_chart_of_a_future_state_is_missing() {
     let fixture = Fixture::new().await;

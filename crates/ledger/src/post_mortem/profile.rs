@@ -2,8 +2,8 @@
 
 use super::sections::{part_section, prose, section};
 use super::{
-    APPENDIX, Appendix, Block, DRAFT, Document, Lint, Section, UnmatchedNumbers, aliases, closing,
-    customer, lint, proof, references, summary, timeline,
+    APPENDIX, Appendix, Block, DRAFT, Document, Lint, NumberPoints, Section, UnmatchedNumbers,
+    aliases, closing, customer, lint, proof, references, summary, timeline,
 };
 use crate::actor::Names;
 use crate::event::{Attribute, Part, Profile};
@@ -27,15 +27,26 @@ pub fn build_with_open_points(
     appendices: &[Appendix],
     unmatched: &[UnmatchedNumbers],
 ) -> Option<(Document, Vec<String>)> {
+    build_with_number_points(state, names, profile, appendices, &unmatched.to_vec().into())
+}
+
+/// Like [`build_with_open_points`], and also lists the texts whose numbers were not searched.
+pub fn build_with_number_points(
+    state: &State,
+    names: &Names,
+    profile: Profile,
+    appendices: &[Appendix],
+    numbers: &NumberPoints,
+) -> Option<(Document, Vec<String>)> {
     let incident = state.incident.as_ref()?;
     let is_internal = profile == Profile::Internal;
     let lists_points = is_internal && appendices.contains(&Appendix::OpenPoints);
-    let (points, unmatched) =
-        if lists_points { (lint(state), unmatched) } else { Default::default() };
+    let (points, numbers): (_, NumberPoints) =
+        if lists_points { (lint(state), numbers.clone()) } else { Default::default() };
     let messages = points.iter().map(Lint::message);
-    let messages = messages.chain(unmatched.iter().map(UnmatchedNumbers::message)).collect();
+    let messages = messages.chain(numbers.list().map(|(_, message)| message)).collect();
     let mut sections = match profile {
-        Profile::Internal => build_internal(state, names, incident, appendices, &points, unmatched),
+        Profile::Internal => build_internal(state, names, incident, appendices, &points, &numbers),
         Profile::Management => build_management(state, incident),
         Profile::Customer => customer::build_sections(state, incident),
     };
@@ -107,7 +118,7 @@ fn build_internal(
     incident: &Incident,
     appendices: &[Appendix],
     points: &[Lint],
-    unmatched: &[UnmatchedNumbers],
+    numbers: &NumberPoints,
 ) -> Vec<Section> {
     let mut sections = build_report(state, incident, Profile::Internal);
     let description = vec![prose(&incident.description)];
@@ -119,14 +130,15 @@ fn build_internal(
     let proof = proof::prove_explanations(state, &sections);
     sections.push(section("proof", "Proof of the cause", proof));
     if !appendices.is_empty() {
-        let introduction = introduce_appendix(points.len() + unmatched.len());
+        let introduction = introduce_appendix(points.len() + numbers.list().count());
         sections.push(section(APPENDIX, "Appendix", vec![introduction]));
     }
     for appendix in Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix)) {
         sections.extend(appendix.build(state, names, &sections));
     }
     let targets = points.iter().filter_map(Lint::target);
-    let targets = targets.chain(unmatched.iter().filter_map(UnmatchedNumbers::target)).collect();
+    let targets =
+        targets.chain(numbers.unmatched.iter().filter_map(UnmatchedNumbers::target)).collect();
     let open_items = closing::list_open_items(state, &targets, &sections);
     sections.extend([
         section("redactions", "Redactions", closing::list_redactions(state)),

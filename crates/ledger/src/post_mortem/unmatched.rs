@@ -4,6 +4,31 @@ use super::Place;
 use crate::id::AnyId;
 use serde::{Deserialize, Serialize};
 
+/// What the check of all texts leaves open.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NumberPoints {
+    pub unmatched: Vec<UnmatchedNumbers>,
+    /// The texts that could not be checked this time. Their numbers may be right or wrong.
+    pub unsearched: Vec<Place>,
+}
+
+impl NumberPoints {
+    /// The place and the message of each point, the unmatched ones first.
+    pub fn list(&self) -> impl Iterator<Item = (Place, String)> {
+        let unsearched = self.unsearched.iter().map(|place| {
+            (*place, format!("{} has numbers that could not be searched in time", place.label()))
+        });
+        self.unmatched.iter().map(|point| (point.place, point.message())).chain(unsearched)
+    }
+}
+
+impl From<Vec<UnmatchedNumbers>> for NumberPoints {
+    fn from(unmatched: Vec<UnmatchedNumbers>) -> Self {
+        Self { unmatched, unsearched: Vec::new() }
+    }
+}
+
 /// The measurements of one text that are not in the evidence that it cites.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnmatchedNumbers {

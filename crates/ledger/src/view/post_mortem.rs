@@ -4,8 +4,8 @@ use crate::actor::Names;
 use crate::event::{Part, Profile};
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::post_mortem::{
-    Appendix, Document, Lint, UnmatchedNumbers, brief_with_names, build_with_open_points, ids_of,
-    lint,
+    Appendix, Document, Lint, NumberPoints, UnmatchedNumbers, brief_with_names,
+    build_with_number_points, ids_of, lint,
 };
 use crate::state::State;
 use crate::text::Prose;
@@ -98,8 +98,20 @@ pub fn post_mortem_editor_with_numbers(
     appendices: &[Appendix],
     unmatched: &[UnmatchedNumbers],
 ) -> Option<PostMortemEditor> {
+    build_post_mortem_editor(state, names, viewer, profile, appendices, &unmatched.to_vec().into())
+}
+
+/// Like [`post_mortem_editor`], with `numbers` among the exported open points.
+pub fn build_post_mortem_editor(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    profile: Profile,
+    appendices: &[Appendix],
+    numbers: &NumberPoints,
+) -> Option<PostMortemEditor> {
     let (mut document, exported_points) =
-        build_with_open_points(state, names, profile, appendices, unmatched)?;
+        build_with_number_points(state, names, profile, appendices, numbers)?;
     // The editor lists the open points for every audience.
     if document.lint.is_empty() {
         document.lint = lint(state);
