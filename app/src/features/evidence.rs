@@ -14,3 +14,4 @@ pub(crate) mod page;
 pub(crate) mod redaction;
 pub(crate) mod reruns;
 pub(crate) mod result;
+mod views;

@@ -30,6 +30,7 @@ mod significance;
 mod text;
 mod time;
 pub mod viewer;
+pub mod views;
 
 #[doc(hidden)]
 pub use compat::*;

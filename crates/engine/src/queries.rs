@@ -15,4 +15,5 @@ pub(crate) mod runs;
 mod scan;
 mod services;
 pub(crate) mod traps;
+mod views;
 pub(crate) mod watch;

@@ -19,6 +19,7 @@ pub mod post_mortem;
 pub mod ratings;
 pub mod record;
 pub mod refusal;
+pub mod result_views;
 mod retraction_impact;
 pub mod rules;
 pub mod search;

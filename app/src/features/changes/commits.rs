@@ -2,8 +2,9 @@
 
 use super::page::Leads;
 use crate::features::code::links::{CodeLinks, choose_code_stream, find_code_run};
+use crate::features::code::listing::render_code_result;
 use crate::features::evidence::notices::render_problems;
-use crate::features::evidence::result::{has_result, load_result, render_code_result};
+use crate::features::evidence::result::{has_result, load_result, render_result};
 use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::outcome::OutcomeBadge;
@@ -64,8 +65,10 @@ fn CommitList(id: EvidenceId, stream: StreamKey, hide: Callback<()>) -> impl Int
     let badge = move || outcome.get().map(|shown| view! { <OutcomeBadge shown/> });
     let problems = move || outcome.read().as_ref().map(render_problems);
     let commits = move || {
-        let loaded = result.get().filter(|_| is_ready.get());
-        loaded.map(|loaded| render_code_result(Some(loaded), Some(stream.clone()), None))
+        let loaded = result.get().filter(|_| is_ready.get())?;
+        let list =
+            loaded.as_ref().ok().and_then(|it| render_code_result(it, Some(stream.clone()), None));
+        Some(list.unwrap_or_else(|| render_result(Some(loaded), "", None)))
     };
     view! {
         <div class="stack tight deploy-commits">

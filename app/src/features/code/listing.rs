@@ -4,6 +4,7 @@ use super::links::CodeLinks;
 use crate::ui::item::context::use_cited_lines;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
+use api::records::{ResultContent, ResultView};
 use evidence::code::{LineKind, abbreviate, field, format_file_query};
 use evidence::reading::Line;
 use ledger::id::{EvidenceId, StreamKey};
@@ -26,10 +27,22 @@ struct Listing {
     is_log: bool,
 }
 
-/// Without `cite` there are no Cite buttons, and without `stream` no links to further queries.
-pub(crate) fn render_code(
+/// `None` unless the result has lines. Without `cite` there are no Cite buttons, and without
+/// `stream` no links to further queries.
+pub(crate) fn render_code_result(
+    result: &ResultView,
+    stream: Option<StreamKey>,
+    cite: Option<Callback<String>>,
+) -> Option<AnyView> {
+    let ResultContent::Lines { lines, .. } = &result.holds else { return None };
+    let sentence = result.sentence.clone();
+    let origin = (!sentence.is_empty()).then(|| view! { <p class="meta">{sentence}</p> });
+    Some((render_code(result.evidence, lines, stream, cite), origin).into_any())
+}
+
+fn render_code(
     evidence: EvidenceId,
-    lines: Vec<Line>,
+    lines: &[Line],
     stream: Option<StreamKey>,
     cite: Option<Callback<String>>,
 ) -> AnyView {

@@ -5,13 +5,12 @@ use super::details::{find_run, list_material, render_query};
 use super::diagnosis::EmptyResult;
 use super::menu::{list_actions, render_pin};
 use super::notices::{render_link, render_notices};
-use super::result::{LoadedResult, has_result, load_result, render_code_result, render_result};
+use super::result::{LoadedResult, has_result, load_result, render_result};
+use super::views::{Renderer, ViewProps, find_view};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{CurrentQuestion, FindingForm, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
-use crate::features::logs::{
-    FileLines, SearchResult, is_comparison, lists_lines, render_comparison,
-};
+use crate::features::logs::FileLines;
 use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
@@ -25,7 +24,6 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
 use api::records::ResultContent;
 use api::results::ResultLinks;
-use evidence::connector::View;
 use ledger::event::Material;
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::{ResultDisplay, ResultKind};
@@ -52,8 +50,9 @@ pub(crate) fn ResultCard(
         Memo::new(move |_| suggest_question(&record.read(), current.and_then(|id| id.0.get())));
     let open = Memo::new(move |_| record.read().open.clone());
     let prediction = Memo::new(move |_| record.read().prediction.clone());
-    let ranks =
-        find_run(&record.read_untracked()).is_none_or(|run| run.query.ask.view() == View::Code);
+    let renderer = find_view(&record.read_untracked());
+    let ranks = find_run(&record.read_untracked()).is_none()
+        || matches!(renderer, Some(Renderer::Reviewed(_)));
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let is_compact = !is_detailed || is_in_drawer();
@@ -91,14 +90,14 @@ pub(crate) fn ResultCard(
         </For>
     }
     .into_any();
-    if lists_lines(&record.read_untracked()) {
+    if let Some(Renderer::Card(render)) = renderer {
         let cite = Signal::derive(move || can_record.get().then_some(cite));
         let has_lines = move || is_ready.get() && record.read().shown.reason.is_none();
         return view! {
             <article class="card result-card log-result" aria-label=format!("Evidence {id}")>
                 <header class="card-header"><h2>{title}</h2></header>
                 <div class="card-body stack">{notices} {comparison}</div>
-                <Show when=has_lines><SearchResult evidence=id cite/></Show>
+                <Show when=has_lines>{render(id, cite)}</Show>
                 <div class="card-footer">
                     {id_chip(id)} <div class="grow">{finding}</div> {actions}
                 </div>
@@ -145,8 +144,14 @@ fn render_content(
     cite: Option<Callback<String>>,
     compact: bool,
 ) -> AnyView {
+    let loaded = result.as_ref().and_then(|result| result.as_ref().ok());
+    if let Some(Renderer::Content(render) | Renderer::Reviewed(render)) = find_view(record)
+        && let Some(own) = render(ViewProps { record, result: loaded, cite })
+    {
+        return own;
+    }
     let evidence = record.id;
-    let is_stored = matches!(&result, Some(Ok(view)) if view.holds != ResultContent::TakenOut);
+    let is_stored = loaded.is_some_and(|view| view.holds != ResultContent::TakenOut);
     let description = match &record.body {
         EvidenceBody::Material {
             material: Material::File { .. } | Material::Paste, title, ..
@@ -156,14 +161,7 @@ fn render_content(
             let explorer = move || view! { <FileLines evidence cite/> };
             return view! { <FileView evidence compact cite preview explorer/> }.into_any();
         }
-        EvidenceBody::Material { material: Material::Code { .. }, .. } => {
-            return render_code_result(result, None, cite);
-        }
         EvidenceBody::Material { title, .. } => title,
-        EvidenceBody::Run(run) if run.query.ask.view() == View::Code => {
-            return render_code_result(result, Some(record.stream.key.clone()), cite);
-        }
-        EvidenceBody::Run(_) if is_comparison(record) => return render_comparison(evidence, cite),
         EvidenceBody::Run(_) => &record.shown.sentence,
     };
     render_result(result, description, cite)

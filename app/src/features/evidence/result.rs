@@ -5,7 +5,6 @@ use super::lines::LinesView;
 use crate::api::read;
 use crate::features::charts::chart::{Chart, chart_url};
 use crate::features::charts::menu::ChartMenu;
-use crate::features::code::listing::render_code;
 use crate::ui::count::grouped;
 use crate::ui::error::ErrorPanel;
 use crate::ui::item::context::item_url;
@@ -15,7 +14,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::tabs::{TabPanel, Tabs};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView};
-use ledger::id::{EvidenceId, Slug, StreamKey};
+use ledger::id::{EvidenceId, Slug};
 use ledger::view::evidence::EvidencePage;
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
@@ -97,26 +96,6 @@ pub(crate) fn render_result(
             view! { <Tabs label="Result view" param="view" class="segmented" panels/> {menu} }
                 .into_any()
         }
-    }
-}
-
-/// Like [`render_result`], for a code query in `stream` or for a code reference.
-pub(crate) fn render_code_result(
-    result: LoadedResult,
-    stream: Option<StreamKey>,
-    cite: Option<Callback<String>>,
-) -> AnyView {
-    match result {
-        Some(Ok(ResultView {
-            evidence,
-            holds: ResultContent::Lines { lines, .. },
-            sentence,
-            ..
-        })) => {
-            let origin = (!sentence.is_empty()).then(|| view! { <p class="meta">{sentence}</p> });
-            (render_code(evidence, lines, stream, cite), origin).into_any()
-        }
-        other => render_result(other, "", cite),
     }
 }
 

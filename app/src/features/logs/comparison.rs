@@ -8,9 +8,11 @@ use super::differences::render_differences;
 use super::patterns::render_patterns;
 use super::task::Outcome;
 use super::view::search_on_stream_page;
+use crate::live::Live;
 use crate::ui::count::grouped;
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::reactive::effect;
+use crate::ui::status::{Tone, notice};
 use api::explore::{Content, Exploration, SampleSize, Status};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -67,18 +69,32 @@ pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place:
         outcome.render_status()
     };
     let line = use_cited_line();
-    let cited = Signal::derive(move || line.get().filter(|_| place == Place::Evidence));
+    let line = Signal::derive(move || line.get().filter(|_| place == Place::Evidence));
+    let live = use_context::<Live>().unwrap_or_default();
+    let is_stored = Memo::new(move |_| {
+        let id = outcome.read().ready().filter(|it| it.status == Status::Complete)?.evidence;
+        live.shown(|room| Some(room?.state.find_stored_rows(id).is_some()))
+    });
+    let cited = Signal::derive(move || line.get().filter(|_| is_stored.get() == Some(true)));
+    let lost = move || {
+        let row = line.get().filter(|_| is_stored.get() == Some(false))?;
+        let text = format!(
+            "The cited row {row} cannot be recovered, because this result's rows were not stored. \
+             The table below was computed again from its lines."
+        );
+        Some(notice(Tone::Warning, text))
+    };
     let table = move || {
         let outcome = outcome.get();
         let result = outcome.ready()?;
-        let rows = Rows::new(context, result, place, cited);
+        let rows = Rows::new(context, result, place, cited, is_stored);
         match &result.content {
             Content::Patterns(view) => Some(render_patterns(rows, view)),
             Content::Fields(view) => Some(render_differences(rows, view)),
             _ => None,
         }
     };
-    view! { <div class="comparison-status" role="status">{status}</div> {table} }.into_any()
+    view! { <div class="comparison-status" role="status">{status} {lost}</div> {table} }.into_any()
 }
 
 /// What each row of a result needs. Rows are numbered from 1, and cited as in `E-28:4`.
@@ -93,6 +109,8 @@ pub(super) struct Rows {
     evidence: EvidenceId,
     /// Until then, the order of the rows may change.
     is_complete: bool,
+    /// Only a stored row is cited by its number.
+    is_stored: Memo<Option<bool>>,
 }
 
 impl Rows {
@@ -101,6 +119,7 @@ impl Rows {
         result: &Exploration,
         place: Place,
         cited: Signal<Option<u32>>,
+        is_stored: Memo<Option<bool>>,
     ) -> Self {
         Self {
             context,
@@ -110,6 +129,7 @@ impl Rows {
             cited,
             evidence: result.evidence,
             is_complete: result.status == Status::Complete,
+            is_stored,
         }
     }
 
@@ -128,12 +148,13 @@ impl Rows {
 
     /// Adds the row's name and citation to the finding being written.
     pub(super) fn render_cite_button(self, number: u32, name: &str) -> AnyView {
-        // In an uploaded log, the number would name a line of the file.
-        let row = (!self.context.search.is_file()).then_some(number);
-        let (citation, label) = (write_citation(name, self.evidence, row), format!("Cite {name}"));
+        let (name, label) = (name.to_owned(), format!("Cite {name}"));
         let button = move || {
-            let (cite, citation) = (self.context.cite.get()?, citation.clone());
-            let on_click = move |_| cite.run(citation.clone());
+            let (cite, name) = (self.context.cite.get()?, name.clone());
+            let on_click = move |_| {
+                let row = (self.is_stored.get_untracked() == Some(true)).then_some(number);
+                cite.run(write_citation(&name, self.evidence, row));
+            };
             Some(view! {
                 <button type="button" class="link cite" aria-label=label.clone() on:click=on_click>
                     "Cite"

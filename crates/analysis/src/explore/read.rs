@@ -10,6 +10,7 @@ use super::stored::{
 };
 use super::values::{read_values, tabulate};
 use crate::registry::EvidenceStore;
+use crate::views::read_stored;
 use api::error::ApiError;
 use api::explore::{
     Baseline, Change, Content, Exploration, LineRef, LinesView, Selection, Status, Task,
@@ -43,9 +44,21 @@ pub async fn read(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Explorati
         .filter(|(annotation, _)| annotation.part.is_result())
         .map(|(annotation, id)| (annotation.task, id))
         .collect();
+    let stored = match state.find_stored_rows(id) {
+        Some(rows) => Some(read_stored::<Exploration>(store, rows).await),
+        None => None,
+    };
+    let is_redacted = matches!(stored, Some(Err(ApiError::Missing)));
+    if let Some(stored) = stored.filter(|_| !is_redacted) {
+        return Ok(Exploration { supporting, ..stored? });
+    }
     let notices = annotation.unknown_fields.iter().map(|field| describe_unknown(field)).collect();
     let mut reader = Reader { store, id, window, annotation, notices, status: Status::Complete };
-    let content = reader.read_content(&supporting).await;
+    let content = if is_redacted {
+        Err(Status::Failed(format!("the rows of {id} were redacted")))
+    } else {
+        reader.read_content(&supporting).await
+    };
     let Reader { annotation: Annotation { search, task, .. }, notices, status, .. } = reader;
     let (status, content) = match content {
         Ok(content) => (status, content),

@@ -24,7 +24,7 @@ fn index_file(id: EvidenceId, bytes: &[u8]) -> Arc<Index> {
 
 fn index_response(id: EvidenceId, query: &Query, body: &[u8]) -> Arc<Index> {
     let reading = sources::parse_response(query, 200, "application/json", body, usize::MAX);
-    Arc::new(Index::of_response(id, query, &reading, None))
+    Arc::new(Index::of_result(id, query, &reading, None))
 }
 
 fn cite(indexes: impl IntoIterator<Item = Arc<Index>>) -> Cited {

@@ -18,11 +18,12 @@ use crate::context::{Context, MAX_WAIT_SECS, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
 use crate::problem::Problem;
+use analysis::views::is_read_whole;
+use api::error::ApiError;
 use attachment::{Attachment, describe_attachment};
 use data::{DataPage, page_data};
 use engine::{is_redacted, raw_of};
-use evidence::connector::View;
-use evidence::reading::{Data, RemarkLevel};
+use evidence::reading::{Data, RemarkLevel, Total};
 use evidence::search::is_top_list;
 use evidence::time::Micros;
 use fields::select_fields;
@@ -170,7 +171,8 @@ async fn describe_selection(
     let state = &context.state;
     let run = state.find_run(id).ok_or_else(|| Problem::missing_item(id))?;
     let mut result = Evidence::new(state, id)?;
-    result.add_run(run);
+    let is_whole = is_read_whole(state, id);
+    result.add_run(run, is_whole);
     result.diagnosis = state.find_diagnosis(id).map(Diagnosis::from);
     result.hints.extend(explain_absence(state, run.control_of.unwrap_or(id)));
     if result.error.is_some() {
@@ -186,15 +188,24 @@ async fn describe_selection(
     if is_first_page {
         result.traps = list_warnings(context, id).await?;
     }
-    let is_read_whole = run.query.ask.view() == View::Code || run.query.ask.is_calculation();
-    let rows = if is_read_whole { WHOLE_ROWS } else { TOP_ROWS };
+    let payload = match context.engine().load_view(&context.ledger, state, id).await {
+        Err(ApiError::Missing) => return Ok(result),
+        loaded => loaded?,
+    };
+    let rows = if is_whole || run.query.ask.is_calculation() { WHOLE_ROWS } else { TOP_ROWS };
     let limit = context.pager.limit.or(is_first_page.then_some(rows));
     let (pager, query) = (Pager { limit, ..context.pager }.reserve(&result), run.query.clone());
     let reduce = move |mut data: Data| {
+        let summary = payload.as_ref().filter(|_| is_first_page).and_then(|it| it.summarize());
+        let lines = payload.map(|payload| payload.list_rows()).unwrap_or_default();
+        if !lines.is_empty() && !matches!(data, Data::Table(_)) {
+            data = Data::Lines { total: Total::Unknown, lines };
+        }
         let hint = select_fields(&mut data, &fields);
         // Whether the warning applies is known only after paging.
-        let pager = pager.reserve(&hint.unwrap_or(EARLY_END_CAVEAT));
-        (page_data(data, &query, &selection, pager), hint)
+        let pager = pager.reserve(&(hint.unwrap_or(EARLY_END_CAVEAT), &summary));
+        let paged = page_data(data, &query, &selection, is_whole, pager);
+        (paged.map(|(page, cursor)| (DataPage { summary, ..page }, cursor)), hint)
     };
     if let Some((page, hint)) =
         context.engine().reduce_response(&context.ledger, state, id, reduce).await?
@@ -223,7 +234,7 @@ impl Evidence {
         })
     }
 
-    fn add_run(&mut self, run: &Run) {
+    fn add_run(&mut self, run: &Run, is_read_whole: bool) {
         self.outcome = Some(Outcome::of(run));
         let ask = &run.query.ask;
         self.request = Some(QuerySpec::from(&run.query));
@@ -246,7 +257,7 @@ impl Evidence {
                 self.headline = (summary.series > 0).then(|| summary.headline.rounded().phrase());
                 self.warnings.extend(gaps);
                 for remark in &summary.remarks {
-                    let is_note = remark.level == RemarkLevel::Info && ask.view() == View::Code;
+                    let is_note = remark.level == RemarkLevel::Info && is_read_whole;
                     let list = if is_note {
                         self.notes.get_or_insert_default()
                     } else {

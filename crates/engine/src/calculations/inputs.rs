@@ -12,6 +12,7 @@ use analysis::calculation::{CalculationError, InputTable, read_response};
 use api::error::ApiError;
 use evidence::calculation::MAX_PAGE_SIZE;
 use evidence::query::Query;
+use evidence::reading::Data;
 use ledger::actor::Actor;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Progress, State};
@@ -78,11 +79,21 @@ impl Engine {
             }
             (Some(raw), Some(summary)) => {
                 let (record, summary, turn) = (record.clone(), summary.clone(), turn.clone());
+                let payload = match self.load_view(ledger, state, id).await {
+                    Err(ApiError::Missing) => return Err(unusable("was redacted")),
+                    loaded => loaded?,
+                };
                 let read = move |bytes: &[u8]| {
                     let _turn = turn;
                     let parsed = parse_measurement(&record, bytes);
                     let (query, reading) = parsed.ok_or(CalculationError::NoTable(id))?;
-                    read_response(id, (query, &summary), reading.data, bytes)
+                    let own = payload.and_then(|payload| payload.to_table());
+                    read_response(
+                        id,
+                        (query, &summary),
+                        own.map_or(reading.data, Data::Table),
+                        bytes,
+                    )
                 };
                 parse_body(self.bodies.as_ref(), ledger, raw, read).await?
             }

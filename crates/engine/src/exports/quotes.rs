@@ -1,14 +1,14 @@
 //! Quotes the lines or rows of stored evidence.
 
 use super::charts::parse_evidence;
+use crate::analyses::StoredEvidence;
 use crate::files::read_lines;
 use crate::queries::results::parse_response;
+use analysis::views::{self, Rows, View};
 use api::charts::ProofSize;
 use api::error::ApiError;
-use evidence::code::field;
-use evidence::connector::View;
 use evidence::display::shorten;
-use evidence::reading::{Cell, Data, Line, Table};
+use evidence::reading::{Cell, Data, Line, Table, Total};
 use evidence::telemetry::is_shipper_metadata;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
@@ -78,7 +78,7 @@ pub(super) async fn load_quote(
     let run = state.find_run(quote.evidence);
     let limit = match size {
         ProofSize::Line => 1,
-        ProofSize::Full if run.is_none_or(|run| run.query.ask.view() == View::Code) => {
+        ProofSize::Full if run.is_none() || views::is_read_whole(state, quote.evidence) => {
             MAX_TEXT_LINES
         }
         ProofSize::Full => MAX_RESULT_LINES.max(quote.lines.len().min(MAX_TEXT_LINES)),
@@ -87,10 +87,7 @@ pub(super) async fn load_quote(
     quote.lines.dedup();
     let id = quote.evidence;
     let loaded = if run.is_some() {
-        let parsed = parse_evidence(bodies, ledger, state, quote.evidence, move |record, bytes| {
-            quote_response(record, bytes, &quote, limit)
-        });
-        parsed.await
+        quote_run(StoredEvidence { bodies, ledger, state }, quote, limit).await
     } else {
         quote_text(bodies, ledger, state, &quote, limit).await
     };
@@ -104,6 +101,33 @@ pub(super) async fn load_quote(
 
 pub(super) fn describe_unreadable(id: EvidenceId) -> String {
     format!("[{id} could not be read]")
+}
+
+/// Prefers the rows of the result's own view.
+async fn quote_run(
+    stored: StoredEvidence<'_>,
+    quote: Quote,
+    limit: usize,
+) -> Result<Excerpt, ApiError> {
+    let (StoredEvidence { bodies, ledger, state }, id) = (stored, quote.evidence);
+    let payload = views::load_citable(&stored, id).await?;
+    let lines = payload.map(|payload| payload.quote(&quote.lines)).unwrap_or_default();
+    let cited_rows = View::find(state, id).filter(|_| !quote.lines.is_empty()).map(|it| it.rows);
+    // The number of a stored row is no position in the response.
+    if !lines.is_empty() || cited_rows == Some(Rows::Stored) {
+        let rows = Data::Lines { total: Total::Unknown, lines };
+        return quote_result(&rows, &quote, limit).ok_or(ApiError::Missing);
+    }
+    let is_lost = cited_rows == Some(Rows::Unstored);
+    let parsed = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+        let lost = || Excerpt::new(std::iter::once(describe_lost_rows(id)), limit);
+        quote_response(record, bytes, &quote, limit).or_else(|| is_lost.then(lost))
+    });
+    parsed.await
+}
+
+fn describe_lost_rows(id: EvidenceId) -> String {
+    format!("[The cited row of {id} was not stored, and cannot be recovered]")
 }
 
 async fn quote_text(
@@ -131,12 +155,7 @@ async fn quote_text(
 
 /// A search with aggregations is read as a table, so its hits are read separately, and follow.
 fn quote_response(record: &Evidence, bytes: &[u8], quote: &Quote, limit: usize) -> Option<Excerpt> {
-    let (query, mut reading) = parse_response(record, bytes)?;
-    if let (View::Code, Data::Lines { lines, .. }) = (query.ask.view(), &mut reading.data) {
-        for line in lines {
-            line.fields.retain(|(name, _)| name == field::COMMIT || name == field::PATH);
-        }
-    }
+    let (_, reading) = parse_response(record, bytes)?;
     let excerpt = quote_result(&reading.data, quote, limit);
     let quote_hits = || {
         let mut response: serde_json::Value = serde_json::from_slice(bytes).ok()?;

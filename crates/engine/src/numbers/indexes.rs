@@ -8,6 +8,7 @@ use crate::queries::results::parse_measurement;
 use crate::{is_redacted, raw_of};
 use analysis::explore;
 use analysis::numbers::Index;
+use analysis::views::View;
 use api::error::ApiError;
 use ledger::event::BodyRef;
 use ledger::id::EvidenceId;
@@ -129,10 +130,13 @@ impl<'a> Checker<'a> {
         let Self { engine, ledger, state } = self;
         let record = state.evidence.get(&id).ok_or(ApiError::Missing)?.clone();
         let stored = StoredEvidence { bodies: engine.bodies.as_ref(), ledger, state };
-        let explored = explore::read(&stored, id).await.ok().map(|result| result.content);
+        let payload = match View::find(state, id) {
+            Some(view) => view.load(&stored).await?,
+            None => None,
+        };
         let index = parse_body(stored.bodies, ledger, body, move |bytes| {
             let (query, reading) = parse_measurement(&record, bytes)?;
-            Some(Index::of_response(id, query, &reading, explored.as_ref()))
+            Some(Index::of_result(id, query, &reading, payload.map(|it| it.list_numbers())))
         });
         index.await?.ok_or(ApiError::Missing)
     }

@@ -286,6 +286,10 @@ impl Job {
             let state = self.send_parts(evidence, Vec::from_iter(companion), "part").await?;
             let counts = planner.plan_counts(&self.open(&state), evidence).await;
             self.send_parts(evidence, counts, "count").await?;
+            // A reused result of an earlier release may be cited by rows that it no longer has.
+            if !self.state.cited_by.contains_key(&evidence.into()) {
+                self.engine.store_view(&self.ledger, evidence, None).await;
+            }
         }
         Ok(started)
     }
@@ -378,6 +382,8 @@ impl Job {
 
 fn find_earlier_run(state: &State, parent: EvidenceId, query: &Query) -> Option<EvidenceId> {
     let is_redacted = |id: EvidenceId| {
+        // Rows are redacted along with their result, and sometimes without it.
+        let id = state.find_stored_rows(id).unwrap_or(id);
         let raw = state.evidence.get(&id).and_then(|record| raw_of(record));
         raw.is_some_and(|raw| is_redacted(state, &raw.body))
     };

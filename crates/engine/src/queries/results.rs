@@ -6,13 +6,13 @@ use crate::parsing::{parse_body, scan_body};
 use crate::{Engine, failed};
 use analysis::input::Decoder;
 use analysis::selection::{drop_context_series, reduce_for_chart, step_of};
+use analysis::views::{Rows, View};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
-use evidence::connector::View;
 use evidence::number::Number;
 use evidence::query::Query;
-use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table};
+use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table, Total};
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
@@ -82,14 +82,37 @@ impl Engine {
                 }
                 return Ok(view);
             }
-            let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| {
+            let own = View::find(state, evidence);
+            let is_whole = own.is_some_and(|view| view.is_read_whole);
+            let mut view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| {
                 parse_result(&record, bytes, image_url)
             })
             .await?;
+            if own.is_some_and(|view| view.rows == Rows::Stored) {
+                view.holds =
+                    self.list_stored_rows(ledger, state, evidence).await?.unwrap_or(view.holds);
+            }
+            if let (ResultContent::Lines { lines, .. }, false) = (&mut view.holds, is_whole) {
+                keep_first_rows(lines);
+            }
             Ok(ResultView { curl, link_out, sha256, ..view })
         };
         let key = (Slug(slug.to_owned()), Corrections::find(state, evidence));
         self.0.results.get_or_parse(ledger, state, evidence, key, parse).await
+    }
+
+    async fn list_stored_rows(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<Option<ResultContent>, ApiError> {
+        let lines = match self.load_view(ledger, state, evidence).await {
+            Err(ApiError::Missing) => return Ok(Some(ResultContent::TakenOut)),
+            loaded => loaded?.map(|payload| payload.list_rows()).unwrap_or_default(),
+        };
+        let total = Total::Exact(lines.len() as u64);
+        Ok((!lines.is_empty()).then_some(ResultContent::Lines { lines, total, zoned: true }))
     }
 }
 
@@ -186,13 +209,7 @@ fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
             ResultContent::Table { table, total, chart }
         }
         Data::Total(_) => ResultContent::Nothing,
-        Data::Lines { total, mut lines } => {
-            // Code cannot be read in parts, and its connector limits the lines.
-            if query.ask.view() != View::Code {
-                keep_first_rows(&mut lines);
-            }
-            ResultContent::Lines { lines, total, zoned: true }
-        }
+        Data::Lines { total, lines } => ResultContent::Lines { lines, total, zoned: true },
         Data::Names { .. } | Data::Text { .. } => ResultContent::Text,
     }
 }

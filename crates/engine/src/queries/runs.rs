@@ -286,6 +286,8 @@ impl Engine {
         self.0.runs.tasks.spawn(async move {
             let scan = ScanRequest::from_query(&request.query);
             let is_scan = scan.is_some();
+            // The log explorer stores its rows itself, after the last of its requests.
+            let may_have_rows = request.query.ask.statement().is_some();
             let outcome = match scan {
                 Some(scan) => Box::pin(engine.run_scan(evidence, scan, request, cancel)).await,
                 None => engine.sources.ask(request, engine.bodies.as_ref(), cancel).await,
@@ -317,6 +319,9 @@ impl Engine {
                 }
             };
             drop(admission);
+            if may_have_rows {
+                engine.store_view(&key.0, evidence, Some(&command)).await;
+            }
             engine.record_end(&key, &command).await;
             if is_scan {
                 engine.set_progress(&key.0, evidence, None).await;

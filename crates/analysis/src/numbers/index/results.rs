@@ -6,13 +6,12 @@ use super::{Index, Kind, Value};
 use crate::numbers::pin::SEPARATOR;
 use crate::numbers::unit::Unit;
 use crate::selection::step_of;
+use crate::views::Numbers;
 use api::analyses::AnalysisResult;
-use api::explore::Content;
 use evidence::promql::{metric_names, share_unit_of};
 use evidence::query::Query;
 use evidence::reading::{Cell, Column, ColumnRole, Data, Line, Reading, Series, Table, Total};
 use ledger::id::EvidenceId;
-use serde::Serialize;
 use serde_json::Value as Json;
 
 /// How many cells name a row. Longer ones, such as queries, are left out.
@@ -24,20 +23,21 @@ const NAME_KEYS: [&str; 5] = ["title", "template", "name", "label", "value"];
 const INTERNAL_KEYS: [&str; 6] = ["filters", "id", "key", "points", "score", "trend"];
 
 impl Index {
-    /// `explored` is what the log explorer shows for the response.
-    pub fn of_response(
+    /// `view` has the numbers of the result's own view. Its rows replace the response's lines.
+    pub fn of_result(
         evidence: EvidenceId,
         query: &Query,
         reading: &Reading,
-        explored: Option<&Content>,
+        view: Option<Numbers>,
     ) -> Self {
         let (mut builder, text) = (Builder::new(), query.ask.text());
         builder.add_query(query);
-        match explored {
-            None | Some(Content::Nothing) => {}
-            Some(Content::Table(table)) => builder.add_table("", table),
-            Some(Content::Lines(view)) => builder.add_serialized(&(&view.histogram, &view.fields)),
-            Some(content) => builder.add_serialized(content),
+        let view = view.filter(|it| !matches!(it, Numbers::Rows(rows) if rows.is_empty()));
+        match &view {
+            Some(Numbers::Rows(rows)) => builder.add_lines(rows),
+            Some(Numbers::Table(table)) => builder.add_table("", table),
+            Some(Numbers::Json(json)) => builder.add_json(json, "", ""),
+            None => {}
         }
         match &reading.data {
             Data::Nothing => {}
@@ -46,6 +46,7 @@ impl Index {
             }
             Data::Table(table) => builder.add_table("", table),
             Data::Total(total) => builder.add_total(*total),
+            Data::Lines { .. } if matches!(view, Some(Numbers::Rows(_) | Numbers::Table(_))) => {}
             Data::Lines { total, lines } => {
                 builder.add_total(*total);
                 builder.add_lines(lines);
@@ -228,12 +229,6 @@ impl Builder {
         }
         let time = |cell: &Cell| if let Cell::Time(at) = cell { Some(*at) } else { None };
         self.add_span(&keys, row.iter().filter_map(time));
-    }
-
-    fn add_serialized(&mut self, content: &impl Serialize) {
-        if let Ok(json) = serde_json::to_value(content) {
-            self.add_json(&json, "", "");
-        }
     }
 
     /// `owner` names the closest object that has a name, and `key` is the path from there.

@@ -5,7 +5,6 @@ use super::logs::{LogDifference, LogPattern, LogSample};
 use super::series::{Coverage, Interval, SeriesSelection, SeriesSummary, page_selection};
 use crate::paging::Pager;
 use crate::problem::Problem;
-use evidence::connector::View;
 use evidence::number::Number;
 use evidence::query::Query;
 use evidence::reading::{self, Cell, Data, Total};
@@ -25,6 +24,8 @@ pub(super) struct DataPage {
     pub hits_is_lower_bound: Option<bool>,
     /// Set if all series end well before the window does.
     pub ends_at: Option<String>,
+    /// Only for a result with a view of its own, on the first page.
+    pub summary: Option<Value>,
     pub coverage: Option<Coverage>,
     /// Labels that all series share.
     pub common_labels: Option<BTreeMap<String, String>>,
@@ -68,6 +69,7 @@ pub(super) fn page_data(
     data: Data,
     query: &Query,
     selection: &SeriesSelection,
+    is_read_whole: bool,
     pager: Pager,
 ) -> Result<Paged, Problem> {
     Ok(match (data, selection.has_series() || selection.has_times()) {
@@ -78,8 +80,8 @@ pub(super) fn page_data(
         (Data::Table(table), _) => page_table(&table, pager),
         (Data::Lines { total, lines }, _) => {
             let mut lines: Vec<Line> = lines.into_iter().map(Line::from).collect();
-            // Released clients read `fields` from every line of a git result.
-            if query.ask.view() != View::Code {
+            // Released clients read `fields` from every line of such a result.
+            if !is_read_whole {
                 for line in &mut lines {
                     line.fields.take_if(|fields| fields.is_empty());
                 }

@@ -50,9 +50,10 @@ impl Reach {
                 _ => None,
             };
             if let Some(run) = record.run() {
-                let is_count =
-                    parent.is_some_and(|it| affected.contains(&it)) && counts_patterns(&run.query);
-                if is_count || later_probes.contains(&id) || reach.is_quoting(run, parent) {
+                // Both hold parts of the lines of their result and of its earlier probes.
+                let is_derived = parent.is_some_and(|it| affected.contains(&it))
+                    && (record.is_stored_rows() || counts_patterns(&run.query));
+                if is_derived || later_probes.contains(&id) || reach.is_quoting(run, parent) {
                     reach.quoting.insert(id);
                 }
             }

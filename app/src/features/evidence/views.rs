@@ -1,0 +1,48 @@
+//! The components of result views, by name. A view without one lists its stored rows.
+
+use crate::features::code::listing::render_code_result;
+use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_comparison};
+use api::records::ResultView;
+use ledger::id::EvidenceId;
+use ledger::result_views::{CODE, LOGS, name_material_view, name_query_view};
+use ledger::view::evidence::{EvidenceBody, EvidencePage};
+use leptos::prelude::*;
+
+#[derive(Clone, Copy)]
+pub(super) struct ViewProps<'a> {
+    pub record: &'a EvidencePage,
+    /// The preview, once it has loaded.
+    pub result: Option<&'a ResultView>,
+    /// Appends a citation such as `E-28:4` to the finding being written.
+    pub cite: Option<Callback<String>>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Renderer {
+    /// Takes the place of the chart or table, unless it returns `None`.
+    Content(fn(ViewProps<'_>) -> Option<AnyView>),
+    /// The same for a result that people review, so its findings have a severity.
+    Reviewed(fn(ViewProps<'_>) -> Option<AnyView>),
+    /// Fills the card, with the finding form below it.
+    Card(fn(EvidenceId, Signal<Option<Callback<String>>>) -> AnyView),
+}
+
+pub(super) fn find_view(record: &EvidencePage) -> Option<Renderer> {
+    let name = match &record.body {
+        EvidenceBody::Run(run) => name_query_view(&run.query.ask),
+        EvidenceBody::Material { material, .. } => name_material_view(material)?,
+    };
+    Some(match name {
+        CODE => Renderer::Reviewed(|ViewProps { record, result, cite }| {
+            let is_query = matches!(record.body, EvidenceBody::Run(_));
+            render_code_result(result?, is_query.then(|| record.stream.key.clone()), cite)
+        }),
+        LOGS if lists_lines(record) => {
+            Renderer::Card(|evidence, cite| view! { <SearchResult evidence cite/> }.into_any())
+        }
+        LOGS if is_comparison(record) => {
+            Renderer::Content(|props| Some(render_comparison(props.record.id, props.cite)))
+        }
+        _ => return None,
+    })
+}

@@ -1,0 +1,132 @@
+//! Loads the payloads of result views, and stores those whose rows Inquest computes.
+
+use crate::analyses::StoredEvidence;
+use crate::commands::execute::system_actor;
+use crate::parsing::require_reads;
+use crate::{Engine, failed};
+use analysis::views::{self, Payload, Rows, View};
+use api::error::ApiError;
+use evidence::calculation::SOURCE;
+use evidence::query::{Query, Statement};
+use evidence::reading::{Data, Headline, Outcome, Reading};
+use evidence::time::Window;
+use ledger::apply::{Content, Entry, apply};
+use ledger::command::SystemCommand;
+use ledger::decide::decide_system;
+use ledger::event::Event;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::linked_runs::RunLink;
+use ledger::result_views::STORED_ROWS;
+use ledger::state::State;
+
+impl Engine {
+    /// The payload of a result's view. `None` if it has none or its rows cannot be cited, and
+    /// `Missing` if they were redacted.
+    pub async fn load_view(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+    ) -> Result<Option<Box<dyn Payload>>, ApiError> {
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        require_reads(views::load_citable(&stored, id)).await
+    }
+
+    /// Stores the rows of a result unless they are stored or need not be. `answer` is recorded
+    /// afterwards, so that nobody sees the result without its rows.
+    ///
+    /// A failure is only logged: the result is still evidence, although its rows cannot be cited.
+    pub(crate) async fn store_view(
+        &self,
+        ledger: &LedgerId,
+        id: EvidenceId,
+        answer: Option<&SystemCommand>,
+    ) {
+        if let Err(error) = Box::pin(self.try_store_view(ledger, id, answer)).await {
+            tracing::warn!(%ledger, %id, %error, "could not store the rows of a result");
+        }
+    }
+
+    async fn try_store_view(
+        &self,
+        ledger: &LedgerId,
+        id: EvidenceId,
+        answer: Option<&SystemCommand>,
+    ) -> Result<(), ApiError> {
+        let current = self.state(ledger).await?;
+        let Some(view) = View::find(&current, id).filter(|view| view.rows == Rows::Unstored) else {
+            return Ok(());
+        };
+        let mut state = State::clone(&current);
+        for event in answer.map(|answer| decide_system(&current, answer)).unwrap_or_default() {
+            let (seq, at, event) = (state.seq + 1, state.at, Content::Event(event));
+            apply(&mut state, &Entry { seq, at, wall: at, actor: system_actor().id, event });
+        }
+        let summary = state.evidence.get(&id).and_then(|record| record.summary());
+        if summary.is_none_or(|summary| summary.reason.is_some()) {
+            return Ok(());
+        }
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state: &state };
+        let Some(payload) = require_reads(view.load(&stored)).await? else { return Ok(()) };
+        let json = payload.to_json().map_err(failed)?;
+        self.store_rows(ledger, &state, id, view.name, json).await.map(drop)
+    }
+
+    /// Records a payload that was computed from `result` as of `read`. Returns `None` if the result
+    /// has rows already, or if a redaction came in between.
+    pub(crate) async fn store_rows(
+        &self,
+        ledger: &LedgerId,
+        read: &State,
+        result: EvidenceId,
+        view: &str,
+        json: String,
+    ) -> Result<Option<EvidenceId>, ApiError> {
+        let record = read.evidence.get(&result).ok_or(ApiError::Missing)?;
+        let mut writer = self.bodies.begin(ledger, "application/json").await.map_err(failed)?;
+        writer.write(json.as_bytes()).await.map_err(failed)?;
+        let raw = writer.finish(false).await.map_err(failed)?.0;
+        let now = self.clock.now();
+        let mut statement = Statement::new(STORED_ROWS, &format!("Rows of {result}"));
+        (statement.view, statement.is_timeless) = (view.to_owned(), true);
+        let query = Query { ask: statement.into(), window: Window { start: now, end: now } };
+        let headline = Headline::new("stored rows", "");
+        let summary = Reading::succeeded(Outcome::Value, headline, Data::Nothing).summary();
+        let derive = |state: &State| {
+            if state.redactions.len() != read.redactions.len()
+                || state.find_stored_rows(result).is_some()
+            {
+                return Vec::new();
+            }
+            let evidence = EvidenceId::next(&state.evidence);
+            let asked = Event::QueryAsked {
+                evidence,
+                stream: record.stream.clone(),
+                source: SOURCE.to_owned(),
+                query: query.clone(),
+                policy: String::new(),
+                question: None,
+                rerun_of: None,
+                control_of: None,
+            };
+            let answered = Event::QueryAnswered {
+                evidence,
+                summary: Box::new(summary.clone()),
+                raw: Some(raw.clone()),
+                executed_at: now,
+                took_us: 0,
+                status: None,
+                source_build: None,
+                replayed: None,
+            };
+            vec![Event::QueryLinked { evidence, link: RunLink::ProbeOf(result) }, asked, answered]
+        };
+        self.record_events(ledger, &system_actor().id, derive).await?;
+        let state = self.state(ledger).await?;
+        let own = state.evidence.values().rev().find(|it| crate::raw_of(it) == Some(&raw));
+        if own.is_none() {
+            self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
+        }
+        Ok(own.map(|record| record.id))
+    }
+}
