@@ -11,7 +11,7 @@ mod sentence;
 mod shift;
 mod summary;
 
-pub use changes::rank_changes;
+pub use changes::{rank_changes, rank_changes_in};
 pub use shift::{Shift, ShiftKind};
 pub use summary::MAX_SUMMARY_BYTES;
 

@@ -1,44 +1,58 @@
 //! Ranks the series of a result by how much they changed, and names the largest change.
 
 use super::range::Range;
-use super::shift::{MIN_POINTS, Shift, ShiftKind, find_shift, find_typical, relative_change};
-use super::{Data, Outcome, Reading, Series};
+use super::shift::{
+    DOMINANCE, MIN_POINTS, Shift, ShiftKind, find_shift, find_typical, relative_change,
+};
+use super::{Data, Outcome, Point, Reading, Series};
 use crate::time::{Micros, Window};
 use std::collections::BTreeMap;
 
 /// A shorter gap at either end of a window can be ingestion delay.
 const MIN_GAP_SECS: i64 = 60;
+/// The longest usual range of a `rate`, which goes on for that long after its samples stop.
+const MAX_FADE_SECS: i64 = 300;
 const MAX_NAME_CHARS: usize = 60;
 
 /// Returns the position and the change of each series that changed, the largest change first.
 pub fn rank_changes(series: &[Series]) -> Vec<(usize, Shift<'_>)> {
-    let Some(span) = Span::of(series) else { return Vec::new() };
+    rank_changes_in(series, None)
+}
+
+/// Like [`rank_changes`]. The time range of the query shows whether all series ended early.
+pub fn rank_changes_in(series: &[Series], window: Option<Window>) -> Vec<(usize, Shift<'_>)> {
+    let ranked = Span::of(series).map(|span| score_changes(series, span, window));
+    ranked.into_iter().flatten().map(|(_, index, shift)| (index, shift)).collect()
+}
+
+/// A score, the position of a series, and its change.
+type Scored<'a> = (f64, usize, Shift<'a>);
+
+fn score_changes(series: &[Series], span: Span, window: Option<Window>) -> Vec<Scored<'_>> {
+    let end = window.unwrap_or(span.window).end;
     let mut largest = BTreeMap::<Option<&str>, f64>::new();
     let mut found = Vec::new();
     for (index, one) in series.iter().enumerate() {
-        let Some(shift) = span.find_change(one) else { continue };
-        let ((before, after), metric) = (shift.values(), one.label("__name__"));
-        let size = (after - before).abs();
+        let Some(shift) = span.find_change(one, end) else { continue };
+        let (size, metric) = (shift.size(), one.label("__name__"));
         largest.entry(metric).and_modify(|most| *most = most.max(size)).or_insert(size);
         found.push((index, shift, metric));
     }
     // The relative change alone would favour tiny series, and the absolute one the largest. Sizes
     // are comparable only within a metric.
     let scored = found.into_iter().map(|(index, shift, metric)| {
-        let (before, after) = shift.values();
         let most = largest.get(&metric).map_or(1.0, |most| most.max(f64::MIN_POSITIVE));
-        let share = (after - before).abs() / most;
-        (weigh(&shift) * relative_change(before, after) * share.sqrt(), index, shift)
+        (weigh(&shift) * shift.relative_size() * (shift.size() / most).sqrt(), index, shift)
     });
     let mut ranked: Vec<_> = scored.collect();
     ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.2.began.cmp(&b.2.began)));
-    ranked.into_iter().map(|(_, index, shift)| (index, shift)).collect()
+    ranked
 }
 
 /// A lasting step says the most. Counters always trend, and pods come and go.
 fn weigh(shift: &Shift<'_>) -> f64 {
     match shift.kind {
-        ShiftKind::Step | ShiftKind::Reset => 1.0,
+        ShiftKind::Step | ShiftKind::Ramp | ShiftKind::Reset => 1.0,
         ShiftKind::Trend | ShiftKind::Appeared | ShiftKind::Ended => 0.6,
         ShiftKind::Spike => 0.4,
     }
@@ -64,9 +78,12 @@ impl Reading {
         let (Outcome::Value, Data::Series { series }) = (self.outcome, &self.data) else { return };
         let Some(span) = Span::of(series) else { return };
         let window = window.unwrap_or(span.window);
+        let ranked = score_changes(series, span, Some(window));
         let describe_largest = || {
-            let (index, shift) = rank_changes(series).into_iter().next()?;
-            Some(describe(&name_series(series.get(index)?, series), &shift, window))
+            let (_, index, shift) = ranked.first()?;
+            let others = describe_others(series, &ranked).map(|text| text + "; ");
+            let largest = describe(series.get(*index)?, series, shift, window);
+            Some(others.unwrap_or_default() + &largest)
         };
         let text = describe_largest().or_else(|| describe_unchanged(series, span, window));
         if let Some(text) = text {
@@ -109,16 +126,39 @@ impl Span {
                 && pairs.all(|(one, next)| 2 * (next.at.secs() - one.at.secs()) < delay_secs)
     }
 
-    fn find_change(self, series: &Series) -> Option<Shift<'_>> {
-        let Some(shift) = find_shift(series) else { return self.find_absence(series) };
+    /// `end` is the end of the query's time range.
+    fn find_change(self, series: &Series, end: Micros) -> Option<Shift<'_>> {
+        let is_counter = series.label("__name__").is_some_and(|name| name.ends_with("_total"));
+        let Some(mut shift) = find_shift(&series.points, is_counter) else {
+            return self.find_absence(series);
+        };
+        if let Some(points) = self.strip_fade(series, shift.began, end) {
+            let (kind, before) = (ShiftKind::Ended, find_typical(series));
+            let began = series.points.last()?.at;
+            let ended = Shift { kind, began, until: None, before, after: None };
+            shift = find_shift(points, is_counter).unwrap_or(ended);
+        }
         // The series of an error often exists only from its first occurrence, and later falls to 0.
         let (first, (before, after)) = (series.points.first()?.at, shift.values());
-        let is_episode = shift.kind == ShiftKind::Step
+        let is_episode = matches!(shift.kind, ShiftKind::Step | ShiftKind::Ramp)
             && after.abs() < before.abs() / 2.0
             && self.begins_late(series);
         let (kind, until) = (ShiftKind::Appeared, Some(shift.began));
         let episode = Shift { kind, began: first, until, before: None, after: shift.before };
         Some(if is_episode { episode } else { shift })
+    }
+
+    /// A computed series, which has no name, fades out after its samples stop, and then ends. Returns
+    /// the points before `from` if the rest is such a fade.
+    fn strip_fade(self, series: &Series, from: Micros, end: Micros) -> Option<&[Point]> {
+        let (count, last) =
+            (series.points.partition_point(|it| it.at < from), series.points.last()?);
+        let fall = series.points.get(count.checked_sub(1)?..)?;
+        let is_fade = series.label("__name__").is_none()
+            && end.secs() - last.at.secs() > self.step_secs
+            && last.at.secs() - from.secs() < MAX_FADE_SECS
+            && fall.is_sorted_by(|one, next| next.value.value() < one.value.value());
+        series.points.get(..count).filter(|_| is_fade)
     }
 
     /// Finds a series that covers only part of the span.
@@ -137,15 +177,58 @@ impl Span {
     }
 }
 
-fn describe(name: &str, shift: &Shift<'_>, window: Window) -> String {
-    let when = match (shift.kind, shift.until) {
-        (ShiftKind::Trend, _) => String::new(),
-        (_, None) => format!(" at {}", format_time(shift.began, window)),
-        (_, Some(until)) => {
-            let [began, until] = [shift.began, until].map(|at| format_time(at, window));
-            format!(" at {began} (until {until})")
+/// What the headline must add, so that the series with the largest change does not stand for all.
+fn describe_others(series: &[Series], ranked: &[Scored<'_>]) -> Option<String> {
+    let ((score, index, largest), others) = ranked.split_first().filter(|_| series.len() > 1)?;
+    let comparable = others.iter().take_while(|other| DOMINANCE * other.0 >= *score).count();
+    if let Some((_, other, shift)) = others.first().filter(|_| comparable == 1) {
+        return Some(format!("{} {}", name_series(series.get(*other)?, series), shift.verb()));
+    }
+    if comparable > 1 {
+        return Some(count_directions(ranked, series.len()));
+    }
+    // A series can swing widely without a clear change, and then dominates the chart.
+    let (highest, high) = Range::of(series).highest?;
+    let (_, low) = Range::of(std::slice::from_ref(highest)).lowest?;
+    let (own, low, high) = (series.get(*index)?, low.value.value(), high.value.value());
+    let is_dominant = !std::ptr::eq(own, highest)
+        && own.label("__name__") == highest.label("__name__")
+        && high - low > DOMINANCE * largest.size()
+        && relative_change(low, high) > largest.relative_size();
+    is_dominant.then(|| format!("{} varied more", name_series(highest, series)))
+}
+
+/// Such as `3 of 8 series rose, 1 ended`.
+fn count_directions(ranked: &[Scored<'_>], total: usize) -> String {
+    let mut counts: Vec<(&str, usize)> = Vec::new();
+    for (_, _, shift) in ranked {
+        let verb = match shift.kind {
+            ShiftKind::Appeared | ShiftKind::Ended => shift.verb(),
+            ShiftKind::Reset => "restarted",
+            _ => Shift { kind: ShiftKind::Step, ..*shift }.verb(),
+        };
+        match counts.iter_mut().find(|(known, _)| *known == verb) {
+            Some((_, count)) => *count += 1,
+            None => counts.push((verb, 1)),
         }
+    }
+    let parts = counts.iter().enumerate().map(|(position, (verb, count))| match position {
+        0 => format!("{count} of {total} series {verb}"),
+        _ => format!("{count} {verb}"),
+    });
+    parts.collect::<Vec<_>>().join(", ")
+}
+
+fn describe(one: &Series, all: &[Series], shift: &Shift<'_>, window: Window) -> String {
+    let (name, began) = (name_series(one, all), format_time(shift.began, window));
+    let is_last = one.points.last().is_some_and(|last| last.at == shift.began);
+    let mut when = match shift.kind {
+        ShiftKind::Trend => String::new(),
+        ShiftKind::Ramp => format!(" starting at {began}"),
+        ShiftKind::Step | ShiftKind::Spike if is_last => format!(" at {began} (last sample only)"),
+        _ => format!(" at {began}"),
     };
+    when.extend(shift.until.map(|until| format!(" (until {})", format_time(until, window))));
     let values = match [shift.before, shift.after].map(|point| point.map(|it| it.value.text())) {
         [Some(before), Some(after)] => format!(" from {before} to {after}"),
         [before, after] => format!(", typically {}", before.or(after).unwrap_or_default()),

@@ -13,8 +13,10 @@ const MIN_SPIKE: f64 = 0.3;
 const SPIKE_DEVIATIONS: f64 = 8.0;
 /// The correlation with time from which values count as a steady trend.
 const MIN_CORRELATION: f64 = 0.9;
-/// How often the start of a change is moved back.
-const MAX_REFINEMENTS: usize = 8;
+/// How often the start of a change and the level before it are estimated from each other.
+const MAX_REFINEMENTS: usize = 4;
+/// A movement this many times as large as a change is the news instead.
+pub(super) const DOMINANCE: f64 = 4.0;
 
 /// A change of one series. Its values are samples of the series, never averages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +46,8 @@ pub enum ShiftKind {
     Reset,
     Appeared,
     Ended,
+    /// A trend that starts after a level.
+    Ramp,
 }
 
 impl Shift<'_> {
@@ -53,14 +57,24 @@ impl Shift<'_> {
         (read(self.before), read(self.after))
     }
 
+    pub(super) fn size(&self) -> f64 {
+        let (before, after) = self.values();
+        (after - before).abs()
+    }
+
+    pub(super) fn relative_size(&self) -> f64 {
+        let (before, after) = self.values();
+        relative_change(before, after)
+    }
+
     /// What happened, in one or two words.
     pub fn verb(&self) -> &'static str {
         let (before, after) = self.values();
         match (self.kind, after > before) {
             (ShiftKind::Step, true) => "rose",
             (ShiftKind::Step, false) => "fell",
-            (ShiftKind::Trend, true) => "rose steadily",
-            (ShiftKind::Trend, false) => "fell steadily",
+            (ShiftKind::Trend | ShiftKind::Ramp, true) => "rose steadily",
+            (ShiftKind::Trend | ShiftKind::Ramp, false) => "fell steadily",
             (ShiftKind::Spike, true) => "spiked",
             (ShiftKind::Spike, false) => "dipped",
             (ShiftKind::Reset, _) => "was reset",
@@ -78,27 +92,30 @@ struct Sample<'a> {
 }
 
 /// Returns `None` if no change stands out from the series' own variation.
-pub(super) fn find_shift(series: &Series) -> Option<Shift<'_>> {
+pub(super) fn find_shift(points: &[Point], is_counter: bool) -> Option<Shift<'_>> {
     // Most series of a large result are constant, which their text shows without conversion.
-    let first = series.points.first()?;
-    if series.points.iter().all(|point| point.value == first.value) {
+    let first = points.first()?;
+    if points.iter().all(|point| point.value == first.value) {
         return None;
     }
-    let samples = read_samples(series);
+    let samples = read_samples(points);
     if samples.len() < MIN_POINTS {
         return None;
     }
-    let is_counter = series.label("__name__").is_some_and(|name| name.ends_with("_total"));
     let reset = is_counter.then(|| find_reset(&samples)).flatten();
-    reset
-        .or_else(|| find_trend(&samples))
-        .or_else(|| find_step(&samples))
-        .or_else(|| find_spike(&samples))
+    reset.or_else(|| find_trend(&samples)).or_else(|| match find_step(&samples) {
+        // A level that doubled or halved matters, whatever else happened.
+        Some(step) if step.relative_size() >= 0.5 => Some(step),
+        Some(step) => {
+            find_spike(&samples).filter(|it| it.size() > DOMINANCE * step.size()).or(Some(step))
+        }
+        None => find_spike(&samples),
+    })
 }
 
 /// The sample in the middle by value.
 pub(super) fn find_typical(series: &Series) -> Option<&Point> {
-    select_middle(&read_samples(series)).map(|sample| sample.point)
+    select_middle(&read_samples(&series.points)).map(|sample| sample.point)
 }
 
 /// The difference as a share of the larger value.
@@ -106,8 +123,8 @@ pub(super) fn relative_change(before: f64, after: f64) -> f64 {
     if before == after { 0.0 } else { (after - before).abs() / before.abs().max(after.abs()) }
 }
 
-fn read_samples(series: &Series) -> Vec<Sample<'_>> {
-    let samples = series.points.iter().map(|point| Sample { value: point.value.value(), point });
+fn read_samples(points: &[Point]) -> Vec<Sample<'_>> {
+    let samples = points.iter().map(|point| Sample { value: point.value.value(), point });
     samples.filter(|sample| sample.value.is_finite()).collect()
 }
 
@@ -165,63 +182,80 @@ fn find_step<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     if end - start == 1 {
         return None;
     }
-    let size = |shift: &Shift<'_>| (shift.values().1 - shift.values().0).abs();
     let entry = test_step(samples.get(..end)?, start);
     let exit = test_step(samples.get(start..)?, end - start);
-    match (entry, exit) {
-        (Some(entry), Some(exit)) if size(&exit) <= 2.0 * size(&entry) => {
-            let is_over = size(&exit) >= size(&entry) / 2.0;
-            Some(Shift { until: is_over.then_some(samples.get(end)?.point.at), ..entry })
-        }
-        (entry, exit) => exit.or(entry),
-    }
+    let entry = entry.filter(|entry| exit.is_none_or(|exit| exit.size() <= 2.0 * entry.size()));
+    let Some(entry) = entry else { return exit };
+    let ((before, after), rest) = (entry.values(), samples.get(end..)?);
+    let is_over = (select_middle(rest)?.value - before) / (after - before) <= 0.5;
+    Some(Shift { until: is_over.then_some(rest.first()?.point.at), ..entry })
 }
 
-/// Whether the samples from `cut` on are at another level than those before.
+/// Whether the samples from about `cut` on are at another level than those before.
 fn test_step<'a>(samples: &[Sample<'a>], cut: usize) -> Option<Shift<'a>> {
-    let later = samples.get(cut..)?;
-    let after = select_middle(later)?;
-    let start = find_start(samples.get(..cut).filter(|earlier| earlier.len() >= 2)?, after.value)?;
+    let (earlier, later) = samples.split_at_checked(cut).filter(|_| cut >= 2)?;
+    let (level, last) = (select_middle(later)?, *later.last()?);
+    // A value that is still moving away has not reached a level.
+    let rise = level.value - select_middle(earlier)?.value;
+    let is_moving = (last.value - level.value) * rise > 0.0 && is_steady(later);
+    let after = if is_moving { last } else { level };
+    let (start, halfway) = find_start(samples, cut, after.value)?;
     let earlier = samples.get(..start)?;
     let before = select_middle(earlier)?;
     let (one, other) = (estimate_noise(earlier), estimate_noise(later));
-    // The quieter side counts most: errors that begin are noisy, and traffic that stops is not.
-    let noise = 3.0 * one.min(other) + 0.5 * one.max(other);
-    let uncertainty = 1.0 + 3.0 / earlier.len().min(later.len()) as f64;
-    let least = if noise == 0.0 { MIN_STEP } else { MIN_CHANGE };
-    let is_clear = (after.value - before.value).abs() > noise * uncertainty
-        && relative_change(before.value, after.value) >= least;
-    // A value that is still moving away has not reached a level.
-    let is_further = |last: &&Sample<'_>| {
-        (last.value - after.value) * (after.value - before.value) > 0.0 && is_steady(later)
+    let (noise, least) = if later.len() == 1 {
+        // A single sample shows no level, and must stand out like a spike.
+        (SPIKE_DEVIATIONS * one, MIN_SPIKE)
+    } else {
+        // The quieter side counts most: errors that begin are noisy, and traffic that stops is not.
+        let uncertainty = 1.0 + 3.0 / earlier.len().min(later.len()) as f64;
+        ((3.0 * one.min(other) + 0.5 * one.max(other)) * uncertainty, MIN_CHANGE)
     };
+    let least = if noise == 0.0 { MIN_STEP } else { least };
+    let is_clear = (level.value - before.value).abs() > noise
+        && relative_change(before.value, level.value) >= least;
+    let is_ramp = is_moving && halfway - start >= ((samples.len() - start) / 4).max(2);
     is_clear.then_some(Shift {
-        kind: ShiftKind::Step,
+        kind: if is_ramp { ShiftKind::Ramp } else { ShiftKind::Step },
         began: samples.get(start)?.point.at,
         until: None,
         before: Some(before.point),
-        after: Some(later.last().filter(is_further).unwrap_or(&after).point),
+        after: Some(after.point),
     })
 }
 
-/// Returns the number of samples before those that already move towards `target`.
-fn find_start(earlier: &[Sample<'_>], target: f64) -> Option<usize> {
-    let pairs = earlier.iter().zip(earlier.iter().skip(1));
-    let steps = pairs.map(|(one, next)| Sample { value: (next.value - one.value).abs(), ..*one });
-    let jitter = 2.0 * select_middle(&steps.collect::<Vec<_>>())?.value;
-    let mut quiet = earlier;
+/// Follows the movement towards `target` that passes `cut` back to its foot. Returns the position of
+/// its first sample, and of the first that is halfway there.
+fn find_start(samples: &[Sample<'_>], cut: usize, target: f64) -> Option<(usize, usize)> {
+    let (mut start, mut halfway) = (cut, cut);
     for _ in 0..MAX_REFINEMENTS {
+        let quiet = samples.get(..start)?;
         let level = select_middle(quiet)?.value;
-        let threshold = jitter.max(0.1 * (target - level).abs());
+        // 0 at the earlier level, and 1 at the target.
+        let progress = |index: usize| {
+            samples.get(index).map_or(0.0, |sample| (sample.value - level) / (target - level))
+        };
+        let pairs = quiet.iter().zip(quiet.iter().skip(1));
+        let steps =
+            pairs.map(|(one, next)| Sample { value: (next.value - one.value).abs(), ..*one });
+        let jitter =
+            2.0 * select_middle(&steps.collect::<Vec<_>>())?.value / (target - level).abs();
+        halfway = (cut..samples.len()).find(|index| progress(*index) >= 0.5)?;
+        halfway -= (2..halfway).rev().take_while(|index| progress(*index) >= 0.5).count();
+        let quarter = (0..halfway).rev().find(|index| progress(*index) < 0.25).unwrap_or(0);
+        let pace = (progress(halfway) - progress(quarter)) / (halfway - quarter) as f64;
+        // Drift and small earlier steps are much slower than the movement, and so come before its foot.
+        let height = |index: &usize| progress(*index).max(jitter) - pace / 8.0 * *index as f64;
+        let foot = (1..halfway).rev().min_by(|a, b| height(a).total_cmp(&height(b)))?;
+        // A rate over a window shows only a little of a step at first.
         let has_moved =
-            |it: &&Sample<'_>| (it.value - level) * (target - level).signum() > threshold;
-        let moved = quiet.iter().skip(2).rev().take_while(has_moved).count();
-        if moved == 0 {
+            |index: &usize| progress(*index) - progress(index - 1).max(0.0) > jitter.max(0.01);
+        let next = foot + 1 - (2..=foot).rev().take_while(has_moved).count();
+        if std::mem::replace(&mut start, next) == next {
             break;
         }
-        quiet = quiet.get(..quiet.len() - moved)?;
     }
-    Some(quiet.len())
+    Some((start, halfway))
 }
 
 /// Spikes that recur throughout the window are the series' normal behaviour.
@@ -240,9 +274,12 @@ fn find_spike<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     };
     let is_clear = distance(peak) > SPIKE_DEVIATIONS * estimate_noise(quiet)
         && relative_change(level.value, peak.value) >= MIN_SPIKE;
-    is_clear.then_some(Shift {
+    let first = samples.get(start).filter(|_| is_clear)?;
+    // With this target, the first high sample is halfway.
+    let foot = find_start(samples, start, 2.0 * first.value - level.value);
+    Some(Shift {
         kind: ShiftKind::Spike,
-        began: samples.get(start)?.point.at,
+        began: samples.get(foot.map_or(start, |(foot, _)| foot.min(start)))?.point.at,
         until: None,
         before: Some(select_middle(quiet)?.point),
         after: Some(peak.point),

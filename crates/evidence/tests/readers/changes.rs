@@ -40,7 +40,7 @@ fn the_headline_says_what_one_series_did() {
     for (values, expected) in [
         (levels(&[(1.0, 40), (9.0, 20)]), "rose at 00:40:00 from 1 to 9"),
         (levels(&[(9.0, 10), (0.0, 50)]), "fell at 00:10:00 from 9 to 0"),
-        (levels(&[(1.0, 59), (0.0, 1)]), "fell at 00:59:00 from 1 to 0"),
+        (levels(&[(1.0, 59), (0.0, 1)]), "fell at 00:59:00 (last sample only) from 1 to 0"),
         (
             levels(&[(1.0, 20), (9.0, 10), (1.0, 30)]),
             "rose at 00:20:00 (until 00:30:00) from 1 to 9",
@@ -49,7 +49,7 @@ fn the_headline_says_what_one_series_did() {
         (levels(&[(1.0, 20), (f64::NAN, 5), (9.0, 35)]), "rose at 00:25:00 from 1 to 9"),
         (blips.collect(), "spiked at 00:30:00 from 0 to 2"),
         (ramp(0).collect(), "rose steadily from 0 to 59"),
-        (ramp(45).collect(), "rose at 00:46:00 from 0 to 14"),
+        (ramp(45).collect(), "rose steadily starting at 00:46:00 from 0 to 14"),
         (periodic.collect(), "no clear change, 0 to 2"),
         (noisy(50.0), "no clear change, 45 to 55"),
         (levels(&[(3.0, 60)]), "no change, 3"),
@@ -59,6 +59,63 @@ fn the_headline_says_what_one_series_did() {
     ] {
         assert_eq!(read(vec![series("a", 0, values)]).headline.text, expected);
     }
+}
+
+#[test]
+fn a_change_is_dated_by_its_first_sample() {
+    let build = |value: &dyn Fn(f64) -> f64| (0..60_u8).map(|at| value(at.into())).collect();
+    let cases: [(Vec<f64>, &str); 5] = [
+        // A long ramp, and one after a small step.
+        (build(&|at| (at - 14.0).max(0.0)), "rose steadily starting at 00:15:00"),
+        (
+            build(&|at| if at < 10.0 { 0.0 } else { 30.0 + 15.0 * (at - 40.0).max(0.0) }),
+            "rose steadily starting at 00:41:00",
+        ),
+        // A jump in a series that drifts.
+        (
+            build(&|at| if at < 35.0 { 750.0 + 3.0 * at } else { 1_100.0 + 3.0 * at }),
+            "rose at 00:35:00",
+        ),
+        // A step as `rate` shows it.
+        (levels(&[(1.0, 30), (3.0, 1), (40.0, 1), (80.0, 1), (100.0, 27)]), "rose at 00:30:00"),
+        // A slight fall long before a spike.
+        (levels(&[(50.0, 15), (45.0, 25), (900.0, 1), (45.0, 19)]), "spiked at 00:40:00"),
+    ];
+    for (values, expected) in cases {
+        let headline = read(vec![series("a", 0, values)]).headline.text;
+        assert!(headline.starts_with(expected), "{headline}");
+    }
+}
+
+#[test]
+fn the_last_samples_of_a_series_are_not_a_fall() {
+    let describe = |count: usize, tail: &[f64]| {
+        let values = noisy(50.0).into_iter().take(count).chain(tail.iter().copied());
+        read(vec![series("a", 0, values)]).headline.text
+    };
+    assert!(describe(50, &[36.0, 24.0, 12.0]).starts_with("ended at 00:52:00"));
+    assert!(describe(59, &[36.0]).starts_with("no clear change"));
+    assert!(describe(50, &[12.0; 3]).starts_with("fell at 00:50:00"));
+}
+
+#[test]
+fn one_series_does_not_stand_for_several() {
+    let step = |pod, from, to| series(pod, 0, levels(&[(from, 30), (to, 30)]));
+    let describe = |all| read(all).headline.rounded().text;
+    assert_eq!(
+        describe(vec![step("old", 8.0, 0.0), step("new", 0.0, 9.0)]),
+        "old fell; new rose at 00:30:00 from 0 to 9"
+    );
+    let all = [("a", 1.0, 9.0), ("b", 1.0, 8.0), ("c", 7.0, 1.0), ("d", 2.0, 2.0)];
+    assert_eq!(
+        describe(all.map(|(pod, from, to)| step(pod, from, to)).into()),
+        "2 of 4 series rose, 1 fell; a rose at 00:30:00 from 1 to 9"
+    );
+    let swings = series("a", 0, (0..60).map(|minute| if minute % 6 == 3 { 900.0 } else { 20.0 }));
+    assert_eq!(
+        describe(vec![swings, step("b", 20.0, 15.0)]),
+        "a varied more; b fell at 00:30:00 from 20 to 15"
+    );
 }
 
 #[test]
@@ -113,7 +170,7 @@ fn a_counter_is_reset_and_named_by_as_few_labels_as_possible() {
         one
     };
     let reading = read(vec![counter("a", 60), counter("b", 50)]);
-    assert_eq!(reading.headline.text, "b was reset at 00:50:00 from 49 to 0");
+    assert_eq!(reading.headline.text, "a rose steadily; b was reset at 00:50:00 from 49 to 0");
 }
 
 proptest! {

@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use engine::align_series;
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
-use evidence::reading::{Cell, Point, Series, Shift, rank_changes};
+use evidence::reading::{Cell, Point, Series, Shift, rank_changes_in};
 use evidence::time::{Micros, Window};
 use serde::Serialize;
 use serde_json::Value;
@@ -160,9 +160,10 @@ fn page_series(all: &[Series], query: &Query, pager: Pager) -> Paged {
         |series: &Series| finite_points(series).map(|(_, value)| value).fold(f64::MIN, f64::max);
     let mut ranked: Vec<_> =
         all.iter().enumerate().map(|(index, series)| (peak(series), index, series)).collect();
-    let changes: BTreeMap<_, _> = (rank_changes(all).into_iter().enumerate())
-        .map(|(rank, (index, shift))| (index, (rank, shift)))
-        .collect();
+    let changes: BTreeMap<_, _> =
+        (rank_changes_in(all, Some(query.window)).into_iter().enumerate())
+            .map(|(rank, (index, shift))| (index, (rank, shift)))
+            .collect();
     let rank = |index: usize| changes.get(&index).map_or(usize::MAX, |(rank, _)| *rank);
     ranked.sort_by(|a, b| rank(a.1).cmp(&rank(b.1)).then(b.0.total_cmp(&a.0)));
     let rows = pager.skip(ranked).map(|(key, (_, index, series))| {
