@@ -4,7 +4,7 @@
 
 use super::codec::Text;
 use crate::features::code::links::list_code_streams;
-use api::changes::{ChangesView, NAME};
+use api::changes::{ChangesView, NAME, ServicesView};
 use api::error::ApiError;
 use api::records::{Page, SourceCard};
 use evidence::time::{Micros, Window};
@@ -30,6 +30,7 @@ use {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ChangesPage {
     pub view: ChangesView,
+    pub services: ServicesView,
     pub shared: SharedState,
 }
 
@@ -101,10 +102,11 @@ pub async fn read_changes(
     let (name, params) = (NAME, Params::default());
     let result =
         backend.analyses()?.analyze(&session, &slug, &snapshot.state, name, &params).await?;
-    let view = super::codec::from_json(&result.details)
-        .map_err(|detail| ApiError::Unreached { detail })?;
+    let unreadable = |detail| ApiError::Unreached { detail };
+    let view = super::codec::from_json(&result.details).map_err(unreadable)?;
+    let services = super::codec::from_json(&result.details).map_err(unreadable)?;
     let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
-    Ok(Page { frame: snapshot.frame, view: ChangesPage { view, shared } })
+    Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, shared } })
 }
 
 /// Scans each source of the caller's streams. `how` may also be `solo` or `take`, to first take the

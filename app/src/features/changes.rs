@@ -2,6 +2,7 @@
 
 mod answer;
 mod axis;
+mod calls;
 mod commits;
 mod events;
 mod form;
@@ -9,4 +10,5 @@ mod logs;
 mod metrics;
 pub(crate) mod page;
 mod row;
+mod services;
 mod status;

@@ -6,10 +6,12 @@
 mod code;
 pub(crate) mod logs;
 
+use crate::changes::Report;
 use crate::registry::{EvidenceStore, RegistrationError};
 use api::error::ApiError;
 use api::explore::Exploration;
 use async_trait::async_trait;
+use evidence::query::SCAN;
 use evidence::reading::{Line, Table};
 use ledger::id::EvidenceId;
 use ledger::result_views::{CODE, LOGS};
@@ -24,7 +26,7 @@ use std::sync::{LazyLock, PoisonError, RwLock};
 static REGISTRY: LazyLock<RwLock<Vec<Entry>>> = LazyLock::new(|| RwLock::new(list_built_in()));
 
 fn list_built_in() -> Vec<Entry> {
-    vec![Entry::of::<code::Code>(CODE), Entry::of::<Exploration>(LOGS)]
+    vec![Entry::of::<code::Code>(CODE), Entry::of::<Exploration>(LOGS), Entry::of::<Report>(SCAN)]
 }
 
 /// The payload of a view. Whatever it does not provide comes from the parsed response.

@@ -1,11 +1,11 @@
-//! The sentence and the chart above the leads. Dragging on the chart selects a window.
+//! The sentence, the calls and the chart above the leads. Dragging on the chart selects a window.
 
+use super::calls::draw_calls;
 use super::form::Settings;
-use super::metrics::{describe_direction, find_first};
 use super::page::Leads;
-use super::row::{render_delta, render_time};
+use super::services::list_changed;
 use crate::ui::reactive::effect;
-use api::changes::{MetricShift, ScanKind, ScanStatus};
+use api::changes::{MetricShift, ServiceState};
 use evidence::time::Window;
 use leptos::ev::PointerEvent;
 use leptos::html;
@@ -21,7 +21,16 @@ pub(super) fn render_answer(
     cursor: RwSignal<Option<f64>>,
 ) -> AnyView {
     let first = Memo::new(move |_| find_first(leads));
-    let sentence = Memo::new(move |_| summarize(leads, first.get()));
+    let sentence = Memo::new(move |_| {
+        leads.services.read().summarize(&leads.view.read(), &|key| !leads.is_dismissed(key))
+    });
+    let calls = Memo::new(move |_| draw_calls(&leads.services.read()));
+    let graph = move || {
+        let drawing = Some(calls.get()).filter(|it| !it.is_empty())?;
+        Some(
+            view! { <div class="chart call-graph" role="group" aria-label="Calls" tabindex="0" inner_html=drawing></div> },
+        )
+    };
     let chart = move || {
         let (first, label) = (first.read(), sentence.get());
         let (points, began) =
@@ -29,12 +38,10 @@ pub(super) fn render_answer(
         leads.axis.get().map(|axis| axis.draw_header(points, began, &label)).unwrap_or_default()
     };
     let details = move || {
-        let (first, axis) = (first.get()?, leads.axis.get()?);
-        Some(view! {
-            <p class="meta truncate"><code>{first.name}</code> " " {first.scope}</p>
-            {render_delta(&first.before_text, &first.after_text)}
-            <span class="began">{render_time(axis, first.began)}</span>
-        })
+        let MetricShift { title, scope, before_text, after_text, .. } = first.get()?;
+        Some(
+            view! { <p class="meta">{format!("{title} ({scope}): {before_text} → {after_text}")}</p> },
+        )
     };
     let time = move || {
         let axis = leads.axis.get()?;
@@ -75,7 +82,7 @@ pub(super) fn render_answer(
         Some(view! { <div class="chart-selection" style=style></div> })
     };
     view! {
-        <div class="lead answer">
+        <div class="answer">
             <h2 aria-live="polite">{sentence}</h2>
             {details}
             <div class="plot" node_ref=plot on:pointerdown=press on:pointerup=release>
@@ -83,38 +90,19 @@ pub(super) fn render_answer(
                 <span class="cursor-time meta" aria-hidden="true">{time}</span>
                 {band}
             </div>
+            {graph}
         </div>
     }
     .into_any()
 }
 
-fn summarize(leads: Leads, first: Option<MetricShift>) -> String {
-    if let (Some(first), Some(axis)) = (first, leads.axis.get()) {
-        let what = format!("{} {}", first.title, describe_direction(&first));
-        let has_others = leads.view.read().metrics.len() > 1;
-        return match first.began {
-            Some(began) if has_others => format!("{what} first, {}.", axis.relate(began)),
-            Some(began) => format!("{what} {}.", axis.relate(began)),
-            None => format!("{what}."),
-        };
-    }
-    let view = leads.view.read();
-    let has_checked =
-        |kind| view.scans.iter().any(|it| it.kind == kind && it.status == ScanStatus::Complete);
-    let has_log_leads = !view.patterns.is_empty() || !view.fields.is_empty();
-    let has_skipped =
-        view.scans.iter().any(|it| it.kind == ScanKind::Metrics && !it.skipped.is_empty());
-    let text = match (has_checked(ScanKind::Metrics), has_log_leads) {
-        _ if leads.is_running() => "Comparing the incident with the baseline…",
-        _ if !view.metrics.is_empty() => "All metric leads are dismissed.",
-        (true, _) if has_skipped => "No metric leads, but not everything could be compared.",
-        (true, true) => "The logs differ from the baseline, but no metric stands out.",
-        (true, false) => "No metric stands out from the baseline.",
-        (false, true) => "The logs differ from the baseline.",
-        (false, false) if has_checked(ScanKind::Logs) => {
-            "No log pattern stands out from the baseline."
-        }
-        (false, false) => "The comparison did not finish.",
-    };
-    text.to_owned()
+/// The strongest signal of the first service that stands out, or else the strongest series.
+fn find_first(leads: Leads) -> Option<MetricShift> {
+    let services = list_changed(leads).into_iter().filter(|it| it.state == ServiceState::StandsOut);
+    let signals = services.filter(|it| !leads.is_dismissed(&it.key)).flat_map(|it| it.signals);
+    let series = leads.view.read().metrics.clone().into_iter().map(|lead| lead.shift);
+    signals
+        .map(|it| it.shift)
+        .chain(series)
+        .find(|it| !it.points.is_empty() && !leads.is_dismissed(&it.key))
 }

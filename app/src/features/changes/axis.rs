@@ -81,11 +81,12 @@ impl Axis {
         if at.day() == self.windows.incident.start.day() { at.clock() } else { at.short() }
     }
 
-    /// `39 s before impact`, or the time if the onset is unknown.
-    pub fn relate(self, at: Micros) -> String {
+    /// `39 s before impact`, or the time if the onset is unknown. Within the uncertainty of `at`,
+    /// neither came first.
+    fn relate(self, at: Micros, uncertainty_secs: i64) -> String {
         match self.onset.map(|onset| at.secs() - onset.secs()) {
             None => format!("at {}", self.format_time(at)),
-            Some(0) => "as impact began".to_owned(),
+            Some(secs) if secs.abs() <= uncertainty_secs => "around impact".to_owned(),
             Some(secs) => {
                 let side = if secs < 0 { "before" } else { "after" };
                 format!("{} {side} impact", span(Micros::from_secs(secs.abs()).0))
@@ -93,12 +94,24 @@ impl Axis {
         }
     }
 
-    pub fn draw_series(self, points: &[(Micros, f64)], began: Option<Micros>) -> String {
+    /// `tone` is the class that colours the line.
+    pub fn draw_series(
+        self,
+        points: &[(Micros, f64)],
+        began: Option<Micros>,
+        tone: &str,
+    ) -> String {
+        let line = self.draw_line(points, began, ROW_HEIGHT);
         self.wrap(
             ROW_HEIGHT,
             "Over time, baseline shaded",
-            &self.draw_line(points, began, ROW_HEIGHT),
+            &format!("<g class=\"{tone}\">{line}</g>"),
         )
+    }
+
+    /// The times above a column of charts.
+    pub fn draw_scale(self) -> String {
+        to_svg(16.0, "Time", &self.draw_ticks(11.0))
     }
 
     /// `counts` are those of equal parts of `window`.
@@ -117,8 +130,8 @@ impl Axis {
     }
 
     /// An event beyond the axis is marked at its edge, by a ring.
-    pub fn draw_event(self, at: Micros) -> String {
-        let (x, text) = (self.locate(at).clamp(0.0, 100.0), self.relate(at));
+    pub fn draw_event(self, at: Micros, uncertainty_secs: i64) -> String {
+        let (x, text) = (self.locate(at).clamp(0.0, 100.0), self.relate(at, uncertainty_secs));
         let class = if self.shows(at) { "mark" } else { "onset" };
         let (dx, anchor) = if x > 40.0 { (-9, "end") } else { (9, "start") };
         let shapes = format!(
@@ -145,9 +158,9 @@ impl Axis {
         let shapes = [
             self.draw_band(self.windows.incident, "band info", HEADER_HEIGHT),
             self.draw_background(HEADER_HEIGHT),
-            self.draw_line(points, began, HEADER_HEIGHT),
+            format!("<g class=\"info\">{}</g>", self.draw_line(points, began, HEADER_HEIGHT)),
             impact.unwrap_or_default(),
-            self.draw_ticks(),
+            self.draw_ticks(HEADER_HEIGHT + 15.0),
         ];
         to_svg(HEADER_HEIGHT + 20.0, label, &shapes.concat())
     }
@@ -174,7 +187,7 @@ impl Axis {
     }
 
     /// The two sides of a gap that is cut short have their own ticks.
-    fn draw_ticks(self) -> String {
+    fn draw_ticks(self, y: f64) -> String {
         let Windows { baseline, incident } = self.windows;
         let (start, end) = (baseline.start.min(incident.start), baseline.end.max(incident.end));
         let is_cut = self.lay_out().cut > 0.0;
@@ -191,7 +204,7 @@ impl Axis {
         });
         let has_seconds = close.iter().any(|tick| tick.label == tick.at.clock());
         let draw = |Tick { at, label, .. }| {
-            let (x, y) = (self.locate(at), HEADER_HEIGHT + 15.0);
+            let x = self.locate(at);
             format!("<text x=\"{x:.2}%\" y=\"{y}\" text-anchor=\"middle\">{label}</text>")
         };
         if has_seconds { wide } else { close }.into_iter().map(draw).collect()
@@ -220,10 +233,9 @@ impl Axis {
         }
         let ring = began.and_then(|began| points.iter().find(|it| it.0 >= began)).map(|it| {
             let (x, y) = (self.locate(it.0), 4.0 + to_y(it.1) / 100.0 * (height - 8.0));
-            format!("<circle class=\"onset series-1\" cx=\"{x:.2}%\" cy=\"{y:.1}\" r=\"3\"/>")
+            format!("<circle class=\"onset\" cx=\"{x:.2}%\" cy=\"{y:.1}\" r=\"3\"/>")
         });
-        stretch(&format!("<path class=\"line series-1\" d=\"{path}\"/>"), height)
-            + &ring.unwrap_or_default()
+        stretch(&format!("<path class=\"line\" d=\"{path}\"/>"), height) + &ring.unwrap_or_default()
     }
 }
 
@@ -272,8 +284,15 @@ mod tests {
     }
 
     #[test]
+    fn nothing_is_before_or_after_impact_within_its_uncertainty() {
+        let axis = Axis { onset: Some(Micros::from_secs(500)), ..axis(500) };
+        let texts = [470, 490, 515].map(|secs| axis.relate(Micros::from_secs(secs), 20));
+        assert_eq!(texts, ["30 s before impact", "around impact", "around impact"]);
+    }
+
+    #[test]
     fn a_line_breaks_where_samples_are_missing() {
         let points = [0, 10, 20, 200, 210].map(|secs| (Micros::from_secs(secs), 1.0));
-        assert_eq!(axis(500).draw_series(&points, None).matches("h0").count(), 2);
+        assert_eq!(axis(500).draw_series(&points, None, "").matches("h0").count(), 2);
     }
 }

@@ -8,8 +8,11 @@ use crate::features::evidence::result::{has_result, load_result, render_result};
 use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::outcome::OutcomeBadge;
-use api::changes::Change;
-use evidence::code::quote;
+use api::changes::Event;
+use api::records::{ResultContent, ResultView};
+use evidence::code::{field, quote};
+use evidence::display::format_count;
+use evidence::reading::Line;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::describe_result;
 use leptos::prelude::*;
@@ -22,7 +25,7 @@ pub(super) type OpenLists = RwSignal<BTreeSet<String>>;
 pub(super) fn render_commits(
     leads: Leads,
     opened: OpenLists,
-    change: &Change,
+    change: &Event,
 ) -> Option<(AnyView, AnyView)> {
     let query = build_query(change)?;
     let stream = untrack(|| {
@@ -43,20 +46,46 @@ pub(super) fn render_commits(
         let (stream, query) = is_open().then(|| target.get_value())?;
         Some(live.shown(|room| find_code_run(&room?.state, &stream, &query))?.0)
     });
+    let service = StoredValue::new(change.subject.clone());
     let list = move || {
-        shown.get().map(|id| view! { <CommitList id stream={target.get_value().0} hide=toggle/> })
+        shown
+            .get()
+            .map(|id| view! { <CommitList id stream={target.get_value().0} service hide=toggle/> })
     };
     Some((link, list.into_any()))
 }
 
-fn build_query(change: &Change) -> Option<String> {
+fn build_query(change: &Event) -> Option<String> {
     let (before, after) = change.find_revisions()?;
     // With three dots, a rollback lists the commits that it removed.
     Some(format!("log {}", quote(&format!("{before}...{after}"))))
 }
 
+/// Where a repository has a folder for the service, keeps the commits that touch it. Returns how
+/// many others there are.
+fn keep_own_commits(result: &mut ResultView, service: &str) -> usize {
+    let ResultContent::Lines { lines, .. } = &mut result.holds else { return 0 };
+    let is_own = |line: &Line| {
+        let files = line.find_field(field::FILES).unwrap_or_default().to_lowercase();
+        files.split(", ").any(|path| path.split('/').rev().skip(1).any(|folder| folder == service))
+    };
+    let count = lines.len();
+    if lines.iter().any(is_own) {
+        // A long list of files is cut, so the rest may be the service's.
+        lines.retain(|line| {
+            is_own(line) || line.find_field(field::FILES).is_none_or(|it| it.ends_with(" more"))
+        });
+    }
+    count - lines.len()
+}
+
 #[component]
-fn CommitList(id: EvidenceId, stream: StreamKey, hide: Callback<()>) -> impl IntoView {
+fn CommitList(
+    id: EvidenceId,
+    stream: StreamKey,
+    service: StoredValue<String>,
+    hide: Callback<()>,
+) -> impl IntoView {
     let outcome = live_view(None, move |room| {
         Some(Some(describe_result(&room.state, room.state.evidence.get(&id)?)))
     });
@@ -64,11 +93,18 @@ fn CommitList(id: EvidenceId, stream: StreamKey, hide: Callback<()>) -> impl Int
     let result = load_result(id, is_ready.into());
     let badge = move || outcome.get().map(|shown| view! { <OutcomeBadge shown/> });
     let problems = move || outcome.read().as_ref().map(render_problems);
+    let shows_all = RwSignal::new(false);
     let commits = move || {
-        let loaded = result.get().filter(|_| is_ready.get())?;
+        let mut loaded = result.get().filter(|_| is_ready.get())?;
+        let narrowed = loaded.as_mut().ok().filter(|_| !shows_all.get());
+        let others = narrowed.map_or(0, |it| keep_own_commits(it, &service.get_value()));
+        let more = (others > 0).then(|| {
+            let text = format!("Show {} outside {}", format_count(others, "commit"), service.get_value());
+            view! { <p><button type="button" class="link" on:click=move |_| shows_all.set(true)>{text}</button></p> }
+        });
         let list =
             loaded.as_ref().ok().and_then(|it| render_code_result(it, Some(stream.clone()), None));
-        Some(list.unwrap_or_else(|| render_result(Some(loaded), "", None)))
+        Some((list.unwrap_or_else(|| render_result(Some(loaded), "", None)), more))
     };
     view! {
         <div class="stack tight deploy-commits">

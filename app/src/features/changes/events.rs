@@ -1,11 +1,11 @@
-//! Deploys, restarts and other discrete changes.
+//! Deploys, restarts and other discrete changes, and the list of those that are in no service's row.
 
 use super::axis::Axis;
 use super::commits::{OpenLists, render_commits};
 use super::page::{Leads, Toggle};
 use super::row::{
-    Actions, Row, name_form, quote, render_delta, render_more, render_name, render_note,
-    render_time,
+    Actions, Row, name_form, quote, render_delta, render_late_time, render_more, render_name,
+    render_note, render_time,
 };
 use crate::api::timeline::SaveEntry;
 use crate::ui::chip::id_chip;
@@ -14,7 +14,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::{For, Show};
 use crate::ui::submission::Submission;
-use api::changes::{Change, ChangeKind, Scan, ScanKind, ScanStatus};
+use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus};
 use evidence::time::Window;
 use ledger::event::EntryType;
 use ledger::text::escape_markdown;
@@ -24,98 +24,105 @@ const FIRST_ROWS: usize = 5;
 /// How much a change's query shows before it.
 const MARGIN_SECS: i64 = 300;
 
-pub(super) fn render_section(leads: Leads) -> AnyView {
+pub(super) fn render_section(leads: Leads, opened: OpenLists) -> AnyView {
     let shows_all = Toggle::new("all_changes");
-    let opened = OpenLists::default();
     let listed = Memo::new(move |_| {
-        let mut changes = leads.view.read().changes.clone();
+        let mut changes = leads.services.read().events.clone();
         changes.retain(|change| leads.is_listed(&find_key(change)));
         changes
     });
-    // The most relevant changes are chosen, and then shown in the order of time.
+    // The most relevant changes and all live deploys are chosen, and then shown in the order of time.
+    let choose = move |limit: usize| {
+        let chosen =
+            listed.get().into_iter().enumerate().filter(|(index, it)| *index < limit || it.is_live);
+        chosen.map(|(_, change)| change).collect::<Vec<_>>()
+    };
     let rows = move || {
-        let mut changes = listed.get();
-        changes.truncate(if shows_all.is_on.get() { usize::MAX } else { FIRST_ROWS });
+        let mut changes = choose(if shows_all.is_on.get() { usize::MAX } else { FIRST_ROWS });
         changes.sort_by_key(|change| change.at);
-        let row = |change: Change| {
-            let scan = change.evidence.and_then(|id| leads.find_scan(id, ScanKind::Metrics));
-            Some((change, scan, leads.axis.get()?))
-        };
+        let row = |change: Event| Some((change, leads.axis.get()?, leads.is_running()));
         changes.into_iter().filter_map(row).collect::<Vec<_>>()
     };
-    let key = |(change, scan, axis): &(Change, Option<Scan>, Axis)| {
-        let is_complete = scan.as_ref().map(|scan| scan.status == ScanStatus::Complete);
+    let key = |(change, axis, is_running): &(Event, Axis, bool)| {
         let place = (axis.windows.baseline.start, axis.windows.incident.end, axis.onset);
-        (find_key(change), change.detail.clone(), change.evidence, change.entry, is_complete, place)
+        (find_key(change), change.cite(), change.entry, *is_running, place)
     };
-    let render = move |(change, scan, axis): (Change, Option<Scan>, Axis)| {
-        view! { <ChangeRow leads opened change scan axis/> }
+    let render = move |(change, axis, _): (Event, Axis, bool)| {
+        untrack(|| render_event(leads, opened, &change, axis))
     };
+    // Zero unless the first rows leave something out.
+    let total = Signal::derive(move || {
+        Some(listed.read().len()).filter(|all| *all > choose(FIRST_ROWS).len()).unwrap_or(0)
+    });
     let is_empty = Signal::derive(move || {
-        let view = leads.view.read();
+        let (view, services) = (leads.view.read(), leads.services.read());
         let mut checked = view.scans.iter().filter(|scan| scan.kind == ScanKind::Metrics);
-        view.changes.is_empty() && checked.any(|scan| scan.status == ScanStatus::Complete)
+        let has_none =
+            services.events.is_empty() && services.services.iter().all(|it| it.events.is_empty());
+        has_none && checked.any(|scan| scan.status == ScanStatus::Complete)
     });
     view! {
-        <header class="lead group-header">
-            <h2>"Deploys and restarts"</h2>
-            <span class="delta meta" aria-hidden="true">
-                <span>"Before"</span> <span>"→"</span> <span>"After"</span>
-            </span>
-            <span class="began meta" aria-hidden="true">"Began"</span>
-        </header>
-        <ul aria-label="Deploys and restarts"><For each=rows key children=render/></ul>
-        {render_note(is_empty, "None found in the metrics or on the timeline.")}
-        {render_more(shows_all, Signal::derive(move || listed.read().len()), FIRST_ROWS)}
+        <Show when=move || !listed.read().is_empty()>
+            <header class="group-header"><h2>"Other changes"</h2></header>
+            <ul aria-label="Other changes"><For each=rows key children=render/></ul>
+        </Show>
+        {render_note(is_empty, "No deploys, restarts or other changes were found.")}
+        {render_more(shows_all, total, 0)}
     }
     .into_any()
 }
 
-fn find_key(change: &Change) -> String {
+fn find_key(change: &Event) -> String {
     format!("{} at {}", change.title, change.at.rfc3339())
 }
 
-/// `scan` is `None` for an entry of the timeline.
-#[component]
-fn ChangeRow(
-    leads: Leads,
-    opened: OpenLists,
-    change: Change,
-    scan: Option<Scan>,
-    axis: Axis,
-) -> impl IntoView {
-    let key = find_key(&change);
+fn find_versions(change: &Event) -> Option<(&str, &str)> {
+    let Event { before, after, .. } = change;
+    (before != after && !before.is_empty()).then_some((before.as_str(), after.as_str()))
+}
+
+/// For a finding.
+pub(super) fn describe_event(change: &Event) -> String {
+    let versions =
+        find_versions(change).map(|(old, new)| format!(", from {} to {}", quote(old), quote(new)));
+    let (what, when) =
+        (escape_markdown(&change.title), if change.uncertainty_secs > 0 { "by" } else { "at" });
+    format!("{what} {when} {} UTC{}", change.at.short(), versions.unwrap_or_default())
+}
+
+/// An item of a list.
+pub(super) fn render_event(leads: Leads, opened: OpenLists, change: &Event, axis: Axis) -> AnyView {
+    // An entry of the timeline has no scan.
+    let scan = change.evidence.and_then(|id| leads.find_scan(id, ScanKind::Metrics));
+    let key = find_key(change);
     let symbol = match change.kind {
-        ChangeKind::Deploy | ChangeKind::Rollout => Icon::Change,
-        ChangeKind::Restart => Icon::Undo,
-        ChangeKind::OomKill | ChangeKind::TargetDown => Icon::Stop,
-        ChangeKind::TargetAppeared => Icon::Plus,
-        ChangeKind::TargetVanished => Icon::Minus,
-        ChangeKind::Alert => Icon::Bell,
-        ChangeKind::Timeline => Icon::Clock,
+        EventKind::Deploy | EventKind::Rollout => Icon::Change,
+        EventKind::Restart | EventKind::Reload => Icon::Undo,
+        EventKind::JobStart | EventKind::JobUnfinished => Icon::Play,
+        EventKind::Scaling => Icon::Columns,
+        EventKind::OomKill | EventKind::TargetDown => Icon::Stop,
+        EventKind::TargetAppeared => Icon::Plus,
+        EventKind::TargetVanished => Icon::Minus,
+        EventKind::Alert => Icon::Bell,
+        _ => Icon::Clock,
     };
-    let versions = (change.before != change.after && !change.before.is_empty())
-        .then_some((change.before.as_str(), change.after.as_str()));
-    let delta = match versions {
+    let delta = match find_versions(change) {
         Some((before, after)) => render_delta(before, after),
         None => {
             view! { <span class="delta plain truncate">{change.after.clone()}</span> }.into_any()
         }
     };
     let actions = scan.as_ref().map(|scan| {
-        let versions =
-            versions.map(|(old, new)| format!(", from {} to {}", quote(old), quote(new)));
-        let what = escape_markdown(&change.title);
         let finding =
-            format!("{what} at {} UTC{}.", change.at.short(), versions.unwrap_or_default());
+            format!("{} ({}).", describe_event(change), change.cite().unwrap_or_default());
         let start = change.at.min(scan.windows.incident.start).plus_secs(-MARGIN_SECS);
         let window = Window { start, end: scan.windows.incident.end };
         let (name, evidence, query) = (&change.title, scan.evidence, change.query.clone());
         let actions =
             Actions { key: &key, name, scan, evidence, query, language: "promql", window, finding };
-        (render_timeline_button(leads, &change, scan), actions.render(leads))
+        (render_timeline_button(leads, change, scan), actions.render(leads))
     });
-    let (link, commits) = render_commits(leads, opened, &change).unzip();
+    let (link, commits) = render_commits(leads, opened, change).unzip();
     let title = view! {
         <span class="rank">{icon(symbol)}</span> {render_name(&change.title, &change.detail)}
         {change.entry.map(id_chip)} {link}
@@ -123,20 +130,23 @@ fn ChangeRow(
     let row = Row {
         title: title.into_any(),
         delta,
-        began: render_time(axis, Some(change.at)),
-        chart: axis.draw_event(change.at),
+        began: match change.uncertainty_secs {
+            0 => render_time(axis, Some(change.at)),
+            secs => render_late_time(axis, change.at, format!("Up to {secs} s earlier")),
+        },
+        chart: axis.draw_event(change.at, change.uncertainty_secs),
         actions: actions.into_any(),
     };
-    view! { <li>{row.render(leads, &key)} {commits}</li> }
+    view! { <li>{row.render(leads, &key)} {commits}</li> }.into_any()
 }
 
-fn render_timeline_button(leads: Leads, change: &Change, scan: &Scan) -> Option<AnyView> {
+fn render_timeline_button(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
     if change.entry.is_some() || scan.status != ScanStatus::Complete {
         return None;
     }
     let version = (!change.after.is_empty()).then(|| format!(": {}", quote(&change.after)));
     let entry_type =
-        if change.kind == ChangeKind::Alert { EntryType::Alert } else { EntryType::Change };
+        if change.kind == EventKind::Alert { EntryType::Alert } else { EntryType::Change };
     let fields = StoredValue::new([
         ("text", format!("{}{}", escape_markdown(&change.title), version.unwrap_or_default())),
         ("at", change.at.rfc3339()),

@@ -3,13 +3,14 @@
 use super::axis::Axis;
 use super::page::{Leads, Toggle};
 use super::row::{
-    Actions, Row, quote, render_delta, render_more, render_name, render_note, render_time,
+    Actions, Row, quote, render_delta, render_late_time, render_more, render_name, render_note,
+    render_time,
 };
 use super::status::render_coverage;
 use crate::features::logs::{format_tally, render_change, render_template};
 use crate::format;
 use crate::ui::reactive::{For, Show};
-use api::changes::{FieldLead, PatternLead, Scan, ScanKind, ScanStatus};
+use api::changes::{FieldLead, PatternLead, Scan, ScanKind, ScanStatus, ServiceState};
 use api::explore::{Change, Filter};
 use evidence::display::shorten;
 use ledger::id::EvidenceId;
@@ -37,7 +38,11 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
     let shows_all = Toggle::new("all_logs");
     let list = move |limit: usize| {
         let view = leads.view.read();
-        let patterns = view.patterns.iter().filter(|it| leads.is_listed(&it.key)).take(limit / 2);
+        let services = leads.services.read();
+        let listed = || services.services.iter().filter(|it| it.state != ServiceState::Unchanged);
+        let is_left =
+            |key: &String| leads.is_listed(key) && listed().all(|it| !it.patterns.contains(key));
+        let patterns = view.patterns.iter().filter(|it| is_left(&it.key)).take(limit / 2);
         let fields = view.fields.iter().filter(|it| leads.is_listed(&it.key));
         let patterns = patterns.map(|it| Lead::Pattern(Box::new(it.clone())));
         let fields = fields.map(|it| Lead::Field(Box::new(it.clone())));
@@ -86,6 +91,13 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
     .into_any()
 }
 
+/// An item of a list.
+pub(super) fn render_pattern(leads: Leads, lead: &PatternLead, axis: Axis) -> Option<AnyView> {
+    let row =
+        build_pattern_row(leads, lead, &leads.find_scan(lead.evidence, ScanKind::Logs)?, axis);
+    Some(view! { <li>{row.render(leads, &lead.key)}</li> }.into_any())
+}
+
 fn build_pattern_row(leads: Leads, lead: &PatternLead, scan: &Scan, axis: Axis) -> Row {
     let pattern = &lead.pattern;
     let (before, after) = (format_tally(pattern.baseline), format_tally(pattern.current));
@@ -117,7 +129,10 @@ fn build_pattern_row(leads: Leads, lead: &PatternLead, scan: &Scan, axis: Axis) 
     Row {
         title: title.into_any(),
         delta: render_delta(&before, &format!("{after} lines")),
-        began: render_time(axis, pattern.current.first.filter(|_| is_new)),
+        began: match pattern.current.first.filter(|_| is_new) {
+            Some(at) => render_late_time(axis, at, "The first line that the scan read".to_owned()),
+            None => render_time(axis, None),
+        },
         chart: axis.draw_counts(&pattern.trend, scan.windows.incident),
         actions: actions.render(leads),
     }

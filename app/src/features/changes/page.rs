@@ -2,9 +2,10 @@
 
 use super::answer::render_answer;
 use super::axis::Axis;
+use super::commits::OpenLists;
 use super::form::{Settings, render_form};
 use super::status::{render_empty, render_progress, render_requests};
-use super::{events, logs, metrics};
+use super::{events, logs, metrics, services};
 use crate::api::changes::{ChangesPage, SharedState, read_changes};
 use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_frame};
@@ -13,8 +14,8 @@ use crate::ui::asof::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_string::with_param;
 use crate::ui::reactive::{Show, effect, resource};
-use api::changes::{ChangesView, Scan, ScanKind, ScanStatus};
-use ledger::id::EvidenceId;
+use api::changes::{ChangesView, Scan, ScanKind, ScanStatus, ServicesView};
+use ledger::id::{EvidenceId, StreamKey};
 use leptos::ev::{MouseEvent, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
@@ -28,7 +29,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 #[derive(Clone, Copy)]
 pub(super) struct Leads {
     pub page: PageContext,
-    pub view: RwSignal<ChangesView>,
+    pub view: Memo<ChangesView>,
+    pub services: Memo<ServicesView>,
     pub shared: Memo<SharedState>,
     /// `None` until there is a scan.
     pub axis: Memo<Option<Axis>>,
@@ -54,8 +56,17 @@ impl Leads {
         of_kind().min_by_key(|scan| scan.evidence.0.abs_diff(evidence.0)).cloned()
     }
 
+    pub fn find_stream(self, evidence: EvidenceId) -> Option<StreamKey> {
+        let (view, services) = (self.view.read(), self.services.read());
+        let scans = view.scans.iter().map(|it| (it.evidence, &it.stream));
+        let mut all = scans.chain(services.comparisons.iter().map(|it| (it.evidence, &it.stream)));
+        all.find(|(id, _)| *id == evidence).map(|(_, stream)| stream.clone())
+    }
+
     pub fn is_running(self) -> bool {
-        self.view.read().scans.iter().any(|scan| matches!(scan.status, ScanStatus::Running { .. }))
+        let is_running = |status: &ScanStatus| matches!(status, ScanStatus::Running { .. });
+        self.view.read().scans.iter().any(|it| is_running(&it.status))
+            || self.services.read().comparisons.iter().any(|it| is_running(&it.status))
     }
 }
 
@@ -72,29 +83,16 @@ impl Toggle {
         Self { param, is_on: RwSignal::new(is_on) }
     }
 
-    /// A link that sets the option to `value`.
-    pub fn render_choice(self, value: bool, text: &'static str) -> AnyView {
-        let current = move || (self.is_on.get() == value).then_some("true");
-        let (url, choose) = self.link_to(Signal::stored(value));
-        view! { <a href=url aria-current=current on:click=move |it| choose.run(it)>{text}</a> }
-            .into_any()
-    }
-
     /// A link that reverses the option. `text` is given its current value.
     pub fn render_switch(self, text: impl Fn(bool) -> String + Send + Sync + 'static) -> AnyView {
-        let (url, choose) = self.link_to(Signal::derive(move || !self.is_on.get()));
-        let text = Signal::derive(move || text(self.is_on.get()));
-        view! { <a class="link" href=url on:click=move |it| choose.run(it)>{text}</a> }.into_any()
-    }
-
-    fn link_to(self, value: Signal<bool>) -> (Signal<String>, Callback<MouseEvent>) {
         let search = use_location().search;
-        let url = move || with_param(&search.read(), self.param, &value.get().to_string());
-        let choose = move |event: MouseEvent| {
+        let url = move || with_param(&search.read(), self.param, &(!self.is_on.get()).to_string());
+        let switch = move |event: MouseEvent| {
             event.prevent_default();
-            self.is_on.set(value.get_untracked());
+            self.is_on.update(|is_on| *is_on = !*is_on);
         };
-        (Signal::derive(url), Callback::new(choose))
+        let text = Signal::derive(move || text(self.is_on.get()));
+        view! { <a class="link" href=url on:click=switch>{text}</a> }.into_any()
     }
 }
 
@@ -125,24 +123,27 @@ fn render(page: PageContext, loaded: ChangesPage) -> AnyView {
     .into_any()
 }
 
-fn follow(page: PageContext, ChangesPage { view, shared }: ChangesPage) -> Leads {
-    let (view, dismissed_earlier) =
-        (RwSignal::new(view), StoredValue::new(shared.dismissed.clone()));
+fn follow(page: PageContext, ChangesPage { view, services, shared }: ChangesPage) -> Leads {
+    let (loaded, dismissed_earlier) =
+        (RwSignal::new((view, services)), StoredValue::new(shared.dismissed.clone()));
+    let (view, services) =
+        (Memo::new(move |_| loaded.read().0.clone()), Memo::new(move |_| loaded.read().1.clone()));
     let shared = live_view(shared, move |room| {
         Some(SharedState::new(&room.state, &page.sources.get_untracked()))
     });
     let axis = Memo::new(move |_| {
         let view = view.read();
         let of_metrics = view.scans.iter().find(|scan| scan.kind == ScanKind::Metrics);
-        let windows = of_metrics.or(view.scans.first())?.windows;
+        let of_others = || services.read().comparisons.first().map(|it| it.windows);
+        let windows = of_metrics.or(view.scans.first()).map(|it| it.windows).or_else(of_others)?;
         Some(Axis { windows, onset: page.header.read().onset })
     });
     let shows_dismissed = Toggle::new("dismissed");
-    let leads = Leads { page, view, shared, axis, dismissed_earlier, shows_dismissed };
+    let leads = Leads { page, view, services, shared, axis, dismissed_earlier, shows_dismissed };
 
-    let is_stale = keep_current(view, page.frame.read_value().seq, move |at| {
+    let is_stale = keep_current(loaded, page.frame.read_value().seq, move |at| {
         let loading = read_changes(page.slug(), at);
-        async move { Ok(loading.await?.view.view) }
+        async move { loading.await.map(|page| (page.view.view, page.view.services)) }
     });
     // The default windows follow the onset.
     let trigger =
@@ -165,13 +166,14 @@ fn follow(page: PageContext, ChangesPage { view, shared }: ChangesPage) -> Leads
 
 fn render_leads(leads: Leads, settings: Settings) -> AnyView {
     let (plot, cursor) = (NodeRef::<html::Div>::new(), RwSignal::new(None::<f64>));
-    // All charts are in one column, so one position serves as the cursor of each.
+    // All charts share a time axis, so one position serves as the cursor of each.
     let point = move |event: PointerEvent| {
         let area = plot.get_untracked().map(|plot| plot.get_bounding_client_rect());
         let x = area.map(|area| 100.0 * (f64::from(event.client_x()) - area.left()) / area.width());
         cursor.set(x.filter(|x| (0.0..=100.0).contains(x)));
     };
     let style = move || cursor.get().map(|x| format!("--cursor:{x:.2}%")).unwrap_or_default();
+    let opened = OpenLists::default();
     let dismissed = move || leads.dismissed_earlier.read_value().len();
     let label = move |is_on| format!("{} dismissed leads", if is_on { "Hide" } else { "Show" });
     view! {
@@ -183,7 +185,8 @@ fn render_leads(leads: Leads, settings: Settings) -> AnyView {
             on:pointerleave=move |_| cursor.set(None)
         >
             {render_answer(leads, settings, plot, cursor)}
-            {events::render_section(leads)}
+            {services::render_section(leads, opened)}
+            {events::render_section(leads, opened)}
             {metrics::render_section(leads)}
             {logs::render_section(leads)}
         </section>

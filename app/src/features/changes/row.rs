@@ -69,6 +69,12 @@ pub(super) fn render_time(axis: Axis, at: Option<Micros>) -> AnyView {
     }
 }
 
+/// A time that may be later than the event. `hint` says by how much.
+pub(super) fn render_late_time(axis: Axis, at: Micros, hint: String) -> AnyView {
+    view! { <span title=hint><span class="meta">"by "</span> {render_time(axis, Some(at))}</span> }
+        .into_any()
+}
+
 /// A line in place of a section's rows.
 pub(super) fn render_note(when: Signal<bool>, text: &'static str) -> AnyView {
     view! { <Show when=move || when.get()><p class="lead-note meta">{text}</p></Show> }.into_any()
@@ -115,37 +121,22 @@ impl Actions<'_> {
     pub fn render(self, leads: Leads) -> AnyView {
         let Self { key, name, scan, evidence, query, language, window, finding } = self;
         let open = (!query.is_empty()).then(|| {
-            let fields =
-                Fields { language: language.to_owned(), text: query, ..Fields::of_window(window) };
-            let view = if scan.kind == ScanKind::Logs { "&explore=1" } else { "" };
-            let url = leads.page.path(&format!("s/{}{}{view}", scan.stream, fields.to_url(None)));
-            let (page, stream) = (leads.page, scan.stream.clone());
-            let run = move |_| {
-                if page.can_write() && page.header.read().me.asks.contains(&stream) {
-                    request_run(fields.text.clone());
-                }
-            };
+            let (url, run) = link_query(leads, scan, language, query, window);
             let label = format!("Open query: {name}");
             view! {
-                <a class="icon-button" href=url title="Open query" aria-label=label on:click=run>
+                <a class="icon-button" href=url title="Open query" aria-label=label on:click=move |_| run.run(())>
                     {icon(Icon::Expand)}
                 </a>
             }
             .into_any()
         });
-        let params = [
-            ("stream", &*scan.stream.0),
-            ("text", &*finding),
-            ("evidence", &*evidence.to_string()),
-        ];
         // A running scan cannot be cited.
-        let url =
-            (scan.status == ScanStatus::Complete).then(|| dialog_url("kafka-finding", &params));
-        let (key, name) = (key.to_owned(), name.to_owned());
+        let is_complete = scan.status == ScanStatus::Complete;
+        let (key, name, stream) = (key.to_owned(), name.to_owned(), scan.stream.0.clone());
         view! {
             {open}
             <Show when=move || leads.page.can_write()>
-                {url.clone().map(|url| render_record(&name, url))}
+                {is_complete.then(|| render_record(&name, &stream, &finding, &evidence.to_string()))}
                 {render_dismiss(leads, &key, &name)}
             </Show>
         }
@@ -153,14 +144,36 @@ impl Actions<'_> {
     }
 }
 
-fn render_record(name: &str, url: String) -> AnyView {
+/// The address of a query in the scan's stream, and what a click must do to run it there.
+pub(super) fn link_query(
+    leads: Leads,
+    scan: &Scan,
+    language: &str,
+    text: String,
+    window: Window,
+) -> (String, Callback<()>) {
+    let fields = Fields { language: language.to_owned(), text, ..Fields::of_window(window) };
+    let view = if scan.kind == ScanKind::Logs { "&explore=1" } else { "" };
+    let url = leads.page.path(&format!("s/{}{}{view}", scan.stream, fields.to_url(None)));
+    let (page, stream) = (leads.page, scan.stream.clone());
+    let run = move |()| {
+        if page.can_write() && page.header.read().me.asks.contains(&stream) {
+            request_run(fields.text.clone());
+        }
+    };
+    (url, Callback::new(run))
+}
+
+pub(super) fn render_record(name: &str, stream: &str, text: &str, evidence: &str) -> AnyView {
+    let url =
+        dialog_url("kafka-finding", &[("stream", stream), ("text", text), ("evidence", evidence)]);
     let label = format!("Record finding: {name}");
     view! { <a class="icon-button" href=url title="Record finding" aria-label=label>{icon(Icon::Flag)}</a> }
         .into_any()
 }
 
 /// One button both dismisses and restores, so that it keeps the focus.
-fn render_dismiss(leads: Leads, key: &str, name: &str) -> AnyView {
+pub(super) fn render_dismiss(leads: Leads, key: &str, name: &str) -> AnyView {
     let (action, form) = (Submission::to::<DismissLead>(), name_form("dismiss", key));
     let (field, key, name) = (hidden("key", key), key.to_owned(), name.to_owned());
     let is_dismissed = Memo::new(move |_| leads.is_dismissed(&key));

@@ -1,12 +1,18 @@
 //! The outcome of a scan of metrics, which is the first line of its stored body.
 
 use super::ScanRequest;
+use crate::registry::EvidenceStore;
+use crate::views::ResultView;
 use api::changes::{Change, Event, MetricShift, Signal};
+use api::error::ApiError;
+use async_trait::async_trait;
 use evidence::display::format_count;
 use evidence::number::Number;
 use evidence::query::Query;
-use evidence::reading::{Cell, Headline, Reading, Reason, Remark};
+use evidence::reading::{Cell, Headline, Line, Reading, Reason, Remark};
 use evidence::time::Micros;
+use ledger::id::EvidenceId;
+use ledger::state::Evidence;
 use serde::{Deserialize, Serialize};
 
 const COLUMNS: [&str; 6] = ["lead", "where", "before", "after", "began", "query"];
@@ -116,6 +122,55 @@ impl Report {
         reading.missing.extend(self.skipped.iter().map(|it| it.trim_end_matches('.').to_owned()));
         reading.remarks.push(Remark::info(self.coverage.as_str()));
         reading
+    }
+}
+
+#[async_trait]
+impl ResultView for Report {
+    async fn read(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Self, ApiError> {
+        store.parse(id, |body| Self::from_body(body.bytes)).await
+    }
+
+    fn is_stored(_: &Evidence) -> bool {
+        false
+    }
+
+    /// Those of the table, in words. A scan of 0.2.0 has only its table.
+    fn list_rows(&self) -> Vec<Line> {
+        if self.events.is_empty() && self.signals.is_empty() {
+            return Vec::new();
+        }
+        let describe = |it: &MetricShift| {
+            (
+                it.began,
+                format!("{} ({}): {} to {}", it.title, it.scope, it.before_text, it.after_text),
+                it.query.clone(),
+            )
+        };
+        let leads =
+            self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar));
+        let events = self.events.iter().map(|it| {
+            let mut versions = [it.before.as_str(), it.after.as_str()].to_vec();
+            versions.retain(|version| !version.is_empty());
+            (
+                Some(it.at),
+                format!("{} {}", it.title, versions.join(" to ")).trim_end().to_owned(),
+                it.query.clone(),
+            )
+        });
+        let rows = leads
+            .map(describe)
+            .chain(events)
+            .chain(self.signals.iter().map(|it| describe(&it.shift)));
+        let to_line =
+            |(index, (at, message, query)): (u32, (Option<Micros>, String, String))| Line {
+                index,
+                at,
+                message,
+                fields: vec![("query".to_owned(), query)],
+                origin: Default::default(),
+            };
+        (1..).zip(rows).map(to_line).collect()
     }
 }
 

@@ -146,12 +146,13 @@ pub(super) fn suggest_matchers(state: &State) -> (String, Vec<String>) {
     let labels = state.incident.iter().flat_map(|incident| &incident.labels);
     let (mut place, mut component) = (Vec::new(), Vec::new());
     for (name, value) in labels.filter(|(name, value)| is_identifier(name) && !value.is_empty()) {
-        if LabelRole::AlertPlace.includes(name) {
+        // Nodes, proxies and DNS have namespaces of their own.
+        if name == "namespace" || LabelRole::AlertComponent.includes(name) {
+            component.push(format!("{name}={}", quote(value)));
+        } else if LabelRole::AlertPlace.includes(name) {
             // An alert also has external labels, which the series at its source lack.
             let pattern = format!("{}|", regex::escape(value).replace("\\-", "-"));
             place.push(format!("{name}=~{}", quote(&pattern)));
-        } else if LabelRole::AlertComponent.includes(name) {
-            component.push(format!("{name}={}", quote(value)));
         }
     }
     (place.join(", "), component)

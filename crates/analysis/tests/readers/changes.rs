@@ -4,7 +4,7 @@
 use analysis::changes::{
     Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
 };
-use api::changes::{ChangeKind, MetricShift, Windows};
+use api::changes::{ChangeKind, EventKind, MetricShift, Windows};
 use evidence::time::{Micros, Window, parse_timestamp};
 use lab::prometheus::Prometheus;
 use regex::Regex;
@@ -65,6 +65,9 @@ fn scan_with<'a>(
             began.map(Micros::clock)
         );
     }
+    for signal in report.signals.iter().filter(|it| it.stands_out()) {
+        println!("  * {} {} ({})", signal.shift.score, signal.shift.title, signal.shift.scope);
+    }
     for change in &report.changes {
         println!(
             "  {} {} ({}) {} {}",
@@ -98,14 +101,10 @@ fn between(day: &str, [start, end]: [&str; 2]) -> Window {
     Window { start: parse(&format!("{day}T{start}Z")), end: parse(&format!("{day}T{end}Z")) }
 }
 
-/// The series of the first three leads, as `name{label="value",…}`.
-fn list_first(report: &Report) -> Vec<String> {
-    let write = |(lead, _): &(MetricShift, _)| {
-        let labels: Vec<_> =
-            lead.labels.iter().map(|(name, value)| format!("{name}={value:?}")).collect();
-        format!("{}{{{}}}", lead.name, labels.join(","))
-    };
-    report.leads.iter().take(3).map(write).collect()
+/// The titles and scopes of the signals that stand out.
+fn list_signals(report: &Report) -> Vec<String> {
+    let signals = report.signals.iter().filter(|it| it.stands_out());
+    signals.map(|it| format!("{}: {}", it.shift.scope, it.shift.title)).collect()
 }
 
 fn list_changes(report: &Report, kind: ChangeKind) -> Vec<String> {
@@ -132,9 +131,7 @@ fn the_shop_incidents_lead_to_their_causes() {
         truth["incidents"].as_array().unwrap().iter().zip([&deploys[..2], &deploys[..]])
     {
         let time = |value: &Value| parse(value.as_str().unwrap());
-        let causes = incident["cause_series"].as_array().unwrap().iter();
-        let causes: Vec<Regex> =
-            causes.map(|it| Regex::new(it["regex"].as_str().unwrap()).unwrap()).collect();
+        let service = incident["cause_service"].as_str().unwrap();
         for error_secs in [0, -60, 60] {
             let start = time(&incident["onset"]).plus_secs(error_secs);
             let window = Window { start, end: time(&incident["blind_cutoff"]) };
@@ -145,11 +142,7 @@ fn the_shop_incidents_lead_to_their_causes() {
             let default = Window { start: start.plus_secs(-420), end: start.plus_secs(-120) };
             for baseline in [healthy, default] {
                 let report = compare(&server, baseline, window);
-                let first = list_first(&report);
-                assert!(
-                    first.iter().any(|series| causes.iter().any(|it| it.is_match(series))),
-                    "{first:?}"
-                );
+                assert!(report.signals.iter().any(|it| it.stands_out() && it.service == service));
                 assert_eq!(list_changes(&report, ChangeKind::Deploy), deploys);
                 assert_eq!(list_changes(&report, ChangeKind::Restart), ["gateway"]);
             }
@@ -159,7 +152,8 @@ fn the_shop_incidents_lead_to_their_causes() {
     for [baseline, window] in
         [crate::shop::BASELINE_HALVES, [crate::shop::BASELINE, ["21:57:50", "21:59:10"]]]
     {
-        assert!(compare(&server, day(baseline), day(window)).leads.len() <= 3);
+        let report = compare(&server, day(baseline), day(window));
+        assert!(report.leads.len() <= 3);
     }
 }
 
@@ -175,8 +169,8 @@ fn the_kafka_faults_lead_to_their_brokers_and_a_failed_scrape_is_no_restart() {
         (["23:47:42", "23:48:37"], "broker-21"),
     ] {
         let report = compare(&server, day(["23:37:38", "23:40:38"]), day(window));
-        let first = list_first(&report);
-        assert!(first.iter().any(|series| series.contains(broker)), "{first:?}");
+        let signals = list_signals(&report);
+        assert!(signals.iter().any(|signal| signal.contains(broker)), "{signals:?}");
         let restarts = report.changes.iter().filter(|change| change.kind == ChangeKind::Restart);
         let restarts: Vec<_> = restarts.map(|it| (it.detail.as_str(), it.at.short())).collect();
         assert_eq!(restarts, [("broker-23.parcels.example:7071", "24 Dec 23:41".to_owned())]);
@@ -194,7 +188,7 @@ fn minutes(start: i64, end: i64) -> Window {
     }
 }
 
-/// Twenty minutes of a cluster, with one metric that is too large to read whole.
+/// Twenty minutes of a cluster, with two metrics that are too large to read whole.
 fn generate_cluster() -> String {
     let mut text = String::new();
     let mut add = |series: &str, span: std::ops::Range<i64>, value: &dyn Fn(i64) -> i64| {
@@ -208,12 +202,12 @@ fn generate_cluster() -> String {
     add(r#"app_build_info{job="mail",version="1",revision="a"}"#, -200..-180, &|_| 1);
     add(r#"app_build_info{job="mail",version="2",revision="b"}"#, -180..21, &|_| 1);
     add(
-        r#"kube_pod_container_info{job="kube",container="api",pod="old",image="api:1"}"#,
+        r#"kube_pod_container_info{job="kube",container="server",pod="api-7d9c6b5f4d-x2x9q",image="api:1"}"#,
         0..FAULT,
         &|_| 1,
     );
     add(
-        r#"kube_pod_container_info{job="kube",container="api",pod="new",image="api:2"}"#,
+        r#"kube_pod_container_info{job="kube",container="server",pod="api-6f7b9c8d4-tnwlm",image="api:2"}"#,
         FAULT..21,
         &|_| 1,
     );
@@ -230,32 +224,50 @@ fn generate_cluster() -> String {
     add(r#"kube_deployment_spec_replicas{job="kube",deployment="api"}"#, 0..21, &|_| 1);
     add(r#"kube_deployment_spec_replicas{job="kube",deployment="scaled"}"#, 0..21, &step(200, 201));
     add(
-        r#"kube_pod_container_status_restarts_total{job="kube",container="cache",pod="c"}"#,
+        r#"kube_pod_container_status_restarts_total{job="kube",container="cache",pod="cache-0"}"#,
         0..21,
         &step(0, 1),
     );
     add(
-        r#"kube_pod_container_status_last_terminated_reason{job="kube",container="cache",pod="c",reason="OOMKilled"}"#,
+        r#"kube_pod_container_status_last_terminated_reason{job="kube",container="cache",pod="cache-0",reason="OOMKilled"}"#,
         FAULT..21,
         &|_| 1,
     );
     // Neither a new pod nor a reset changes a rate.
-    add(r#"served_total{job="api",pod="old"}"#, 0..FAULT, &|minute| 9_000 + 600 * minute);
-    add(r#"served_total{job="api",pod="new"}"#, FAULT..21, &|minute| 600 * (minute - FAULT));
+    add(r#"served_total{job="api",pod="api-7d9c6b5f4d-x2x9q"}"#, 0..FAULT, &|minute| {
+        9_000 + 600 * minute
+    });
+    add(r#"served_total{job="api",pod="api-6f7b9c8d4-tnwlm"}"#, FAULT..21, &|minute| {
+        600 * (minute - FAULT)
+    });
     add(r#"hits_total{job="cache",instance="c"}"#, 0..21, &|minute| 600 * (minute % FAULT + 1));
     add(r#"errors_total{job="cache",instance="c"}"#, FAULT..21, &|minute| 300 * (minute - FAULT));
     add(r#"replicas_in_sync{job="cache",instance="c"}"#, -6..FAULT, &|_| 3);
+    add(r#"kube_job_status_start_time{job="kube",job_name="backup"}"#, FAULT..21, &|_| {
+        START + 60 * FAULT - 20
+    });
+    add(r#"kube_job_status_active{job="kube",job_name="backup"}"#, FAULT..21, &|_| 1);
+    // A ramp, which never falls, is no counter.
+    add(r#"backlog{job="mail"}"#, 0..21, &|minute| 50 * (minute - FAULT).max(0));
+    // Too many routes to read, of which each fails now and then.
+    for route in 0..2_500 {
+        let series = |status: u16| {
+            format!(r#"web_requests_total{{job="web",route="{route}",status="{status}"}}"#)
+        };
+        add(&series(200), 0..21, &|minute| 90 * minute);
+        add(&series(503), 0..21, &|minute| 10 * (minute - FAULT).max(0));
+    }
     for shard in 0..9_000 {
         let noise = move |minute: i64| (shard * 7 + minute * 13) % 5;
         let series =
             |pod: &str| format!(r#"queue_depth{{job="queue",shard="{shard}",pod="{pod}"}}"#);
         if shard < 10 {
             let level = if shard == 3 { 900 } else { 100 };
-            add(&series("old"), 0..FAULT, &|minute| 100 + noise(minute));
-            add(&series("new"), FAULT..21, &|minute| level + noise(minute));
+            add(&series("queue-0"), 0..FAULT, &|minute| 100 + noise(minute));
+            add(&series("queue-1"), FAULT..21, &|minute| level + noise(minute));
         } else {
             let level = step(100, if shard == 4_321 { 2_000 } else { 100 });
-            add(&series("other"), 0..21, &|minute| level(minute) + noise(minute));
+            add(&series("queue-2"), 0..21, &|minute| level(minute) + noise(minute));
         }
     }
     text + "# EOF\n"
@@ -268,37 +280,41 @@ fn a_large_cluster_is_scored_at_the_source_and_within_its_policy() {
     let windows = Windows { baseline: minutes(0, 8), incident: minutes(FAULT, 20) };
     let (report, http) = scan_with(&server, windows, "", LIMITS);
     assert_eq!(report.skipped, [""; 0]);
-    let mut leads: Vec<_> = report
-        .leads
-        .iter()
-        .map(|(it, _)| (it.name.as_str(), it.series, it.before.is_some(), it.after.is_some()))
-        .collect();
-    leads.sort_unstable();
-    leads.retain(|(name, ..)| !name.starts_with("kube_"));
-    assert_eq!(
-        leads,
-        [
-            ("errors_total", 1, false, true),
-            ("queue_depth", 2, true, true),
-            ("replicas_in_sync", 1, true, false)
-        ]
-    );
-    assert!(report.coverage.contains("The source scored 1 large metric"), "{}", report.coverage);
+    let find = |name: &str| {
+        let (lead, similar) = report.leads.iter().find(|(it, _)| it.name == name).expect(name);
+        (lead.before.map(f64::round), lead.after.map(f64::round), similar.len())
+    };
+    assert_eq!(find("errors_total"), (Some(0.0), Some(5.0), 0));
+    assert_eq!(find("backlog"), (Some(0.0), Some(250.0), 0));
+    assert_eq!(find("replicas_in_sync"), (Some(3.0), None, 0));
+    assert_eq!(find("queue_depth").2, 1);
+    let signals = list_signals(&report);
+    assert!(signals.iter().all(|it| !it.starts_with("api")), "{signals:?}");
+    let errors =
+        report.signals.iter().find(|it| it.service == "web" && it.is_total && it.stands_out());
+    assert_eq!(errors.unwrap().shift.after_text, "10%");
+    assert!(report.coverage.contains("The source scored 2 large metrics"), "{}", report.coverage);
     assert!(
         http.published.iter().any(|early| early.checked < early.total && !early.leads.is_empty())
     );
-    assert_eq!(list_changes(&report, ChangeKind::Deploy), ["mail 1 2", "api api:1 api:2"]);
-    assert_eq!(list_changes(&report, ChangeKind::Rollout), ["api"]);
+    assert_eq!(list_changes(&report, ChangeKind::Deploy), ["mail 1 2", "api 1 2"]);
+    assert_eq!(list_changes(&report, ChangeKind::Rollout), [""; 0]);
+    let others = report.events.iter().filter(|it| it.to_change().is_none());
+    let mut others: Vec<_> = others.map(|it| (it.kind, it.subject.as_str())).collect();
+    others.sort_unstable();
+    assert_eq!(others, [(EventKind::JobUnfinished, "backup"), (EventKind::Scaling, "scaled")]);
     assert_eq!(list_changes(&report, ChangeKind::OomKill), ["cache"]);
     assert_eq!(list_changes(&report, ChangeKind::Restart), [""; 0]);
 
     let limits = Limits { max_window_hours: Some(1), max_points: 30 };
     let (report, http) = scan_with(&server, windows, r#"job=~"cache|mail""#, limits);
-    assert_eq!((report.total, report.changes.len()), (3, 0));
+    assert_eq!((report.total, report.changes.len()), (4, 0));
+    assert!(report.coverage.contains("The label filter left out"), "{}", report.coverage);
     for request in http.requests {
         let Request::Query(query) = request else { continue };
         assert!(
-            query.window.secs() <= 3_600 && query.ask.text().contains("cache|mail"),
+            query.window.secs() <= 3_600
+                && ["cache|mail", "scanned_first"].iter().any(|it| query.ask.text().contains(it)),
             "{query:?}"
         );
         if let evidence::query::Ask::PromqlRange { step_secs, .. } = query.ask {

@@ -38,10 +38,10 @@ fn list_typed_operations() -> Vec<Operation> {
             changes::analyze,
         )
         .describe(
-            "Show what changed, from the latest scan of each source: deploys and restarts, and \
-                 ranked leads from metrics, log patterns and log fields. Leads are not causes.",
+            "Show what changed, from the latest scan of each source: services that stand out or \
+                 were deployed, and leads from series, log patterns and log fields. Leads are not causes.",
         )
-        .sized(),
+        .with_page_fields(&["cursor", "max_bytes"]),
         Operation::new(
             "analyze_leadership",
             Route::Get("/analyses/leadership"),

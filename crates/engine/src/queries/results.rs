@@ -11,7 +11,7 @@ use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
 use evidence::number::Number;
-use evidence::query::Query;
+use evidence::query::{Query, SCAN};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table, Total};
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
@@ -88,7 +88,7 @@ impl Engine {
                 parse_result(&record, bytes, image_url)
             })
             .await?;
-            if own.is_some_and(|view| view.rows == Rows::Stored) {
+            if own.is_some_and(|view| view.rows == Rows::Stored || view.name == SCAN) {
                 view.holds =
                     self.list_stored_rows(ledger, state, evidence).await?.unwrap_or(view.holds);
             }

@@ -42,7 +42,10 @@ impl Engine {
             request,
             cancel: cancel.clone(),
         };
-        let run = tokio::task::spawn_blocking(move || changes::scan(&scan, limits, &mut transport));
+        let roles = self.sources.roles(&source);
+        let run = tokio::task::spawn_blocking(move || {
+            changes::scan_with_roles(&scan, roles, limits, &mut transport)
+        });
         let finished = run.await;
         let took_us = i64::try_from(started.elapsed().as_micros()).unwrap_or(i64::MAX);
         let (report, body) = match finished {
