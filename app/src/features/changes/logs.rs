@@ -130,8 +130,10 @@ fn build_pattern_row(leads: Leads, lead: &PatternLead, scan: &Scan, axis: Axis) 
         title: title.into_any(),
         delta: render_delta(&before, &format!("{after} lines")),
         began: match pattern.current.first.filter(|_| is_new) {
-            Some(at) => render_late_time(axis, at, "The first line that the scan read".to_owned()),
-            None => render_time(axis, None),
+            Some(at) if pattern.current.is_estimate => {
+                render_late_time(axis, at, "The first line of the sample".to_owned())
+            }
+            first => render_time(axis, first),
         },
         chart: axis.draw_counts(&pattern.trend, scan.windows.incident),
         actions: actions.render(leads),

@@ -33,7 +33,6 @@ pub(super) fn render_section(leads: Leads, opened: OpenLists) -> AnyView {
     let unchanged = Memo::new(move |_| {
         let mut services = leads.services.read().services.clone();
         services.retain(|it| it.state == ServiceState::Unchanged);
-        services.sort_by(|left, right| left.name.cmp(&right.name));
         services
     });
     let render_list = move |label: &'static str, services: Memo<Vec<Service>>| {

@@ -9,9 +9,13 @@ use std::ops::Range;
 
 /// A level is measured over this time, and at least three samples.
 const LEVEL_SECS: i64 = 60;
+/// Fewer levels do not show how unsteady a baseline is, so its single samples must.
+const MIN_LEVELS: usize = 4;
 /// Differences below these mean nothing.
 const FLOOR_SECS: f64 = 0.01;
 const FLOOR_SHARE: f64 = 0.02;
+/// For a share that the source has computed, over more requests than a minute has.
+const FLOOR_SHORTFALL: f64 = 0.005;
 const FLOOR_CORES: f64 = 0.05;
 const FLOOR_BYTES: f64 = 16_777_216.0;
 const FLOOR_EVENTS_PER_MINUTE: f64 = 3.0;
@@ -161,6 +165,8 @@ struct Level {
     measured: f64,
     /// Without what is no evidence.
     scored: f64,
+    /// The range of its samples.
+    spread: f64,
 }
 
 /// How the values of one track are read.
@@ -179,7 +185,8 @@ impl Scale {
         let has = |words: &[&str]| words.iter().any(|word| track.key.metric.contains(word));
         let is_whole = || track.values.sums.iter().all(|it| it.is_nan() || it.fract() == 0.0);
         let floor = match measure {
-            Measure::Share | Measure::Shortfall(_) => Some(FLOOR_SHARE),
+            Measure::Share => Some(FLOOR_SHARE),
+            Measure::Shortfall(_) => Some(FLOOR_SHORTFALL),
             Measure::Down => Some(FLOOR_INSTANCES),
             Measure::Rate if kind == SignalKind::Restarts => Some(FLOOR_INSTANCES / 60.0),
             Measure::Rate if track.key.metric.ends_with("_count") => {
@@ -224,7 +231,7 @@ impl Scale {
                 // One failure is no evidence.
                 let scored =
                     (measured * requests - 1.0).max(0.0) / requests.max(FLOOR_EVENTS_PER_MINUTE);
-                return Level { measured, scored };
+                return Level { measured, scored, spread: 0.0 };
             }
             let mut sorted: Vec<f64> = run.iter().map(|it| it.value).collect();
             sorted.sort_by(f64::total_cmp);
@@ -232,7 +239,8 @@ impl Scale {
                 (Measure::Rate, SignalKind::Errors | SignalKind::Restarts) => average(run),
                 _ => sorted.get((run.len() - 1) / 2).copied().unwrap_or_default(),
             };
-            Level { measured, scored: measured }
+            let spread = sorted.last().zip(sorted.first()).map_or(0.0, |(high, low)| high - low);
+            Level { measured, scored: measured, spread }
         };
         samples.windows(self.width.min(samples.len())).map(measure).collect()
     }
@@ -247,7 +255,9 @@ impl Scale {
         let ((low, high), (lowest, highest)) = (find_range(old)?, find_range(new)?);
         let floor = self.floor.unwrap_or((high.scored / 4.0).clamp(FLOOR_SECS, 1.0));
         // An unsteady track must move further. One that can be negative is measured from its lowest.
-        let slack = floor + high.scored - low.scored - low.scored.min(lowest.scored).min(0.0);
+        let spreads = old.iter().filter(|_| old.len() < MIN_LEVELS).map(|it| it.spread);
+        let range = spreads.fold(high.scored - low.scored, f64::max);
+        let slack = floor + range - low.scored.min(lowest.scored).min(0.0);
         let rise = |level: f64| ((level + slack) / (high.scored + slack)).log2();
         let fall = |level: f64| ((low.scored + slack) / (level + slack)).log2();
         let (before, middle) = (typical(old)?, typical(new)?);

@@ -4,6 +4,7 @@ use super::describe::Describer;
 use super::score::{MOVED, Scored, score_control};
 use super::track::Measure;
 use api::changes::{MetricShift, STANDS_OUT, Signal, SignalKind};
+use evidence::telemetry::is_tail_metric;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const MAX_SERVICES: usize = 60;
@@ -68,7 +69,7 @@ pub(super) fn select(describer: &Describer<'_>) -> Selection {
         };
         if let Some(group) = own.iter_mut().find(|group| group.iter().all(is_same)) {
             group.push(one);
-        } else if is_quiet && one.shift.is_none_or(|it| it.lasting_doublings < LEAD_DOUBLINGS) {
+        } else if is_quiet && !is_lasting(one) {
             weaker.extend((weaker.len() < MAX_WEAKER).then(|| describer.describe(one, false)));
         } else if own.len() < MAX_LEADS_PER_SERVICE && leads.len() < MAX_LEADS {
             leads.push(vec![one]);
@@ -81,6 +82,14 @@ pub(super) fn select(describer: &Describer<'_>) -> Selection {
     };
     let leads = leads.iter().filter_map(describe_group).collect();
     Selection { signals, leads, weaker, services: services.len() }
+}
+
+/// A high percentile stays where one slow request has put it.
+fn is_lasting(one: &Scored<'_>) -> bool {
+    let key = &one.track.key;
+    one.shift.is_some_and(|it| it.lasting_doublings >= LEAD_DOUBLINGS)
+        && !is_tail_metric(key.metric)
+        && !key.scope.contains_key("quantile")
 }
 
 /// The totals of one service and of its calls, and what else moved most. `all` has the best first.
