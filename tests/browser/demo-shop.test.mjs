@@ -28,8 +28,8 @@ async function search(fields) {
 
 test("every lead of What changed opens a recorded result", async () => {
   await visitor.send("find-changes", { slug });
-  const { metrics, warnings } = await poll(() => rest.call("/analyses/changes"), ({ pending }) => pending);
-  assert.deepEqual([metrics[0].labels.state, metrics[0].after, warnings], ["idle in transaction", "16", []]);
+  const { services, warnings } = await poll(() => rest.call("/analyses/changes"), ({ pending }) => pending);
+  assert.deepEqual([services[0].name, warnings], ["checkout", []]);
 
   const page = await (await visitor.get(`/i/${slug}/changes?all_metrics=true&all_logs=true`)).text();
   const links = [...page.matchAll(/href="[^"?]*\/s\/(\w+)\?([^"]*text=[^"]*)"/g)];

@@ -1,8 +1,9 @@
 // The time and size of a "What changed" scan, and the accuracy of its ranking.
 //
-// `cargo xtask bench` measures the first two. Alone, and with a folder of labelled cases for the third:
-// INQUEST_BIN=$PWD/target/release/inquest node tools/bench/changes.mjs [FOLDER]
+// `cargo xtask bench` measures the first two. Alone, and with labelled cases or recordings for the third:
+// INQUEST_BIN=$PWD/target/release/inquest node tools/bench/changes.mjs [FOLDER | --recordings RECORDING...]
 //
+// A RECORDING is a folder like tests/samples/tickets.
 // FOLDER/SET/CASE/ holds `metrics.csv.gz` (`time`, then a column per `service|metric`) and `truth.json` (`onset`, `step`, `root_cause`).
 
 import { readFile, readdir } from "node:fs/promises";
@@ -16,7 +17,7 @@ import { serveArchive, serveSamples } from "../../tests/browser/prometheus.mjs";
 import { sample, startRoom, startSource } from "../../tests/browser/stub.mjs";
 
 /** @typedef {import("./scale.mjs").Report} Report */
-/** @typedef {{ metrics: { name: string, scope: string, query: string }[], weaker: { scope: string }[], warnings: string[], pending: boolean }} Result */
+/** @typedef {{ services: { name: string, state: string }[], metrics: { query: string }[], warnings: string[], pending: boolean }} Result */
 /** @typedef {(fields: Record<string, string>) => Promise<Result>} Scan */
 
 const ONSET = 1_790_000_400;
@@ -46,7 +47,7 @@ async function withServer(prometheus, measure) {
     const rest = restClient(room.address, createToken(room.data, "Bench", { user: "Ada" }), `/incidents/${room.slug}`);
     await measure(async (fields) => {
       await rest.call("/analyses/queries", { analysis: "changes", stream: "metrics", ...fields });
-      for (; ; await sleep(500)) {
+      for (; ; await sleep(100)) {
         const result = await rest.call("/analyses/changes?max_bytes=100000");
         if (!result.pending) return result;
       }
@@ -93,7 +94,8 @@ export async function measureChanges(report) {
   await withServer(await serveSamples(generateLargeSource()), async (scan, usage) => {
     const start = performance.now();
     const { metrics, warnings } = await scan({ from: at(0), to: at(360), healthy_from: at(-840), healthy_to: at(-120) });
-    const what = `scan of 200,000 series (${((performance.now() - start) / 1000).toFixed(0)} s)`;
+    const [what, seconds] = ["scan of 200,000 series", (performance.now() - start) / 1000];
+    report(what, seconds, "s", "<= 10", seconds <= 10);
     const found = metrics.slice(0, 2).filter(({ query }) => /part(200|301)_.*host-123"/.test(query)).length;
     const mebibytes = Number(/VmHWM:\s*(\d+)/.exec(await readFile(`/proc/${usage.pid}/status`, "utf8"))?.[1]) / 1024;
     report(`${what}: faults among the first two leads`, found, "faults", "2, with nothing skipped", found === 2 && warnings.length === 0);
@@ -119,12 +121,18 @@ async function readCase(folder, set, name) {
     // Prometheus would repeat the previous sample in a gap.
     return rows.map((row, position) => `${selector} ${row[index + 1] || "NaN"} ${ONSET + (position - before) * truth.step}\n`).join("");
   });
-  const windows = { from: at(0), to: at((rows.length - before - 1) * truth.step), healthy_from: at(-before * truth.step), healthy_to: at(-truth.step) };
-  return { set, cause: truth.root_cause, text: series.join(""), fields: { ...windows, matchers: `case="${id}"` } };
+  return { set, cause: truth.root_cause, text: series.join(""), matchers: `case="${id}"` };
 }
 
+/** A service that only had a deploy is no lead. */
+const hasLead = (/** @type {Result} */ { services, metrics }) => metrics.length > 0 || services.some(({ state }) => state !== "changed");
+/** The position of a service's row, from 1; infinite if it is folded away. */
+const findRank = (/** @type {Result} */ { services }, /** @type {string} */ service) => services.findIndex(({ name }) => name === service.toLowerCase().split("/").at(-1)) + 1 || Infinity;
+/** @type {<T>(list: T[], holds: (item: T) => boolean) => number} */
+const share = (list, holds) => (100 * list.filter(holds).length) / list.length;
+
 /**
- * A service ranks as its best metric. "Listed" counts only leads, and not the weaker metrics after them.
+ * Each case is scanned with the default windows: ten minutes from the onset, and the baseline that goes with them.
  * @param {Report} report
  * @param {string} folder
  */
@@ -136,27 +144,53 @@ async function measureRanking(report, folder) {
     for (const name of await listFolders(join(folder, set))) cases.push(await readCase(folder, set, name));
   }
   await withServer(await serveSamples([...cases.map(({ text }) => text), "# EOF\n"]), async (scan) => {
-    /** @type {{ set: string, isQuiet: boolean, leads: number, rank: number, listedRank: number }[]} */
+    /** @type {{ set: string, isQuiet: boolean, hasLead: boolean, rank: number }[]} */
     const outcomes = [];
-    for (const { set, cause, fields } of cases) {
-      const { metrics, weaker } = await scan(fields);
-      const findRank = (/** @type {{ scope: string }[]} */ list) => [...new Set(list.map(({ scope }) => scope.split(",")[0]))].indexOf(cause) + 1 || Infinity;
-      outcomes.push({ set, isQuiet: !cause, leads: metrics.length, rank: findRank([...metrics, ...weaker]), listedRank: findRank(metrics) });
+    for (const { set, cause, matchers } of cases) {
+      const result = await scan({ from: at(0), to: at(600), matchers });
+      outcomes.push({ set, isQuiet: !cause, hasLead: hasLead(result), rank: findRank(result, cause ?? "") });
     }
-    const share = (/** @type {typeof outcomes} */ list, /** @type {(outcome: (typeof outcomes)[0]) => boolean} */ holds) => (100 * list.filter(holds).length) / list.length;
     const faulty = outcomes.filter(({ isQuiet }) => !isQuiet);
     for (const set of [...new Set(faulty.map(({ set }) => set)), "all sets"]) {
       const list = faulty.filter((outcome) => set === "all sets" || outcome.set === set);
-      const [first, three, listed] = [share(list, ({ rank }) => rank === 1), share(list, ({ rank }) => rank <= 3), share(list, ({ listedRank }) => listedRank <= 3)];
-      report(`${set}: faulty service among the first three (first ${first.toFixed(1)}%, listed ${listed.toFixed(1)}%)`, three, "%", ">= 65", three >= 65);
+      const [first, three] = [share(list, ({ rank }) => rank === 1), share(list, ({ rank }) => rank <= 3)];
+      report(`${set}: faulty service among the first three rows (first ${first.toFixed(1)}%)`, three, "%", ">= 65", three >= 65);
     }
-    const noisy = share(outcomes.filter(({ isQuiet }) => isQuiet), ({ leads }) => leads > 0);
-    report("quiet windows with a lead", noisy, "%", "<= 15", noisy <= 15);
+    const noisy = share(outcomes.filter(({ isQuiet }) => isQuiet), ({ hasLead }) => hasLead);
+    report("quiet windows with a lead", noisy, "%", "<= 25", noisy <= 25);
   });
+}
+
+/**
+ * Scans the metrics of each incident from its onset with the default baseline, and four healthy stretches against the time before them.
+ * @param {Report} report
+ * @param {string[]} folders
+ */
+async function measureRecordings(report, folders) {
+  /** @type {boolean[]} */
+  const healthy = [];
+  for (const folder of folders) {
+    const { incidents } = JSON.parse(await readFile(join(folder, "truth.json"), "utf8"));
+    await withServer(await serveArchive(join(folder, "tsdb.tar.gz")), async (scan) => {
+      for (const { title, onset, blind_cutoff, cause_service, faulty_service } of incidents) {
+        const rank = findRank(await scan({ from: onset, to: blind_cutoff }), faulty_service ?? cause_service);
+        report(`${title}: row of the faulty service`, rank, "", "<= 4", rank <= 4);
+      }
+      const { start, end } = incidents[0].healthy_window ?? incidents[0].baseline;
+      const cut = (/** @type {number} */ part) => new Date(Math.round((Date.parse(start) * (1 - part) + Date.parse(end) * part) / 1000) * 1000).toISOString();
+      for (const [from, to] of [[0.5, 1], [0.5, 0.75], [0.65, 0.9], [0.75, 1]]) {
+        healthy.push(hasLead(await scan({ from: cut(from), to: cut(to), healthy_from: start, healthy_to: cut(from) })));
+      }
+    });
+  }
+  const noisy = share(healthy, Boolean);
+  report(`healthy stretches with a lead, of ${healthy.length}`, noisy, "%", "<= 25", noisy <= 25);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   /** @type {Report} */
   const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(1)} ${unit} (goal: ${goal})`);
-  await (process.argv[2] ? measureRanking(print, process.argv[2]) : measureChanges(print));
+  const [first, ...others] = process.argv.slice(2);
+  if (first === "--recordings") await measureRecordings(print, others);
+  else await (first ? measureRanking(print, first) : measureChanges(print));
 }

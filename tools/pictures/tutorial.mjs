@@ -17,16 +17,16 @@ export const TUTORIAL = {
   async "See what changed"(you) {
     await you.click("What changed", you.sidebar);
     await you.click("Compare");
-    for (const list of ["Metrics", "Logs"]) await findLeads(you, list).getByRole("link", { name: /^Record finding/ }).first().waitFor();
+    for (const list of ["Strongest series", "Services"]) await findLeads(you, list).getByRole("link", { name: /^Record finding/ }).first().waitFor();
     await you.see("payments deployed");
-    const deploy = await findLead(you, "Deploys and restarts", "checkout deployed");
+    const deploy = await findLead(you, "Services", "checkout deployed");
     await you.click("Add to timeline", deploy);
     await deploy.getByRole("link", { name: /^M-\d+$/ }).waitFor();
     await you.takePicture("changes", you.main, you.main.getByRole("region", { name: "Leads" }));
   },
 
   async "Record a finding"(you) {
-    await you.click("Open query", await findLead(you, "Metrics", "Pg backends count"));
+    await you.click("Open query", await findLead(you, "Strongest series", "Pg backends count"));
     await you.main.locator(".headline", { hasText: "from 0 to 16" }).waitFor();
     await you.fill(FINDING, "Checkout holds 61 connections that are idle in a transaction.");
     await you.see("61 is not in the cited evidence");
@@ -39,7 +39,7 @@ export const TUTORIAL = {
 
   async "Read the logs"(you) {
     await you.click("What changed", you.sidebar);
-    await you.click("Open query", await findLead(you, "Logs", "request failed: timeout exceeded"));
+    await you.click("Open query", await findLead(you, "Services", "request failed: timeout exceeded"));
     await you.main.getByRole("button", { name: /^Details of E-\d+:1$/ }).click();
     await you.takePicture("logs", you.main, you.main.getByRole("article"));
     await you.see("saveOrder");
@@ -53,7 +53,7 @@ export const TUTORIAL = {
 
   async "Find the commit"(you) {
     await you.click("What changed", you.sidebar);
-    await you.click("Commits", await findLead(you, "Deploys and restarts", "checkout deployed"));
+    await you.click("Commits", await findLead(you, "Services", "checkout deployed"));
     await you.click("checkout: record coupon redemptions with the order");
     await you.see("services/checkout/index.js", you.dialog);
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
@@ -134,7 +134,6 @@ function findLeads(you, name) {
  * @param {string} text
  */
 async function findLead(you, list, text) {
-  await you.see(list);
   await you.see(text, findLeads(you, list));
   return findLeads(you, list).locator(".lead", { hasText: text }).first();
 }

@@ -26,33 +26,30 @@ after(() => Promise.all([browser?.close(), room?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const list = (name, scope = page) => scope.getByRole("list", { name, exact: true });
-const metricRows = (scope = page) => list("Metrics", scope).locator("> li > .lead");
+const metricRows = (scope = page) => list("Strongest series", scope).locator("> li > .lead");
+const faultyRow = () => list("Services").locator("> li").filter({ has: page.getByRole("heading", { name: leak.cause_service }) });
+const findDeploy = () => faultyRow().getByRole("listitem").filter({ hasText: /deployed.*1\.2\.0.*1\.3\.0/s });
 
 step("a new incident has its first leads after two clicks", async () => {
   await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "What changed" }).click();
   await page.getByRole("button", { name: "Work solo and compare" }).click();
-  await metricRows().first().getByRole("link", { name: /^Record finding/ }).waitFor();
-  assert.ok((await metricRows().allInnerTexts()).slice(0, 3).some((text) => text.includes(leak.cause_service)));
-  await list("Deploys and restarts").getByRole("listitem").filter({ hasText: /checkout.*1\.2\.0.*1\.3\.0/s }).first().waitFor();
-  await list("Logs").getByText("timeout exceeded when trying to connect").first().waitFor();
+  await faultyRow().getByRole("link", { name: `Record finding: ${leak.cause_service}`, exact: true }).waitFor();
+  assert.ok((await list("Services").getByRole("heading").allInnerTexts()).slice(0, 3).includes(leak.cause_service));
+  await findDeploy().waitFor();
+  await faultyRow().getByText("timeout exceeded when trying to connect").first().waitFor({ state: "attached" });
+  await page.getByRole("img", { name: /gateway calls checkout/ }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
-
-  await page.getByRole("link", { name: "Began first" }).click();
-  const times = await metricRows().locator("time").evaluateAll((all) => all.map(({ dateTime }) => Date.parse(dateTime)));
-  assert.deepEqual(times, times.toSorted());
-  await page.getByRole("link", { name: "Strongest" }).click();
 });
 
-step("a deploy goes to the timeline, and a lead becomes a finding", async () => {
-  const deploy = list("Deploys and restarts").getByRole("listitem").filter({ hasText: /checkout.*1\.2\.0.*1\.3\.0/s }).first();
-  await deploy.getByRole("button", { name: /^Add to timeline/ }).click();
-  await deploy.getByRole("link", { name: /^M-\d+$/ }).waitFor();
+step("a deploy goes to the timeline, and a service becomes a finding that cites its rows", async () => {
+  await findDeploy().getByRole("button", { name: /^Add to timeline/ }).click();
+  await findDeploy().getByRole("link", { name: /^M-\d+$/ }).waitFor();
 
-  await metricRows().first().getByRole("link", { name: /^Record finding/ }).click();
+  await faultyRow().getByRole("link", { name: `Record finding: ${leak.cause_service}`, exact: true }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
   await page.getByText("F-1 saved").waitFor();
   const { state } = await (await room.ada.get(`/i/${slug}/state`)).json();
-  assert.match(state.findings["F-1"].text, /rose from/);
+  assert.match(state.findings["F-1"].text, /rose from .* \(E-\d+:\d+\)/);
 });
 
 step("a lead is dismissed for everyone, and restored", async () => {

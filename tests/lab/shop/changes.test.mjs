@@ -68,10 +68,15 @@ test("a scan of each source is one record, and together they show the leak withi
   const result = await read();
   assert.ok(Buffer.byteLength(JSON.stringify(result)) <= 8000);
   assert.deepEqual(result.warnings, []);
-  const deploys = result.changes.filter(({ kind }) => kind === "deploy").map(({ title, labels }) => [title, labels.version]);
+  const { changes } = await rest.call("/analyses/changes?max_bytes=40000");
+  const deploys = changes.filter(({ kind }) => kind === "deploy").map(({ title, labels }) => [title, labels.version]);
   assert.deepEqual(deploys.sort(), [["checkout deployed", ["1.2.0", "1.3.0"]], ["payments deployed", ["1.2.0", "1.2.1"]]]);
-  assert.match(result.patterns.slice(0, 3).map(({ template }) => template).join("\n"), /timeout exceeded when trying to connect/);
-  const lead = result.metrics.slice(0, 3).find(({ query }) => leak.cause_series.some(({ regex }) => new RegExp(regex).test(query)));
+  const service = result.services.slice(0, 3).find(({ name }) => name === leak.cause_service);
+  assert.deepEqual([service.state, service.changes.find(({ kind }) => kind === "deploy").after], ["stands_out", "1.3.0"]);
+  assert.match(JSON.stringify([service.log, result.patterns]), /timeout exceeded when trying to connect/);
+  const later = await rest.call("/analyses/changes?cursor=1");
+  assert.equal(later.services[0].name, result.services[1].name);
+  const [lead] = result.metrics;
   assert.equal((await rest.call("/queries", { stream: METRICS, query: lead.query, from: leak.onset, to: leak.blind_cutoff })).outcome, "value");
   assert.match(JSON.stringify(await rest.call("/evidence/E-1")), new RegExp(lead.name));
 });
