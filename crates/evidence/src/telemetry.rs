@@ -24,7 +24,10 @@ pub use fields::{
     name_level, pick_duration,
 };
 pub use labels::LabelRole;
-pub use metrics::{CALLEE_LABELS, CALLER_LABELS, OWNER_LABELS, POD_SUFFIX, Quantity, STATUS_LABELS, is_failure_status, is_instance_label, is_tail_metric};
+pub use metrics::{
+    CALLEE_LABELS, CALLER_LABELS, OWNER_LABELS, POD_SUFFIX, Quantity, STATUS_LABELS,
+    is_failure_status, is_instance_label, is_tail_metric,
+};
 pub use roles::Roles;
 pub use services::{normalize_service, workload_of_job, workload_of_pod};
 pub(crate) use units::unit_of_name;
