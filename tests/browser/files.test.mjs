@@ -5,6 +5,7 @@ import { Buffer } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { createToken, restClient } from "./agents.mjs";
 import { startIdleRoom, upload } from "./load.mjs";
 import { findBarriers, launchBrowser, startServer } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
@@ -164,6 +165,11 @@ test("--max-file-mib admits a file of that size and refuses one more byte", asyn
     const send = (bytes) => upload({ ...limited, address: server.address }, "file.txt", Buffer.alloc(bytes, "some text\n"));
     await assert.rejects(send(2 ** 20 + 1), /413 .*larger than 1 MiB/);
     assert.equal(await send(2 ** 20), "E-1");
+
+    const rest = restClient(server.address, createToken(limited.data, "Alerts", { user: "Ada" }));
+    const alerts = [{ status: "firing", startsAt: "2024-03-01T10:00:00Z", labels: { alertname: "Errors" } }];
+    assert.equal((await rest.send("/webhooks/alertmanager", { groupKey: "large", alerts, extra: "x".repeat(2 ** 20) })).status, 413);
+    assert.equal((await rest.call("/webhooks/alertmanager", { groupKey: "large", alerts })).opened, true);
   } finally {
     await server?.stop();
     await limited.stop();

@@ -14,6 +14,7 @@ mod pin;
 mod place;
 mod repeat;
 mod search;
+mod subject;
 mod tokens;
 mod unit;
 mod wording;

@@ -12,10 +12,12 @@ use super::chance::Rivals;
 use super::index::{Index, Kind};
 use super::measurement::Measurement;
 use super::pin::Pin;
+use super::subject::list_mentions;
 use api::numbers::Origin;
 use candidate::{Candidate, Doubt};
 use ledger::id::EvidenceId;
 use scope::Scope;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// How many places are offered for an ambiguous number.
@@ -33,7 +35,11 @@ impl<'a> Search<'a> {
         lines: &[(EvidenceId, u32)],
         pins: &'a [Pin],
     ) -> Self {
-        let scopes = indexes.iter().map(|index| Scope::new(wanted, index, lines, pins));
+        let known = indexes.iter().flat_map(|index| index.names.subjects.iter());
+        let mentions = Rc::new(list_mentions(&wanted.wording.clauses, &known));
+        let scopes = indexes
+            .iter()
+            .map(|index| Scope::new(wanted, index, lines, pins, Rc::clone(&mentions)));
         Self { wanted, scopes: scopes.collect() }
     }
 

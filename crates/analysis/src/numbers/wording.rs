@@ -81,6 +81,9 @@ pub(super) struct Wording {
     pub words: Vec<String>,
     /// How many of `words` are in its own clause.
     pub own_words: usize,
+    /// Where to look for its subject, in order and in lower case: the words around it, its own
+    /// clause, and then the earlier ones.
+    pub clauses: Vec<String>,
     pub role: Option<Role>,
     /// Whether the role describes values over time, as in `peaked at` and `averaged`. `mean latency`
     /// may instead be the name of a series.
@@ -106,6 +109,9 @@ impl Wording {
 
         let (lead, trail) = (own_before.to_lowercase(), own_after.to_lowercase());
         let clause = cut_last_clause(&lead);
+        let nearest = [format!("{clause} {}", cut_first_clause(&trail)), format!("{lead} {trail}")];
+        wording.clauses =
+            nearest.into_iter().chain(before.rsplit(PLACEHOLDER).map(str::to_lowercase)).collect();
         let (lead_words, trail_words) = (split(clause), split(cut_first_clause(&trail)));
         wording.word_before = lead_words.last().map_or_else(String::new, |it| (*it).to_owned());
         wording.word_after = trail_words.first().map_or_else(String::new, |it| (*it).to_owned());

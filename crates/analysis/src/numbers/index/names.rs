@@ -1,5 +1,6 @@
 //! The names of series, rows and fields, each stored once with its words.
 
+use crate::numbers::subject::Subject;
 use crate::numbers::words::{MEDIAN, Numerals, visit_words};
 use std::collections::HashMap;
 
@@ -7,6 +8,8 @@ const MAX_NAMES: usize = 50_000;
 const MAX_WORDS: usize = 30_000;
 const MAX_WORDS_PER_NAME: usize = 64;
 const MAX_NAME_BYTES: usize = 300;
+const MAX_SUBJECTS: usize = 5_000;
+const MAX_SUBJECTS_PER_NAME: usize = 16;
 /// Metric names often join words, as in `requestqueuetimems`.
 const MIN_COMPOUND_BYTES: usize = 10;
 const MIN_PART_BYTES: usize = 4;
@@ -27,11 +30,13 @@ struct Name {
     /// Empty for the words of a line.
     text: Box<str>,
     words: Box<[u32]>,
+    subjects: Box<[usize]>,
 }
 
 pub(in crate::numbers) struct Names {
     names: Vec<Name>,
     vocabulary: HashMap<Box<str>, u32>,
+    pub subjects: Vec<Subject>,
 }
 
 impl Names {
@@ -84,10 +89,27 @@ impl Names {
         found.is_some_and(|(name, word)| name.words.contains(word))
     }
 
+    /// Whether a line speaks of `name`, as that of a caller does of the service that it called.
+    pub fn is_in_line(&self, id: NameId, name: &str) -> bool {
+        let mut is_found = false;
+        if self.text(id).is_empty() && name.chars().all(char::is_alphabetic) {
+            visit_words(name, Numerals::Skip, &mut |word| is_found |= self.has_word(id, word));
+        }
+        is_found
+    }
+
+    pub fn list_subjects(&self, id: NameId) -> impl Iterator<Item = &Subject> {
+        let ids = self.names.get(id.position()).into_iter().flat_map(|name| name.subjects.iter());
+        ids.filter_map(|id| self.subjects.get(*id))
+    }
+
     pub fn size_bytes(&self) -> usize {
-        let name = |it: &Name| size_of::<Name>() + it.text.len() + size_of_val(&*it.words);
+        let name = |it: &Name| {
+            size_of::<Name>() + it.text.len() + size_of_val(&*it.words) + size_of_val(&*it.subjects)
+        };
         let words = self.vocabulary.keys().map(|word| size_of::<(Box<str>, u32)>() + word.len());
-        self.names.iter().map(name).chain(words).sum()
+        let subjects = self.subjects.iter().map(|it| size_of::<Subject>() + it.name.len());
+        self.names.iter().map(name).chain(words).chain(subjects).sum()
     }
 }
 
@@ -100,24 +122,41 @@ fn find_stem(word: &str) -> Option<&str> {
 /// tell apart.
 pub(super) struct NamesBuilder {
     ids: HashMap<Name, NameId>,
+    subjects: HashMap<Subject, usize>,
     vocabulary: HashMap<Box<str>, u32>,
 }
 
 impl NamesBuilder {
     pub fn new() -> Self {
-        Self { ids: HashMap::from([Default::default()]), vocabulary: HashMap::new() }
+        Self {
+            ids: HashMap::from([Default::default()]),
+            subjects: HashMap::new(),
+            vocabulary: HashMap::new(),
+        }
     }
 
     pub fn add(&mut self, text: &str) -> NameId {
-        let words = self.add_words(text, Numerals::Keep);
-        let (kept, _) = text.split_at(text.floor_char_boundary(MAX_NAME_BYTES));
-        self.insert(Name { text: kept.into(), words })
+        self.add_about(text, Subject::find_labels(text))
     }
 
-    /// Lines with the same words share a name.
-    pub fn add_line(&mut self, text: &str) -> NameId {
-        let words = self.add_words(text, Numerals::Skip);
-        self.insert(Name { text: Box::default(), words })
+    pub fn add_about(&mut self, text: &str, subjects: impl Iterator<Item = Subject>) -> NameId {
+        let (words, subjects) = (self.add_words(text, Numerals::Keep), self.add_subjects(subjects));
+        let (kept, _) = text.split_at(text.floor_char_boundary(MAX_NAME_BYTES));
+        self.insert(Name { text: kept.into(), words, subjects })
+    }
+
+    /// Lines with the same words and subjects share a name.
+    pub fn add_line(&mut self, text: &str, subjects: impl Iterator<Item = Subject>) -> NameId {
+        let (words, subjects) = (self.add_words(text, Numerals::Skip), self.add_subjects(subjects));
+        self.insert(Name { text: Box::default(), words, subjects })
+    }
+
+    fn add_subjects(&mut self, subjects: impl Iterator<Item = Subject>) -> Box<[usize]> {
+        let add = |subject: Subject| match self.subjects.len() {
+            next @ ..MAX_SUBJECTS => Some(*self.subjects.entry(subject).or_insert(next)),
+            _ => self.subjects.get(&subject).copied(),
+        };
+        subjects.take(MAX_SUBJECTS_PER_NAME).filter_map(add).collect()
     }
 
     fn add_words(&mut self, text: &str, numerals: Numerals) -> Box<[u32]> {
@@ -148,6 +187,9 @@ impl NamesBuilder {
         let mut names: Vec<_> = self.ids.into_iter().collect();
         names.sort_unstable_by_key(|(_, id)| *id);
         let names = names.into_iter().map(|(name, _)| name).collect();
-        Names { names, vocabulary: self.vocabulary }
+        let mut subjects: Vec<_> = self.subjects.into_iter().collect();
+        subjects.sort_unstable_by_key(|(_, id)| *id);
+        let subjects = subjects.into_iter().map(|(subject, _)| subject).collect();
+        Names { names, vocabulary: self.vocabulary, subjects }
     }
 }

@@ -4,6 +4,7 @@ use super::builder::{Builder, Field};
 use super::texts::is_unix_time;
 use super::{Index, Kind, Value};
 use crate::numbers::pin::SEPARATOR;
+use crate::numbers::subject::Subject;
 use crate::numbers::unit::Unit;
 use crate::selection::step_of;
 use crate::views::Numbers;
@@ -135,7 +136,9 @@ impl Builder {
         for line in lines {
             let texts = line.fields.iter().map(|(_, text)| text.as_str());
             let texts: Vec<&str> = [line.message.as_str()].into_iter().chain(texts).collect();
-            let row = self.names.add_line(&texts.join(" "));
+            let subjects = line.fields.iter().filter_map(|(key, it)| Subject::of_label(key, it));
+            let subjects = subjects.chain(Subject::find_labels(&line.message));
+            let row = self.names.add_line(&texts.join(" "), subjects);
             let place = Value { value: 0.0, at: line.at, line: line.index, row };
             self.add_text(&line.message, place);
             for (name, text) in &line.fields {
@@ -213,7 +216,12 @@ impl Builder {
         keys.retain(|key| key.len() <= MAX_KEY_BYTES);
         keys.truncate(1 + MAX_KEYS);
         let keys = join(keys);
-        place.row = self.names.add(&keys);
+        let subjects = columns.iter().zip(row).filter_map(|(column, cell)| match cell {
+            Cell::Text(text) => Subject::of_label(&column.name, text),
+            Cell::Number(number) => Subject::of_label(&column.name, number.text()),
+            _ => None,
+        });
+        place.row = self.names.add_about(&keys, subjects);
         for ((column, field), cell) in columns.iter().zip(fields).zip(row) {
             // In a table of names and values, the name states the unit.
             let is_generic = column.name.eq_ignore_ascii_case("value");

@@ -5,6 +5,7 @@ use super::{Index, Kind, NameId, Value};
 use crate::calculation::Sheet;
 use crate::input::{Input, Line};
 use crate::numbers::place::Place;
+use crate::numbers::subject::Subject;
 use crate::numbers::tokens::{Quantity, Token, tokenize};
 use crate::numbers::unit::Unit;
 use crate::{Analysis, Options, SectionContent};
@@ -86,7 +87,7 @@ impl Builder {
             };
             let Some(field) = field else { continue };
             if place.row == NameId::EMPTY {
-                place.row = self.names.add_line(text);
+                place.row = self.names.add_line(text, Subject::find_labels(text));
             }
             self.add_quantity(Kind::Text, field, &quantity, place);
         }

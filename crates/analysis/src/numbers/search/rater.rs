@@ -126,6 +126,8 @@ impl<'s, 'a> Rater<'s, 'a> {
         let count = |mask: u64| mask.count_ones().cast_signed();
         let is_other_named = self.is_other_named(value, row);
         let is_unrelated = is_other_named || !self.is_unit_likely;
+        // It may still support a bound, so that a misread subject causes no warning.
+        let is_about_other = self.scope.is_about_other(value.row, column.name);
         let is_cited = self.is_cited(value);
         let is_unit_same = match self.scope.wanted.quantity.unit.dimension {
             Dimension::Plain => {
@@ -143,10 +145,14 @@ impl<'s, 'a> Rater<'s, 'a> {
                 + weight::OTHER_WORD * count(mask & !own)
                 + weight::SAME_UNIT * i32::from(is_unit_same)
                 + weight::CITED * i32::from(is_cited),
-            doubt: if is_unrelated && !is_cited { Doubt::Uncited } else { Doubt::None },
+            doubt: if (is_unrelated || is_about_other) && !is_cited {
+                Doubt::Uncited
+            } else {
+                Doubt::None
+            },
             is_cited,
             is_named: mask & own != 0,
-            is_other_named: is_other_named && !is_cited,
+            is_other_named: (is_other_named || is_about_other) && !is_cited,
             is_unrelated: is_unrelated && !is_cited,
             is_at_own_time: false,
         }

@@ -7,12 +7,14 @@ use super::statistics;
 use crate::numbers::index::{Index, Kind, NameId};
 use crate::numbers::measurement::Measurement;
 use crate::numbers::pin::Pin;
+use crate::numbers::subject::Mention;
 use crate::numbers::tokens::SECS_PER_DAY;
 use crate::numbers::unit::{Dimension, Unit};
 use ledger::id::EvidenceId;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::rc::Rc;
 
 /// Further ways in which rows are named are not compared with each other.
 const MAX_MASKS: usize = 200;
@@ -35,6 +37,8 @@ pub(super) struct Scope<'a> {
     pub stems: Vec<(u64, u64)>,
     pub lines: BTreeSet<u32>,
     pub pins: Vec<&'a Pin>,
+    /// The subjects that the sentence names, from all of the cited evidence.
+    mentions: Rc<Vec<Mention>>,
 }
 
 impl<'a> Scope<'a> {
@@ -43,6 +47,7 @@ impl<'a> Scope<'a> {
         index: &'a Index,
         lines: &[(EvidenceId, u32)],
         pins: &'a [Pin],
+        mentions: Rc<Vec<Mention>>,
     ) -> Self {
         let masks = index.names.match_words(&wanted.wording.words);
         let others = masks.iter().enumerate().filter(|(at, _)| *at != index.subject.position());
@@ -59,6 +64,7 @@ impl<'a> Scope<'a> {
             stems: index.names.match_stems(wanted.wording.list_own_words()),
             lines: lines.map(|(_, line)| *line).collect(),
             pins: pins.iter().filter(|pin| pin.evidence == index.evidence).collect(),
+            mentions,
         };
         let series = index.columns.iter().filter(|column| column.kind == Kind::Samples);
         scope.series = scope.list_own_masks(series.map(|column| column.name));
@@ -75,6 +81,21 @@ impl<'a> Scope<'a> {
     /// The words of the measurement's own clause that a name has.
     pub fn own_mask(&self, name: NameId) -> u64 {
         self.mask(name) & self.own
+    }
+
+    /// Whether a value belongs to another service, broker or host than the sentence names.
+    pub fn is_about_other(&self, row: NameId, column: NameId) -> bool {
+        let (names, owners) = (&self.index.names, [row, column, self.index.subject]);
+        let is_other = |kind: &str| {
+            let has_kind = |id: &NameId| names.list_subjects(*id).any(|it| it.kind == kind);
+            let Some(owner) = owners.into_iter().find(has_kind) else { return false };
+            let is_met = |mention: &Mention| {
+                names.list_subjects(owner).any(|it| it.kind == kind && mention.matches(it))
+                    || names.is_in_line(row, &mention.subject.name)
+            };
+            !self.mentions.iter().filter(|it| it.subject.kind == kind).any(is_met)
+        };
+        self.mentions.iter().any(|mention| is_other(mention.subject.kind))
     }
 
     pub fn list_own_masks(&self, names: impl Iterator<Item = NameId>) -> BTreeSet<u64> {

@@ -179,6 +179,39 @@ fn another_series_than_the_named_one_confirms_nothing() {
 }
 
 #[test]
+fn a_value_of_another_subject_confirms_nothing() {
+    let cases = [
+        ("Checkout had 312 errors.", "found"),
+        ("The affected service had 312 errors.", "found"),
+        ("Cart had 312 errors.", "ambiguous"),
+        ("The payments service had 312 errors.", "ambiguous"),
+        ("Cart had 312 errors while checkout was fine.", "ambiguous"),
+        ("Checkout had 312 errors and 1,470 retries.", "found ambiguous"),
+        ("Checkout had 312 errors, and the others 1,470 retries.", "found found"),
+    ];
+    let lines =
+        ["service=checkout errors=312 retries=2650\n", "service=cart errors=147 retries=1470\n"];
+    for layout in [
+        "service,errors,retries\ncheckout,312,2650\ncart,147,1470\n",
+        "{\"service\": \"checkout\", \"errors\": 312}\n{\"service\": \"cart\", \"retries\": 1470}\n",
+        &lines.concat(),
+    ] {
+        assert_outcomes(&cite_text(layout), &cases);
+    }
+    let apart = (1..).zip(lines).map(|(id, line)| index_file(EvidenceId(id), line.as_bytes()));
+    assert_outcomes(&cite(apart), &cases);
+
+    let brokers = [("Broker 2 led 864.", "found"), ("Broker 22 led 864.", "ambiguous")];
+    assert_outcomes(&cite_text("broker=2 led=864\n"), &brokers);
+    let series = cite([index_series(r#"led{broker="2"}"#, &[864.0, 864.0], &[771.0, 771.0])]);
+    assert_outcomes(&series, &brokers);
+    let pods = [("Pod web-a led 771.", "ambiguous"), ("Pod web-c led 864.", "ambiguous")];
+    assert_outcomes(&series, &pods);
+    let caller = cite_text("service=gateway checkout timed out after 4001 ms\n");
+    assert_outcomes(&caller, &[("The checkout service timed out after 4,001 ms.", "found")]);
+}
+
+#[test]
 fn the_named_column_and_operation_hold() {
     let table =
         "service,requests,errors,p50_ms,p99_ms\ncheckout,18420,312,84,2310\ncart,7350,147,22,189\n";
