@@ -186,6 +186,15 @@ impl Reading {
     }
 }
 
+impl crate::reading::Remark {
+    /// Earlier releases also stored warnings about unindexed fields that the search did not use.
+    /// This is their wording, so it never changes.
+    pub fn is_obsolete_for(&self, ask: &crate::query::Ask) -> bool {
+        let Some((field, _)) = self.text.split_once(" was not indexed in ") else { return false };
+        !ask.text().contains(field.trim_end_matches(".keyword"))
+    }
+}
+
 impl crate::kafka::RequestMetrics {
     #[doc(hidden)]
     pub fn asked_for(self, requests: impl IntoIterator<Item = String>) -> Self {

@@ -67,10 +67,14 @@ fn count_queried_secs(query: &Query) -> i64 {
 
 /// The shortest window, in seconds, over which the same query has failed.
 fn find_shortest_failure(ask: &Ask, failed: &[Query]) -> Option<i64> {
+    let list_settings = |ask: &Ask| {
+        let mut statement = ask.statement()?;
+        statement.text.clear();
+        Some(statement)
+    };
     let is_same = |other: &&Query| {
         other.ask.index() == ask.index()
-            && other.ask.custom().map(|query| query.fields)
-                == ask.custom().map(|query| query.fields)
+            && list_settings(&other.ask) == list_settings(ask)
             && other.ask.text().split_whitespace().eq(ask.text().split_whitespace())
     };
     failed.iter().filter(is_same).map(count_queried_secs).min()

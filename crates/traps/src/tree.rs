@@ -131,7 +131,7 @@ impl Tree {
             Ask::PromqlInstant { .. } => (Language::Promql, None),
             Ask::QueryString { .. } => (Language::Lucene, None),
             Ask::QueryDsl { .. } => (Language::Dsl, None),
-            Ask::Esql { .. } if query.custom().is_some() => return None,
+            Ask::Esql { .. } if !query.is_esql() => return None,
             Ask::Esql { .. } => (Language::Esql, None),
         };
         Self::parse(language, &query.entered_text(), step_secs)

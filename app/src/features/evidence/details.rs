@@ -5,6 +5,7 @@ use crate::format::millis;
 use crate::ui::chip::id_chip;
 use crate::ui::count::{grouped, grouped_len};
 use crate::ui::item::details::{Properties, stream_link};
+use evidence::connector::FieldName;
 use evidence::query::{Ask, Query};
 use ledger::calculations::list_inputs;
 use ledger::event::Material;
@@ -85,9 +86,11 @@ fn list_run(list: &mut Properties, run: &RunView) {
         let chips: Vec<_> = inputs.into_iter().map(|id| (id_chip(id), " ")).collect();
         list.add_view("Inputs", chips);
     }
-    let custom = run.query.ask.custom().filter(|_| !run.query.ask.is_calculation());
-    for (name, value) in custom.map(|query| query.fields).unwrap_or_default() {
-        list.add(&name.as_str().replace('_', " "), value);
+    if let Some(statement) = run.query.ask.statement() {
+        for name in FieldName::ALL {
+            let Some(value) = statement.field(name) else { continue };
+            list.add(&name.as_str().replace('_', " "), value);
+        }
     }
     if let Some(time_field) = run.query.ask.time_field() {
         let unfiltered = "None, so the time range was not applied";

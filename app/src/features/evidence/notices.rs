@@ -44,7 +44,7 @@ pub(super) fn render_notices(
         notices.extend(
             run.control_of.map(|id| notice(Tone::Info, view! { "Control for " <Chip id chips/> })),
         );
-        if run.query.ask.custom().is_some_and(|query| query.language == api::changes::NAME)
+        if run.query.ask.is_scan()
             && let Some(slug) = use_context::<ledger::id::Slug>()
         {
             let link = view! { <a href=format!("/i/{slug}/changes")>"What changed"</a> };
@@ -80,15 +80,9 @@ pub(crate) fn render_problems(shown: &ResultDisplay) -> Vec<AnyView> {
     notices
 }
 
-/// Whether the remark is about an unindexed field that the search does not use.
-fn is_about_unused_field(remark: &str, ask: &Ask) -> bool {
-    let Some((field, _)) = remark.split_once(" was not indexed in ") else { return false };
-    !ask.text().contains(field.trim_end_matches(".keyword"))
-}
-
 fn render_remarks(answer: &AnswerRecord, ask: &Ask) -> impl Iterator<Item = AnyView> {
     let remarks = answer.summary.remarks.iter();
-    let remarks = remarks.filter(move |remark| !is_about_unused_field(&remark.text, ask));
+    let remarks = remarks.filter(move |remark| !remark.is_obsolete_for(ask));
     let remarks = remarks.map(|remark| match remark.level {
         RemarkLevel::Warning => render_labelled(Tone::Warning, "Warning", &remark.text),
         RemarkLevel::Info => render_labelled(Tone::Neutral, "Note", &remark.text),

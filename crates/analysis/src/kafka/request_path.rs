@@ -225,7 +225,7 @@ fn find_filed_questions(state: &State, checks: &[Check]) -> Vec<(String, Questio
 /// The default stream for a manual check: the one named after dumps if dumps are needed, otherwise
 /// a stream without a source, preferring the last to have received a file.
 fn choose_manual_stream(state: &State, checks: &[Check]) -> Option<StreamKey> {
-    let needs_dumps = checks.iter().any(|check| check.ask.contains("thread dumps"));
+    let needs_dumps = checks.iter().any(|check| Check::needs_dumps(&check.ask));
     let for_dumps = state
         .streams
         .iter()

@@ -1,7 +1,7 @@
 //! Parameters and content of the queue map, which shows where Kafka requests spend their time.
 
 use super::Choice;
-use evidence::kafka::QueueMap;
+use evidence::kafka::{Check, QueueMap};
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
@@ -58,7 +58,7 @@ impl QueueMapPage {
 
     /// Returns existing evidence that answers a suggested question.
     pub fn on_record(&self, text: &str) -> &[EvidenceId] {
-        if text.contains("thread dumps") { &self.dumps } else { &[] }
+        if Check::needs_dumps(text) { &self.dumps } else { &[] }
     }
 }
 

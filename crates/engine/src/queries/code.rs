@@ -7,8 +7,7 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::code::{format_file_query, is_hash};
-use evidence::connector::CustomQuery;
-use evidence::query::Query;
+use evidence::query::{Query, Statement};
 use evidence::reading::{Data, Reading};
 use evidence::time::Window;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
@@ -46,7 +45,7 @@ impl Engine {
                 continue;
             }
             let language = descriptor.languages.first().map_or("", |language| &language.key);
-            let ask = CustomQuery { language, text: &text, ..Default::default() }.encode();
+            let ask = Statement::new(language, &text).into();
             let found = tokio::time::timeout(MAX_WAIT, source.look_up(Query { ask, window })).await;
             if let Ok(Some(Reading { reason: None, data, remarks, truncated, missing, .. })) = found
             {

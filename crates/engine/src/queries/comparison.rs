@@ -174,11 +174,9 @@ fn move_window(
 
 /// Whether a query would ignore another window, or filter all of it out.
 fn has_own_times(ask: &Ask) -> bool {
-    let (Ask::QueryDsl { text, time_field: field, .. }
-    | Ask::QueryString { text, time_field: field, .. }
-    | Ask::Esql { text, time_field: field }) = ask
-    else {
-        return has_fixed_time(ask.text());
+    let text = ask.text();
+    let Some(field) = ask.time_field() else {
+        return ask.language_key() == "promql" && has_fixed_time(text);
     };
     let name = regex::escape(field);
     let filter = format!(r#""range"\s*:\s*\{{\s*"{name}"|(^|[\s("+]){name}\s*[:<>]"#);

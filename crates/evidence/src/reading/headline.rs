@@ -7,6 +7,8 @@ use std::collections::BTreeSet;
 
 /// The unit of a share. Plain `ratio` could be the name of a column, which also serves as a unit.
 pub(super) const SHARE_UNIT: &str = "ratio (0 to 1)";
+/// Units are stored with results, so neither may be reworded.
+const AT_LEAST_HITS: &str = "hits or more";
 
 impl Headline {
     /// Summarizes a matrix or vector as `lowest to highest`, or as one number if they are equal.
@@ -39,13 +41,18 @@ impl Headline {
         Self::new(text, infer_common_unit(series))
     }
 
+    /// Whether the source stopped counting documents before the end.
+    pub fn is_partial_count(&self) -> bool {
+        self.unit == AT_LEAST_HITS
+    }
+
     /// Summarizes a document count. A lower bound gets the unit `hits or more`.
     pub fn of_total(total: Total) -> Self {
         match total {
             Total::Exact(count) => {
                 Self::new(count.to_string(), if count == 1 { "hit" } else { "hits" })
             }
-            Total::AtLeast(count) => Self::new(count.to_string(), "hits or more"),
+            Total::AtLeast(count) => Self::new(count.to_string(), AT_LEAST_HITS),
             Total::Unknown => Self::new("total not given", ""),
         }
     }

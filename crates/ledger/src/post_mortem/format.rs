@@ -44,12 +44,22 @@ pub(super) fn describe_retraction(claim: &str, retraction: &Retraction) -> Strin
     format!("**Retracted:** ~~{claim}~~\nReason: {reason}{}", cite(&retraction.killed_by))
 }
 
+/// The names and values of the facts that are shown as badges.
+pub(super) const SEVERITY: &str = "Severity";
+pub(super) const STATUS: &str = "Status";
+pub(super) const RESOLVED: &str = "Resolved";
+pub(super) const MITIGATED: &str = "Mitigated";
+
+pub(super) fn format_severity(severity: u8) -> String {
+    format!("SEV {severity}")
+}
+
 pub(crate) fn status_label(incident: &Incident) -> &'static str {
     match incident.state {
-        IncidentState::Resolved => "Resolved",
+        IncidentState::Resolved => RESOLVED,
         _ if incident.closed.is_some() => "Closed",
         IncidentState::Investigating => "Investigating",
-        IncidentState::Mitigated => "Mitigated",
+        IncidentState::Mitigated => MITIGATED,
     }
 }
 

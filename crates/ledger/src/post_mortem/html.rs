@@ -1,5 +1,6 @@
 //! Renders a document as HTML. The preview and the exported file share this code.
 
+use super::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
     OPEN_POINTS, Section, list_row_ids,
@@ -101,11 +102,11 @@ impl Article<'_> {
 
 fn render_fact(name: &str, value: &str) -> String {
     let (class, text) = match (name, value) {
-        ("Severity", "SEV 1") => ("badge solid danger", value.to_owned()),
-        ("Severity", "SEV 2") => ("badge solid warning", value.to_owned()),
+        (SEVERITY, _) if value == format_severity(1) => ("badge solid danger", value.to_owned()),
+        (SEVERITY, _) if value == format_severity(2) => ("badge solid warning", value.to_owned()),
         DRAFT => ("badge warning", value.to_owned()),
-        ("Status", "Mitigated" | "Resolved") => ("badge success", value.to_owned()),
-        ("Severity" | "Status", _) => ("badge neutral", value.to_owned()),
+        (STATUS, MITIGATED | RESOLVED) => ("badge success", value.to_owned()),
+        (SEVERITY | STATUS, _) => ("badge neutral", value.to_owned()),
         _ => ("meta", format!("{name}: {value}")),
     };
     format!("<span class=\"{class}\">{}</span>\n", escape_html(&text))

@@ -1,6 +1,6 @@
 //! Page one: what happened, for how long, why, and what fixed it.
 
-use super::format::{format_time, single_line, status_label};
+use super::format::{SEVERITY, STATUS, format_severity, format_time, single_line, status_label};
 use super::sections::{bullets, heading, prose, prose_blocks, section, table};
 use super::timeline::format_moment;
 use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures, proof};
@@ -72,8 +72,8 @@ pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, Str
     let [onset, ..] = milestone_times(state);
     let (label, at) = onset.at.map_or(("Opened", incident.opened.at), |at| ("Impact began", at));
     vec![
-        ("Severity".to_owned(), format!("SEV {}", incident.severity)),
-        ("Status".to_owned(), status_label(incident).to_owned()),
+        (SEVERITY.to_owned(), format_severity(incident.severity)),
+        (STATUS.to_owned(), status_label(incident).to_owned()),
         (label.to_owned(), Occurred::point(at, Precision::Minute).full()),
     ]
 }

@@ -22,18 +22,34 @@ pub struct Check {
     pub expects: Vec<String>,
 }
 
+impl Check {
+    /// Whether `ask` is one of the questions that thread dumps answer, however it is worded.
+    pub fn needs_dumps(ask: &str) -> bool {
+        let templates = [HANDLER_DUMPS, NETWORK_DUMPS].map(|text| text.split_once("{broker}"));
+        templates
+            .iter()
+            .flatten()
+            .any(|(start, end)| ask.starts_with(*start) && ask.ends_with(*end))
+    }
+}
+
 /// Explanations, then checks as (is manual, question, predicted answers).
 type Table = (&'static [&'static str], &'static [(bool, &'static str, &'static [&'static str])]);
 
 const BY_HAND: bool = true;
 const BY_METRICS: bool = false;
 
+const HANDLER_DUMPS: &str =
+    "Three thread dumps of {broker}, ten seconds apart: what are the handlers waiting for?";
+const NETWORK_DUMPS: &str =
+    "Three thread dumps of {broker}, ten seconds apart: what are the network threads doing?";
+
 const HANDLERS: Table = (
     &["they wait for a lock", "they wait for the disk", "there is more work"],
     &[
         (
             BY_HAND,
-            "Three thread dumps of {broker}, ten seconds apart: what are the handlers waiting for?",
+            HANDLER_DUMPS,
             &["one lock, most of them", "file reads and writes", "at work, spread"],
         ),
         (
@@ -82,11 +98,7 @@ const PROCESSORS: Table = (
         "encryption or large answers keep them at work",
     ],
     &[
-        (
-            BY_HAND,
-            "Three thread dumps of {broker}, ten seconds apart: what are the network threads doing?",
-            &["at work", "put() of the request queue", "encryption, writes"],
-        ),
+        (BY_HAND, NETWORK_DUMPS, &["at work", "put() of the request queue", "encryption, writes"]),
         (
             BY_METRICS,
             "io-ratio and io-wait-ratio of {broker}'s network threads, by listener?",
