@@ -173,6 +173,11 @@ pub trait Client: Debug + Send + Sync {
         Vec::new()
     }
 
+    /// An expression for all the indices that `check_access` permits, if it restricts them.
+    fn find_allowed_indices(&self) -> Option<String> {
+        None
+    }
+
     /// The declared interval between samples.
     fn scrape_interval_secs(&self) -> Option<u32> {
         None

@@ -377,6 +377,11 @@ impl Sources {
         })
     }
 
+    /// An expression for all the indices that may be searched, if the source restricts them.
+    pub fn find_allowed_indices(&self, source: &str) -> Option<String> {
+        self.target(source).ok()?.client.find_allowed_indices()
+    }
+
     /// Lists running and queued queries in order. Empty for an unknown source.
     pub fn list_queue(&self, source: &str) -> Vec<QueuedQuery> {
         self.target(source).map_or_else(|_| Vec::new(), |target| target.queue.list_queue())

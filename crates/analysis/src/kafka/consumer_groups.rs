@@ -25,6 +25,8 @@ use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::view::chip::chip;
 use std::cmp::Reverse;
 
+pub const NAME: &str = "consumer_groups";
+
 /// Starts the view of a pinned chart of this page.
 pub(super) const GROUPS_VIEW: &str = "groups=";
 
@@ -46,8 +48,7 @@ pub(crate) struct ConsumerGroupsAnalysis;
 #[async_trait]
 impl Analysis for ConsumerGroupsAnalysis {
     fn describe(&self) -> Descriptor {
-        Descriptor::new("consumer_groups", "Consumer groups", "Lag and members of each group.")
-            .unlisted()
+        Descriptor::new(NAME, "Consumer groups", "Lag and members of each group.").unlisted()
     }
 
     async fn run_queries(

@@ -61,6 +61,8 @@ use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+pub const NAME: &str = "leadership";
+
 /// How many of the newest pasted texts are checked for tool output.
 const MAX_PASTES: usize = 20;
 /// How many signals are tried in search of one with broker labels.
@@ -78,7 +80,7 @@ pub(crate) struct LeadershipAnalysis;
 #[async_trait]
 impl Analysis for LeadershipAnalysis {
     fn describe(&self) -> Descriptor {
-        Descriptor::new("leadership", "Leadership", "How many partitions each broker leads.")
+        Descriptor::new(NAME, "Leadership", "How many partitions each broker leads.")
             .option("topics", "Topics (regex)")
             .unlisted()
     }

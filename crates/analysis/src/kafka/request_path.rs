@@ -26,6 +26,8 @@ use loader::{Candidate, LoadedWindow, Loader, WindowPair};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+pub const NAME: &str = "request_path";
+
 const PAGE: &str = "request path";
 /// The most results offered as client latency.
 const MAX_CLIENT_CHOICES: usize = 40;
@@ -35,7 +37,7 @@ pub(crate) struct RequestPathAnalysis;
 #[async_trait]
 impl Analysis for RequestPathAnalysis {
     fn describe(&self) -> Descriptor {
-        Descriptor::new("request_path", "Request path", "Where requests spend their time.")
+        Descriptor::new(NAME, "Request path", "Where requests spend their time.")
             .option("healthy_from", "Baseline start")
             .option("healthy_to", "Baseline end")
             .unlisted()

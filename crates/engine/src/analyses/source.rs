@@ -14,9 +14,11 @@ use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext};
 use ledger::actor::Actor;
-use ledger::id::{CommandId, LedgerId, StreamKey};
+use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
+use ledger::linked_runs::AnalysisRun;
 use ledger::state::State;
 use sources::LookupScope;
+use tokio::sync::Mutex;
 
 pub(crate) struct StreamSource<'a> {
     engine: &'a Engine,
@@ -27,6 +29,10 @@ pub(crate) struct StreamSource<'a> {
     stream: &'a StreamKey,
     name: String,
     times: TimeContext,
+    /// The analysis that the submitted queries are linked to.
+    analysis: Option<String>,
+    /// Locked while a query is queued, so that a run has only one.
+    first_query: Mutex<Option<EvidenceId>>,
 }
 
 impl Engine {
@@ -41,7 +47,18 @@ impl Engine {
         self.authorize_lookup(state, actor, stream).await?;
         let name = source_of(state, stream)?;
         let times = self.utc_query_times(state);
-        Ok(StreamSource { engine: self, actor, ledger, state, command_id, stream, name, times })
+        Ok(StreamSource {
+            engine: self,
+            actor,
+            ledger,
+            state,
+            command_id,
+            stream,
+            name,
+            times,
+            analysis: None,
+            first_query: Mutex::default(),
+        })
     }
 }
 
@@ -49,6 +66,11 @@ impl StreamSource<'_> {
     /// Lets times be given in the session's zone.
     pub fn in_zone_of(self, session: &Session) -> Self {
         Self { times: self.engine.query_times(session, self.state), ..self }
+    }
+
+    /// Records all submitted queries as one run of the analysis.
+    pub fn for_analysis(self, name: &str) -> Self {
+        Self { analysis: Some(name.to_owned()), ..self }
     }
 
     fn scope<'a>(&'a self, Lookup { matchers, window }: Lookup<'a>) -> LookupScope<'a> {
@@ -152,7 +174,19 @@ impl Source for StreamSource<'_> {
             then: None,
             link: None,
         };
-        self.engine.enqueue(self.actor, (self.ledger, self.state), &command_id, request).await
+        let mut first_query = self.first_query.lock().await;
+        let (analysis, first, part) = (self.analysis.clone(), *first_query, key.to_owned());
+        let link = move |query: EvidenceId| {
+            let run = AnalysisRun::new(analysis.as_deref()?, first.unwrap_or(query), &part);
+            Some(run.to_event(query))
+        };
+        let incident = (self.ledger, self.state);
+        let started =
+            self.engine.enqueue_with(self.actor, incident, &command_id, request, link).await?;
+        if let RunStarted::InLine { evidence, .. } = &started {
+            first_query.get_or_insert(*evidence);
+        }
+        Ok(started)
     }
 
     async fn compare_logs(&self, windows: Windows) -> Result<RunStarted, ApiError> {

@@ -293,7 +293,7 @@ impl Engine {
             });
         }
         let incident = self.load_incident(ledger).await?;
-        let done = self.execute_all(actor, &incident, command_id, &commands, None).await?;
+        let done = self.execute_all(actor, &incident, command_id, &commands).await?;
         let summary =
             if done.repeated { "These entries were already imported.".to_owned() } else { summary };
         Ok(CommandResult { hint: Some(summary), ..done.made })

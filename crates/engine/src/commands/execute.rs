@@ -16,7 +16,6 @@ use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
 use ledger::decide::{Decision, decide, decide_system, summarize_events};
 use ledger::event::Event;
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
-use ledger::linked_runs::RunLink;
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::refusal::{Refusal, RefusalKind};
@@ -126,20 +125,7 @@ impl Engine {
         command: &Command,
     ) -> Result<Executed, ApiError> {
         let incident = self.load_incident(ledger).await?;
-        self.execute_loaded(actor, &incident, command_id, command, None).await
-    }
-
-    /// Like [`execute`](Self::execute), for an incident that this request has loaded. The append
-    /// detects later writes. `link` applies to the query that the command records.
-    pub(crate) async fn execute_loaded(
-        &self,
-        actor: &Actor,
-        incident: &CachedIncident,
-        command_id: &CommandId,
-        command: &Command,
-        link: Option<RunLink>,
-    ) -> Result<Executed, ApiError> {
-        self.execute_all(actor, incident, command_id, std::slice::from_ref(command), link).await
+        self.execute_all(actor, &incident, command_id, std::slice::from_ref(command)).await
     }
 
     /// Executes all commands in one write, or none. Each sees the changes of those before it.
@@ -149,14 +135,8 @@ impl Engine {
         incident: &CachedIncident,
         command_id: &CommandId,
         commands: &[Command],
-        link: Option<RunLink>,
     ) -> Result<Executed, ApiError> {
-        let add_link = move |events: &mut Vec<Event>| {
-            if let (Some(link), Some(&Event::QueryAsked { evidence, .. })) = (link, events.last()) {
-                events.insert(0, Event::QueryLinked { evidence, link });
-            }
-        };
-        self.execute_amended(actor, incident, command_id, commands, &add_link).await
+        self.execute_amended(actor, incident, command_id, commands, &|_| ()).await
     }
 
     /// Like [`execute_all`](Self::execute_all). `amend` adds the server's own events to the write.

@@ -267,7 +267,7 @@ impl Job {
             window,
             schema: &schema,
             onset,
-            all_indices: &self.list_index_patterns()?,
+            all_indices: &self.list_index_patterns(),
         };
         let Plan { alternatives, companion } =
             require_reads(planner.plan(&self.open(&self.state), &task)).await?;
@@ -299,13 +299,12 @@ impl Job {
     }
 
     /// The patterns that may stand for all indices, widest first. A stressed source is spared them.
-    fn list_index_patterns(&self) -> Result<Vec<String>, ApiError> {
+    fn list_index_patterns(&self) -> Vec<String> {
         if self.engine.sources.is_stressed(&self.source) {
-            return Ok(Vec::new());
+            return Vec::new();
         }
-        let limits = self.engine.find_source(&self.source)?.policy.into_iter();
-        let allowed = limits.filter(|(name, _)| name == "allowed indices").map(|(_, list)| list);
-        Ok(allowed.chain(["*".to_owned()]).collect())
+        let allowed = self.engine.sources.find_allowed_indices(&self.source).into_iter();
+        allowed.chain(["*".to_owned()]).collect()
     }
 
     /// The first query that the source's policy permits, or else the first.

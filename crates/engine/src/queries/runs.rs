@@ -13,11 +13,11 @@ use analysis::changes::ScanRequest;
 use api::error::ApiError;
 use api::plan::{Step, plan_query};
 use api::records::{Offer, QueuedQuery, RunForm, RunStarted};
-use evidence::query::{Ask, Query};
+use evidence::query::Query;
 use evidence::time::Micros;
 use ledger::actor::Actor;
 use ledger::command::{Command, Expectation, SystemCommand};
-use ledger::event::QueryEnd;
+use ledger::event::{Event, QueryEnd};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
 use ledger::linked_runs::RunLink;
 use ledger::may::{Act, may};
@@ -155,7 +155,19 @@ impl Engine {
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
+        request: RunRequest,
+    ) -> Result<RunStarted, ApiError> {
+        self.enqueue_with(actor, (ledger, state), command_id, request, |_| None).await
+    }
+
+    /// Like [`enqueue`](Self::enqueue). `describe` adds an event about the query to its write.
+    pub(crate) async fn enqueue_with(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
         query_request: RunRequest,
+        describe: impl Fn(EvidenceId) -> Option<Event> + Send + Sync + 'static,
     ) -> Result<RunStarted, ApiError> {
         let RunRequest {
             stream,
@@ -188,8 +200,7 @@ impl Engine {
         };
         // Authorize first, because a policy refusal reveals the source's limits.
         may(state, actor, Act::Write(&ask))?;
-        if matches!(query.ask, Ask::Esql { .. })
-            && !self.sources.list_unsupported_languages(&source).await.is_empty()
+        if query.ask.is_esql() && !self.sources.list_unsupported_languages(&source).await.is_empty()
         {
             let cause = format!("{source} does not support ES|QL");
             return Err(refuse("could not run the query", cause, "Use KQL, Lucene or Query DSL."));
@@ -216,8 +227,15 @@ impl Engine {
         // In a task, so that a recorded query starts even if the client disconnects.
         let task = self.0.runs.tasks.spawn(async move {
             let claim = engine.claim_run(&incident.ledger, &command_id).await?;
+            let add_links = move |events: &mut Vec<Event>| {
+                let Some(&Event::QueryAsked { evidence, .. }) = events.last() else { return };
+                if let Some(link) = link {
+                    events.insert(0, Event::QueryLinked { evidence, link });
+                }
+                events.extend(describe(evidence));
+            };
             let Executed { made, repeated } =
-                engine.execute_loaded(&actor, &incident, &command_id, &ask, link).await?;
+                engine.execute_amended(&actor, &incident, &command_id, &[ask], &add_links).await?;
             let evidence = find_evidence(&made.ids)?;
             if !repeated {
                 let request = QueryRequest {

@@ -53,8 +53,11 @@ impl Client for SearchClient {
     }
 
     fn describe_limits(&self) -> Vec<(String, String)> {
-        let lists = self.allowed_indices.iter();
-        lists.map(|list| ("allowed indices".to_owned(), list.to_expression())).collect()
+        Vec::from_iter(self.find_allowed_indices().map(|list| ("allowed indices".to_owned(), list)))
+    }
+
+    fn find_allowed_indices(&self) -> Option<String> {
+        self.allowed_indices.as_ref().map(|list| list.to_expression())
     }
 
     async fn describe_gap(&self, source: &Source, query: &Query) -> Option<String> {
