@@ -111,16 +111,16 @@ impl Group {
         matches!(self, Self::Unit | Self::Integration | Self::Browser | Self::Postgres | Self::Lab)
     }
 
-    /// Compilation that uses the processor time which this group leaves idle, and the first group
-    /// that needs it. Optimizing the wasm takes a single core, and browser tests often wait.
+    /// Compilation that uses the processor time which this group and the next ones leave idle, and
+    /// the first group that needs it. Many steps take a single core, and tests often wait.
     fn work_ahead(
         self,
         workspace: &Workspace,
         groups: &[Self],
     ) -> Result<Option<(Self, Command)>, Failure> {
         let (later, arguments): (&[Self], &[&str]) = match self {
-            Self::Site => (&[Self::Unit], &["test", "--no-run"]),
-            Self::Browser => (
+            Self::Fmt => (&[Self::Unit], &["test", "--no-run"]),
+            Self::Unit => (
                 &[Self::Clippy, Self::Doc, Self::Pure],
                 &["xtask", "test", "clippy", "doc", "pure"],
             ),
@@ -290,8 +290,8 @@ pub const NODE_TEST_ARGS: [&str; 2] = ["--test", "--test-reporter=spec"];
 
 fn run_node_tests(workspace: &Workspace, database: &str, files: &[PathBuf]) -> Result<(), Failure> {
     let mut node = with_server(workspace, Command::new("node"))?;
-    // Tests spend half their time waiting, so use every CPU instead of Node's default of one fewer.
-    let concurrency = thread::available_parallelism().map_or(1, std::num::NonZero::get);
+    // Tests spend half their time waiting, so run more of them than there are CPUs.
+    let concurrency = thread::available_parallelism().map_or(1, std::num::NonZero::get) * 3 / 2;
     node.args(NODE_TEST_ARGS)
         .arg(format!("--test-concurrency={concurrency}"))
         .args(files)
