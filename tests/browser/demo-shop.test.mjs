@@ -1,17 +1,22 @@
 // The demo's shop incident off the tutorial's path, on a machine without git. Expected values are from samples/shop/TRUTH.md.
 
 import assert from "node:assert/strict";
+import { createHash, randomUUID } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createToken, restClient } from "./agents.mjs";
 import { startDemo } from "./demo.mjs";
 import { desk } from "./desk.mjs";
+import { inquest } from "./operator.mjs";
 
 const slug = "orders-fail";
 const demo = await startDemo({ env: { PATH: "/nonexistent" } });
 after(() => demo.stop());
 const visitor = desk(demo.address, await demo.be("demo-coordinator"));
-const rest = restClient(demo.address, createToken(demo.data, "Visitor", { user: "SRE lead" }), `/incidents/${slug}`);
+const token = createToken(demo.data, "Visitor", { user: "SRE lead" });
+const [api, rest] = ["", `/incidents/${slug}`].map((prefix) => restClient(demo.address, token, prefix));
 const whole = { from: "2026-12-25 21:21:39Z", to: "now" };
 
 async function poll(load, isPending) {
@@ -53,3 +58,79 @@ test("what was not recorded says so, and offers what was", async () => {
   const refused = await rest.send("/analyses/queries", { analysis: "changes", stream: "metrics", baseline: "yesterday" });
   assert.match(JSON.stringify(refused.body), /does not contain this scan.*21:50:24 to 21:52:24/);
 });
+
+/** Runs a git query, a calculation and a scan of metrics and logs, and returns the bundle. */
+async function exportNewRecords() {
+  const { id } = await rest.call("/queries", { stream: "code", query: "log HEAD" });
+  await rest.call("/calculations", { stream: "code", sql: `SELECT count(*) FROM ${id.replace("-", "_")}` });
+  await visitor.send("find-changes", { slug });
+  await poll(() => rest.call("/analyses/changes"), ({ pending }) => pending);
+  return { input: id, bundle: await rest.call("/exports/bundle") };
+}
+
+test("a bundle names the language of each query and keeps its settings in fields", async () => {
+  const { input, bundle } = await exportNewRecords();
+  assert.doesNotMatch(bundle.records.map(({ body }) => body).join(), /esql/);
+  const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ version, body }) => ({ version, ...JSON.parse(body).query.ask }));
+  const last = (language) => queries.findLast((query) => query.language === language);
+  assert.deepEqual(last("git"), { version: 2, language: "git", text: "log HEAD", view: "code", timeless: true });
+  assert.deepEqual(last("calculation").settings, { inputs: [input] });
+  const { baseline } = last("changes").settings;
+  assert.ok(baseline.start < baseline.end);
+  const { explore, text } = last("query_dsl");
+  assert.ok(explore.task && !("explore" in JSON.parse(text)), text);
+});
+
+test("rewording every generated title changes nothing else", async () => {
+  const { bundle } = await exportNewRecords();
+  const reword = (body) => {
+    const ask = body.query?.ask;
+    if (ask?.explore) ask.explore.title = "Reworded";
+    if (ask?.language === "changes") ask.text = "Reworded";
+    if (body.policy) body.policy = "Reworded";
+    if (body.cause) body.title = "Reworded";
+  };
+  const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ body }) => JSON.parse(body));
+  const titled = queries.filter(({ query: { ask } }) => ask.explore || ask.language === "changes");
+  async function readCopy(name, edit) {
+    const file = join(demo.data, `${name}.json`);
+    await writeFile(file, JSON.stringify(rewriteBundle(bundle, edit)));
+    const { status, stderr } = inquest(["import", file, "--data", demo.data, "--as", name]);
+    assert.equal(status, 0, stderr);
+    const paths = ["analyses/changes", "items", ...titled.map(({ evidence }) => `evidence/${evidence}`)];
+    const read = (path) => api.call(`/incidents/${name}/${path}?max_bytes=1000000${path === "items" ? "&kind=evidence&limit=1000" : ""}`);
+    return JSON.parse(JSON.stringify(await Promise.all(paths.map(read))).replaceAll(name, slug));
+  }
+  const [before, after] = [await readCopy("copy-one", () => {}), await readCopy("copy-two", reword)];
+  assert.ok(before[0].metrics.length > 0 && before[0].logs.length > 0);
+  assert.notDeepEqual(after, before);
+  const undo = (value, original) => {
+    if (typeof value === "string") return value.includes("Reworded") ? original : value;
+    for (const key of Object.keys(value ?? {})) value[key] = undo(value[key], original?.[key]);
+    return value;
+  };
+  assert.deepEqual(undo(after, before), before);
+});
+
+/** Edits each event's body and hashes the events again as a new ledger, as docs/storage.md describes. */
+function rewriteBundle(bundle, edit) {
+  const sha256 = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((part) => Buffer.from(part)))).digest("hex");
+  const hex = (text) => Buffer.from(text, "hex");
+  const integer = (value, bytes = 8) => hex(value.toString(16).padStart(2 * bytes, "0"));
+  const ledger = randomUUID();
+  let hash = "00".repeat(32);
+  const records = bundle.records.map((original) => {
+    const record = { ...original, ledger, prev_hash: hash };
+    if (record.body && record.nonce) {
+      const body = JSON.parse(record.body);
+      edit(body);
+      record.body = JSON.stringify(body);
+      record.body_digest = sha256(hex(record.nonce), record.body);
+    }
+    const { seq, at, wall, actor, command, kind, version, body_digest } = record;
+    const fields = [hex(hash), ledger, integer(seq), integer(at), integer(wall), actor, command, kind, integer(version, 2), hex(body_digest)];
+    hash = sha256("inquest ledger record 1", ...fields.flatMap((field) => [integer(Buffer.byteLength(field)), field]));
+    return { ...record, hash };
+  });
+  return { ...bundle, ledger, records, head: { ...bundle.head, hash } };
+}

@@ -12,7 +12,8 @@ use engine::auth::{Auth, NewPerson};
 use engine::{Engine, Parts, ids};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::command::{Command, NewIncident, NewStream};
-use ledger::id::Slug;
+use ledger::id::{EvidenceId, Slug};
+use ledger::linked_runs::AnalysisRun;
 use ledger::state::State;
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::{Value, json};
@@ -218,6 +219,9 @@ async fn rest_runs_it_and_documents_it() {
     assert_eq!(refused["detail"], "`job` applies only to `targets_down`");
     let collected = read_json(run("targets_down"), StatusCode::OK).await;
     assert_eq!(collected["hint"], "Call analyze_targets_down.");
+    let ledger = fixture.engine.ledger_at(&fixture.slug).await.unwrap();
+    let link = fixture.engine.state(&ledger).await.unwrap().find_analysis_run(EvidenceId(1));
+    assert_eq!(link, Some(AnalysisRun::new("targets_down", EvidenceId(1), "up")));
 
     let analyze = fixture.get(&format!("{base}/targets-down?label=zone")).bearer_auth(&token);
     let table = json!({ "columns": ["zone"], "rows": [["west"]] });

@@ -4,8 +4,7 @@ use api::backend::{Backend, Session};
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
 use engine::auth::{Auth, NewPerson};
 use engine::{Engine, Parts, ids};
-use evidence::connector::CustomQuery;
-use evidence::query::Query;
+use evidence::query::{Query, Statement};
 use evidence::reading::Data;
 use evidence::time::{Micros, Window};
 use ledger::command::{Command, NewIncident, NewStream};
@@ -61,12 +60,12 @@ impl Connector for Notebook {
 #[async_trait]
 impl Client for Notes {
     async fn fetch(&self, source: &Source, query: &Query) -> Response {
-        let query = query.ask.custom().unwrap();
+        let query = query.ask.statement().unwrap();
         let team = query.field(FieldName::Index).unwrap_or_default();
         let notes =
-            self.0.iter().filter(|note| note.starts_with(team) && note.contains(query.text));
+            self.0.iter().filter(|note| note.starts_with(team) && note.contains(&query.text));
         let found = notes.cloned().collect::<Vec<_>>().join("\n");
-        match query.text {
+        match query.text.as_str() {
             "hang" => std::future::pending().await,
             "flood" => source.read_output(&mut tokio::io::repeat(b'a')).await,
             _ => Response::text(found),
@@ -250,7 +249,7 @@ fn the_configuration_is_checked_against_the_connectors_keys() {
 
 #[test]
 fn a_response_opens_as_text_without_its_connector() {
-    let ask = CustomQuery { language: "gone", text: "anything", ..Default::default() }.encode();
+    let ask = Statement::new("gone", "anything").into();
     let query = Query { ask, window: Window { start: Micros(0), end: Micros(1) } };
     let reading = sources::parse_response(&query, 200, "text/plain", b"one\ntwo\n", 10);
     let Data::Lines { lines, .. } = reading.data else { panic!("{reading:?}") };

@@ -249,7 +249,7 @@ function* splitScan(stored) {
 
 /** What a query sends, so that each response is saved once. */
 function identify({ ask, window }) {
-  return JSON.stringify([{ ...ask, text: ask.text.replace(/,"explore":.*/s, "") }, window]);
+  return JSON.stringify([{ ...ask, explore: undefined }, window]);
 }
 
 async function save(folder, examples, scan) {

@@ -37,6 +37,7 @@ mod revisions;
 mod roles;
 mod source_modes;
 mod steps;
+mod stored_forms;
 mod stories;
 mod texts;
 mod timeline;

@@ -187,6 +187,21 @@ async fn a_stall_is_not_the_baseline_for_a_later_healthy_window() {
     );
 }
 
+#[test]
+fn a_baseline_belongs_to_the_run_that_the_ledger_names() {
+    let mut fixture = Fixture::new(None);
+    // The second run starts between the two queries of the first, over an earlier window.
+    for (hour, first, part) in [(13, 1, "incident"), (9, 2, "incident"), (16, 1, runs::BASELINE)] {
+        let text = r#"kafka_requestmetrics_localtimems{request=~"Produce|"}"#;
+        let (query, _) = fixture.start_query(text, half_hour_from(hour, 0));
+        let run = ledger::linked_runs::AnalysisRun::new(NAME, EvidenceId(first), part);
+        fixture.apply_event(run.to_event(query));
+    }
+    let found = runs::list_runs(&fixture.state).into_iter().map(|run| (run.incident, run.healthy));
+    let expected = [(EvidenceId(2), None), (EvidenceId(1), Some(EvidenceId(3)))];
+    assert_eq!(found.collect::<Vec<_>>(), expected);
+}
+
 #[tokio::test]
 async fn an_explicit_healthy_window_is_used() {
     let mut fixture = Fixture::new(None);
