@@ -71,6 +71,7 @@ pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place:
     let line = use_cited_line();
     let line = Signal::derive(move || line.get().filter(|_| place == Place::Evidence));
     let live = use_context::<Live>().unwrap_or_default();
+    effect(move |_| live.request_state());
     let is_stored = Memo::new(move |_| {
         let id = outcome.read().ready().filter(|it| it.status == Status::Complete)?.evidence;
         live.shown(|room| Some(room?.state.find_stored_rows(id).is_some()))
