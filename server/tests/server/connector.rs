@@ -1,5 +1,7 @@
 //! A connector that is written outside Inquest's crates works through pages, REST and MCP.
 
+mod view;
+
 use api::backend::{Backend, Session};
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
 use engine::auth::{Auth, NewPerson};
@@ -73,10 +75,14 @@ impl Client for Notes {
     }
 }
 
-fn configure(keys: &str) -> Result<(Config, SourceOptionsMap), ConfigError> {
+fn register_notebook() {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| connectors::register(&Notebook).unwrap());
-    let text = format!("[[source]]\nname = 'team'\nkind = 'notebook'\n{keys}");
+}
+
+fn configure(kind: &str, keys: &str) -> Result<(Config, SourceOptionsMap), ConfigError> {
+    register_notebook();
+    let text = format!("[[source]]\nname = 'team'\nkind = '{kind}'\n{keys}");
     Config::parse_with_options(&text, "inquest.toml".as_ref(), &|_| None)
 }
 
@@ -93,7 +99,11 @@ struct Site {
 
 impl Site {
     async fn start() -> Self {
-        let (config, options) = configure(KEYS).unwrap();
+        Self::start_with("notebook").await
+    }
+
+    async fn start_with(kind: &str) -> Self {
+        let (config, options) = configure(kind, KEYS).unwrap();
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let (folder, clock) = (tempfile::tempdir().unwrap(), Clock::system());
@@ -242,7 +252,7 @@ fn the_configuration_is_checked_against_the_connectors_keys() {
         ("nots = []", "line 4: unknown field `nots`"),
         ("url = 'http://127.0.0.1'", "url is not allowed for this kind"),
     ] {
-        assert_contains(&configure(keys).unwrap_err().to_string(), &[cause]);
+        assert_contains(&configure("notebook", keys).unwrap_err().to_string(), &[cause]);
     }
     assert_contains(&connectors::register(&Notebook).unwrap_err().to_string(), &["notebook"]);
 }
