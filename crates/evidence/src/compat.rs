@@ -1,5 +1,7 @@
 //! Released items that have since been renamed or replaced. Do not use them in new code.
 
+pub(crate) mod carrier;
+
 use crate::reading::{Data, Headline, Outcome, Reading};
 use crate::time::{LocalError, Micros, Zone};
 
@@ -181,6 +183,15 @@ impl Reading {
     #[doc(hidden)]
     pub fn understood(outcome: Outcome, headline: Headline, data: Data) -> Self {
         Self::succeeded(outcome, headline, data)
+    }
+}
+
+impl crate::reading::Remark {
+    /// Earlier releases also stored warnings about unindexed fields that the search did not use.
+    /// This is their wording, so it never changes.
+    pub fn is_obsolete_for(&self, ask: &crate::query::Ask) -> bool {
+        let Some((field, _)) = self.text.split_once(" was not indexed in ") else { return false };
+        !ask.text().contains(field.trim_end_matches(".keyword"))
     }
 }
 

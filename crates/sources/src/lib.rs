@@ -15,6 +15,7 @@ mod execute;
 mod fetch;
 mod health;
 mod lookup;
+pub mod memory;
 mod offload;
 mod outcomes;
 mod pieces;
@@ -374,6 +375,11 @@ impl Sources {
         self.target(source).is_ok_and(|target| {
             target.config.policy.stressed || target.mode() != SourceMode::Normal
         })
+    }
+
+    /// An expression for all the indices that may be searched, if the source restricts them.
+    pub fn find_allowed_indices(&self, source: &str) -> Option<String> {
+        self.target(source).ok()?.client.find_allowed_indices()
     }
 
     /// Lists running and queued queries in order. Empty for an unknown source.

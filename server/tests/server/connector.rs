@@ -1,11 +1,12 @@
 //! A connector that is written outside Inquest's crates works through pages, REST and MCP.
 
+mod view;
+
 use api::backend::{Backend, Session};
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
 use engine::auth::{Auth, NewPerson};
 use engine::{Engine, Parts, ids};
-use evidence::connector::CustomQuery;
-use evidence::query::Query;
+use evidence::query::{Query, Statement};
 use evidence::reading::Data;
 use evidence::time::{Micros, Window};
 use ledger::command::{Command, NewIncident, NewStream};
@@ -61,12 +62,12 @@ impl Connector for Notebook {
 #[async_trait]
 impl Client for Notes {
     async fn fetch(&self, source: &Source, query: &Query) -> Response {
-        let query = query.ask.custom().unwrap();
+        let query = query.ask.statement().unwrap();
         let team = query.field(FieldName::Index).unwrap_or_default();
         let notes =
-            self.0.iter().filter(|note| note.starts_with(team) && note.contains(query.text));
+            self.0.iter().filter(|note| note.starts_with(team) && note.contains(&query.text));
         let found = notes.cloned().collect::<Vec<_>>().join("\n");
-        match query.text {
+        match query.text.as_str() {
             "hang" => std::future::pending().await,
             "flood" => source.read_output(&mut tokio::io::repeat(b'a')).await,
             _ => Response::text(found),
@@ -74,10 +75,14 @@ impl Client for Notes {
     }
 }
 
-fn configure(keys: &str) -> Result<(Config, SourceOptionsMap), ConfigError> {
+fn register_notebook() {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| connectors::register(&Notebook).unwrap());
-    let text = format!("[[source]]\nname = 'team'\nkind = 'notebook'\n{keys}");
+}
+
+fn configure(kind: &str, keys: &str) -> Result<(Config, SourceOptionsMap), ConfigError> {
+    register_notebook();
+    let text = format!("[[source]]\nname = 'team'\nkind = '{kind}'\n{keys}");
     Config::parse_with_options(&text, "inquest.toml".as_ref(), &|_| None)
 }
 
@@ -94,7 +99,11 @@ struct Site {
 
 impl Site {
     async fn start() -> Self {
-        let (config, options) = configure(KEYS).unwrap();
+        Self::start_with("notebook").await
+    }
+
+    async fn start_with(kind: &str) -> Self {
+        let (config, options) = configure(kind, KEYS).unwrap();
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let (folder, clock) = (tempfile::tempdir().unwrap(), Clock::system());
@@ -243,14 +252,14 @@ fn the_configuration_is_checked_against_the_connectors_keys() {
         ("nots = []", "line 4: unknown field `nots`"),
         ("url = 'http://127.0.0.1'", "url is not allowed for this kind"),
     ] {
-        assert_contains(&configure(keys).unwrap_err().to_string(), &[cause]);
+        assert_contains(&configure("notebook", keys).unwrap_err().to_string(), &[cause]);
     }
     assert_contains(&connectors::register(&Notebook).unwrap_err().to_string(), &["notebook"]);
 }
 
 #[test]
 fn a_response_opens_as_text_without_its_connector() {
-    let ask = CustomQuery { language: "gone", text: "anything", ..Default::default() }.encode();
+    let ask = Statement::new("gone", "anything").into();
     let query = Query { ask, window: Window { start: Micros(0), end: Micros(1) } };
     let reading = sources::parse_response(&query, 200, "text/plain", b"one\ntwo\n", 10);
     let Data::Lines { lines, .. } = reading.data else { panic!("{reading:?}") };

@@ -267,7 +267,7 @@ impl Job {
             window,
             schema: &schema,
             onset,
-            all_indices: &self.list_index_patterns()?,
+            all_indices: &self.list_index_patterns(),
         };
         let Plan { alternatives, companion } =
             require_reads(planner.plan(&self.open(&self.state), &task)).await?;
@@ -286,6 +286,10 @@ impl Job {
             let state = self.send_parts(evidence, Vec::from_iter(companion), "part").await?;
             let counts = planner.plan_counts(&self.open(&state), evidence).await;
             self.send_parts(evidence, counts, "count").await?;
+            // A reused result of an earlier release may be cited by rows that it no longer has.
+            if !self.state.cited_by.contains_key(&evidence.into()) {
+                self.engine.store_view(&self.ledger, evidence, None).await;
+            }
         }
         Ok(started)
     }
@@ -295,13 +299,12 @@ impl Job {
     }
 
     /// The patterns that may stand for all indices, widest first. A stressed source is spared them.
-    fn list_index_patterns(&self) -> Result<Vec<String>, ApiError> {
+    fn list_index_patterns(&self) -> Vec<String> {
         if self.engine.sources.is_stressed(&self.source) {
-            return Ok(Vec::new());
+            return Vec::new();
         }
-        let limits = self.engine.find_source(&self.source)?.policy.into_iter();
-        let allowed = limits.filter(|(name, _)| name == "allowed indices").map(|(_, list)| list);
-        Ok(allowed.chain(["*".to_owned()]).collect())
+        let allowed = self.engine.sources.find_allowed_indices(&self.source).into_iter();
+        allowed.chain(["*".to_owned()]).collect()
     }
 
     /// The first query that the source's policy permits, or else the first.
@@ -378,6 +381,8 @@ impl Job {
 
 fn find_earlier_run(state: &State, parent: EvidenceId, query: &Query) -> Option<EvidenceId> {
     let is_redacted = |id: EvidenceId| {
+        // Rows are redacted along with their result, and sometimes without it.
+        let id = state.find_stored_rows(id).unwrap_or(id);
         let raw = state.evidence.get(&id).and_then(|record| raw_of(record));
         raw.is_some_and(|raw| is_redacted(state, &raw.body))
     };
