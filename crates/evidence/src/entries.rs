@@ -3,9 +3,11 @@
 //! A timestamp without a zone is parsed as UTC and flagged ([`Entry::local`]). The user supplies
 //! the zone on import.
 
+mod document;
 mod json;
 mod links;
 mod log;
+mod loki;
 mod messages;
 mod overview;
 mod record;
@@ -15,8 +17,10 @@ mod timestamp;
 
 #[doc(hidden)]
 pub use crate::compat::entries::*;
+pub use document::{compose_message, find_message, is_json_object, list_request_fields};
 pub use links::slack_channel;
-pub use log::LogTimeParser;
+pub use log::{BORDERS, LogTimeParser};
+pub use loki::{LokiExport, parse_common_labels};
 pub use overview::Overview;
 pub use record::LogRecord;
 pub use timestamp::Timestamp;

@@ -17,7 +17,7 @@ mod table;
 mod timestamp;
 
 pub use aggregations::is_top_list;
-pub use hits::drop_unrelated_warnings;
+pub use hits::{drop_unrelated_warnings, read_documents};
 
 use crate::body::{self, Api};
 use crate::json::{self, Json};

@@ -2,7 +2,7 @@
 
 use super::overview::Collector;
 use super::record::{self, LogRecord};
-use super::timestamp::{Timestamp, TimestampParser, take_sample};
+use super::timestamp::{MAX_OFFSET_SECS, Timestamp, TimestampParser, take_sample};
 use super::{Entry, shorten};
 use crate::telemetry::logfmt::TIME_KEYS;
 use crate::time::Micros;
@@ -13,12 +13,18 @@ const MAX_PREFIX_BYTES: usize = 200;
 const PREPOSITIONS: [&str; 10] =
     ["on", "at", "since", "until", "from", "to", "by", "around", "before", "after"];
 /// Bullets, emphasis and separators around a timestamp.
-const PUNCTUATION: &str = " \t:,;|*`>#-\u{2013}\u{2014}\u{2022}";
+const PUNCTUATION: &str = " \t:,;|*`>#-\u{2013}\u{2014}\u{2022}\u{2502}\u{2503}\u{2551}";
+/// The sides of the frame around a terminal viewer.
+pub const BORDERS: [char; 3] = ['\u{2502}', '\u{2503}', '\u{2551}'];
 
 /// How many lines decide whether JSON lines are a log.
 const JSON_SAMPLE_LINES: usize = 200;
 /// A collector's prefix has at most a namespace, a pod and a container.
 const MAX_ORIGIN_WORDS: usize = 3;
+/// UTC offsets are multiples of this.
+const OFFSET_STEP_SECS: i64 = 900;
+/// The longest time between a program's clock and that of its collector.
+const MAX_DELAY_SECS: i64 = 30;
 const DAY_SECS: i64 = 86_400;
 /// The average length of a year.
 const YEAR_SECS: i64 = 31_556_952;
@@ -32,8 +38,12 @@ impl LogTimeParser {
     /// unless a line from the same days states the year.
     pub fn new(sample: &str, recorded: Micros) -> Self {
         let parser = TimestampParser::new(sample, recorded);
-        let stated = find_stated_year(take_sample(sample), parser);
-        Self(stated.map_or(parser, |at| parser.with_latest(at.plus_secs(YEAR_SECS / 2))))
+        let sample = take_sample(sample);
+        let stated = find_stated_year(sample, parser);
+        let mut parser =
+            stated.map_or(parser, |at| parser.with_latest(at.plus_secs(YEAR_SECS / 2)));
+        parser.prefix_offset_secs = find_prefix_offset(sample, parser);
+        Self(parser)
     }
 
     /// Whether the line's time has no year, so that one is assumed.
@@ -46,8 +56,12 @@ impl LogTimeParser {
         self.0.describe_ambiguous_date()
     }
 
-    /// Returns the records of a JSON line: one, or several for OTLP. Empty for any other line.
+    /// Returns the records of a JSON line: one, or several for OTLP. A line that Loki's tools have
+    /// printed is a record too. Empty for any other line.
     pub fn parse_json(self, line: &str) -> Vec<LogRecord<'_>> {
+        if let Some(record) = record::parse_loki(line, self.0) {
+            return vec![record];
+        }
         let Some((prefix, object)) = split_json(line) else { return Vec::new() };
         let Some((origin, collected)) = parse_collector_prefix(prefix, self.0) else {
             return Vec::new();
@@ -109,6 +123,21 @@ fn find_stated_year(sample: &str, parser: TimestampParser) -> Option<Micros> {
         let is_same_date = (gap + 2 * DAY_SECS) % YEAR_SECS < 4 * DAY_SECS;
         stated.filter(|_| is_same_date && gap > YEAR_SECS / 2)
     })
+}
+
+/// Returns the UTC offset of the local times that a viewer or a journal has put before the lines, if
+/// the lines that state a zone agree on it.
+fn find_prefix_offset(sample: &str, parser: TimestampParser) -> Option<i64> {
+    let mut offsets = sample.lines().filter_map(|line| {
+        let outer = LogLine::find_first(line, parser).filter(|outer| !outer.timestamp.zoned)?;
+        let own = outer.find_own(parser)?.timestamp;
+        let gap = outer.timestamp.at.secs() - own.at.secs();
+        let offset = (gap + OFFSET_STEP_SECS / 2).div_euclid(OFFSET_STEP_SECS) * OFFSET_STEP_SECS;
+        let is_offset = (gap - offset).abs() <= MAX_DELAY_SECS && offset.abs() <= MAX_OFFSET_SECS;
+        (own.zoned && is_offset).then_some(offset)
+    });
+    let first = offsets.next()?;
+    offsets.all(|offset| offset == first).then_some(first)
 }
 
 /// Splits a line that ends with a JSON object.
@@ -202,18 +231,42 @@ pub(super) struct LogLine<'a> {
 impl<'a> LogLine<'a> {
     pub fn parse(line: &'a str, parser: TimestampParser) -> Option<Self> {
         let outer = Self::find_first(line, parser)?;
+        if outer.timestamp.zoned {
+            return Some(outer);
+        }
         // Syslog writes neither year nor zone, but the program's own timestamp may follow.
-        let is_syslog = !outer.timestamp.zoned && line.starts_with(char::is_alphabetic);
-        let inner = is_syslog.then(|| Self::find_first(outer.after, parser)).flatten();
-        let is_own = |inner: &Self| inner.before.ends_with("]: ") || inner.strip_key().is_some();
-        Some(inner.filter(is_own).unwrap_or(outer))
+        let is_prefix =
+            parser.prefix_offset_secs.is_some() || line.starts_with(char::is_alphabetic);
+        let local = outer.timestamp.at;
+        let mut found = is_prefix.then(|| outer.find_own(parser)).flatten().unwrap_or(outer);
+        let Timestamp { at, zoned, .. } = found.timestamp;
+        if let Some(offset) = parser.prefix_offset_secs
+            && !zoned
+            && (at.secs() - local.secs()).abs() <= MAX_DELAY_SECS
+        {
+            found.timestamp = Timestamp::from_unix(at.plus_secs(-offset));
+        }
+        Some(found)
+    }
+
+    /// The timestamp that the program wrote, if this one is a collector's.
+    fn find_own(&self, parser: TimestampParser) -> Option<Self> {
+        let inner = Self::find_first(self.after, parser)?;
+        let before = inner.before.trim();
+        let is_key = |rest: &str| !rest.split(' ').any(is_upper_case_word);
+        let follows_prefix = before.ends_with("]:")
+            || inner.timestamp.zoned
+                && (before.is_empty() || before.ends_with('|') && is_key(before));
+        (follows_prefix || inner.strip_key().is_some_and(is_key)).then_some(inner)
     }
 
     fn find_first(line: &'a str, parser: TimestampParser) -> Option<Self> {
         let mut previous = b' ';
         line.bytes().take(MAX_PREFIX_BYTES).enumerate().find_map(|(offset, byte)| {
             let starts_word =
-                matches!(previous, b' ' | b'\t' | b'=' | b'"' | b'|' | b'*' | b'`' | b'[' | b'>');
+                matches!(previous, b' ' | b'\t' | b'=' | b'"' | b'|' | b'*' | b'`' | b'[' | b'>')
+                    || !previous.is_ascii()
+                        && line.get(..offset).is_some_and(|it| it.ends_with(BORDERS));
             // `grep` prepends `file:`.
             let is_start = byte == b'['
                 || starts_word && byte.is_ascii_uppercase()

@@ -1,5 +1,7 @@
 //! Reads the lines of JSON logs, whose libraries differ mainly in the names of their fields.
 
+use super::document::is_json_object;
+use super::loki;
 use super::messages::visit_children;
 use super::timestamp::{Timestamp, TimestampParser};
 use super::{Entry, shorten};
@@ -8,7 +10,7 @@ use crate::telemetry::fields::{OMITTED_FIELDS, ORIGINS, Role, SERVICES, Scale};
 use crate::time::Micros;
 use std::borrow::Cow;
 
-const MAX_FIELDS: usize = 50;
+const MAX_FIELDS: usize = 100;
 /// Objects below this depth are shown as JSON.
 const MAX_FIELD_DEPTH: usize = 4;
 /// An OTLP resource is repeated in each of its records.
@@ -31,6 +33,8 @@ pub struct LogRecord<'a> {
     members: Members<'a>,
     object: &'a str,
     resource: &'a str,
+    /// The labels and the text of a line of Loki that is not saved as JSON.
+    loki: Option<(&'a str, &'a str)>,
 }
 
 /// Reads a JSON object: one record, or an OTLP batch. `collected` is the time that a collector
@@ -59,6 +63,15 @@ pub(super) fn parse(
     records
 }
 
+/// Reads a line of `logcli` or of Grafana's text download.
+pub(super) fn parse_loki(line: &str, parser: TimestampParser) -> Option<LogRecord<'_>> {
+    let (timestamp, labels, text) = loki::split_line(line, parser)?;
+    let mut members = Members::default();
+    loki::visit_labels(labels, |name, value| members.add_label(name, value));
+    let record = LogRecord::new("", members, Some(timestamp))?;
+    Some(LogRecord { is_log: true, loki: Some((labels, text)), ..record }.with_inner_level())
+}
+
 impl<'a> LogRecord<'a> {
     fn new(object: &'a str, members: Members<'a>, collected: Option<Timestamp>) -> Option<Self> {
         let own = members.timestamp;
@@ -66,35 +79,65 @@ impl<'a> LogRecord<'a> {
         let level = members.name_level();
         let has_message = members.message.is_some();
         let is_log = match level {
+            _ if members.is_loki() => true,
             Some(_) => has_message || !members.has_list_text,
             None if has_message => members.has_log_field && !members.has_author,
             None => !members.has_list_text,
         };
         let timestamp = timestamp.or(own).or(collected)?;
-        Some(Self { timestamp, level, is_log, origin: "", members, object, resource: "" })
+        let (origin, resource, loki) = ("", "", None);
+        let record = Self { timestamp, level, is_log, origin, members, object, resource, loki };
+        Some(record.with_inner_level())
+    }
+
+    /// Takes the level from JSON inside the message, if the record has none.
+    fn with_inner_level(mut self) -> Self {
+        if self.level.is_none() {
+            let text = self.read_text();
+            let level = Members::scan_wrapped(&text).and_then(|inner| inner.name_level());
+            self.level = level.map(|level| Cow::Owned(level.into_owned()));
+        }
+        self
+    }
+
+    /// The message as it is written, which may be another record.
+    fn read_text(&self) -> Cow<'a, str> {
+        match self.loki {
+            Some((_, text)) => Cow::Borrowed(text),
+            None => self.members.message.map(|message| to_text(message.value)).unwrap_or_default(),
+        }
     }
 
     /// Empty if the record has only fields.
     pub fn message(&self) -> Cow<'a, str> {
-        self.members.message.map(|message| to_text(message.value)).unwrap_or_default()
+        let text = self.read_text();
+        let inner = Members::scan_wrapped(&text).and_then(|inner| inner.message);
+        let inner = inner.map(|message| to_text(message.value).into_owned());
+        inner.map_or(text, Cow::Owned)
+    }
+
+    /// Whether the lines below may continue the message, because nothing has escaped it.
+    pub fn is_plain_text(&self) -> bool {
+        self.loki.is_some_and(|(_, text)| !is_json_object(text))
     }
 
     /// Converts the record to a line whose first field is the level.
     pub fn to_line(&self, index: u32) -> Line {
-        self.build_line(index, shorten)
+        self.build_line(index, shorten(&self.message()), shorten)
     }
 
-    /// Like [`to_line`](Self::to_line), but keeps long values and their line breaks.
+    /// Like [`to_line`](Self::to_line), but keeps long values and their line breaks, and JSON inside
+    /// the message.
     pub fn to_full_line(&self, index: u32) -> Line {
-        self.build_line(index, str::to_owned)
+        self.build_line(index, self.read_text().into_owned(), str::to_owned)
     }
 
-    fn build_line(&self, index: u32, copy: CopyText) -> Line {
+    fn build_line(&self, index: u32, message: String, copy: CopyText) -> Line {
         let level = self.level.as_deref().map(|level| ("level".to_owned(), shorten(level)));
         Line {
             index,
             at: Some(self.timestamp.at),
-            message: copy(&self.message()),
+            message,
             fields: level.into_iter().chain(self.list_fields(copy)).collect(),
             origin: (String::new(), String::new()),
         }
@@ -120,8 +163,17 @@ impl<'a> LogRecord<'a> {
     /// The fields other than time, level and message, flattened with dots.
     fn list_fields(&self, copy: CopyText) -> Vec<(String, String)> {
         let mut fields = Vec::new();
-        for object in [self.object, self.resource] {
-            visit_children(object, |key, value| self.flatten(key, value, 1, copy, &mut fields));
+        let mut add = |key: &str, value: &str| self.flatten(key, value, 1, copy, &mut fields);
+        if let Some((labels, _)) = self.loki {
+            loki::visit_labels(labels, &mut add);
+        }
+        for object in [self.object, self.resource].into_iter().filter(|it| !it.is_empty()) {
+            visit_members(object, |key, value| match key {
+                "labels" | "fields" if self.members.is_loki() => {
+                    visit_members(value, &mut add);
+                }
+                _ => add(key, value),
+            });
         }
         fields
     }
@@ -158,7 +210,7 @@ impl<'a> LogRecord<'a> {
             });
         } else if value.starts_with('{') && depth < MAX_FIELD_DEPTH {
             let name = shorten(name);
-            visit_children(value, |key, value| {
+            visit_members(value, |key, value| {
                 self.flatten(&format!("{name}.{key}"), value, depth + 1, copy, fields);
             });
         } else {
@@ -189,6 +241,7 @@ struct Members<'a> {
     scale: Option<Scale>,
     message: Option<Member<'a>>,
     batch: Option<&'a str>,
+    labels: Option<&'a str>,
     is_serilog: bool,
     is_gelf: bool,
     has_log_field: bool,
@@ -200,22 +253,54 @@ impl<'a> Members<'a> {
     /// Added to the rank of a numeric level, since a name needs no scale.
     const NUMERIC: u8 = 5;
 
+    /// The rank of `line`, in which Loki's tools put the text. Loggers put a line number there.
+    const LOKI_LINE: u8 = 4;
+
     /// Returns `None` for invalid JSON.
     fn scan(object: &'a str, parser: TimestampParser) -> Option<Self> {
         let mut members = Self::default();
-        visit_children(object, |key, value| members.add(key, value, 0, parser)).then_some(members)
+        let is_valid = visit_members(object, |key, value| members.add(key, value, 0, Some(parser)));
+        if let Some(labels) = members.labels.filter(|_| members.is_loki()) {
+            visit_children(labels, |name, value| members.add_label(name, value));
+        }
+        is_valid.then_some(members)
     }
 
-    fn add(&mut self, key: &str, value: &'a str, penalty: u8, parser: TimestampParser) {
-        let Some(role) = Role::of(key).filter(|_| !matches!(value, "null" | "\"\"")) else {
-            return;
+    /// Reads a message that is JSON itself, without its time.
+    fn scan_wrapped(text: &'a str) -> Option<Self> {
+        let object = is_json_object(text).then_some(text)?;
+        let mut members = Self::default();
+        visit_members(object, |key, value| members.add(key, value, 0, None)).then_some(members)
+    }
+
+    fn is_loki(&self) -> bool {
+        self.message.is_some_and(|message| message.rank == Self::LOKI_LINE)
+    }
+
+    fn add_label(&mut self, name: &str, value: &'a str) {
+        if matches!(Role::of(name), Some(Role::Level(..))) {
+            self.add(name, value, Role::NESTED, None);
+        }
+    }
+
+    fn add(&mut self, key: &str, value: &'a str, penalty: u8, parser: Option<TimestampParser>) {
+        let role = match key {
+            "line" if penalty == 0 && value.starts_with('"') => Role::Message(Self::LOKI_LINE),
+            "labels" => {
+                self.labels = Some(value);
+                return;
+            }
+            _ => match Role::of(key) {
+                Some(role) if !matches!(value, "null" | "\"\"") => role,
+                _ => return,
+            },
         };
         let member = |rank: u8| Member { rank: rank + penalty, value };
         self.is_serilog |= key == "@t";
         self.is_gelf |= key == "short_message";
         match role {
             Role::Time(rank) if member(rank).beats(self.time) => {
-                if let Some(timestamp) = parse_time(value, parser) {
+                if let Some(timestamp) = parser.and_then(|parser| parse_time(value, parser)) {
                     (self.time, self.timestamp) = (Some(member(rank)), Some(timestamp));
                 }
             }
@@ -232,7 +317,7 @@ impl<'a> Members<'a> {
                 self.message = Some(member(rank));
             }
             Role::Wrapper if value.starts_with('{') && penalty == 0 => {
-                visit_children(value, |key, value| self.add(key, value, Role::NESTED, parser));
+                visit_members(value, |key, value| self.add(key, value, Role::NESTED, parser));
             }
             Role::Wrapper if key == "log" && value.starts_with('"') => {
                 self.message = self.message.or(Some(member(3)));
@@ -287,8 +372,9 @@ fn parse_scalar_time(value: &str, parser: TimestampParser) -> Option<Timestamp> 
 }
 
 /// Unquotes a string, also inside an OTLP value or a named level. Other values stay JSON.
-fn to_text(value: &str) -> Cow<'_, str> {
-    const WRAPPERS: [&str; 5] = ["stringValue", "intValue", "doubleValue", "boolValue", "name"];
+pub(super) fn to_text(value: &str) -> Cow<'_, str> {
+    const WRAPPERS: [&str; 6] =
+        ["stringValue", "intValue", "doubleValue", "boolValue", "name", "text"];
     let mut scalar = value;
     if value.starts_with('{') {
         visit_children(value, |key, inner| {
@@ -304,7 +390,28 @@ fn to_text(value: &str) -> Cow<'_, str> {
     }
 }
 
-fn find_member<'a>(object: &'a str, name: &str) -> Option<&'a str> {
+/// Like [`visit_children`], but accepts the `NaN` and `Infinity` that Python and Jackson write.
+pub(super) fn visit_members<'a>(object: &'a str, mut visit: impl FnMut(&str, &'a str)) -> bool {
+    let mut visited = 0_usize;
+    let is_valid = visit_children(object, |key, value| {
+        visited += 1;
+        visit(key, value);
+    });
+    if is_valid || !object.contains("NaN") && !object.contains("Infinity") {
+        return is_valid;
+    }
+    // Numbers of the same length keep every value at its offset.
+    let valid = object.replace("NaN", "111").replace("Infinity", "11111111");
+    visit_children(&valid, |key, value| {
+        let start = value.as_ptr().addr() - valid.as_ptr().addr();
+        match visited.checked_sub(1) {
+            Some(left) => visited = left,
+            None => visit(key, object.get(start..start + value.len()).unwrap_or_default()),
+        }
+    })
+}
+
+pub(super) fn find_member<'a>(object: &'a str, name: &str) -> Option<&'a str> {
     let mut found = None;
     visit_children(object, |key, value| {
         if key == name {

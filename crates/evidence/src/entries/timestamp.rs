@@ -7,7 +7,8 @@ use crate::time::{Micros, parse_timestamp};
 use chrono::{DateTime, Datelike, NaiveDate, NaiveTime, Weekday};
 
 /// The largest UTC offset. A local timestamp can be this far ahead of the recording time.
-const MAX_OFFSET_SECS: i64 = 14 * 3_600;
+pub(super) const MAX_OFFSET_SECS: i64 = 14 * 3_600;
+const MAX_AGE_YEARS: i32 = 15;
 /// The start of a text that decides how its years are read.
 const SAMPLE_BYTES: usize = 256 * 1024;
 /// Zone abbreviations that are other words too, such as Amazon's MSK. They count only after a time
@@ -70,13 +71,15 @@ pub(super) struct TimestampParser {
     latest: NaiveDate,
     order: Option<DateOrder>,
     short_dates: Option<ShortDates>,
+    /// The UTC offset of the local time before each line of a log, if the log reveals it.
+    pub prefix_offset_secs: Option<i64>,
 }
 
 impl TimestampParser {
     pub fn new(text: &str, recorded: Micros) -> Self {
         let latest = to_latest_day(recorded);
         let short_dates = ShortDates::infer(take_sample(text), latest);
-        Self { latest, order: DateOrder::of(text), short_dates }
+        Self { latest, order: DateOrder::of(text), short_dates, prefix_offset_secs: None }
     }
 
     /// Makes dates without a year precede `latest` instead of the recording time.
@@ -142,16 +145,26 @@ impl TimestampParser {
         let weekday = written::name::<Weekday>(line);
         let line = weekday.map_or(line, |(_, rest)| rest.trim_start_matches([',', ' ']));
         let (day, rest) = written::day(line, self.latest, self.order)
-            .or_else(|| self.short_dates?.parse(line))?;
+            .or_else(|| self.short_dates?.parse(line))
+            .or_else(|| self.parse_compact_day(line))?;
+        let date = line.get(..line.len() - rest.len())?;
         // Access logs put a colon between the date and the time.
         let time = written::after_day(rest).or_else(|| rest.strip_prefix(':'))?;
         let (clock, zone) = written::clock(time).or_else(|| parse_dotted_clock(time))?;
         let on_day = |day| Timestamp::local(day, clock.time, clock.within_secs).apply_zone(zone);
         let (timestamp, rest) = on_day(day);
         // `Thu Sep 10 13:18:05 2026`: date, dmesg and Apache write the year last.
-        let dated = weekday.and_then(|(weekday, _)| {
-            let (year, rest) = written::number(rest.trim_start(), 4..=4)?;
-            Some((day.with_year(year).filter(|day| day.weekday() == weekday)?, rest))
+        let dated = written::number::<i32>(rest.trim_start(), 4..=4).and_then(|(year, rest)| {
+            let day = day.with_year(year)?;
+            let is_year = match weekday {
+                Some((weekday, _)) => day.weekday() == weekday,
+                None => {
+                    date.bytes().filter(u8::is_ascii_digit).count() <= 2
+                        && self.is_recent(day)
+                        && rest.chars().next().is_none_or(|next| " \t]:".contains(next))
+                }
+            };
+            is_year.then_some((day, rest))
         });
         let (timestamp, rest) =
             dated.map_or((timestamp, rest), |(day, rest)| (on_day(day).0, rest));
@@ -159,6 +172,23 @@ impl TimestampParser {
             Some(_) => Some(timestamp.apply_zone(rest.trim_start().strip_prefix(']')?)),
             None => Some((timestamp, rest)),
         }
+    }
+
+    /// Parses `260407` or `20260407` before a time with seconds.
+    fn parse_compact_day(self, text: &str) -> Option<(NaiveDate, &str)> {
+        let (date, rest) = written::number::<u32>(text, 6..=8)?;
+        let year = match text.len() - rest.len() {
+            6 => 2_000 + date / 10_000,
+            _ => date / 10_000,
+        };
+        let day = NaiveDate::from_ymd_opt(year.try_into().ok()?, date / 100 % 100, date % 100)?;
+        let (clock, _) = written::clock(rest.strip_prefix(' ')?.trim_start())?;
+        (clock.within_secs == 1 && self.is_recent(day)).then_some((day, rest))
+    }
+
+    /// Whether a log can be of this day, which was read from digits that may mean something else.
+    fn is_recent(self, day: NaiveDate) -> bool {
+        day <= self.latest && day.year() >= self.latest.year() - MAX_AGE_YEARS
     }
 }
 

@@ -2,9 +2,10 @@
 
 use super::timestamp;
 use crate::display::format_count;
-use crate::json::Json;
+use crate::entries::{compose_message, find_message};
+use crate::json::{self, Json};
 use crate::reading::{Line, Remark, Total};
-use crate::telemetry::fields::{HIT_MESSAGES, TIME_FIELDS};
+use crate::telemetry::{Roles, TIME_FIELDS};
 use crate::time::Micros;
 use std::collections::BTreeMap;
 
@@ -22,7 +23,32 @@ pub(super) fn total(hits: &Json) -> Total {
 
 /// The hits as lines, in the source's order.
 pub(super) fn lines(hits: &[Json], time_field: &str) -> Vec<Line> {
-    (1..).zip(hits).map(|(index, hit)| read_hit(index, hit, time_field)).collect()
+    let read = |(index, hit)| {
+        let mut line = read_hit(index, hit, time_field);
+        line.message = message_of(&mut line.fields);
+        line
+    };
+    (1..).zip(hits).map(read).collect()
+}
+
+/// Like [`lines`], but the field that holds the message is kept.
+pub(super) fn documents(hits: &[Json], time_field: &str) -> Vec<Line> {
+    let read = |(index, hit)| {
+        let mut line = read_hit(index, hit, time_field);
+        let position = find_message(&mut line.fields, &Roles::default());
+        line.message = match position.and_then(|position| line.fields.get(position)) {
+            Some((_, message)) => message.clone(),
+            None => compose_message(&line.fields),
+        };
+        line
+    };
+    (1..).zip(hits).map(read).collect()
+}
+
+/// The hits of a response with all their fields, including the one that holds the message.
+pub fn read_documents(body: &[u8], time_field: &str) -> Vec<Line> {
+    let response = json::parse(body).unwrap_or(Json::Null);
+    documents(response.at(&["hits", "hits"]).map_or(&[] as &[_], Json::items), time_field)
 }
 
 const NOT_INDEXED: &str = " was not indexed in ";
@@ -52,6 +78,7 @@ pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
     fields.into_iter().map(remark).collect()
 }
 
+/// Leaves the message empty.
 fn read_hit(index: u32, hit: &Json, time_field: &str) -> Line {
     let source = hit.get("_source").or_else(|| hit.get("fields"));
     let text = |key: &str| hit.get(key).map_or_else(String::new, Json::plain);
@@ -62,30 +89,19 @@ fn read_hit(index: u32, hit: &Json, time_field: &str) -> Line {
     Line {
         index,
         at: read_timestamp(hit, time_field),
-        message: message_of(&mut fields),
+        message: String::new(),
         fields,
         origin: (text("_index"), text("_id")),
     }
 }
 
-/// Removes and returns the message field. If there is none, lists the fields instead:
-/// `api Produce, total_ms 22.931`.
+/// Removes and returns the message field, or else composes a message.
 pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
-    let index =
-        HIT_MESSAGES.into_iter().find_map(|key| fields.iter().position(|(name, _)| name == key));
-    match index {
-        Some(index) => fields.remove(index).1,
-        None => {
-            let is_informative = |(name, value): &&(String, String)| {
-                !TIME_FIELDS.contains(&name.as_str()) && !matches!(value.as_str(), "" | "null")
-            };
-            fields
-                .iter()
-                .filter(is_informative)
-                .map(|(name, value)| format!("{name} {value}"))
-                .collect::<Vec<_>>()
-                .join(", ")
-        }
+    // Outside logs, these are the kind of an event and any short name.
+    let is_vague = |(name, _): &(String, String)| matches!(name.as_str(), "event" | "m");
+    match find_message(fields, &Roles::default()) {
+        Some(position) if !fields.get(position).is_some_and(is_vague) => fields.remove(position).1,
+        _ => compose_message(fields),
     }
 }
 

@@ -18,7 +18,7 @@ pub(super) fn read(json: &Json) -> Option<Micros> {
 /// Parses a calendar date or an epoch number. Rejects years beyond 9999, which result from
 /// formatting nanoseconds as milliseconds.
 pub(super) fn from_text(text: &str) -> Option<Micros> {
-    if text.bytes().all(|byte| byte.is_ascii_digit()) {
+    if text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.') {
         return from_number(&Number::parse(text)?);
     }
     let is_date = text.as_bytes().get(4) == Some(&b'-')

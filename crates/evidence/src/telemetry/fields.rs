@@ -5,9 +5,8 @@ use super::versions::{VERSION_NAMES, normalize};
 
 /// The usual time fields of an index.
 pub const TIME_FIELDS: &[&str] = &["@timestamp", "timestamp"];
-/// The message of a search hit, in order of preference. Unlike [`FieldRole::Message`], it lacks `msg`.
-pub(crate) const HIT_MESSAGES: [&str; 6] =
-    ["message", "log", "event.original", "body.text", "body", "Body"];
+/// The field in which ECS keeps a line as it was written.
+pub const ORIGINAL_FIELD: &str = "event.original";
 /// Fields that describe the log format or its shipper, not the event.
 pub(crate) const OMITTED_FIELDS: [&str; 9] =
     ["@version", "v", "ecs", "ecs.version", "agent", "input", "log.offset", "level_value", "@i"];
@@ -31,40 +30,95 @@ pub(crate) const ORIGINS: [&str; 12] = [
 const PODS: [&str; 4] = ["kubernetes_pod_name", "k8s_pod_name", "pod", "pod_name"];
 pub(crate) const SERVICES: [&str; 2] = ["service.name", "service"];
 /// Other fields that name a service, in order of preference.
-const PROGRAMS: [&str; 9] = [
-    "resource.attributes.service.name",
+const PROGRAMS: [&str; 15] = [
     "service_name",
     "serviceName",
     "app",
     "application",
     "kubernetes.labels.app",
+    "kubernetes.pod_labels.app",
+    "kubernetes.labels.app_kubernetes_io/name",
+    "kubernetes.labels.app.kubernetes.io/name",
+    "kubernetes.pod_labels.app.kubernetes.io/name",
+    "k8s.deployment.name",
     "kubernetes.container.name",
     "kubernetes.container_name",
+    "k8s.container.name",
     "container.name",
+    "container",
 ];
-const TRACE_IDS: [&str; 12] = [
+const TRACE_IDS: [&str; 19] = [
     "trace.id",
     "trace_id",
     "traceId",
     "TraceId",
+    "traceID",
+    "TraceID",
+    "traceid",
+    "otelTraceID",
+    "@tr",
     "dd.trace_id",
     "http.request.id",
     "request_id",
     "requestId",
+    "x_request_id",
+    "x-request-id",
     "req.id",
     "req_id",
     "correlation_id",
     "correlationId",
 ];
-const STACK_TRACES: [&str; 8] = [
+/// The names of OpenTelemetry, ECS, Envoy, nginx, Caddy, Traefik, pino and Google Cloud.
+const HTTP_METHODS: [&str; 9] = [
+    "http.request.method",
+    "http.method",
+    "http_method",
+    "method",
+    "request_method",
+    "request.method",
+    "RequestMethod",
+    "req.method",
+    "httpRequest.requestMethod",
+];
+const HTTP_ROUTES: [&str; 15] = [
+    "http.route",
+    "route",
+    "url.path",
+    "http.target",
+    "path",
+    "request_path",
+    "RequestPath",
+    "uri",
+    "request_uri",
+    "request.uri",
+    "url.original",
+    "url",
+    "req.url",
+    "httpRequest.requestUrl",
+    "request",
+];
+const HTTP_STATUSES: [&str; 10] = [
+    "http.response.status_code",
+    "http.status_code",
+    "http_status",
+    "response_code",
+    "status_code",
+    "statusCode",
+    "DownstreamStatus",
+    "res.statusCode",
+    "httpRequest.status",
+    "status",
+];
+const STACK_TRACES: [&str; 9] = [
     "error.stack_trace",
     "exception.stacktrace",
-    "attributes.exception.stacktrace",
     "err.stack",
     "stack_trace",
     "stacktrace",
     "stack",
     "exc_info",
+    "exception",
+    "@x",
 ];
 /// Parts of the name of a duration, most telling first.
 const DURATION_NAMES: [&str; 8] = [
@@ -113,9 +167,7 @@ impl Role {
         if let Some(role) = Self::of(path) {
             return Some((role, 0));
         }
-        let (wrapper, key) = path.split_once('.')?;
-        let role = Self::of(key).filter(|_| matches!(Self::of(wrapper), Some(Self::Wrapper)))?;
-        Some((role, Self::NESTED))
+        Some((Self::of_path(strip_wrapper(path)?)?.0, Self::NESTED))
     }
 
     /// Ignores case and underscores, so that `severity_text` equals `SeverityText`.
@@ -133,9 +185,9 @@ impl Role {
             b"date" | b"timelocal" | b"starttime" | b"created" => Self::Time(3),
             b"observedtimeunixnano" | b"observedtimestamp" => Self::Time(4),
             b"level" | b"log.level" | b"@l" | b"@level" | b"levelname" | b"loglevel" | b"lvl"
-            | b"severitytext" => Self::Level(0, Scale::Library),
+            | b"severitytext" | b"severity.text" => Self::Level(0, Scale::Library),
             b"severity" | b"errorseverity" => Self::Level(1, Scale::Syslog),
-            b"severitynumber" => Self::Level(1, Scale::OpenTelemetry),
+            b"severitynumber" | b"severity.number" => Self::Level(1, Scale::OpenTelemetry),
             _ if key == "PRIORITY" => Self::Level(2, Scale::Syslog),
             // The development encoder of zap, and MongoDB.
             _ if key == "L" || key == "s" => Self::Level(2, Scale::Library),
@@ -144,11 +196,11 @@ impl Role {
             }
             b"@mt" | b"messagetemplate" | b"textpayload" | b"m" => Self::Message(1),
             b"body" | b"event" => Self::Message(2),
-            b"log" | b"fields" | b"record" | b"jsonpayload" => Self::Wrapper,
+            b"log" | b"fields" | b"record" | b"jsonpayload" | b"logprocessed" => Self::Wrapper,
             b"resourcelogs" => Self::Batch,
             b"logger" | b"loggername" | b"caller" | b"stream" | b"host" | b"hostname" | b"pid"
             | b"service" | b"thread" | b"traceid" | b"requestid" | b"@version" | b"ecs"
-            | b"ecs.version" | b"kubernetes" => Self::LogField,
+            | b"ecs.version" | b"kubernetes" | b"resource" => Self::LogField,
             b"user" | b"u" | b"username" | b"author" | b"from" | b"sender" => Self::Author,
             b"text" | b"content" | b"summary" | b"title" | b"description" | b"annotations"
             | b"attachments" | b"blocks" | b"messages" | b"posts" | b"events" | b"items"
@@ -156,6 +208,19 @@ impl Role {
             _ => return None,
         })
     }
+}
+
+/// Removes the first part of a dotted name, if that is an object or a text that holds the fields of
+/// the program.
+fn strip_wrapper(path: &str) -> Option<&str> {
+    // Bounds the recursion of the callers.
+    const MAX_PATH_BYTES: usize = 100;
+    let (first, rest) = path.split_once('.').filter(|_| path.len() <= MAX_PATH_BYTES)?;
+    let is_opentelemetry = matches!(first, "resource" | "attributes" | "Resource" | "Attributes")
+        || matches!(first, "body" | "Body" | "text" | "structured");
+    let is_shipper = matches!(first, "log" | "log_processed" | "message" | "msg" | "json")
+        || matches!(first, "fields" | "record" | "jsonPayload" | "textPayload");
+    (is_opentelemetry || is_shipper).then_some(rest)
 }
 
 /// What a field of a flattened record is used for.
@@ -174,14 +239,19 @@ pub enum FieldRole {
     Version,
     /// The caller checks that the value is a number.
     Duration,
+    HttpMethod,
+    /// The route, the path or the whole request line.
+    HttpRoute,
+    HttpStatus,
 }
 
 impl FieldRole {
     /// `None` unless the dotted name is usual for this role. Among several, the lowest rank wins.
     pub fn rank(self, field: &str) -> Option<usize> {
-        let find = |names: &[&str]| names.iter().position(|name| *name == field);
+        let inner = std::iter::successors(Some(field), |path| strip_wrapper(path)).last()?;
+        let find = |names: &[&str]| names.iter().position(|name| *name == inner);
         let find_normalized = |names: &[&str]| {
-            let field = normalize(field);
+            let field = normalize(inner);
             names.iter().position(|name| *name == field)
         };
         match self {
@@ -189,6 +259,9 @@ impl FieldRole {
             Self::Origin => find(&ORIGINS),
             Self::TraceId => find(&TRACE_IDS),
             Self::StackTrace => find(&STACK_TRACES),
+            Self::HttpMethod => find(&HTTP_METHODS),
+            Self::HttpRoute => find(&HTTP_ROUTES),
+            Self::HttpStatus => find(&HTTP_STATUSES),
             Self::Pod => find_normalized(&PODS),
             Self::Version => find_normalized(&VERSION_NAMES),
             Self::Duration => {
@@ -242,13 +315,22 @@ impl Roles {
             FieldRole::TraceId => self.trace_id.as_deref(),
             FieldRole::Version => self.version.as_deref(),
             FieldRole::Duration => self.duration.as_deref(),
-            FieldRole::StackTrace => None,
+            _ => None,
         }
     }
 
-    /// Like [`FieldRole::rank`], with the configured field first.
+    /// Like [`FieldRole::rank`], with the configured field first, also inside a wrapper.
     pub fn rank(&self, role: FieldRole, field: &str) -> Option<usize> {
-        if self.get(role) == Some(field) { Some(0) } else { Some(role.rank(field)? + 1) }
+        let inner =
+            self.message.as_deref().and_then(|it| field.strip_prefix(it)?.strip_prefix('.'));
+        let inner = inner.unwrap_or(field);
+        let is_configured =
+            |name: &str| name == field || name == strip_wrapper(inner).unwrap_or(inner);
+        if self.get(role).is_some_and(is_configured) {
+            Some(0)
+        } else {
+            Some(role.rank(inner)? + 1)
+        }
     }
 
     /// The name and value of the best field for a role that has a value.
@@ -318,7 +400,11 @@ pub fn is_shipper_metadata(field: &str) -> bool {
 
 /// Whether the field holds the message or the time, which other views cover.
 pub fn is_message_or_time(field: &str) -> bool {
-    matches!(field, "message" | "msg" | "time" | "ts" | "date")
+    matches!(field, "message" | "msg" | "log" | "body" | "body.text")
+        || matches!(
+            strip_wrapper(field).unwrap_or(field),
+            "message" | "msg" | "time" | "ts" | "date"
+        )
         || field.to_ascii_lowercase().ends_with("timestamp")
 }
 

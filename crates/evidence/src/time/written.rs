@@ -209,6 +209,13 @@ pub(crate) fn ambiguous_zone(text: &str) -> Option<(&'static str, &str)> {
     })
 }
 
+/// Whether the word is the abbreviation of a time zone.
+pub fn is_zone_name(word: &str) -> bool {
+    matches!(word, "UTC" | "GMT")
+        || ZONE_OFFSETS.iter().any(|(name, _)| *name == word)
+        || !list_offsets(word).is_empty()
+}
+
 /// The UTC offsets in minutes that a result of [`ambiguous_zone`] can stand for.
 pub(crate) fn list_offsets(abbreviation: &str) -> &'static [i32] {
     AMBIGUOUS_ZONES.iter().find(|(name, _)| *name == abbreviation).map_or(&[], |it| it.1)

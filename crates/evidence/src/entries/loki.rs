@@ -1,0 +1,156 @@
+//! Reads what `logcli`, Grafana and Loki's API give for a log query.
+
+use super::messages::visit_children;
+use super::record::find_member;
+use super::timestamp::{Timestamp, TimestampParser};
+use serde_json::{Map, Value, json};
+
+/// The labels of a stream are repeated in each of its records.
+const MAX_LABEL_BYTES: usize = 16 * 1024;
+/// This much of the start of a file shows its format.
+const HEAD_BYTES: usize = 4_096;
+
+/// Splits a line of `logcli` or of Grafana's text download into its time, its labels and the text
+/// that was logged.
+pub(super) fn split_line(line: &str, parser: TimestampParser) -> Option<(Timestamp, &str, &str)> {
+    let (time, labels, text) = match line.as_bytes() {
+        [b'1' | b'2', _, _, _, b'-', _, _, b'-', _, _, b'T', ..] => {
+            let (time, rest) = line.split_once(' ')?;
+            let text = visit_labels(rest, |_, _| {})?;
+            // The labels are padded to one width, and the text has lost its indentation.
+            (time, rest.get(..rest.len() - text.len())?, text.trim_start())
+        }
+        [b'1', _, _, _, _, _, _, _, _, _, _, _, _, b'\t', ..] => {
+            let (millis, rest) = line.split_once('\t')?;
+            let (time, text) = rest.split_once('\t').filter(|_| millis.parse::<u64>().is_ok())?;
+            (time, "", text)
+        }
+        _ => return None,
+    };
+    Some((parser.parse(time).filter(|timestamp| timestamp.zoned)?, labels, text))
+}
+
+/// Passes the name and the quoted value of each label in `{a="b", c="d"}` to `visit`, and returns
+/// the text after them.
+pub(super) fn visit_labels<'a>(
+    text: &'a str,
+    mut visit: impl FnMut(&'a str, &'a str),
+) -> Option<&'a str> {
+    let mut rest = text.strip_prefix('{')?;
+    loop {
+        if let Some(rest) = rest.strip_prefix('}') {
+            return Some(rest);
+        }
+        let value = rest.trim_start_matches(|ch: char| ch.is_alphanumeric() || "_.".contains(ch));
+        let name = rest.get(..rest.len() - value.len())?;
+        let value = value.strip_prefix('=')?;
+        let mut is_escaped = false;
+        let length = value.strip_prefix('"')?.bytes().position(|byte| {
+            let is_end = byte == b'"' && !is_escaped;
+            is_escaped = byte == b'\\' && !is_escaped;
+            is_end
+        })?;
+        let (value, after) = value.split_at_checked(length + 2)?;
+        visit(name, value);
+        rest = after.trim_start_matches([',', ' ']);
+    }
+}
+
+/// The labels that `logcli` and Grafana print once, above the lines that share them.
+pub fn parse_common_labels(line: &str) -> Option<Vec<(String, String)>> {
+    let (_, text) = line.split_once("Common labels: ").filter(|_| line.len() <= MAX_LABEL_BYTES)?;
+    let mut labels = Vec::new();
+    let mut add = |name: &str, value: &str| {
+        labels.extend(serde_json::from_str::<String>(value).ok().map(|it| (name.to_owned(), it)));
+    };
+    let is_valid = visit_labels(text, &mut add).is_some() || visit_children(text, &mut add);
+    is_valid.then_some(labels)
+}
+
+/// A file of Loki's lines that cannot be read line by line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LokiExport {
+    ApiResponse,
+    GrafanaJson,
+    GrafanaCsv,
+}
+
+impl LokiExport {
+    /// Decides by the start of a file.
+    pub fn detect(text: &str) -> Option<Self> {
+        let head = text.get(..text.floor_char_boundary(HEAD_BYTES))?;
+        let compact: String = head.split_whitespace().take(20).collect();
+        let header = head.lines().next()?;
+        let has_column = |name: &&str| header.split(',').any(|it| it.trim_matches('"') == *name);
+        let columns: [&[&str]; 2] = [&["Line", "tsNs"], &["Date", "timestamp", "body", "id"]];
+        if compact.starts_with(r#"{"status":"success","data":{"resultType":"streams""#) {
+            Some(Self::ApiResponse)
+        } else if compact.starts_with(r#"[{"line":""#) {
+            Some(Self::GrafanaJson)
+        } else {
+            columns.iter().any(|names| names.iter().all(has_column)).then_some(Self::GrafanaCsv)
+        }
+    }
+
+    /// Passes each entry to `visit` as a line of `logcli --output jsonl`. Returns `false` if a
+    /// part of the text is invalid.
+    pub fn visit_entries(self, text: &str, visit: &mut dyn FnMut(&str)) -> bool {
+        match self {
+            Self::GrafanaCsv => visit_rows(text, visit).is_some(),
+            Self::GrafanaJson => visit_children(text, |_, item| visit(&item.replace('\n', ""))),
+            Self::ApiResponse => {
+                let streams = find_member(text, "data").and_then(|it| find_member(it, "result"));
+                let mut is_valid = true;
+                visit_children(streams.unwrap_or_default(), |_, stream| {
+                    is_valid &= visit_stream(stream, visit).is_some();
+                }) && is_valid
+            }
+        }
+    }
+}
+
+fn visit_stream(stream: &str, visit: &mut dyn FnMut(&str)) -> Option<()> {
+    let labels = find_member(stream, "stream").filter(|labels| labels.len() <= MAX_LABEL_BYTES)?;
+    let labels: Map<String, Value> = serde_json::from_str(labels).ok()?;
+    let is_valid = visit_children(find_member(stream, "values")?, |_, value| {
+        let mut parts = Vec::new();
+        visit_children(value, |_, part| parts.extend((parts.len() < 3).then_some(part)));
+        let [time, line, more @ ..] = parts.as_slice() else { return visit("{}") };
+        let mut labels = labels.clone();
+        // Structured metadata and parsed labels follow the line if the client asked for that.
+        visit_children(more.first().copied().unwrap_or_default(), |_, group| {
+            visit_children(group, |name, value| {
+                labels.insert(name.to_owned(), super::record::to_text(value).into());
+            });
+        });
+        let labels = Value::Object(labels);
+        visit(&format!(r#"{{"timestamp":{time},"line":{line},"labels":{labels}}}"#));
+    });
+    is_valid.then_some(())
+}
+
+fn visit_rows(text: &str, visit: &mut dyn FnMut(&str)) -> Option<()> {
+    let mut reader = csv::ReaderBuilder::new().flexible(true).from_reader(text.as_bytes());
+    let names = reader.headers().ok().filter(|it| it.as_slice().len() <= MAX_LABEL_BYTES)?.clone();
+    for row in reader.records() {
+        let row = row.ok()?;
+        let (mut time, mut line, mut labels) = ("", "", Map::new());
+        for (name, cell) in names.iter().zip(&row).filter(|(_, cell)| !cell.is_empty()) {
+            match name {
+                "Line" | "body" => line = cell,
+                // A spreadsheet rounds the nanoseconds.
+                "Date" => time = cell,
+                "tsNs" if time.is_empty() => time = cell,
+                "Time" | "timestamp" | "tsNs" | "id" | "labelTypes" => {}
+                "labels" if cell.len() <= MAX_LABEL_BYTES => {
+                    labels.extend(serde_json::from_str::<Map<_, _>>(cell).unwrap_or_default());
+                }
+                _ => drop(labels.insert(name.to_owned(), cell.into())),
+            }
+        }
+        let entry = json!({ "timestamp": time, "line": line, "labels": labels });
+        visit(&entry.to_string());
+    }
+    Some(())
+}
