@@ -23,6 +23,7 @@ pub mod numbers;
 pub mod patterns;
 pub mod playbooks;
 pub mod readers;
+mod record;
 pub mod registry;
 mod report;
 pub mod selection;

@@ -3,6 +3,7 @@
 use crate::Options;
 use crate::input::{Input, Line};
 use crate::readers::log::Level;
+use crate::record::{PartKind, Splitter};
 use crate::text::truncate;
 use evidence::time::Micros;
 use std::collections::VecDeque;
@@ -50,8 +51,13 @@ pub fn read_page(
 ) -> io::Result<Page> {
     let mut input = Input::open(source, options)?;
     let is_filtered = *filter != Filter::default();
-    let mut matcher =
-        Matcher { filter, search: filter.search.to_lowercase(), at: None, level: None };
+    let mut matcher = Matcher {
+        filter,
+        search: filter.search.to_lowercase(),
+        splitter: Splitter::default(),
+        at: None,
+        level: None,
+    };
     let mut builder = PageBuilder { start, ..PageBuilder::default() };
     let mut has_more = true;
     while has_more && (is_filtered || builder.page.next.is_none()) {
@@ -72,6 +78,7 @@ pub fn read_page(
 struct Matcher<'a> {
     filter: &'a Filter,
     search: String,
+    splitter: Splitter,
     at: Option<Micros>,
     level: Option<Level>,
 }
@@ -86,12 +93,15 @@ impl Matcher<'_> {
                     Some(line.times.resolve(first.timestamp)),
                     records.iter().filter_map(Level::of_record).max(),
                 ),
-                None => (line.parse_time(), Level::find(line.text)),
+                None => {
+                    let part = self.splitter.read(line);
+                    let is_continued = part.kind == PartKind::Continuation;
+                    let inherited =
+                        || Level::find(line.text).or(self.level).filter(|_| is_continued);
+                    (part.at, part.level.or_else(inherited))
+                }
             };
-            match at {
-                Some(at) => (self.at, self.level) = (Some(at), level),
-                None => self.level = level.or(self.level),
-            }
+            (self.at, self.level) = (at.or(self.at), level);
         }
         self.level >= min_level
             && self.at >= from

@@ -3,6 +3,7 @@
 use super::CalculationError;
 use super::table::{InputTable, LINE};
 use crate::explore::to_log_line;
+use crate::record::read_document;
 use crate::report::row;
 use api::calculations::ColumnType;
 use api::explore::LogLine;
@@ -10,6 +11,8 @@ use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
 use evidence::search::sample::{self, Slice};
+
+use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
 
 /// `summary` and `data` are those of the response `body`.
@@ -115,7 +118,7 @@ fn list_sampled_lines(id: EvidenceId, slices: Vec<Slice>, total: Total) -> Input
     for slice in slices {
         let weight = (slice.count as f64 / slice.lines.len() as f64).to_string();
         for line in slice.lines {
-            add_line(&mut table, to_log_line(id, line));
+            add_line(&mut table, read_document(id, line, &Roles::default()));
             table.add_field("sample_weight", &weight);
         }
     }

@@ -1,13 +1,14 @@
 //! Presents documents as log lines.
 
+pub(super) use crate::record::{to_severity, to_text};
+
 use crate::readers::log::Level;
-use api::explore::{
-    Bar, FieldSummary, LevelHistogram, LineRef, LinesView, LogLine, Severity, ValueCount,
-};
+use crate::record;
+use api::explore::{Bar, FieldSummary, LevelHistogram, LinesView, LogLine, Severity, ValueCount};
 use evidence::query::Query;
 use evidence::reading::{Line, Reading, Total};
 use evidence::search::histogram::{self, MatchHistogram};
-use evidence::telemetry::{FieldRole, is_shipper_metadata, name_level};
+use evidence::telemetry::{FieldRole, Roles, is_shipper_metadata, name_level};
 use ledger::id::EvidenceId;
 use serde_json::Value;
 use std::cmp::Reverse;
@@ -17,42 +18,10 @@ use std::collections::BTreeMap;
 pub(super) const LEVELS: &str = "levels";
 const MAX_TOP_VALUES: usize = 5;
 
-/// Finds the level and service under their usual names. Each item of an array becomes a value of
-/// its field.
+/// Finds the message, level and service under their usual names, or in the text. Each item of an
+/// array becomes a value of its field.
 pub fn to_log_line(evidence: EvidenceId, line: Line) -> LogLine {
-    let fields: Vec<_> = line.fields.into_iter().flat_map(expand_array).collect();
-    let level = find_field(&fields, FieldRole::Level).map(|(name, value)| name_level(name, value));
-    let service = find_field(&fields, FieldRole::Service).map(|(_, value)| value);
-    LogLine {
-        id: LineRef { evidence, index: line.index },
-        at: line.at,
-        severity: level.map_or(Severity::Other, classify),
-        level: level.unwrap_or_default().to_owned(),
-        service: service.unwrap_or_default().to_owned(),
-        message: line.message,
-        has_trace: find_field(&fields, FieldRole::TraceId).is_some(),
-        fields,
-    }
-}
-
-/// Takes the message from `message_field`, which the general reader of hits may not know.
-pub(super) fn read_hit(evidence: EvidenceId, mut line: Line, message_field: &str) -> LogLine {
-    if let Some(position) = line.fields.iter().position(|(name, _)| name == message_field) {
-        line.message = line.fields.remove(position).1;
-    }
-    to_log_line(evidence, line)
-}
-
-fn expand_array((name, value): (String, String)) -> Vec<(String, String)> {
-    let items = value.starts_with('[').then(|| serde_json::from_str::<Vec<Value>>(&value).ok());
-    match items.flatten().filter(|items| !items.iter().any(|it| it.is_object() || it.is_array())) {
-        Some(items) => items.iter().map(|item| (name.clone(), to_text(item))).collect(),
-        None => vec![(name, value)],
-    }
-}
-
-pub(super) fn to_text(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+    record::read_line(evidence, line, &Roles::default())
 }
 
 /// The name and value of the best field for a role.
@@ -66,19 +35,13 @@ pub(super) fn classify(level: &str) -> Severity {
     to_severity(Level::parse_value(level))
 }
 
-pub(super) fn to_severity(level: Option<Level>) -> Severity {
-    match level {
-        Some(Level::Error) => Severity::Error,
-        Some(Level::Warn) => Severity::Warn,
-        Some(Level::Info) => Severity::Info,
-        Some(Level::Debug | Level::Trace) | None => Severity::Other,
-    }
-}
-
 /// Summarizes the fields of the lines. The caller adds the histogram and the next offset.
 pub fn build_lines_view(lines: Vec<LogLine>, total: Total) -> LinesView {
     let find_name = |role| {
-        let found = lines.iter().find_map(|line| find_field(&line.fields, role));
+        let found = lines.iter().find_map(|line| {
+            let is_own = |(name, _): &(&str, &str)| record::find_carrier(line, name).is_none();
+            find_field(&line.fields, role).filter(is_own)
+        });
         found.map(|(name, _)| name.to_owned()).unwrap_or_default()
     };
     LinesView {
@@ -98,6 +61,11 @@ fn summarize_fields(lines: &[LogLine]) -> Vec<FieldSummary> {
     for line in lines {
         for repeats in line.fields.chunk_by(|a, b| a.0 == b.0) {
             let Some((name, _)) = repeats.first() else { continue };
+            // A source cannot count or filter by what was found inside a text.
+            if FieldRole::Message.rank(name).is_some() || record::find_carrier(line, name).is_some()
+            {
+                continue;
+            }
             let (count, values) = fields.entry(name).or_default();
             *count += 1;
             repeats.iter().for_each(|(_, value)| *values.entry(value).or_default() += 1);

@@ -1,8 +1,9 @@
 //! Lines that stand for all lines of a window.
 
-use super::lines::read_hit;
+use crate::record::{identify_fragments, is_trace_fragment, read_document};
 use api::explore::{LogLine, SampleSize};
 use evidence::search::sample::Slice;
+use evidence::telemetry::Roles;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 
@@ -20,16 +21,26 @@ impl Sample {
         evidence: EvidenceId,
         window: Window,
         slices: Vec<Slice>,
-        message_field: &str,
+        roles: &Roles,
     ) -> Self {
         let mut sample = Self { window, total: 0, lines: Vec::new() };
         for slice in slices.into_iter().filter(|slice| !slice.lines.is_empty()) {
             let weight = slice.count as f64 / slice.lines.len() as f64;
-            let lines = slice.lines.into_iter().map(|line| read_hit(evidence, line, message_field));
+            let lines = slice.lines.into_iter().map(|line| read_document(evidence, line, roles));
             sample.lines.extend(lines.map(|line| (line, weight)));
             sample.total = sample.total.saturating_add(slice.count);
         }
         sample
+    }
+
+    /// Removes the lines of stack traces that were shipped one by one, so that an error counts once.
+    pub(super) fn drop_fragments(groups: [Self; 2], roles: &Roles) -> [Self; 2] {
+        let lines: Vec<_> = groups.iter().flat_map(|it| &it.lines).map(|(line, _)| line).collect();
+        if !lines.iter().any(|line| is_trace_fragment(&line.message)) {
+            return groups;
+        }
+        let is_fragment = identify_fragments(&lines, roles);
+        groups.map(|group| group.select(&|line| !is_fragment(line)))
     }
 
     pub(super) fn join(mut self, other: Self) -> Self {

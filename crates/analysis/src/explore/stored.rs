@@ -1,14 +1,15 @@
 //! Finds the recorded requests of a result, and loads their responses.
 
 use super::annotation::{Annotation, Part};
-use super::lines::read_hit;
 use super::sample::Sample;
+use crate::record::read_document;
 use crate::registry::EvidenceStore;
 use api::error::ApiError;
 use api::explore::{LineRef, LogLine, Status};
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading, Total};
-use evidence::search::sample;
+use evidence::search::{read_documents, sample};
+use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, Run, State};
@@ -67,8 +68,12 @@ pub(super) async fn load<T: Send + 'static>(
         None => return Err(Status::Failed(format!("{id} is not a search"))),
     }
     let parsed = store.parse(id, move |body| {
-        let (query, reading) = body.response()?;
-        parse(query, reading, body.bytes)
+        let bytes = body.bytes;
+        let (query, mut reading) = body.response()?;
+        if let Data::Lines { lines, .. } = &mut reading.data {
+            *lines = read_documents(bytes, query.ask.time_field().unwrap_or_default());
+        }
+        parse(query, reading, bytes)
     });
     parsed.await.map_err(|error| match error {
         ApiError::Missing => Status::Failed(format!("{id} is redacted or cannot be read")),
@@ -90,14 +95,14 @@ impl Page {
             Data::Total(total) => (total, Vec::new()),
             _ => return None,
         };
-        let field = find_message_field(query);
-        let read = |line: Line| (line.origin.clone(), read_hit(id, line, &field));
+        let roles = find_roles(query);
+        let read = |line: Line| (line.origin.clone(), read_document(id, line, &roles));
         Some(Self { total, lines: lines.into_iter().map(read).collect() })
     }
 }
 
-fn find_message_field(query: &Query) -> String {
-    Annotation::find(query).map(|annotation| annotation.message_field).unwrap_or_default()
+fn find_roles(_query: &Query) -> Roles {
+    Roles::default()
 }
 
 pub(super) async fn load_page(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<Page> {
@@ -116,9 +121,9 @@ pub(super) async fn load_line(
 /// The samples of the selected and of the other lines.
 pub(super) async fn load_groups(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<[Sample; 2]> {
     load(store, id, move |query, _, body| {
-        let (groups, field) =
-            (sample::read(body, query.ask.time_field()?)?, find_message_field(query));
-        Some(groups.map(|slices| Sample::from_slices(id, query.window, slices, &field)))
+        let (groups, roles) = (sample::read(body, query.ask.time_field()?)?, find_roles(query));
+        let groups = groups.map(|slices| Sample::from_slices(id, query.window, slices, &roles));
+        Some(Sample::drop_fragments(groups, &roles))
     })
     .await
 }

@@ -1,6 +1,7 @@
 //! Recognizes what terminals, chats and log collectors add around a program's output.
 
 use crate::text::{after, contains_any, starts_with_any, truncate};
+use evidence::entries::BORDERS;
 use serde::Deserialize;
 
 const MAX_PREFIX_BYTES: usize = 160;
@@ -66,6 +67,9 @@ impl Prefix {
         if line.starts_with([' ', '\t', '"']) {
             return line;
         }
+        if let Some(inside) = line.strip_prefix(BORDERS) {
+            return inside.trim_end().trim_end_matches(BORDERS).trim_end();
+        }
         let line = strip_delimited(line)
             .or_else(|| line.splitn(self.stern_words + 1, ' ').nth(self.stern_words))
             .unwrap_or_default();
@@ -101,7 +105,8 @@ fn strip_timestamp(line: &str) -> Option<&str> {
     let is_time =
         matches!(line.as_bytes(), [b'1' | b'2', _, _, _, b'-', _, _, b'-', _, _, b'T', ..]);
     let rest = is_time.then(|| after(line, " "))??;
-    Some(["stdout F", "stderr F"].iter().find_map(|tag| rest.strip_prefix(tag)).unwrap_or(rest))
+    let tagged = ["stdout F", "stderr F"].iter().find_map(|tag| rest.strip_prefix(tag));
+    Some(tagged.map_or(rest, |text| text.strip_prefix(' ').unwrap_or(text)))
 }
 
 /// Converts a line of Docker's `json-file` log to its time and text.

@@ -6,7 +6,9 @@
 use super::bytes::{
     self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, NON_ASCII, QUOTE, SEPARATOR,
 };
+use super::words::{has_method, is_status};
 use crate::readers::log::Level;
+use evidence::time::is_zone_name;
 
 const MAX_FIELDS: usize = 16;
 const MAX_BRACKET_BYTES: usize = 300;
@@ -34,7 +36,10 @@ impl Header {
             let Some(field) = Field::read(line, next) else { break };
             next = field.next;
             since_time += 1;
-            if field.text.starts_with('{') {
+            // An access log may have bars around its status, like those around the parts of a header.
+            let is_request =
+                field.precedes_bar && is_status(field.text.as_bytes()) && has_method(line);
+            if is_request || field.text.starts_with('{') {
                 break;
             }
             let is_time = !header.has_time && field.has_clock() && !field.is_pair();
@@ -187,7 +192,7 @@ impl<'a> Field<'a> {
         let is_logger = self.classes & (DOT | LETTER) > DOT
             && self.classes & (LOCATOR | EQUALS) == 0
             && self.text.ends_with(':')
-            && super::trace::find_exception(self.text).is_none();
+            && crate::record::find_exception(self.text).is_none();
         // klog ends its header with `main.go:17]`.
         let is_location = self.text.ends_with(']') && !self.text.contains('[');
         self.is_bracketed()
@@ -195,7 +200,7 @@ impl<'a> Field<'a> {
             || self.precedes_bar
             || is_logger
             || self.classes & (LETTER | DIGIT | QUOTE) == 0 && self.text.len() == 1
-            || matches!(self.text, "UTC" | "GMT" | "AM" | "PM")
+            || self.is_capitals() && (matches!(self.text, "AM" | "PM") || is_zone_name(self.text))
             || line.get(self.next..).is_some_and(|rest| rest.starts_with("- "))
     }
 }

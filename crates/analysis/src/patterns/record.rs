@@ -21,6 +21,11 @@ pub(super) struct Value<'a> {
 }
 
 impl<'a> Value<'a> {
+    /// Whether the value is a string that holds a JSON object.
+    pub fn is_json(self) -> bool {
+        self.written.starts_with("\"{\\\"")
+    }
+
     /// Allocates only for a string with escapes.
     pub fn to_text(self) -> Option<Cow<'a, str>> {
         let Some(text) = self.written.strip_prefix('"') else {

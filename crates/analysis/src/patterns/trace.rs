@@ -1,10 +1,10 @@
 //! Reduces a stack trace to its exception and its top application frame.
 
 use super::bytes;
+use crate::record::{PYTHON_TITLE, find_exception};
 use crate::text::{before, contains_any, starts_with_any, truncate};
 
 const MAX_NAME_BYTES: usize = 200;
-const PYTHON_TITLE: &str = "Traceback (most recent call last)";
 const LIBRARY_PACKAGES: &[&str] = &[
     "java.",
     "javax.",
@@ -100,14 +100,6 @@ pub(super) fn is_trace_line(line: &str) -> bool {
     let starts =
         ["at ", "Caused by: ", "During handling of ", "The above exception ", PYTHON_TITLE];
     starts_with_any(line, &starts) || find_exception(line).is_some()
-}
-
-/// Returns the class in a line such as `java.io.IOException: closed`.
-pub(super) fn find_exception(line: &str) -> Option<&str> {
-    let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._$".contains(byte);
-    let (name, rest) = line.split_at_checked(line.bytes().take_while(is_name).count())?;
-    let is_class = ["Exception", "Error", "Throwable"].iter().any(|end| name.ends_with(end));
-    (is_class && (rest.is_empty() || rest.starts_with(':'))).then_some(name)
 }
 
 fn is_library(frame: &str) -> bool {

@@ -51,39 +51,90 @@ enum Previous {
     Protocol,
 }
 
+/// What a message has shown of an access log whose status may be anywhere.
+#[derive(Clone, Copy, Default)]
+struct Access {
+    /// The first number that can be a status, and its position among the words.
+    status: Option<(usize, Word)>,
+    has_route: bool,
+}
+
+impl Access {
+    /// Whether only the method is between the status and the route that starts at `route`.
+    fn precedes_method(self, message: &[u8], route: usize) -> bool {
+        let between = self.status.and_then(|(_, status)| message.get(status.end..route));
+        between.is_some_and(|between| is_method(between.trim_ascii()))
+    }
+}
+
 impl Words {
     /// Replaces the words with those of `message`, reusing their memory.
     pub fn read(&mut self, message: &str) {
         self.list.clear();
         self.ends_with_value = false;
-        let all = message.as_bytes();
+        let Some(Access { status: Some((position, mut word)), has_route: true }) =
+            self.read_tokens(message.as_bytes())
+        else {
+            return;
+        };
+        // It was taken for a value, and others may follow it.
+        let next = self.list.get(position).map_or(message.len(), |next| next.start);
+        let follows_value =
+            message.get(word.end..next).is_some_and(|it| it.contains(char::is_alphanumeric));
+        word.hash = bytes::hash(word.text(message).as_bytes());
+        match self.list.get_mut(position) {
+            Some(next) => next.follows_value = follows_value,
+            None => self.ends_with_value = follows_value,
+        }
+        self.list.insert(position, word);
+    }
+
+    /// Returns `None` once the message has shown its status in a usual place.
+    fn read_tokens(&mut self, all: &[u8]) -> Option<Access> {
         let (mut offset, mut previous) = (0, Previous::Other);
+        let mut access = Some(Access::default());
         loop {
             let start = bytes::skip(all, offset, DELIMITER);
             let (end, classes) = scan_token(all, start);
-            let Some(token @ [first, ..]) = all.get(start..end) else { return };
+            let Some(token @ [first, ..]) = all.get(start..end) else { return access };
             offset = end;
             if self.list.len() >= MAX_WORDS {
                 self.ends_with_value = true;
-                return;
+                return access;
             }
             if previous == Previous::Method && *first == b'/' {
                 offset = self.read_route(all, start);
-                previous = Previous::BeforeStatus;
+                // After a status and a request comes the size.
+                let has_status = access.is_some_and(|it| it.precedes_method(all, start));
+                previous = if has_status { Previous::Other } else { Previous::BeforeStatus };
+                access.iter_mut().for_each(|access| access.has_route = true);
             } else if matches!(previous, Previous::BeforeStatus | Previous::Protocol)
                 && matches!(token, [b'1'..=b'5', b'0'..=b'9', b'0'..=b'9'])
             {
                 self.push(token, start, Kind::Status);
+                access = None;
                 // An access log continues with the size, referrer and user agent.
                 if previous == Previous::Protocol && all.get(start - 2) == Some(&b'"') {
                     self.ends_with_value = end < all.len();
-                    return;
+                    return None;
                 }
                 previous = Previous::Other;
             } else if classes & (DIGIT | LOCATOR) != 0 {
+                if let Some(Access { status: status @ None, .. }) = &mut access
+                    && is_status(token)
+                    && stands_alone(all, start, end)
+                {
+                    let (kind, follows_value) = (Kind::Status, self.ends_with_value);
+                    *status =
+                        Some((self.list.len(), Word { hash: 0, start, end, kind, follows_value }));
+                }
                 self.ends_with_value = true;
-                previous =
-                    if token.starts_with(b"HTTP/") { Previous::Protocol } else { Previous::Number };
+                let has_status = || {
+                    previous == Previous::Other
+                        && access.is_some_and(|it| it.has_route && it.status.is_some())
+                };
+                let is_protocol = token.starts_with(b"HTTP/") && !has_status();
+                previous = if is_protocol { Previous::Protocol } else { Previous::Number };
             } else if classes & LETTER != 0 {
                 let dots = token.iter().rev().take_while(|byte| **byte == b'.').count();
                 let word = token.get(..token.len() - dots).unwrap_or(token);
@@ -158,16 +209,33 @@ impl Words {
 
     fn classify(&self, word: &[u8]) -> Previous {
         match word {
-            b"GET" | b"HEAD" | b"POST" | b"PUT" | b"PATCH" | b"DELETE" | b"OPTIONS"
-                if self.list.len() <= MAX_WORDS_BEFORE_ROUTE =>
-            {
-                Previous::Method
-            }
+            _ if is_method(word) && self.list.len() <= MAX_WORDS_BEFORE_ROUTE => Previous::Method,
             b"status" | b"Status" | b"status_code" | b"statusCode" | b"StatusCode" | b"code"
             | b"HTTP" | b"responded" => Previous::BeforeStatus,
             _ => Previous::Other,
         }
     }
+}
+
+fn is_method(word: &[u8]) -> bool {
+    matches!(word, b"GET" | b"HEAD" | b"POST" | b"PUT" | b"PATCH" | b"DELETE" | b"OPTIONS")
+}
+
+pub(super) fn has_method(line: &str) -> bool {
+    line.split(' ').any(|word| is_method(word.as_bytes()))
+}
+
+/// Whether the token is an HTTP status code that is in use.
+pub(super) fn is_status(token: &[u8]) -> bool {
+    matches!(token, [b'2' | b'3' | b'5', b'0', b'0'..=b'8'] | [b'4', b'0'..=b'2', b'0'..=b'9'])
+        || matches!(token, b"101" | b"431" | b"444" | b"499")
+}
+
+/// Whether spaces or bars surround a number, and no unit follows it.
+fn stands_alone(message: &[u8], start: usize, end: usize) -> bool {
+    let sides = [start.checked_sub(1).and_then(|before| message.get(before)), message.get(end)];
+    sides.into_iter().flatten().all(|byte| bytes::classify(*byte) & SEPARATOR != 0)
+        && !message.get(end + 1).is_some_and(u8::is_ascii_lowercase)
 }
 
 /// Returns the end and the classes of the token at `start`.

@@ -13,10 +13,12 @@ pub(crate) use versions::KafkaVersions;
 use super::{Reader, entries};
 use crate::Histogram;
 use crate::input::{Input, Line, LineResult, Sample, find_json};
+use crate::record::{PartKind, Splitter};
 use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, contains_any};
 use crate::time::{describe_span, extend_span};
 use evidence::display::format_count;
+use evidence::entries::parse_common_labels;
 use evidence::time::Micros;
 use rebalances::{MAX_EVENTS, PREPARING, Tracker};
 use serde::Serialize;
@@ -32,7 +34,7 @@ const YEAR_SECS: i64 = 364 * 86_400;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Log {
-    /// Lines with a timestamp.
+    /// Records, and lines that start an entry.
     pub entries: u64,
     #[serde(serialize_with = "crate::time::serialize")]
     pub first: Option<Micros>,
@@ -127,13 +129,17 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
 struct State {
     rebalances: Tracker,
     is_json: bool,
-    /// The time of the previous entry, if it has no level yet.
-    awaiting_level: Option<Micros>,
+    splitter: Splitter,
+    /// The last time so far, which an entry without one inherits.
+    at: Option<Micros>,
 }
 
 impl Log {
     fn read_line(&mut self, line: &Line<'_>, state: &mut State) -> LineResult {
         if self.entries > 0 && line.text.starts_with("\tat ") {
+            return Ok(());
+        }
+        if self.entries == 0 && parse_common_labels(line.text).is_some() {
             return Ok(());
         }
         let at = self.count_entries(line, state);
@@ -152,31 +158,31 @@ impl Log {
 
     /// Returns the time of the line, if it has one.
     fn count_entries(&mut self, line: &Line<'_>, state: &mut State) -> Option<Micros> {
-        let mut last = None;
-        for record in line.parse_json() {
-            let at = line.times.resolve(record.timestamp);
-            self.count_entry(Level::of_record(&record), at);
-            last = Some(at);
+        let records = line.parse_json();
+        for record in &records {
+            self.entries += 1;
+            state.splitter.skip_record();
+            self.count(Level::of_record(record), Some(line.times.resolve(record.timestamp)), state);
         }
-        if last.is_some() {
-            return last;
+        if !records.is_empty() {
+            return state.at;
         }
-        let Some(at) = line.parse_time() else {
-            // java.util.logging puts the level on the second line.
-            let at = state.awaiting_level.take()?;
-            self.count_level(Level::parse(line.content().split_once(':')?.0), at);
-            return None;
-        };
-        let level = Level::find(line.text);
-        self.count_entry(level, at);
-        state.awaiting_level = level.is_none().then_some(at);
-        Some(at)
+        let part = state.splitter.read(line);
+        self.entries += u64::from(matches!(part.kind, PartKind::Start | PartKind::Header));
+        self.count(part.level.filter(|_| part.kind != PartKind::Header), part.at, state);
+        part.at
     }
 
-    fn count_entry(&mut self, level: Option<Level>, at: Micros) {
-        self.entries += 1;
-        extend_span(&mut self.first, &mut self.last, at);
-        self.count_level(level, at);
+    fn count(&mut self, level: Option<Level>, at: Option<Micros>, state: &mut State) {
+        if let Some(at) = at {
+            extend_span(&mut self.first, &mut self.last, at);
+            state.at = Some(at);
+        }
+        let Some(level) = level else { return };
+        *self.levels.entry(level).or_default() += 1;
+        if let Some(at) = state.at.filter(|_| level >= Level::Warn) {
+            self.warnings_and_errors.add(at, 1.0);
+        }
     }
 
     fn describe_missing_levels(&self) -> Option<String> {
@@ -209,14 +215,6 @@ impl Log {
         let is_complete = self.preview.len() as u64 == self.entries;
         let title = if is_complete { "Entries" } else { "First entries" };
         Section::table(title, ["Time", "Level", "Message", "Fields", "Line"], rows)
-    }
-
-    fn count_level(&mut self, level: Option<Level>, at: Micros) {
-        let Some(level) = level else { return };
-        *self.levels.entry(level).or_default() += 1;
-        if level >= Level::Warn {
-            self.warnings_and_errors.add(at, 1.0);
-        }
     }
 }
 

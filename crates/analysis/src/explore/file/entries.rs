@@ -1,42 +1,40 @@
 //! Reads a log file as entries. Each has the number of its first line, by which it is cited.
 
 use crate::Options;
-use crate::explore::lines::to_log_line;
 use crate::input::{Input, Line};
-use crate::patterns::Header;
 use crate::readers::log::Level;
+use crate::record::{self, MAX_JOINED_BYTES, MESSAGE_FIELD, Part, PartKind, Splitter};
 use crate::text::truncate;
 use crate::time::extend_span;
 use api::explore::{LineRef, LogLine};
-use evidence::entries::LogRecord;
+use evidence::entries::{LogRecord, is_json_object, parse_common_labels};
 use evidence::reading;
-use evidence::telemetry::FieldRole;
-use evidence::telemetry::logfmt::{MESSAGE_KEYS, TIME_KEYS};
+use evidence::telemetry::{ORIGINAL_FIELD, Roles};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use std::io::{self, Read};
 
-/// The first line of a text entry, as it is written.
-const ORIGINAL_FIELD: &str = "event.original";
-const LEVEL_FIELD: &str = "level";
-/// Further continuation lines start another entry, so that they can still be found.
-const MAX_JOINED_BYTES: usize = 64 * 1024;
+/// Stack traces are joined in batches. The last entries of one wait for the next.
+const BATCH_ENTRIES: usize = 1_024;
+const BATCH_BYTES: usize = 4 * 1024 * 1024;
+const WAITING_ENTRIES: usize = 64;
+/// Loki's tools print a few lines about the query above its result.
+const MAX_HEADING_LINES: u32 = 5;
 /// What is kept of an entry's message, and again of its fields.
 const MAX_KEPT_BYTES: usize = 4 * 1024;
 /// These limits bound the copies of a name, of which each item of an array gets one.
 const MAX_NAME_BYTES: usize = 200;
 const MAX_ARRAY_BYTES: usize = 1024;
-const MAX_PAIRS: usize = 50;
 
 /// The whole seconds that contain all times of a file. `None` if it has no times.
 ///
 /// # Errors
 /// Fails only if `source` does.
 pub fn find_span(source: &mut dyn Read, options: &Options) -> io::Result<Option<Window>> {
-    let (mut first, mut last) = (None, None);
+    let (mut first, mut last, mut splitter) = (None, None, Splitter::default());
     Input::open(source, options)?.read_lines(|line| {
         let records = line.parse_json();
-        let own = records.is_empty().then(|| line.parse_time()).flatten();
+        let own = records.is_empty().then(|| splitter.read(line).at).flatten();
         let times = records.iter().map(|record| line.times.resolve(record.timestamp));
         times.chain(own).for_each(|at| extend_span(&mut first, &mut last, at));
         Ok(())
@@ -87,7 +85,7 @@ pub(crate) fn visit_entries(
     is_done: &dyn Fn(u32) -> bool,
     visit: &mut dyn FnMut(LogLine),
 ) -> io::Result<()> {
-    let mut joiner = Joiner { evidence, visit, open: None, at: None, number: 0 };
+    let mut joiner = Joiner::new(evidence, visit);
     let mut has_more = true;
     while has_more && !is_done(joiner.number) {
         has_more = input.read_chunk(|line| {
@@ -96,6 +94,7 @@ pub(crate) fn visit_entries(
         })?;
     }
     joiner.close();
+    joiner.flush(0);
     Ok(())
 }
 
@@ -133,122 +132,166 @@ pub(super) fn weigh(line: &LogLine) -> usize {
 struct Joiner<'a> {
     evidence: EvidenceId,
     visit: &'a mut dyn FnMut(LogLine),
-    open: Option<reading::Line>,
+    splitter: Splitter,
+    open: Option<LogLine>,
+    /// The entries that a stack trace with a time on each line may still continue.
+    batch: Vec<LogLine>,
+    batch_bytes: usize,
+    common_labels: Vec<(String, String)>,
     /// The last time so far, which an entry without one inherits.
     at: Option<Micros>,
+    /// The steps forward in time, less those backward.
+    direction: i64,
     number: u32,
 }
 
-impl Joiner<'_> {
+impl<'a> Joiner<'a> {
+    fn new(evidence: EvidenceId, visit: &'a mut dyn FnMut(LogLine)) -> Self {
+        let (splitter, open, batch, batch_bytes, common_labels) = Default::default();
+        let (at, direction, number) = (None, 0, 0);
+        Self {
+            evidence,
+            visit,
+            splitter,
+            open,
+            batch,
+            batch_bytes,
+            common_labels,
+            at,
+            direction,
+            number,
+        }
+    }
+
     fn read_line(&mut self, line: &Line<'_>) {
         self.number = line.number;
+        self.batch_bytes += line.text.len();
         let records = line.parse_json();
         for record in &records {
             self.close();
-            self.at = Some(line.times.resolve(record.timestamp));
-            self.emit(reading::Line { at: self.at, ..read_record(record, line.number) });
+            self.splitter.skip_record();
+            self.advance(Some(line.times.resolve(record.timestamp)));
+            self.open = Some(self.read_record(record));
+            if !record.is_plain_text() {
+                self.close();
+            }
         }
         let content = line.content();
-        if !records.is_empty() || content.trim().is_empty() {
+        if !records.is_empty() || line.text.trim().is_empty() {
             return;
         }
-        let at = line.parse_time();
-        let continues = at.is_none()
+        if self.number <= MAX_HEADING_LINES
+            && let Some(labels) = parse_common_labels(line.text)
+        {
+            self.common_labels = labels;
+            return;
+        }
+        let Part { kind, at, level } = self.splitter.read(line);
+        if content.trim().is_empty() {
+            return;
+        }
+        let continues = kind == PartKind::Continuation
             && (content.starts_with([' ', '\t']) || self.at.is_some() && !content.starts_with('{'));
-        match &mut self.open {
-            Some(open) if continues && open.message.len() < MAX_JOINED_BYTES => {
-                open.message.extend(["\n", content]);
+        if kind == PartKind::Message
+            && let Some(header) = self.open.take()
+        {
+            self.advance(at);
+            self.open =
+                Some(LogLine { id: header.id, ..self.read_text(line, content.trim(), level) });
+        } else if let Some(open) = &mut self.open
+            && continues
+            && open.message.len() < MAX_JOINED_BYTES
+        {
+            open.message.extend(["\n", content]);
+            if let Some(level) = level {
+                let field = record::to_level_field(level);
+                (open.level, open.severity) = (field.1.clone(), record::to_severity(Some(level)));
+                open.fields.push(field);
             }
-            _ => {
-                self.close();
-                self.at = at.or(self.at);
-                self.open = Some(read_text(line, self.at));
-            }
+        } else {
+            self.close();
+            self.advance(at);
+            let level = level.or_else(|| at.is_none().then(|| Level::find(line.text)).flatten());
+            self.open = Some(self.read_text(line, content, level));
         }
     }
 
-    fn close(&mut self) {
-        if let Some(entry) = self.open.take() {
-            self.emit(entry);
+    fn advance(&mut self, at: Option<Micros>) {
+        if let Some((last, at)) = self.at.zip(at) {
+            self.direction += at.0.saturating_sub(last.0).signum();
         }
+        self.at = at.or(self.at);
     }
 
-    fn emit(&mut self, mut entry: reading::Line) {
+    fn read_record(&self, record: &LogRecord<'_>) -> LogLine {
+        let entry = self.complete(record.to_full_line(self.number));
+        to_file_line(record::read_line(self.evidence, entry, &Roles::default()))
+    }
+
+    fn read_text(&self, line: &Line<'_>, content: &str, level: Option<Level>) -> LogLine {
+        let (index, origin, roles) = (line.number, Default::default(), Roles::default());
+        let text = record::strip_uptime(content).unwrap_or(content).trim();
+        if is_json_object(text) {
+            let (message, fields) = (text.to_owned(), Vec::new());
+            let entry = self.complete(reading::Line { index, at: None, message, fields, origin });
+            return to_file_line(record::read_line(self.evidence, entry, &roles));
+        }
+        let (message, mut fields) = if level.is_none() && record::is_trace_fragment(content) {
+            (content.trim_end().to_owned(), Vec::new())
+        } else {
+            record::read_text(text, level)
+        };
+        fields.push((ORIGINAL_FIELD.to_owned(), line.text.to_owned()));
+        let entry = self.complete(reading::Line { index, at: None, message, fields, origin });
+        record::to_line(self.evidence, entry, &roles)
+    }
+
+    fn complete(&self, mut entry: reading::Line) -> reading::Line {
+        entry.fields.extend_from_slice(&self.common_labels);
         entry.fields.retain_mut(|(name, value)| {
             if value.starts_with('[') && value.trim_end().ends_with(']') {
                 value.truncate(value.floor_char_boundary(MAX_ARRAY_BYTES));
             }
             name.len() <= MAX_NAME_BYTES
         });
-        (self.visit)(to_log_line(self.evidence, entry));
+        reading::Line { at: self.at, ..entry }
     }
-}
 
-fn read_record(record: &LogRecord<'_>, number: u32) -> reading::Line {
-    let mut entry = record.to_full_line(number);
-    if record.level.is_none() {
-        entry.fields.extend(Level::of_record(record).map(to_level_field));
-    }
-    entry
-}
-
-/// The message follows the header, unless a `key=value` pair holds it.
-fn read_text(line: &Line<'_>, at: Option<Micros>) -> reading::Line {
-    let text = line.content().trim();
-    let header = Header::parse(text);
-    let mut message = text.get(header.length..).unwrap_or(text).to_owned();
-    let mut fields = Vec::from_iter(Level::find(line.text).or(header.level).map(to_level_field));
-    for (name, value) in list_pairs(text).take(MAX_PAIRS) {
-        if header.length == 0 && MESSAGE_KEYS.contains(&name) {
-            message = value;
-        } else if !TIME_KEYS.contains(&name) && FieldRole::Level.rank(name) != Some(0) {
-            fields.push((name.to_owned(), value));
+    fn close(&mut self) {
+        self.batch.extend(self.open.take());
+        if self.batch_bytes > BATCH_BYTES {
+            self.flush(0);
+        } else if self.batch.len() >= BATCH_ENTRIES {
+            self.flush(WAITING_ENTRIES);
         }
     }
-    fields.extend(header.find_program(text).map(|name| ("service".to_owned(), name.to_owned())));
-    fields.push((ORIGINAL_FIELD.to_owned(), line.text.to_owned()));
-    reading::Line { index: line.number, at, message, fields, origin: Default::default() }
-}
 
-fn to_level_field(level: Level) -> (String, String) {
-    let name = match level {
-        Level::Trace => "trace",
-        Level::Debug => "debug",
-        Level::Info => "info",
-        Level::Warn => "warn",
-        Level::Error => "error",
-    };
-    (LEVEL_FIELD.to_owned(), name.to_owned())
-}
-
-/// The `key=value` and `key="a value"` pairs anywhere in a line.
-fn list_pairs(mut rest: &str) -> impl Iterator<Item = (&str, String)> {
-    let is_name = |name: &str| {
-        name.starts_with(|first: char| first.is_ascii_alphabetic())
-            && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_.-".contains(&byte))
-    };
-    std::iter::from_fn(move || {
-        loop {
-            let (before, after) = rest.split_once('=')?;
-            let name = before.rsplit([' ', '\t', '[', '(', '{', ',']).next().unwrap_or(before);
-            let (value, next) = split_value(after);
-            rest = next;
-            if is_name(name) && !value.is_empty() {
-                return Some((name, value));
-            }
+    /// Joins the batch, and visits all but the last entries.
+    fn flush(&mut self, waiting: usize) {
+        // Loki's tools list the newest line first.
+        let is_reversed = self.direction < 0;
+        if is_reversed {
+            self.batch.reverse();
         }
-    })
+        self.batch = record::join_traces(std::mem::take(&mut self.batch), &Roles::default());
+        if is_reversed {
+            self.batch.reverse();
+        }
+        let count = self.batch.len().saturating_sub(waiting);
+        self.batch.drain(..count).for_each(&mut *self.visit);
+        self.batch_bytes = 0;
+    }
 }
 
-/// The value that starts the text, and what follows it.
-fn split_value(text: &str) -> (String, &str) {
-    if text.starts_with('"') {
-        let mut values = serde_json::Deserializer::from_str(text).into_iter::<String>();
-        if let Some(Ok(value)) = values.next() {
-            return (value, text.get(values.byte_offset()..).unwrap_or_default());
+/// Removes the prefix from the fields that were found in the message, because a file can be searched
+/// by them.
+fn to_file_line(mut line: LogLine) -> LogLine {
+    for (name, _) in &mut line.fields {
+        match name.strip_prefix(MESSAGE_FIELD) {
+            Some("") => *name = ORIGINAL_FIELD.to_owned(),
+            Some(rest) if rest.starts_with('.') => name.replace_range(..=MESSAGE_FIELD.len(), ""),
+            _ => {}
         }
     }
-    let (value, rest) = text.split_once([' ', '\t']).unwrap_or((text, ""));
-    let value = value.trim_matches([',', ';', '[', ']', '(', ')', '{', '}']);
-    (value.to_owned(), rest)
+    line
 }

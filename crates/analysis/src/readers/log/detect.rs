@@ -3,6 +3,7 @@
 use super::Level;
 use crate::input::{Line, Sample};
 use crate::readers::READERS;
+use crate::record::is_untimed_entry;
 use crate::text::starts_with_any;
 
 const MIN_ENTRY_PERCENT: usize = 10;
@@ -30,6 +31,7 @@ fn is_entry(line: &Line<'_>) -> bool {
         |rest: &str| rest.trim_matches([' ', '"', '\'']).is_empty() && has_label(line.content());
     line.times.parser.parse(line.text).is_some_and(|(_, rest)| !is_property(rest))
         || !line.parse_json().is_empty()
+        || is_untimed_entry(line.content())
 }
 
 /// Whether the line is a property, such as `Started: 2026-09-10 13:18`.

@@ -10,6 +10,23 @@ use serde::Serialize;
 const MAX_OFFSET_BYTES: usize = 160;
 /// The syslog facilities in `daemon.err`.
 const FACILITIES: [&str; 7] = ["auth", "authpriv", "cron", "daemon", "kern", "local", "user"];
+/// How runtimes and the kernel report the end of a process, without a time or a level.
+const LAST_WORDS: &[&str] = &[
+    "FATAL ERROR: ",
+    "fatal error: ",
+    "Fatal error",
+    "Fatal Python error: ",
+    "PHP Fatal error: ",
+    "panic: ",
+    "Exception in thread ",
+    "Unhandled exception",
+    "Unhandled Exception",
+    "terminate called ",
+    "Segmentation fault",
+    "# A fatal error has been detected",
+    "Out of memory: Kill",
+    "Memory cgroup out of memory: Kill",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -58,17 +75,42 @@ impl Level {
     }
 
     pub(crate) fn of_record(record: &LogRecord<'_>) -> Option<Self> {
-        match &record.level {
-            Some(level) => Self::parse_value(level),
+        record.level.as_deref().and_then(Self::parse_value).or_else(|| {
             // A shipper may have wrapped a line of text.
-            None => Self::find(&record.message()),
-        }
+            let message = record.message();
+            Self::find(&message).or_else(|| Self::of_start(&message))
+        })
+    }
+
+    /// The level of a line that is not a record.
+    pub(crate) fn of_text(line: &Line<'_>) -> Option<Self> {
+        Self::find(line.text).or_else(|| Self::of_start(line.content()))
+    }
+
+    /// The level of a line whose first words show that it starts an entry.
+    pub(crate) fn of_start(text: &str) -> Option<Self> {
+        let first = text.as_bytes().first()?;
+        let is_start =
+            |start: &&str| start.as_bytes().first() == Some(first) && text.starts_with(*start);
+        let is_last = LAST_WORDS.iter().any(is_start)
+            || text.starts_with("thread '") && text.contains(" panicked at ");
+        if is_last { Some(Self::Error) } else { Self::of_console(text) }
+    }
+
+    /// Reads the start of a line of .NET's console, such as `fail: Shop.Cart[13]`.
+    pub(crate) fn of_console(text: &str) -> Option<Self> {
+        let (name, rest) = text.split_at_checked(4)?;
+        let (category, id) = rest.strip_prefix(": ")?.split_once('[')?;
+        let is_header = matches!(name, "trce" | "dbug" | "info" | "warn" | "fail" | "crit")
+            && !category.contains(' ')
+            && id.split_once(']')?.0.parse::<i32>().is_ok();
+        Self::parse_marked(name).filter(|_| is_header)
     }
 
     /// The highest level, if the line holds several records.
     pub(crate) fn of_line(line: &Line<'_>) -> Option<Self> {
         match line.parse_json().as_slice() {
-            [] => Self::find(line.text),
+            [] => Self::of_text(line),
             records => records.iter().filter_map(Self::of_record).max(),
         }
     }
@@ -96,6 +138,10 @@ impl Level {
             let (before, value) = line.split_at_checked(offset)?;
             let length = before.bytes().rev().take_while(is_word_byte).count();
             let key = before.get(offset - length..)?;
+            // Heroku's router.
+            if key == "at" {
+                return value.get(1..)?.split(' ').next().and_then(Self::parse);
+            }
             let is_level = LEVEL_KEYS.iter().any(|known| known.eq_ignore_ascii_case(key));
             Self::parse_value(value.get(1..).filter(|_| is_level)?)
         })
