@@ -50,6 +50,8 @@ pub mod statistics;
 pub mod telemetry;
 pub mod time;
 pub mod timeline;
+#[cfg(feature = "readers")]
+pub mod traces;
 pub mod transport;
 
 #[doc(hidden)]

@@ -1,0 +1,194 @@
+//! Distributed traces, read from the JSON of OpenTelemetry, Jaeger, Zipkin and Tempo.
+//!
+//! [`Traces`] holds many spans compactly. A [`Trace`] is the tree of one of them, built on demand.
+//! Times are always as recorded: clock skew is flagged and never corrected.
+
+mod json;
+mod reader;
+mod search;
+mod tree;
+
+pub use reader::{TraceReader, is_trace_json};
+pub use search::{Search, parse_id};
+pub use tree::{Span, Trace};
+
+use crate::time::{Micros, Window};
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+/// The setting of a search that holds a second window to fetch.
+pub const BASELINE_SETTING: &str = "baseline";
+
+/// The role of a span in a call between services.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SpanKind {
+    #[default]
+    Internal,
+    Client,
+    Producer,
+    Server,
+    Consumer,
+}
+
+/// One request of a search, which precedes its response in the stored result.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Slice {
+    pub window: Window,
+    /// Whether the source returned as many traces as it was asked for, and so may have more.
+    pub is_full: bool,
+    /// Whether the response was left out, to keep the result within its size limit.
+    pub is_skipped: bool,
+}
+
+/// The spans of a file or of a response.
+#[derive(Debug, Default)]
+pub struct Traces {
+    /// All names, keys and values.
+    text: String,
+    attributes: Vec<[Text; 2]>,
+    /// Ordered by trace, then by ID.
+    records: Vec<Record>,
+    /// Empty for a file.
+    pub slices: Vec<Slice>,
+    /// Describes each part of the input that was not read.
+    pub missing: Vec<String>,
+}
+
+/// A range of [`Traces::text`] or of [`Traces::attributes`].
+#[derive(Clone, Copy, Debug, Default)]
+struct Extent {
+    start: u32,
+    end: u32,
+}
+
+type Text = Extent;
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Record {
+    position: u32,
+    trace: u128,
+    id: u64,
+    /// Zero for a root.
+    parent: u64,
+    start: i64,
+    end: i64,
+    name: Text,
+    attributes: Extent,
+    /// The attributes of its process.
+    resource: Extent,
+    service: Option<Text>,
+    kind: SpanKind,
+    is_failed: bool,
+    /// Whether it follows from its parent, which does not wait for it.
+    follows: bool,
+}
+
+impl Extent {
+    /// The reader's limits keep every offset within 32 bits.
+    fn new(start: usize, end: usize) -> Self {
+        let narrow = |offset| u32::try_from(offset).unwrap_or(u32::MAX);
+        Self { start: narrow(start), end: narrow(end) }
+    }
+
+    fn range(self) -> Range<usize> {
+        self.start as usize..self.end as usize
+    }
+}
+
+impl SpanKind {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Internal => "internal",
+            Self::Client => "client",
+            Self::Producer => "producer",
+            Self::Server => "server",
+            Self::Consumer => "consumer",
+        }
+    }
+
+    /// Reads OTLP's number, or a name such as `server` or `SPAN_KIND_SERVER`.
+    fn parse(text: &str) -> Self {
+        let name = text.trim_start_matches("SPAN_KIND_");
+        let kinds = [
+            ("2", Self::Server),
+            ("3", Self::Client),
+            ("4", Self::Producer),
+            ("5", Self::Consumer),
+        ];
+        let is_named = |(number, kind): &(&str, Self)| {
+            name == *number || name.eq_ignore_ascii_case(kind.as_str())
+        };
+        kinds.into_iter().find(is_named).map_or(Self::Internal, |(_, kind)| kind)
+    }
+}
+
+impl Traces {
+    /// Reads a whole response or file.
+    pub fn parse(text: &str) -> Self {
+        TraceReader::default().finish_with(text)
+    }
+
+    pub fn count_spans(&self) -> usize {
+        self.records.len()
+    }
+
+    pub fn count_traces(&self) -> usize {
+        self.group().count()
+    }
+
+    /// From the first start of a span to the last end.
+    pub fn find_window(&self) -> Option<Window> {
+        let start = self.records.iter().map(|record| record.start).min()?;
+        let end = self.records.iter().map(|record| record.end).max()?;
+        Some(Window { start: Micros(start), end: Micros(end.saturating_add(1)) })
+    }
+
+    /// `None` if the source returned everything that matched.
+    pub fn describe_sample(&self) -> Option<String> {
+        let full = self.slices.iter().filter(|slice| slice.is_full).count();
+        let all = self.slices.len();
+        (full > 0).then(|| {
+            format!("A sample, which gives no rate: {full} of {all} requests for a slice of time reached their limit.")
+        })
+    }
+
+    /// The traces in the order of their IDs.
+    pub fn iter(&self) -> impl Iterator<Item = Trace<'_>> {
+        self.group().map(|records| Trace::build(self, records))
+    }
+
+    pub fn find(&self, id: u128) -> Option<Trace<'_>> {
+        let first = self.records.partition_point(|record| record.trace < id);
+        let end = self.records.partition_point(|record| record.trace <= id);
+        self.records.get(first..end).filter(|it| !it.is_empty()).map(|it| Trace::build(self, it))
+    }
+
+    /// The trace that has the span at a [position](Span::position).
+    pub fn find_by_position(&self, position: u32) -> Option<Trace<'_>> {
+        self.find(self.records.iter().find(|record| record.position == position)?.trace)
+    }
+
+    /// Keeps the traces that match, and returns how many others there were.
+    pub fn retain(&mut self, search: &Search) -> usize {
+        if *search == Search::default() {
+            return 0;
+        }
+        let others = self.iter().filter(|trace| !search.matches(trace));
+        let others: Vec<u128> = others.map(|trace| trace.id).collect();
+        self.records.retain(|record| others.binary_search(&record.trace).is_err());
+        others.len()
+    }
+
+    fn group(&self) -> impl Iterator<Item = &[Record]> {
+        self.records.chunk_by(|one, next| one.trace == next.trace)
+    }
+
+    fn read(&self, text: Text) -> &str {
+        self.text.get(text.range()).unwrap_or_default()
+    }
+
+    fn list_attributes(&self, extent: Extent) -> impl Iterator<Item = (&str, &str)> {
+        let pairs = self.attributes.get(extent.range()).unwrap_or_default();
+        pairs.iter().map(|[key, value]| (self.read(*key), self.read(*value)))
+    }
+}
