@@ -5,6 +5,7 @@
 //! cancellation and storage are shared. Add a connector with [`register`].
 
 mod git;
+mod jaeger;
 mod prometheus;
 mod registry;
 mod search;

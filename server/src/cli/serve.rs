@@ -41,6 +41,9 @@ pub(super) struct Arguments {
     /// Git repository to query, instead of a configuration file
     #[arg(long, value_name = "URL", conflicts_with = "config")]
     git: Option<String>,
+    /// Jaeger to query, instead of a configuration file
+    #[arg(long, value_name = "URL", conflicts_with = "config")]
+    jaeger: Option<String>,
     /// Largest file that can be uploaded, in MiB
     #[arg(long, default_value_t = engine::DEFAULT_MAX_FILE_MIB, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..))]
@@ -51,16 +54,19 @@ pub(super) struct Arguments {
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
-    let Arguments { listen, storage, config, prometheus, elasticsearch, git, .. } = arguments;
+    let Arguments { listen, storage, config, prometheus, elasticsearch, git, jaeger, .. } =
+        arguments;
     let prometheus =
         prometheus.map(|url| toml::toml! { name = "prometheus" kind = "prometheus" url = url });
     let elasticsearch = elasticsearch
         .map(|url| toml::toml! { name = "elasticsearch" kind = "search" index = "*" url = url });
     let git = git.map(|url| toml::toml! { name = "code" kind = "git" url = url });
+    let jaeger = jaeger.map(|url| toml::toml! { name = "traces" kind = "jaeger" url = url });
     let sources: String = prometheus
         .iter()
         .chain(&elasticsearch)
         .chain(&git)
+        .chain(&jaeger)
         .map(|table| format!("[[source]]\n{table}"))
         .collect();
     let max_file_mib = Some(arguments.max_file_mib);

@@ -1,6 +1,7 @@
 //! The connectors that this process knows.
 
 use super::git::GitConnector;
+use super::jaeger::JaegerConnector;
 use super::prometheus::PrometheusConnector;
 use super::search::SearchConnector;
 use super::{Client, Connector, Descriptor, SourceKeys};
@@ -8,7 +9,8 @@ use crate::config::{ConfigError, RECORDING_KIND, SourceConfig};
 use evidence::query::Ask;
 use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 
-const BUILT_IN: &[&dyn Connector] = &[&PrometheusConnector, &SearchConnector, &GitConnector];
+const BUILT_IN: &[&dyn Connector] =
+    &[&PrometheusConnector, &SearchConnector, &GitConnector, &JaegerConnector];
 
 type Entry = (Descriptor, &'static dyn Connector);
 

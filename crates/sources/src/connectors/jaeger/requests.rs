@@ -1,0 +1,69 @@
+//! The same requests in both of Jaeger's HTTP APIs.
+
+use crate::Source;
+use crate::connectors::Request;
+use evidence::time::{Micros, Window};
+use evidence::traces::Search;
+use serde_json::{Map, Value};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Api {
+    /// That of Jaeger's own web interface, and of compatible servers.
+    V1,
+    V3,
+    /// Version 3 in Jaeger 1.31, which takes each attribute as a parameter of its own.
+    EarlyV3,
+}
+
+impl Api {
+    fn get(self, source: &Source, path: &str, params: Vec<(String, String)>) -> Request {
+        let prefix = if self == Self::V1 { "/api" } else { "/api/v3" };
+        Request::Get { path: source.append_params(&format!("{prefix}/{path}")), params }
+    }
+
+    pub fn list_services(self, source: &Source) -> Request {
+        self.get(source, "services", Vec::new())
+    }
+
+    /// Like a search, it asks for spans that are not adjusted for clock skew.
+    pub fn get_trace(self, source: &Source, id: u128) -> Request {
+        let raw = if self == Self::V1 { "raw" } else { "raw_traces" };
+        self.get(source, &format!("traces/{id:032x}"), vec![(raw.to_owned(), "true".to_owned())])
+    }
+
+    pub fn search(
+        self,
+        source: &Source,
+        search: &Search,
+        service: &str,
+        window: Window,
+        limit: usize,
+    ) -> Request {
+        let time = |at: Micros| if self == Self::V1 { at.0.to_string() } else { at.rfc3339() };
+        let duration = |micros: i64| match self {
+            Self::V1 => format!("{micros}us"),
+            _ => format!("{}s", micros as f64 / 1e6),
+        };
+        let error = search.is_failed.then(|| ("error".to_owned(), "true".to_owned()));
+        let attributes = search.attributes.iter().cloned().chain(error);
+        let object: Map<_, _> = attributes.clone().map(|(key, it)| (key, it.into())).collect();
+        let has_object = !object.is_empty() && self != Self::EarlyV3;
+        let named = [
+            ("service", "service_name", Some(service.to_owned())),
+            ("operation", "operation_name", search.operation.clone()),
+            ("start", "start_time_min", Some(time(window.start))),
+            ("end", "start_time_max", Some(time(window.end))),
+            ("minDuration", "duration_min", search.min_micros.map(duration)),
+            ("maxDuration", "duration_max", search.max_micros.map(duration)),
+            ("tags", "attributes", has_object.then(|| Value::Object(object).to_string())),
+            ("limit", "num_traces", Some(limit.to_string())),
+            ("raw", "raw_traces", Some("true".to_owned())),
+        ];
+        let params = named.into_iter().filter_map(|(v1, v3, value)| {
+            Some((if self == Self::V1 { v1.to_owned() } else { format!("query.{v3}") }, value?))
+        });
+        let separate = attributes.filter(|_| self == Self::EarlyV3);
+        let separate = separate.map(|(key, value)| (format!("query.attributes[{key}]"), value));
+        self.get(source, "traces", params.chain(separate).collect())
+    }
+}
