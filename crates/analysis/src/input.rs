@@ -250,6 +250,18 @@ impl<'a> Input<'a> {
         Ok(true)
     }
 
+    /// Passes the remaining text to `read` in pieces, which may end inside a line.
+    pub fn read_text(&mut self, mut read: impl FnMut(&str)) -> io::Result<()> {
+        while let Some(chunk) = self.chunk.take() {
+            read(&chunk);
+            let lines = split_lines(&chunk).skip(usize::from(self.is_mid_line)).count();
+            self.lines = self.lines.saturating_add(u32::try_from(lines).unwrap_or(u32::MAX));
+            self.is_mid_line = !chunk.ends_with('\n');
+            self.chunk = self.decoder.read_chunk()?;
+        }
+        Ok(())
+    }
+
     /// Returns the remaining text, up to [`MAX_DOCUMENT_BYTES`].
     pub fn read_document(&mut self) -> io::Result<String> {
         let mut text = String::new();

@@ -30,6 +30,7 @@ pub mod selection;
 mod significance;
 mod text;
 mod time;
+mod traces;
 pub mod viewer;
 pub mod views;
 
@@ -51,5 +52,7 @@ fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
         Arc::new(kafka::request_path::RequestPathAnalysis),
         Arc::new(kafka::consumer_groups::ConsumerGroupsAnalysis),
         Arc::new(changes::ChangesAnalysis),
+        Arc::new(traces::TracesAnalysis),
+        Arc::new(traces::TraceAnalysis),
     ]
 }

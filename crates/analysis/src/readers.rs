@@ -13,9 +13,10 @@ pub mod log;
 pub mod request_log;
 pub mod thread_dump;
 pub mod topics;
+mod traces;
 
 use crate::dumps::Dump;
-use crate::input::{Input, Sample};
+use crate::input::{Decoder, Input, Sample};
 use crate::report::Content;
 use crate::{Analysis, FileKind, Report};
 use evidence::entries::Entries;
@@ -28,6 +29,7 @@ use std::str::FromStr;
 /// The readers that a user can choose. The first that detects a file reads it, so specific formats
 /// come before general ones.
 pub const READERS: &[Reader] = &[
+    traces::READER,
     jvm_crash::READER,
     thread_dump::READER,
     topics::READER,
@@ -195,6 +197,12 @@ pub fn list_entries(
     }
     let entries = analyze_input(Some(reader), input).ok()?.list_entries();
     (!entries.is_empty()).then_some(Entries { form: reader.label, entries, left_out: 0 })
+}
+
+/// The [view](crate::views) that numbers the rows of a file with this start, if its lines do not.
+pub fn find_view(mut head: &[u8]) -> Option<&'static str> {
+    let text = Decoder::open(&mut head).ok()?.read_chunk().ok()??;
+    evidence::traces::is_trace_json(&text).then_some(traces::READER.name)
 }
 
 /// The dumps of a file, in its order.

@@ -3,7 +3,7 @@
 mod context;
 mod source;
 
-pub use context::{Body, Builder, Context, Erased, EvidenceStore, Parser, Shared, Work};
+pub use context::{Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work};
 pub use source::{Lookup, Source};
 
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};

@@ -22,3 +22,15 @@ pub(crate) fn compare_shares([first, second]: [f64; 2], sizes: [f64; 2]) -> f64 
 pub(crate) fn clamp_weight(weight: f64) -> f64 {
     if weight.is_finite() { weight.clamp(1.0, 1e12) } else { 1.0 }
 }
+
+/// The z score of the Mann-Whitney test. It is positive if `first` tends to be larger.
+pub(crate) fn compare_ranks(first: &[f64], second: &[f64]) -> f64 {
+    let mut sorted = second.to_vec();
+    sorted.sort_by(f64::total_cmp);
+    let count_wins = |value: &f64| {
+        sorted.partition_point(|it| it < value) + sorted.partition_point(|it| it <= value)
+    };
+    let wins = first.iter().map(count_wins).sum::<usize>() as f64 / 2.0;
+    let (m, n) = (first.len() as f64, second.len() as f64);
+    (wins - m * n / 2.0) / (m * n * (m + n + 1.0) / 12.0).sqrt()
+}

@@ -26,7 +26,12 @@ use std::sync::{LazyLock, PoisonError, RwLock};
 static REGISTRY: LazyLock<RwLock<Vec<Entry>>> = LazyLock::new(|| RwLock::new(list_built_in()));
 
 fn list_built_in() -> Vec<Entry> {
-    vec![Entry::of::<code::Code>(CODE), Entry::of::<Exploration>(LOGS), Entry::of::<Report>(SCAN)]
+    vec![
+        Entry::of::<code::Code>(CODE),
+        Entry::of::<Exploration>(LOGS),
+        Entry::of::<Report>(SCAN),
+        Entry::of::<crate::traces::TracesView>(api::traces::NAME),
+    ]
 }
 
 /// The payload of a view. Whatever it does not provide comes from the parsed response.
@@ -182,8 +187,9 @@ pub enum Rows {
 impl View {
     pub fn find(state: &State, id: EvidenceId) -> Option<Self> {
         let record = state.evidence.get(&id)?;
-        let (name, entries) =
-            (record.view_name()?, REGISTRY.read().unwrap_or_else(PoisonError::into_inner));
+        let of_file = state.find_file_view(id);
+        let name = record.view_name().or(of_file.as_deref())?;
+        let entries = REGISTRY.read().unwrap_or_else(PoisonError::into_inner);
         let Entry { name, is_stored, is_read_whole, load } =
             *entries.iter().find(|entry| entry.name == name)?;
         let rows = match state.find_stored_rows(id) {

@@ -31,4 +31,5 @@ pub mod services;
 pub mod sign_in;
 pub mod storage;
 pub mod thread_dumps;
+pub mod traces;
 pub mod traps;

@@ -3,11 +3,12 @@
 //! Rows that Inquest computes are recorded as a probe of their result, in the language
 //! [`STORED_ROWS`]. Being evidence, they are verified, exported and redacted like any other.
 
-use crate::event::Material;
+use crate::event::{Attribute, Event, Material};
 use crate::id::EvidenceId;
 use crate::linked_runs::RunLink;
 use crate::state::{Evidence, EvidenceKind, State};
 use evidence::query::Ask;
+use serde_json::{Value, json};
 
 /// Commits, diffs and files.
 pub const CODE: &str = "code";
@@ -29,6 +30,12 @@ pub fn name_material_view(material: &Material) -> Option<&'static str> {
     matches!(material, Material::Code { .. }).then_some(CODE)
 }
 
+/// The event that follows the `evidence.added` of a file whose rows are those of a view.
+pub fn assign_file_view(file: EvidenceId, view: &str) -> Event {
+    let (attribute, value) = (Attribute::FileView, json!({ "name": view }).to_string());
+    Event::AttributeSet { item: Some(file.into()), attribute, value, cites: Vec::new() }
+}
+
 impl Evidence {
     pub fn view_name(&self) -> Option<&str> {
         match &self.what {
@@ -43,8 +50,14 @@ impl Evidence {
 }
 
 impl State {
+    /// `None` for a file that is cited by its lines, like every file of version 0.2.0.
+    pub fn find_file_view(&self, file: EvidenceId) -> Option<String> {
+        let view: Value = self.read_attribute(file, Attribute::FileView)?;
+        view.get("name")?.as_str().map(str::to_owned)
+    }
+
     /// The record of the rows that a citation of `id` refers to, which may be `id` itself. A file
-    /// has none, because its numbers are always its lines.
+    /// has none, because its numbers are always positions in it.
     pub fn find_stored_rows(&self, id: EvidenceId) -> Option<EvidenceId> {
         self.find_run(id)?;
         let probes = self.run_links.iter().filter(|(_, link)| *link == RunLink::ProbeOf(id));

@@ -8,6 +8,7 @@ use crate::input::{Input, find_json};
 use crate::readers::groups::Groups;
 use crate::readers::{entries, gc_log, request_log, topics};
 use crate::report::row;
+use crate::traces::{SPAN_COLUMNS, list_span_rows, read_traces};
 use crate::{Analysis, Options, Report};
 use evidence::entries::scan_entries;
 use evidence::kafka::KnownBrokers;
@@ -27,6 +28,9 @@ pub fn read_file(
 ) -> io::Result<Result<InputTable, CalculationError>> {
     if analysis.input.is_binary() {
         return Ok(Err(CalculationError::NoTable(id)));
+    }
+    if analysis.reader.name == api::traces::NAME {
+        return Ok(list_spans(id, &mut Input::open(source, options)?)?.finish());
     }
     // Some formats take a few lines for each row.
     if analysis.input.lines_read > 2 * MAX_ROWS {
@@ -58,6 +62,19 @@ fn list_lines(id: EvidenceId, input: &mut Input<'_>) -> io::Result<InputTable> {
         add_line(&mut table, line);
         is_full.set(table.is_too_large());
     })?;
+    Ok(table)
+}
+
+fn list_spans(id: EvidenceId, input: &mut Input<'_>) -> io::Result<InputTable> {
+    let mut table = InputTable::new(id, SPAN_COLUMNS).with_measure("duration_ms");
+    let traces = read_traces(input)?;
+    for row in list_span_rows(&traces) {
+        table.add_row(&row);
+        if table.is_too_large() {
+            break;
+        }
+    }
+    table.marks.missing.extend(traces.missing.into_iter().chain(input.describe_losses()));
     Ok(table)
 }
 

@@ -32,7 +32,7 @@ pub struct ScanRequest {
 }
 
 impl ScanRequest {
-    pub(super) fn resolve(source: &dyn Source, request: &QueryRequest) -> Result<Self, ApiError> {
+    pub(crate) fn resolve(source: &dyn Source, request: &QueryRequest) -> Result<Self, ApiError> {
         let QueryRequest { from, to, matchers, options, .. } = request;
         let (times, now) = (source.times(), source.now());
         let to = to.trim();

@@ -9,11 +9,13 @@ use evidence::time::{Micros, TimeContext};
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, State};
 use std::any::Any;
+use std::io::{self, Read};
 use std::pin::Pin;
 use std::sync::Arc;
 
 pub type Erased = Box<dyn Any + Send>;
 pub type Parser = Box<dyn FnOnce(Body<'_>) -> Option<Erased> + Send>;
+pub type Scanner = Box<dyn FnOnce(&mut dyn Read) -> io::Result<Erased> + Send>;
 pub type Work = Box<dyn FnOnce() -> Erased + Send>;
 /// A cached value.
 pub type Shared = Arc<dyn Any + Send + Sync>;
@@ -48,6 +50,10 @@ pub trait EvidenceStore: Sync {
     fn state(&self) -> &State;
     /// Implements `parse`.
     async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError>;
+    /// Implements `scan`.
+    async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
+        self.parse_erased(id, Box::new(|mut body| scan(&mut body.bytes).ok())).await
+    }
     /// Implements `compute`.
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError>;
 }
@@ -62,6 +68,15 @@ impl dyn EvidenceStore + '_ {
     ) -> Result<T, ApiError> {
         let parse: Parser = Box::new(move |body| parse(body).map(erase));
         restore(self.parse_erased(id, parse).await?)
+    }
+
+    /// Like `parse`, but streams the stored bytes, which may be many and are not decoded.
+    pub async fn scan<T: Send + 'static>(
+        &self,
+        id: EvidenceId,
+        scan: impl FnOnce(&mut dyn Read) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        restore(self.scan_erased(id, Box::new(move |body| scan(body).map(erase))).await?)
     }
 
     /// Runs slow work on a blocking thread.

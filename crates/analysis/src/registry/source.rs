@@ -18,6 +18,10 @@ pub trait Source: Sync {
     fn state(&self) -> &State;
     /// Whether the source answers PromQL.
     fn has_metrics(&self) -> bool;
+    /// Whether the source has the query language with this key.
+    fn has_language(&self, _key: &str) -> bool {
+        false
+    }
     /// The labels and fields that the source's configuration names.
     fn roles(&self) -> Roles {
         Roles::default()

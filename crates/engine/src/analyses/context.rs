@@ -1,10 +1,12 @@
 //! Gives analyses the evidence of an incident.
 
 use crate::exports::charts::parse_evidence;
-use crate::parsing::{check_reads, require_reads};
+use crate::parsing::{check_reads, require_reads, scan_body};
 use crate::queries::results::parse_response;
-use crate::{Engine, failed};
-use analysis::registry::{Body, Builder, Context, Erased, EvidenceStore, Parser, Shared, Work};
+use crate::{Engine, failed, is_redacted, raw_of};
+use analysis::registry::{
+    Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work,
+};
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -32,6 +34,12 @@ impl EvidenceStore for StoredEvidence<'_> {
             parse(Body::new(record, bytes, parse_response))
         })
         .await
+    }
+
+    async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
+        let raw = self.state.evidence.get(&id).and_then(|record| raw_of(record));
+        let raw = raw.filter(|raw| !is_redacted(self.state, &raw.body)).ok_or(ApiError::Missing)?;
+        scan_body(self.bodies, self.ledger, raw, scan).await
     }
 
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {

@@ -99,6 +99,11 @@ impl Source for StreamSource<'_> {
         source.is_some_and(|source| source.config().descriptor().has_metrics())
     }
 
+    fn has_language(&self, key: &str) -> bool {
+        let source = self.engine.sources.find(&self.name);
+        source.is_some_and(|source| source.config().descriptor().find_language(key).is_some())
+    }
+
     fn roles(&self) -> Roles {
         self.engine.sources.roles(&self.name)
     }

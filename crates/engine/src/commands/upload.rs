@@ -5,6 +5,7 @@ use crate::backend::signed_in;
 use crate::exports::downloads::ByteStream;
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, Executed, failed, ids, is_redacted, raw_of};
+use analysis::readers::find_view;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, UploadToken};
@@ -15,14 +16,17 @@ use evidence::time::{Micros, TimeError, TimeFieldError};
 use futures::StreamExt;
 use ledger::actor::{Actor, ActorKind};
 use ledger::command::{Command, CommandResult};
-use ledger::event::{BodyRef, Material, MomentKind};
+use ledger::event::{BodyRef, Event, Material, MomentKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
+use ledger::result_views::assign_file_view;
 use store::blobs::BlobError;
 
 pub const DEFAULT_MAX_FILE_MIB: u32 = 256;
 /// Incidents can last weeks, and pipelines should report every deployment during that time.
 const MAX_TOKEN_HOURS: u32 = 30 * 24;
+/// This much of a file decides whether it has a view.
+const HEAD_BYTES: usize = 64 * 1024;
 const UPLOAD_URL_SECS: i64 = 15 * 60;
 
 #[derive(Debug)]
@@ -132,7 +136,7 @@ impl Uploads for Engine {
         writer.write(bytes).await.map_err(failed)?;
         let raw = writer.finish(false).await.map_err(failed)?.0;
         let command = Command::AddEvidence { stream, title, material, raw: Some(raw), question };
-        self.add_stored(actor, &ledger, &command_id, &command).await
+        self.add_stored(actor, &ledger, &command_id, &command, bytes).await
     }
 
     async fn create_upload_token(
@@ -263,7 +267,8 @@ impl Engine {
         // Authorize before writing anything to disk.
         may(&state, &actor, Act::Write(&upload.to_command(taken_at, None)))
             .map_err(ApiError::from)?;
-        let (raw, sha256) = self.store_body(&ledger, &upload.media_type, chunks).await?;
+        let mut head = Vec::new();
+        let (raw, sha256) = self.store_body(&ledger, &upload.media_type, chunks, &mut head).await?;
         // Alertmanager retries until it succeeds, and resends unchanged alerts every few hours.
         let duplicate = match upload.import_as {
             Some(MomentKind::Alert) => {
@@ -276,7 +281,8 @@ impl Engine {
             evidence
         } else {
             let command = upload.to_command(taken_at, Some(raw));
-            let result = self.add_stored(&actor, &ledger, &upload.command_id, &command).await?;
+            let result =
+                self.add_stored(&actor, &ledger, &upload.command_id, &command, &head).await?;
             result
                 .ids
                 .into_iter()
@@ -297,8 +303,24 @@ impl Engine {
         ledger: &LedgerId,
         command_id: &CommandId,
         command: &Command,
+        head: &[u8],
     ) -> Result<CommandResult, ApiError> {
-        let executed = self.execute(actor, ledger, command_id, command).await;
+        let view = find_view(head.get(..HEAD_BYTES).unwrap_or(head));
+        let amend = |events: &mut Vec<Event>| {
+            if let (Some(view), Some(Event::EvidenceAdded { evidence, .. })) =
+                (view, events.first())
+            {
+                let assigned = assign_file_view(*evidence, view);
+                events.push(assigned);
+            }
+        };
+        let commands = std::slice::from_ref(command);
+        let executed = match self.load_incident(ledger).await {
+            Ok(incident) => {
+                self.execute_amended(actor, &incident, command_id, commands, &amend).await
+            }
+            Err(error) => Err(error),
+        };
         if let Command::AddEvidence { raw: Some(raw), .. } = command {
             self.remove_if_unused(ledger, raw, &executed).await;
         }
@@ -330,12 +352,13 @@ impl Engine {
         }
     }
 
-    /// Returns the body's reference and its SHA-256 in hex.
+    /// Returns the body's reference and its SHA-256 in hex, and copies its start to `head`.
     async fn store_body(
         &self,
         ledger: &LedgerId,
         media_type: &str,
         mut chunks: ByteStream,
+        head: &mut Vec<u8>,
     ) -> Result<(BodyRef, String), UploadError> {
         let mut writer = self.bodies.begin(ledger, media_type).await.map_err(failed)?;
         let mut size = 0;
@@ -343,6 +366,7 @@ impl Engine {
             let chunk = chunk.map_err(|_| UploadError::Interrupted)?;
             size += chunk.len() as u64;
             self.check_upload_size(size)?;
+            head.extend(chunk.iter().take(HEAD_BYTES - head.len()));
             writer.write(&chunk).await.map_err(explain_failure)?;
         }
         writer.finish(false).await.map_err(explain_failure)

@@ -86,7 +86,7 @@ pub(super) async fn load_quote(
     quote.lines.sort_unstable();
     quote.lines.dedup();
     let id = quote.evidence;
-    let loaded = if run.is_some() {
+    let loaded = if run.is_some() || state.find_file_view(id).is_some() {
         quote_run(StoredEvidence { bodies, ledger, state }, quote, limit).await
     } else {
         quote_text(bodies, ledger, state, &quote, limit).await
@@ -208,7 +208,9 @@ fn quote_lines<'a>(lines: impl Iterator<Item = &'a Line>, limit: usize) -> Excer
 
 fn format_line<'a>(line: &Line, fields: impl Iterator<Item = &'a (String, String)>) -> String {
     let time = line.at.map(|at| format!("{} ", at.clock())).unwrap_or_default();
-    let mut text = format!("{}: {time}{}", line.index, line.message);
+    // Text about a whole result is no row.
+    let number = if line.index == 0 { String::new() } else { format!("{}: ", line.index) };
+    let mut text = format!("{number}{time}{}", line.message);
     let is_time =
         |value: &str| line.at.is_some() && parse_timestamp(value, Micros(0)).ok() == line.at;
     for (name, value) in fields {

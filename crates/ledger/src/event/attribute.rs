@@ -53,6 +53,8 @@ pub enum Attribute {
     AnalysisRequest,
     /// An [`AnalysisRun`](crate::linked_runs::AnalysisRun).
     AnalysisRun,
+    /// The view whose rows a citation of a file refers to, instead of its lines.
+    FileView,
 }
 
 impl Attribute {
@@ -96,6 +98,7 @@ impl Attribute {
             Self::RestoredLead => "restored lead",
             Self::AnalysisRequest => "request for an analysis",
             Self::AnalysisRun => "run of an analysis",
+            Self::FileView => "view of a file",
         }
     }
 
@@ -124,6 +127,7 @@ impl Attribute {
             | Self::CaptureTime
             | Self::TimeZone
             | Self::Unit
+            | Self::FileView
             | Self::AnalysisRun => {
                 matches!(item, Some(AnyId::EvidenceId(_)))
             }
@@ -137,7 +141,7 @@ impl Attribute {
 
     /// Whether only the server sets it, on evidence. Such a value is structured.
     pub(crate) fn is_internal(self) -> bool {
-        matches!(self, Self::AnalysisRun)
+        matches!(self, Self::AnalysisRun | Self::FileView)
     }
 
     /// Whether the value is Markdown that can cite items.

@@ -21,7 +21,10 @@ const MAX_KEY_BYTES: usize = 80;
 /// The keys that name a JSON object, best first.
 const NAME_KEYS: [&str; 5] = ["title", "template", "name", "label", "value"];
 /// Nobody quotes these, so they could only match by chance.
-const INTERNAL_KEYS: [&str; 6] = ["filters", "id", "key", "points", "score", "trend"];
+const INTERNAL_KEYS: [&str; 11] = [
+    "critical", "depth", "extent", "filters", "id", "key", "points", "row", "scatter", "score",
+    "trend",
+];
 
 impl Index {
     /// `view` has the numbers of the result's own view. Its rows replace the response's lines.

@@ -1,0 +1,259 @@
+//! Traces: where the time went between a baseline and a window, and the critical path of one trace.
+//!
+//! Both analyses read a stored search or an uploaded file. A span is cited by its position there.
+
+mod compare;
+mod dataset;
+mod overview;
+mod tables;
+mod timing;
+mod view;
+mod waterfall;
+
+pub(crate) use dataset::read_traces;
+pub(crate) use tables::{SPAN_COLUMNS, list_span_rows};
+pub(crate) use view::TracesView;
+
+use crate::changes::ScanRequest;
+use crate::registry::{Analysis, Context, Source, refuse, with_details};
+use crate::selection::{format_label, invalid_parameter, parse_evidence_id};
+use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
+use api::changes::Windows;
+use api::error::ApiError;
+use api::records::{Choice, RunStarted};
+use api::traces::{NAME, TRACE_NAME, TracesPage};
+use async_trait::async_trait;
+use dataset::Dataset;
+use evidence::query::{Query, Statement};
+use evidence::time::Window;
+use evidence::traces::{BASELINE_SETTING, Search, Trace};
+use ledger::id::EvidenceId;
+use ledger::state::Evidence;
+use overview::Selection;
+use waterfall::Layout;
+
+const NO_TRACES: &str = "No traces yet. Search a Jaeger source, or add a file of traces.";
+/// A trace that is asked for by its ID alone is looked for in this many recent results.
+const MAX_SEARCHED: usize = 8;
+
+pub(crate) struct TracesAnalysis;
+pub(crate) struct TraceAnalysis;
+
+#[async_trait]
+impl Analysis for TracesAnalysis {
+    fn describe(&self) -> Descriptor {
+        let description = "Compare the traces of a search or file with a baseline: waiting \
+            between caller and callee, own time and failures, per operation.";
+        Descriptor::new(NAME, "Traces", description)
+            .param("evidence", "Default: the latest traces")
+            .param("window_from", "Default: the onset")
+            .param("window_to", "Window end")
+            .param("healthy_from", "Baseline start")
+            .param("healthy_to", "Baseline end")
+            .param("healthy", "Other evidence as the baseline")
+            .option("search", "`traces`, `trace`: conditions such as `service=web`, or a trace ID.")
+            .unlisted()
+    }
+
+    async fn run_queries(
+        &self,
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        let windows = ScanRequest::resolve(source, &request)?.windows;
+        Ok(vec![submit(source, &request.options.get("search"), windows).await?])
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let (store, choices) = (context.evidence(), list_choices(context).await);
+        let chosen = parse_evidence_id(&params.get("evidence"), NAME)?;
+        let latest = choices.first().map(|choice| choice.id);
+        let mut page = TracesPage { choices, ..TracesPage::default() };
+        let Some(id) = chosen.or(latest) else { return report_absence(&page, NO_TRACES) };
+        let record = store.state().evidence.get(&id).ok_or(ApiError::Missing)?;
+        page.origin = Some((id, record.stream.clone()));
+        if let Some(result) = report_unanswered(record, &page) {
+            return result;
+        }
+        let dataset = Dataset::load(store, id).await?;
+        let healthy = match parse_evidence_id(&params.get("healthy"), NAME)? {
+            Some(other) if other != id => Some(Dataset::load(store, other).await?),
+            _ => None,
+        };
+        let selection = Selection::resolve(&dataset, healthy.as_ref(), params, context.times())?;
+        let compare = move || {
+            if let Some(trace) = dataset.find_only_trace().filter(|_| healthy.is_none()) {
+                return report_trace(&dataset, &trace, (None, false), page);
+            }
+            let comparison = selection.compare(&dataset, healthy.as_ref());
+            let table = tables::tabulate_operations(&comparison.overview.operations);
+            page.overview = Some(comparison.overview);
+            let mut result = with_details(&page)?;
+            (result.headline, result.coverage) = (comparison.headline, comparison.coverage);
+            (result.warnings, result.tables) = (comparison.warnings, vec![table]);
+            result.evidence = [id].into_iter().chain(healthy.map(|other| other.id)).collect();
+            Ok(result)
+        };
+        store.compute(compare).await?
+    }
+
+    fn is_input(&self, evidence: &Evidence) -> bool {
+        is_search(evidence)
+    }
+}
+
+#[async_trait]
+impl Analysis for TraceAnalysis {
+    fn describe(&self) -> Descriptor {
+        Descriptor::new(TRACE_NAME, "Trace", "Show the critical path and errors of one trace.")
+            .param("trace", "Trace ID")
+            .param("evidence", "Default: recent traces")
+            .param("row", "Instead of an ID: the row of a span in the evidence")
+            .unlisted()
+    }
+
+    async fn run_queries(
+        &self,
+        source: &dyn Source,
+        request: QueryRequest,
+    ) -> Result<Vec<RunStarted>, ApiError> {
+        TracesAnalysis.run_queries(source, request).await
+    }
+
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        let invalid = |what, why: String| invalid_parameter(what, TRACE_NAME, &why);
+        let (text, row) = (params.get("trace"), params.get("row"));
+        let mut search = Search::default();
+        if !text.trim().is_empty() {
+            search.set("trace", text.trim()).map_err(|why| invalid("the ID", why))?;
+        }
+        let row = (!row.is_empty()).then(|| row.parse::<u32>()).transpose();
+        let row = row.map_err(|error| invalid("the row", error.to_string()))?;
+        if search.trace.is_none() && row.is_none() {
+            return report_absence(&TracesPage::default(), "Name a trace by its ID.");
+        }
+        let (store, unfold) = (context.evidence(), !params.get("unfold").is_empty());
+        let chosen = parse_evidence_id(&params.get("evidence"), TRACE_NAME)?;
+        let recent = list_choices(context).await.into_iter().map(|choice| choice.id);
+        // A row means something only in its own evidence.
+        let others = recent.filter(|id| search.trace.is_some() && Some(*id) != chosen);
+        let candidates: Vec<_> = chosen.into_iter().chain(others).take(MAX_SEARCHED).collect();
+        for id in candidates {
+            let record = store.state().evidence.get(&id).ok_or(ApiError::Missing)?;
+            let origin = Some((id, record.stream.clone()));
+            let page = TracesPage { origin, ..TracesPage::default() };
+            if report_unanswered(record, &page).is_some() {
+                continue;
+            }
+            let (dataset, wanted) = (Dataset::load(store, id).await?, search.trace);
+            let row = row.filter(|_| Some(id) == chosen);
+            let find = move || {
+                let trace = match wanted {
+                    Some(wanted) => dataset.traces.find(wanted),
+                    None => dataset.traces.find_by_position(row?),
+                };
+                Some(report_trace(&dataset, &trace?, (row, unfold), page))
+            };
+            if let Some(result) = store.compute(find).await? {
+                return result;
+            }
+        }
+        report_absence(&TracesPage::default(), "This trace is not in the recent evidence.")
+    }
+}
+
+/// Records and queues a search of both windows.
+pub(crate) async fn submit(
+    source: &dyn Source,
+    text: &str,
+    Windows { baseline, incident }: Windows,
+) -> Result<RunStarted, ApiError> {
+    let refuse = |why, hint| refuse("search for traces", why, hint);
+    if !source.has_language(NAME) {
+        let why = format!("{} has no traces", source.name());
+        return Err(refuse(why, "Choose the stream of a Jaeger source."));
+    }
+    let search = text.parse::<Search>().map_err(|why| refuse(why, "Correct the search."))?;
+    let mut statement = Statement::new(NAME, &search.to_string());
+    statement.is_timeless = search.trace.is_some();
+    if !statement.is_timeless {
+        statement = statement.with(BASELINE_SETTING, &baseline);
+    }
+    source.submit("", Query { ask: statement.into(), window: incident }).await
+}
+
+fn is_search(record: &Evidence) -> bool {
+    record.run().is_some_and(|run| run.query.ask.language_key() == NAME)
+}
+
+/// The windows of a search that was made for a comparison.
+fn find_windows(query: &Query) -> Option<Windows> {
+    let baseline = query.ask.statement_in(NAME)?.get::<Window>(BASELINE_SETTING)?;
+    Some(Windows { baseline, incident: query.window })
+}
+
+/// The searches and files with traces that stand, newest first.
+async fn list_choices(context: &dyn Context) -> Vec<Choice> {
+    let files = context.analyze_files().await.into_iter();
+    let files: Vec<EvidenceId> =
+        files.filter(|(_, file)| file.reader.name == NAME).map(|(id, _)| id).collect();
+    let state = context.evidence().state();
+    let stands = |record: &Evidence| {
+        let body = record.run().and_then(|run| run.answer()?.raw.as_ref());
+        let is_redacted =
+            body.is_some_and(|raw| state.redactions.iter().any(|it| it.bodies.contains(&raw.body)));
+        !is_redacted && state.retraction_of(record.id).is_none()
+    };
+    (state.evidence.values().rev())
+        .filter(|record| files.contains(&record.id) || (is_search(record) && stands(record)))
+        .map(|record| Choice { id: record.id, words: format_label(record) })
+        .collect()
+}
+
+fn report_absence(page: &TracesPage, headline: &str) -> Result<AnalysisResult, ApiError> {
+    let mut result = with_details(page)?;
+    headline.clone_into(&mut result.headline);
+    Ok(result)
+}
+
+/// `None` for a file, and for a search that returned a result.
+fn report_unanswered(
+    record: &Evidence,
+    page: &TracesPage,
+) -> Option<Result<AnalysisResult, ApiError>> {
+    let run = record.run()?;
+    let is_pending = run.progress == ledger::state::Progress::Pending;
+    let headline = match run.answer() {
+        Some(answer) => format!("The search failed: {}.", answer.summary.reason.as_ref()?.what),
+        None if is_pending => "The search is still running.".to_owned(),
+        None => "The search ended without a result.".to_owned(),
+    };
+    Some(report_absence(page, &headline).map(|mut result| {
+        result.is_pending = is_pending;
+        result
+    }))
+}
+
+fn report_trace(
+    dataset: &Dataset,
+    trace: &Trace<'_>,
+    (row, unfold): (Option<u32>, bool),
+    mut page: TracesPage,
+) -> Result<AnalysisResult, ApiError> {
+    let layout = Layout::new(trace);
+    let mut warnings = [dataset.traces.missing.clone(), layout.list_warnings()].concat();
+    page.trace = Some(layout.draw(row, unfold, &mut warnings));
+    let mut result = with_details(&page)?;
+    (result.headline, result.coverage) = (layout.write_headline(), layout.describe(dataset.id));
+    (result.warnings, result.tables) = (warnings, tables::tabulate_trace(&layout));
+    result.evidence = vec![dataset.id];
+    Ok(result)
+}

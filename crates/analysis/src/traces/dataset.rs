@@ -1,0 +1,76 @@
+//! Loads the traces of a search or a file.
+
+use super::{find_windows, is_search};
+use crate::Options;
+use crate::input::Input;
+use crate::registry::{EvidenceStore, refuse};
+use crate::selection::find_impact;
+use api::changes::Windows;
+use api::error::ApiError;
+use evidence::time::{Micros, Window};
+use evidence::traces::{Search, Trace, TraceReader, Traces};
+use ledger::id::EvidenceId;
+use std::io::{self, Read};
+
+pub(super) struct Dataset {
+    pub id: EvidenceId,
+    pub traces: Traces,
+    /// The conditions that the traces were searched by.
+    pub search: Search,
+    /// The time that the search or the file covers.
+    pub extent: Window,
+    /// What to compare, unless nothing says when the trouble began.
+    pub windows: Option<Windows>,
+}
+
+impl Dataset {
+    pub async fn load(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Self, ApiError> {
+        let record = store.state().evidence.get(&id).ok_or(ApiError::Missing)?;
+        let query = record.run().map(|run| &run.query);
+        let search: Search = query.and_then(|it| it.ask.text().parse().ok()).unwrap_or_default();
+        let conditions = search.clone();
+        let read = move |body: &mut dyn Read| -> io::Result<Traces> {
+            let options = Options::default();
+            let mut input = Input::open(body, &options)?;
+            let mut traces = read_traces(&mut input)?;
+            traces.missing.extend(input.describe_losses());
+            traces.retain(&conditions);
+            Ok(traces)
+        };
+        let traces = store.scan(id, read).await?;
+        let searched = query.filter(|query| !query.ask.is_timeless()).map(|query| query.window);
+        let extent = searched.or(traces.find_window()).or(query.map(|query| query.window));
+        let Some(mut extent) = extent.filter(|_| is_search(record) || query.is_none()) else {
+            let hint = "Choose a search of a Jaeger source, or a file of traces.";
+            return Err(refuse("show traces", format!("{id} has no spans"), hint));
+        };
+        let stated = query.and_then(find_windows);
+        if let Some(Windows { baseline, .. }) = stated {
+            extent.start = extent.start.min(baseline.start);
+            extent.end = extent.end.max(baseline.end);
+        }
+        let impact = find_impact(store.state());
+        let impact = impact.filter(|it| extent.start < it.start && it.start < extent.end);
+        let windows = stated.or(impact.map(|it| split(extent, it.start, it.end.min(extent.end))));
+        Ok(Self { id, traces, search, extent, windows })
+    }
+
+    pub fn find_only_trace(&self) -> Option<Trace<'_>> {
+        self.traces.iter().next().filter(|_| self.traces.count_traces() == 1)
+    }
+
+    pub fn halve(&self) -> Windows {
+        let Window { start, end } = self.extent;
+        split(self.extent, Micros(start.0.midpoint(end.0)), end)
+    }
+}
+
+pub(crate) fn read_traces(input: &mut Input<'_>) -> io::Result<Traces> {
+    let mut reader = TraceReader::default();
+    input.read_text(|text| reader.push(text))?;
+    Ok(reader.finish())
+}
+
+fn split(extent: Window, start: Micros, end: Micros) -> Windows {
+    Windows { baseline: Window { end: start, ..extent }, incident: Window { start, end } }
+}
