@@ -1,10 +1,8 @@
 //! Short names for series.
 
 use super::{Series, UNNAMED};
+use evidence::telemetry::LabelRole;
 use std::collections::BTreeSet;
-
-/// Labels that say where a series was scraped, which other labels often say more clearly.
-const TARGET_LABELS: [&str; 2] = ["instance", "job"];
 
 /// Names each series by the values of the labels that differ between the series. A repeated value
 /// is left out, and so are `instance` and `job` if the names differ without them.
@@ -29,7 +27,7 @@ pub fn distinguishing_names<'a>(
     let name_all = |keys: &BTreeSet<&str>, with_keys: bool| -> Vec<String> {
         series.iter().map(|one| join_labels(one, keys, with_keys)).collect()
     };
-    let mut names = name_all(&(&differing - &BTreeSet::from(TARGET_LABELS)), false);
+    let mut names = name_all(&drop_targets(&differing), false);
     if !are_unique(&names) || names.iter().any(String::is_empty) {
         names = name_all(&differing, false);
     }
@@ -44,13 +42,17 @@ pub fn distinguishing_names<'a>(
 pub(super) fn name_only_series(series: &Series) -> String {
     let all = series.labels.iter().map(|(key, _)| key.as_str()).filter(|key| *key != "__name__");
     let all: BTreeSet<&str> = all.collect();
-    let own = &all - &BTreeSet::from(TARGET_LABELS);
+    let own = drop_targets(&all);
     let keys = if own.is_empty() { all } else { own };
     if keys.is_empty() {
         series.label("__name__").unwrap_or(UNNAMED).to_owned()
     } else {
         join_labels(series, &keys, true)
     }
+}
+
+fn drop_targets<'a>(keys: &BTreeSet<&'a str>) -> BTreeSet<&'a str> {
+    keys.iter().copied().filter(|key| !LabelRole::Target.includes(key)).collect()
 }
 
 fn join_labels(series: &Series, keys: &BTreeSet<&str>, with_keys: bool) -> String {

@@ -4,6 +4,7 @@ use super::escape;
 use crate::model::TimeMarker;
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
+use std::collections::BTreeSet;
 
 /// The least distance between ticks, in pixels.
 const TICK_SPACING: f64 = 60.0;
@@ -15,6 +16,8 @@ const OVERHANG: f64 = 8.0;
 pub(super) const LAYOUT_WIDTHS: [u16; 4] = [200, 310, 480, 760];
 /// A generous average, in pixels.
 pub(super) const CHAR_WIDTH: f64 = 6.8;
+/// What the narrowest card leaves for the name of a row, in pixels.
+pub(super) const NAME_WIDTH: f64 = 85.0;
 /// The plot is divided into columns at least this wide, and the markers in one share a label.
 const MIN_LABEL_WIDTH: f64 = 140.0;
 const LABEL_GAP: f64 = 10.0;
@@ -194,4 +197,21 @@ pub(super) fn shorten(text: &str, width: f64) -> String {
         used <= width
     };
     format!("{}…", text.chars().take_while(fits).collect::<String>().trim_end())
+}
+
+/// Drops the trailing and leading words that all names share, until they fit a width in pixels.
+pub(super) fn strip_shared_words(mut names: Vec<&str>, width: f64) -> Vec<&str> {
+    const SEPARATORS: [char; 5] = ['-', '.', ':', '_', ' '];
+    fn strip<'a>(parts: impl Iterator<Item = Option<(&'a str, &'a str)>>) -> Option<Vec<&'a str>> {
+        let (shared, rest): (BTreeSet<&str>, Vec<&str>) = parts.collect::<Option<_>>()?;
+        (shared.len() == 1 && rest.len() > 1).then_some(rest)
+    }
+    while names.iter().any(|name| measure(name) > width) {
+        let ends =
+            names.iter().map(|name| name.rsplit_once(SEPARATORS).map(|(rest, end)| (end, rest)));
+        let starts = names.iter().map(|name| name.split_once(SEPARATORS));
+        let Some(shorter) = strip(ends).or_else(|| strip(starts)) else { break };
+        names = shorter;
+    }
+    names
 }

@@ -1,12 +1,14 @@
 //! Bars with direct labels.
 
+use super::axis::{NAME_WIDTH, measure, strip_shared_words};
 use super::{escape, range_with_zero, wrap_legend, wrap_svg};
 use evidence::display::format_value;
 use std::collections::BTreeSet;
 
 const MAX_COLUMNS: usize = 12;
-/// The characters that fit across the narrowest card.
-const CARD_CHARS: usize = 48;
+/// The width inside the narrowest card, and the least space between labels, in pixels.
+const CARD_WIDTH: f64 = 304.0;
+const LABEL_GAP: f64 = 3.0;
 const MAX_COMPACT_ROWS: usize = 10;
 const BASELINE: f64 = 160.0;
 const COLUMN_HEIGHT: f64 = 138.0;
@@ -102,19 +104,28 @@ impl BarChart {
         )
     }
 
-    /// Draws columns if their labels fit a card, and otherwise the first rows.
+    /// Draws columns if their labels fit a card, and otherwise as many rows as do.
     pub fn to_compact(&self) -> String {
-        let fits = |text: &str| text.chars().count() * self.bars.len() <= CARD_CHARS;
-        let names = shorten(self.bars.iter().map(|bar| bar.name.as_str()).collect(), |name| {
-            fits(&format!("■ {name}"))
-        });
-        let values_fit = self.bars.iter().all(|bar| bar.value.is_none() || fits(&self.format(bar)));
-        match names {
-            Some(names) if values_fit && names.len() <= MAX_COLUMNS && self.range().0 >= 0.0 => {
-                self.to_columns(&names)
-            }
-            _ => self.to_rows(MAX_COMPACT_ROWS),
+        let names = || self.bars.iter().map(|bar| bar.name.as_str()).collect();
+        let width = CARD_WIDTH / self.bars.len() as f64 - LABEL_GAP;
+        let name_width = width - measure("■ ");
+        let labels = strip_shared_words(names(), name_width);
+        let fit = labels.iter().all(|label| measure(label) <= name_width)
+            && self
+                .bars
+                .iter()
+                .all(|bar| bar.value.is_none() || measure(&self.format(bar)) <= width);
+        if fit && labels.len() <= MAX_COLUMNS && self.range().0 >= 0.0 {
+            return self.to_columns(&labels);
         }
+        let rename = |(bar, name): (&Bar, &str)| Bar { name: name.to_owned(), ..*bar };
+        let mut bars: Vec<Bar> =
+            self.bars.iter().zip(strip_shared_words(names(), NAME_WIDTH)).map(rename).collect();
+        if bars.len() > MAX_COMPACT_ROWS {
+            // A stalled broker must be shown, however little it leads.
+            bars.sort_by_key(|bar| bar.status.is_none_or(|status| status.tone > Tone::Warning));
+        }
+        Self { bars, ..self.clone() }.to_rows(MAX_COMPACT_ROWS)
     }
 
     fn to_columns(&self, names: &[&str]) -> String {
@@ -186,22 +197,4 @@ impl BarChart {
         let reference = self.reference.iter().map(|(_, at)| *at);
         range_with_zero(self.bars.iter().filter_map(|bar| bar.value).chain(reference))
     }
-}
-
-/// Returns names that fit, if necessary without the leading and trailing words that all share.
-fn shorten(mut names: Vec<&str>, fits: impl Fn(&str) -> bool) -> Option<Vec<&str>> {
-    const SEPARATORS: [char; 5] = ['-', '.', ':', '_', ' '];
-    fn strip_shared<'a>(
-        parts: impl Iterator<Item = Option<(&'a str, &'a str)>>,
-    ) -> Option<Vec<&'a str>> {
-        let (shared, rest): (BTreeSet<&str>, Vec<&str>) = parts.collect::<Option<_>>()?;
-        (shared.len() == 1).then_some(rest)
-    }
-    while !names.iter().all(|name| fits(name)) {
-        let ends =
-            names.iter().map(|name| name.rsplit_once(SEPARATORS).map(|(rest, end)| (end, rest)));
-        names = strip_shared(ends)
-            .or_else(|| strip_shared(names.iter().map(|name| name.split_once(SEPARATORS))))?;
-    }
-    Some(names)
 }

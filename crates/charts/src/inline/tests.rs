@@ -44,6 +44,25 @@ fn columns_drop_shared_words_and_long_names_become_rows() {
 }
 
 #[test]
+fn a_card_tells_any_number_of_brokers_apart_and_shows_the_stalled_one() {
+    let draw = |prefix: &str, count: u8| {
+        let mut chart = BarChart::default();
+        chart.bars.extend((1..=count).map(|id| Bar {
+            name: format!("{prefix}{}", 100 + id),
+            value: Some(f64::from(100 - id)),
+            status: (id == count).then_some(Status { tone: Tone::Danger, label: "Blocked" }),
+        }));
+        chart.to_compact()
+    };
+    assert!(draw("broker ", 3).contains(">broker 103<"));
+    assert!(draw("broker ", 4).contains(">104<"));
+    let many = draw("payments-production-kafka-broker-", 50);
+    for part in [">broker-101<", ">broker-150<", "40 more not shown"] {
+        assert!(many.contains(part), "{many}");
+    }
+}
+
+#[test]
 fn a_gap_breaks_the_line_and_an_old_value_is_dated() {
     let summary = summarize("a", &json!([[0, 2.0], [30_000, null], [60_000, 0.25]]));
     assert!(summary.html.contains("h0M60.00 "), "{}", summary.html);

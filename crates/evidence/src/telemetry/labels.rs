@@ -15,6 +15,8 @@ pub enum LabelRole {
     Pod,
     /// One process of a service.
     Instance,
+    /// Where a series was scraped, which other labels often say more clearly.
+    Target,
     /// Changes when a process is replaced or moved.
     Ephemeral,
     /// The component that a query or a series is about.
@@ -56,6 +58,7 @@ impl LabelRole {
             ],
             Self::Pod => &["pod", "k8s_pod_name", "kubernetes_pod_name", "pod_name"],
             Self::Instance => &["pod", "instance"],
+            Self::Target => &["job", "instance"],
             Self::Ephemeral => {
                 &["instance", "pod", "node", "uid", "id", "container_id", "image", "version"]
             }

@@ -2,7 +2,7 @@
 
 use super::plot::{STRIP_HEIGHT, draw_thin_lanes, style_state};
 use super::{Lane, LaneChart, Row, list_keys};
-use crate::inline::axis::{for_each_width, measure};
+use crate::inline::axis::{NAME_WIDTH, for_each_width, measure, strip_shared_words};
 use crate::inline::{Status, escape, wrap_legend};
 use evidence::display::format_grouped;
 use std::collections::BTreeMap;
@@ -24,7 +24,10 @@ impl LaneChart<'_> {
 
     /// Draws about `limit` lanes, and the rest only as thin lines.
     pub fn to_compact(&self, limit: usize) -> String {
-        self.draw_html(limit, false)
+        let names =
+            strip_shared_words(self.lanes.iter().map(|lane| lane.name).collect(), NAME_WIDTH);
+        let lanes = self.lanes.iter().zip(names).map(|(lane, name)| Lane { name, ..*lane });
+        LaneChart { lanes: lanes.collect(), ..*self }.draw_html(limit, false)
     }
 
     fn draw_html(&self, limit: usize, can_expand: bool) -> String {
