@@ -26,5 +26,5 @@ pub use labels::LabelRole;
 pub use roles::Roles;
 pub use services::{normalize_service, workload_of_job, workload_of_pod};
 pub(crate) use units::unit_of_name;
-pub use units::{FAMILY_SUFFIXES, unit_of_field};
+pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::{VERSION_WORDS, rank_version_label};

@@ -1,42 +1,17 @@
 //! Reads numbers as dashboards and spreadsheets format them, such as `14,300`, `3,2 s` or `1h 5m`.
 
 use evidence::statistics::to_number;
+use evidence::telemetry::Measure;
 
 const MAX_BYTES: usize = 40;
 /// Besides a comma or a point, these may separate thousands.
 const GROUP_MARKS: [char; 7] = [' ', '\u{a0}', '\u{2009}', '\u{202f}', '\'', '’', '_'];
 const CURRENCIES: [char; 5] = ['$', '€', '£', '¥', '₹'];
 const TIME: &str = "time";
-/// Each dimension has its spellings, of which the first is shown, and their scale.
-const UNITS: [(&str, &[(&str, f64)]); 11] = [
-    (
-        TIME,
-        &[
-            ("ns nanoseconds", 1.0),
-            ("µs μs us microseconds", 1e3),
-            ("ms msec millis milliseconds", 1e6),
-            ("s sec secs second seconds", 1e9),
-            ("min mins minute minutes", 60e9),
-            // On its own, it may mean thousandths of a core.
-            ("m", 60e9),
-            ("h hr hrs hour hours", 3_600e9),
-            ("d day days", 86_400e9),
-        ],
-    ),
-    (
-        "size",
-        &[
-            ("B byte bytes", 1.0),
-            ("kB KB kb", 1e3),
-            ("MB mb", 1e6),
-            ("GB gb", 1e9),
-            ("TB tb", 1e12),
-            ("KiB Ki kib", 1_024.0),
-            ("MiB Mi mib", 1_048_576.0),
-            ("GiB Gi gib", 1_073_741_824.0),
-            ("TiB Ti tib", 1_099_511_627_776.0),
-        ],
-    ),
+/// Besides the [`Measure`]s. Each dimension has its spellings, of which the first is shown, and their scale.
+const UNITS: [(&str, &[(&str, f64)]); 10] = [
+    // On its own, it may mean thousandths of a core.
+    (TIME, &[("m", 60e9)]),
     (
         "throughput",
         &[
@@ -71,9 +46,17 @@ impl Unit {
     pub const NONE: Self = Self { dimension: "", symbol: "", scale: 1.0 };
 
     pub fn parse(word: &str) -> Option<Self> {
-        UNITS.iter().find_map(|&(dimension, units)| {
+        let own = UNITS.iter().find_map(|&(dimension, units)| {
             let (names, scale) = units.iter().find(|it| it.0.split(' ').any(|it| it == word))?;
             Some(Self { dimension, symbol: names.split(' ').next()?, scale: *scale })
+        });
+        own.or_else(|| {
+            let Measure { is_time, scale, symbol, .. } = Measure::parse(word)?;
+            Some(Self {
+                dimension: if is_time { TIME } else { "size" },
+                symbol: symbol.trim_start(),
+                scale,
+            })
         })
     }
 

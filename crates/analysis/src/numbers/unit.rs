@@ -1,6 +1,7 @@
 //! Units of measurement, as written after a number or in the name of a field.
 
 use super::words::split_camel_case;
+use evidence::telemetry::Measure;
 
 /// The last word of a name whose numbers measure nothing.
 const IDENTIFIERS: [&str; 43] = [
@@ -115,25 +116,12 @@ impl Unit {
 
     /// Reads the word after a number.
     pub fn parse(word: &str) -> Option<Self> {
-        let time = |scale, symbol| Self::new(Dimension::Time, scale, symbol);
-        let size = |scale, symbol| Self::new(Dimension::Size, scale, symbol);
+        if let Some(Measure { is_time, scale, symbol, .. }) = Measure::parse(word) {
+            let (dimension, base) =
+                if is_time { (Dimension::Time, 1e9) } else { (Dimension::Size, 1.0) };
+            return Some(Self::new(dimension, scale / base, symbol));
+        }
         Some(match word {
-            "ns" | "nanos" | "nanosecond" | "nanoseconds" => time(1e-9, " ns"),
-            "µs" | "μs" | "us" | "micros" | "microsecond" | "microseconds" => time(1e-6, " µs"),
-            "ms" | "msec" | "millis" | "millisecond" | "milliseconds" => time(1e-3, " ms"),
-            "s" | "sec" | "secs" | "second" | "seconds" => Self::SECOND,
-            "m" | "min" | "mins" | "minute" | "minutes" => time(60.0, " min"),
-            "h" | "hr" | "hrs" | "hour" | "hours" => time(3_600.0, " h"),
-            "d" | "day" | "days" => time(86_400.0, " d"),
-            "B" | "byte" | "bytes" => Self::BYTE,
-            "kB" | "KB" | "kb" => size(1e3, " kB"),
-            "MB" | "mb" => size(1e6, " MB"),
-            "GB" | "gb" => size(1e9, " GB"),
-            "TB" | "tb" => size(1e12, " TB"),
-            "KiB" | "Ki" | "kib" => size(1_024.0, " KiB"),
-            "MiB" | "Mi" | "mib" => size(1_048_576.0, " MiB"),
-            "GiB" | "Gi" | "gib" => size(1_073_741_824.0, " GiB"),
-            "TiB" | "Ti" | "tib" => size(1_099_511_627_776.0, " TiB"),
             "rps" | "qps" | "tps" | "RPS" | "QPS" | "TPS" => Self::PER_SECOND,
             "rpm" | "RPM" => Self::new(Dimension::Rate, 1.0 / 60.0, "/min"),
             "percent" => Self::PERCENT,

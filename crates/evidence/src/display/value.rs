@@ -28,6 +28,7 @@ pub fn format_tick(value: f64, unit: &str) -> String {
     match unit {
         "s" if value.abs() >= 60.0 => return format!("{} s", format_tick(value, "")),
         "ms" if value.abs() >= 60_000.0 => return format_tick(value / 1_000.0, "s"),
+        "µs" => return format_tick(value / 1e6, "s"),
         "ns" => return format_tick(value / 1e9, "s"),
         _ => {}
     }
@@ -49,6 +50,7 @@ fn scale_known_unit(value: f64, unit: &str) -> Option<String> {
         "%" if value.abs() < 1e6 => Some(format!("{}%", format_rounded(value))),
         "ms" if value.abs() < 1_000.0 => Some(format!("{} ms", format_rounded(value))),
         "ms" => Some(scale(value / 1_000.0, &TIME_UNITS)),
+        "µs" => Some(scale(value / 1e6, &TIME_UNITS)),
         "ns" => Some(scale(value / 1e9, &TIME_UNITS)),
         "s" => Some(scale(value, &TIME_UNITS)),
         "bytes" => Some(scale(value, &BYTE_UNITS)),

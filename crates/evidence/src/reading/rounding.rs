@@ -45,6 +45,7 @@ fn format_range(low: f64, high: f64, suffix: &str) -> String {
 fn scale_unit(unit: &str, largest: f64) -> (f64, String) {
     let (base, scales): (&str, &[(f64, &str)]) = match unit {
         "s" => ("s", &[(1.0, "s"), (1e-3, "ms"), (1e-6, "µs")]),
+        "µs" => ("µs", &[(1e6, "s"), (1e3, "ms")]),
         "ns" => ("ns", &[(1e9, "s"), (1e6, "ms"), (1e3, "µs")]),
         "bytes" | "bytes per second" => {
             ("bytes", &[(1e12, "TB"), (1e9, "GB"), (1e6, "MB"), (1e3, "kB")])
