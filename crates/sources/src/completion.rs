@@ -171,7 +171,9 @@ fn to_items(kind: &CompletionRequest, data: Data, words: &[String]) -> Vec<Compl
                 CompletionItem { name: text(row, 0), detail: parts.join(": ") }
             };
             let items = table.rows.iter().map(item);
-            items.filter(|item| has_words(&item.name, words)).take(MAX_ITEMS).collect()
+            // A field that is missing from the list is taken not to exist.
+            let limit = if *kind == CompletionRequest::Fields { usize::MAX } else { MAX_ITEMS };
+            items.filter(|item| has_words(&item.name, words)).take(limit).collect()
         }
         _ => Vec::new(),
     }
