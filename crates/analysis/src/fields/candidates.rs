@@ -2,7 +2,9 @@
 
 use super::members::{Members, Population};
 use super::{Condition, Document, FieldValue};
-use evidence::telemetry::{is_identifier, is_message_or_time, is_process_id, is_shipper_metadata};
+use evidence::telemetry::{
+    is_identifier, is_instance_id, is_message_or_time, is_process_id, is_shipper_metadata,
+};
 use std::collections::BTreeMap;
 
 /// A value in fewer documents says nothing.
@@ -56,7 +58,8 @@ pub(super) fn list(
         }
     }
     columns.retain(|field, _| {
-        let is_irrelevant = [is_shipper_metadata, is_message_or_time, is_process_id];
+        let is_irrelevant =
+            [is_shipper_metadata, is_message_or_time, is_process_id, is_instance_id];
         !ignored.contains(field) && !is_irrelevant.iter().any(|test| test(field))
     });
     columns.iter().flat_map(|(field, column)| list_values(field, column, population)).collect()

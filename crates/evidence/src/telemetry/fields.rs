@@ -5,6 +5,9 @@ use super::versions::{VERSION_NAMES, normalize};
 
 /// The usual time fields of an index.
 pub const TIME_FIELDS: &[&str] = &["@timestamp", "timestamp"];
+/// The commonest fields with the role [`FieldRole::Message`], for when the mapping is not at hand.
+pub const MESSAGE_FIELDS: [&str; 7] =
+    ["message", "msg", "log", "body.text", "body", "Body", "textPayload"];
 /// The field in which ECS keeps a line as it was written.
 pub const ORIGINAL_FIELD: &str = "event.original";
 /// Fields that describe the log format or its shipper, not the event.
@@ -418,4 +421,25 @@ pub fn is_identifier(field: &str) -> bool {
 /// Whether the field changes with every restart, and otherwise repeats the host.
 pub fn is_process_id(field: &str) -> bool {
     field == "pid" || field.ends_with(".pid")
+}
+
+/// Whether the field holds the ID of one trace, span, pod, container or process.
+pub fn is_instance_id(field: &str) -> bool {
+    const OWNERS: [&str; 9] = [
+        "trace",
+        "span",
+        "parent",
+        "transaction",
+        "pod",
+        "container",
+        "docker",
+        "process",
+        "instance",
+    ];
+    let name: String =
+        field.to_ascii_lowercase().chars().filter(char::is_ascii_alphanumeric).collect();
+    let mut owners =
+        ["id", "uid", "hash", "templatehash"].into_iter().filter_map(|end| name.strip_suffix(end));
+    FieldRole::TraceId.rank(field).is_some()
+        || owners.any(|owner| OWNERS.iter().any(|known| owner.ends_with(known)))
 }
