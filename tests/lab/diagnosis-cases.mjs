@@ -121,6 +121,7 @@ export function listSearchCases(index) {
     lucene("a field that is only stored", "payload.user:ada", "not_indexed"),
     dsl("a term on a text field", { term: { service: "Payments" } }, "text_versus_keyword", { term: { "service.keyword": "Payments" } }),
     dsl("terms on a text field", { terms: { service: ["Payments", "Cart"] } }, "text_versus_keyword", { terms: { "service.keyword": ["Payments", "Cart"] } }),
+    both("words in another message field", 'msg:"timed out"', "unknown_field", 'message:"timed out"'),
     both("words in a subfield", 'message.keyword:"timed out"', "text_versus_keyword", 'message:"timed out"'),
     both("a word in a keyword field", "reason:refused", "text_versus_keyword", "reason:*refused*"),
     lucene("a subfield of a keyword field", "level.keyword:ERROR", "text_versus_keyword", 'level:"ERROR"'),

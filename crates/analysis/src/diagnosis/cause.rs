@@ -48,7 +48,7 @@ impl Cause {
             Self::MissingBucketLabel => ("missing_bucket_label", "Bucket label dropped"),
             Self::RangeTooShort => ("range_too_short", "Range too short"),
             Self::UnknownIndex => ("unknown_index", "Unknown index"),
-            Self::UnknownField => ("unknown_field", "Unknown field"),
+            Self::UnknownField => ("unknown_field", "Wrong or unknown field"),
             Self::NotIndexed => ("not_indexed", "Values not indexed"),
             Self::TextVersusKeyword => ("text_versus_keyword", "Text versus keyword"),
             Self::IgnoreAbove => ("ignore_above", "Value longer than ignore_above"),

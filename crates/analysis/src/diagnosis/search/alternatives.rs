@@ -5,6 +5,7 @@ use super::checks::{Counts, exists, ignored, without};
 use super::condition::{Condition, Operator, escape, query_leniently};
 use super::filter::{Leaf, rename_field};
 use crate::diagnosis::Cause;
+use evidence::telemetry::{FieldRole, MESSAGE_FIELDS};
 use serde_json::{Value, json};
 
 /// The `ignore_above` of dynamically mapped fields.
@@ -42,6 +43,7 @@ pub(super) fn list(leaf: &Leaf, counts: &Counts) -> Vec<Alternative> {
         alternatives.extend(treat_as_text(leaf));
         alternatives.extend(vary_case(condition));
         alternatives.extend(search_parent(condition));
+        alternatives.extend(search_other_messages(condition));
     }
     alternatives
 }
@@ -154,6 +156,24 @@ fn search_parent(condition: &Condition) -> Option<Alternative> {
     let text = format!("`{parent}.keyword` matches only whole values. `{parent}` has these words.");
     let replacement = condition.to_phrase()?.with_field(parent);
     Some(Alternative::new(replacement, Cause::TextVersusKeyword, &text))
+}
+
+/// One index may hold messages in several fields, one for each logger or shipper.
+fn search_other_messages(condition: &Condition) -> Vec<Alternative> {
+    let field = condition.parent_field().or(condition.field.as_deref());
+    let field = field.filter(|field| FieldRole::Message.rank(field).is_some());
+    let Some((field, phrase)) = field.zip(condition.to_phrase()) else { return Vec::new() };
+    let suggest = |other: &str| {
+        let text = format!("`{}` is in `{other}`, not in `{field}`.", phrase.value);
+        Alternative::new(phrase.with_field(other), Cause::UnknownField, &text)
+    };
+    let explanation = format!("`{}` is not in `{field}`, but another field has it.", phrase.value);
+    let anywhere = Alternative {
+        clause: Condition { field: None, ..phrase.clone() }.to_lenient_clause(),
+        fault: Fault { cause: Cause::Unknown, explanation, replacement: None },
+    };
+    let others = MESSAGE_FIELDS.into_iter().filter(|other| *other != field);
+    others.map(suggest).chain([anywhere]).collect()
 }
 
 /// Looks for the value among the words of a keyword field, which scans all of that field's terms.
