@@ -39,6 +39,20 @@ export async function createLogIndex(url) {
   return { index, remove: () => callSearch(`${url}/${index}`, "DELETE") };
 }
 
+/** Two indices that disagree on the types of the time, the level and the service. The second has 80 lines of one millisecond. */
+export async function createMixedIndices(url) {
+  const prefix = `mixed${randomUUID().slice(0, 8)}`;
+  const fill = async (name, properties, lines) => {
+    await callSearch(`${url}/${prefix}-${name}`, "PUT", JSON.stringify({ settings: { number_of_replicas: 0 }, mappings: { properties } }));
+    await callSearch(`${url}/${prefix}-${name}/_bulk?refresh=true`, "POST", lines.map((one) => `{"index":{}}\n${JSON.stringify(one)}\n`).join(""));
+  };
+  const list = (length, create) => Array.from({ length }, (_, n) => ({ n, ...create(n) }));
+  const types = { "@timestamp": { type: "date_nanos" }, service: { type: "keyword" }, level: { type: "long" }, load: { type: "float" }, "log.level": { type: "keyword" } };
+  await fill("a", types, list(30, (n) => ({ "@timestamp": at("13:11"), service: "cart", level: 50, load: n / 2, msg: `disk ${n} full` })));
+  await fill("b", {}, list(80, (n) => ({ "@timestamp": at("13:12"), service: "legacy", level: "WARN", message: `step ${n} skipped` })));
+  return { index: `${prefix}-*`, remove: () => Promise.all(["a", "b"].map((name) => callSearch(`${url}/${prefix}-${name}`, "DELETE"))) };
+}
+
 const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 const countBy = (key) => current.map(key).reduce((counts, name) => ({ ...counts, [name]: (counts[name] ?? 0) + 1 }), {});
 const numberOf = (line) => Number(line.fields.find(([name]) => name === "n")[1]);
@@ -129,8 +143,12 @@ export function listLogChecks({ explore, summarize }) {
       assert.deepEqual(others.map((other) => [other.change, other.count]).sort(), [["unchanged", 1080], ["unchanged", 60]]);
       assert.deepEqual(samples.map(({ lines }) => lines), [1200, 1200]);
       assert.equal(is_estimate, samples[0].examined < 1200);
-      assert.equal(patterns.some((pattern) => pattern.is_estimate), is_estimate);
+      assert.ok(patterns.every((pattern) => !pattern.is_estimate));
       assert.deepEqual((await show("counts", { query })).table.rows, [[60]]);
+    },
+    async "a wildcard lists its values"() {
+      const { table } = await show("pattern_values", { query: 'message:"timed out" and n < 1300', pattern: "connection timed out after <*> ms" });
+      assert.deepEqual(table.rows, [1200, 1220, 1240, 1260, 1280].map((n) => [String(n), 1]));
     },
     async "the fields that differ are those that were planted"() {
       const errors = await show("error_fields", { query: "not log.level:warn" });
@@ -143,9 +161,10 @@ export function listLogChecks({ explore, summarize }) {
   };
 }
 
-/** The checks for the stream whose source has `index`. Its owner is signed in as `ada`, and has the client `rest`. */
-export function listSourceChecks({ ada, slug, rest }, stream, index) {
-  async function explore(task, { text = "", filters = [], sort = {} } = {}) {
+/** The checks for the stream whose source has `logs` and `mixed`. Its owner is signed in as `ada`, and has the client `rest`. */
+export function listSourceChecks({ ada, slug, rest }, stream, logs, mixed) {
+  const index = logs;
+  async function explore(task, { text = "", filters = [], sort = {}, index = logs } = {}) {
     const [taskJson, filtersJson, sortJson] = [task, filters, sort].map((value) => JSON.stringify(value));
     const started = await ada.send("explore", { slug, stream, index, text, task: taskJson, filters: filtersJson, sort: sortJson, ...WINDOW });
     assert.equal(started.is, "in_line", JSON.stringify(started));
@@ -158,6 +177,20 @@ export function listSourceChecks({ ada, slug, rest }, stream, index) {
   const summarize = (fields) => rest.call("/logs", { stream, index, ...fields });
   return {
     ...listLogChecks({ explore, summarize }),
+    async "indices that disagree on types are sorted and counted together"() {
+      const all = await explore("lines", { index: mixed });
+      const { lines, histogram } = all.content.lines;
+      assert.deepEqual([lines[0].service, lines.at(-1).service], ["legacy", "cart"]);
+      assert.deepEqual([0, 1, 2, 3].map((level) => sum(histogram.bars.map(({ counts }) => counts[level]))), [30, 80, 0, 0]);
+      assert.equal(numbersOf(await explore("lines", { index: mixed, sort: { field: "load" } }))[0], 29);
+      assert.deepEqual(valuesOf(await explore({ top_values: { field: "service" } }, { index: mixed })), { legacy: 80, cart: 30 });
+      const { patterns } = (await explore({ patterns: { baseline: "omitted" } }, { index: mixed })).content.patterns;
+      assert.deepEqual(patterns.map(({ current, filters }) => [current.count, filters[0].field]), [[80, "message"], [30, "msg"]]);
+    },
+    async "lines of one millisecond keep their order around a line"() {
+      const [{ id: line }] = (await explore("lines", { index: mixed, text: "n:70" })).content.lines.lines;
+      assert.deepEqual(numbersOf(await explore({ surrounding: { line } }, { index: mixed })), Array.from({ length: 59 }, (_, step) => 21 + step));
+    },
     "indices are listed": async () => assert.equal(valuesOf(await explore("indices"))[index], 1200),
     async "a summary is evidence that is read again in pages"() {
       const { id, data, next_cursor } = await summarize({ show: "patterns", ...WINDOW, ...BASELINE, limit: 1 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { checkSource, connect, describeSource, forward } from "../browser/connected.mjs";
 import { startSource } from "../browser/stub.mjs";
 import { checkCase, createIndices, listSearchCases } from "../lab/diagnosis-cases.mjs";
-import { createLogIndex, listSourceChecks } from "../lab/explorer-cases.mjs";
+import { createLogIndex, createMixedIndices, listSourceChecks } from "../lab/explorer-cases.mjs";
 
 const GRAFANA_PATH = "/api/datasources/proxy/uid/logs";
 const hour = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T14:00:00Z" };
@@ -151,6 +151,6 @@ export async function prepareSearchChecks(t, server) {
       },
     },
     Diagnosis: Object.fromEntries(diagnosisCases.map((one) => [one.name, () => checkCase(rest, "logs", one)])),
-    Explorer: listSourceChecks(incident, "logs", (await createLogIndex(url)).index),
+    Explorer: listSourceChecks(incident, "logs", (await createLogIndex(url)).index, (await createMixedIndices(url)).index),
   };
 }

@@ -5,15 +5,18 @@
 //! Nothing here is cached or sends anything.
 
 mod annotation;
+mod counts;
 mod differences;
 mod file;
 mod filter;
+mod levels;
 mod lines;
 mod patterns;
 mod plan;
 mod read;
 mod sample;
 mod schema;
+mod selector;
 mod stored;
 mod values;
 mod windows;
@@ -25,7 +28,7 @@ pub use file::{FileExplorer, FileRequest, find_entry, find_span};
 pub use filter::passes;
 pub use lines::{build_lines_view, to_log_line};
 pub use patterns::{PatternCount, find_patterns};
-pub use plan::{Plan, Planner};
+pub use plan::{Plan, Planner, shrink_sample};
 pub use read::read;
 pub use sample::Sample;
 pub use schema::Schema;

@@ -35,3 +35,4 @@ pub use file::{PatternIds, analyze_with_patterns, list_pattern_ids};
 pub(crate) use header::Header;
 pub use miner::{Entry, Miner, Period, Slot};
 pub use pattern::{Pattern, PatternId, Patterns, Tally};
+pub(crate) use template::find_value;

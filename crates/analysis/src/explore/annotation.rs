@@ -1,7 +1,8 @@
 //! What a recorded request says about itself.
 
-use api::explore::{Baseline, Language, LineRef, LogSearch, Selection, Sort, Task};
+use api::explore::{Baseline, Filter, Language, LineRef, LogSearch, Selection, Sort, Task};
 use evidence::query::{Ask, Query};
+use evidence::telemetry::Roles;
 use evidence::time::Window;
 use serde::{Deserialize, Serialize};
 
@@ -14,12 +15,19 @@ pub(super) struct Annotation {
     pub part: Part,
     pub search: LogSearch,
     pub task: Task,
-    /// According to the mapping; empty if unknown.
+    /// Only version 0.2.0 wrote these two.
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub level_field: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub message_field: String,
     /// Fields of the search that the mapping lacks.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unknown_fields: Vec<String>,
+    #[serde(skip_serializing_if = "Roles::is_empty")]
+    pub roles: Roles,
+    /// The filters of each pattern that a [`Part::Remainder`] leaves out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub excluded: Vec<Vec<Filter>>,
 }
 
 /// The role of a request in its task.
@@ -32,7 +40,9 @@ pub(super) enum Part {
     WithoutLines,
     /// The sample of the baseline, or the lines after a line.
     Companion,
-    /// Counts the patterns that one of the samples lacks.
+    /// Samples the window again without its frequent patterns, to find the rare ones.
+    Remainder,
+    /// Counts patterns, and finds their first and last lines.
     Counts,
 }
 
@@ -78,7 +88,9 @@ pub fn find_search(query: &Query) -> Option<(LogSearch, Window)> {
 
 /// Whether the request quotes phrases from the samples of the result that it supports.
 pub fn counts_patterns(query: &Query) -> bool {
-    Annotation::find(query).is_some_and(|annotation| annotation.part == Part::Counts)
+    Annotation::find(query).is_some_and(|Annotation { part, task, .. }| {
+        matches!(part, Part::Counts | Part::Remainder) || matches!(task, Task::PatternValues { .. })
+    })
 }
 
 /// The line from which the request took a value, such as its host or trace ID.
@@ -133,6 +145,9 @@ fn describe(task: &Task, matching: &str) -> (&'static str, String) {
             ("percentiles", format!("Percentiles of {field}{groups} in logs{matching}"))
         }
         Task::Patterns { .. } => ("patterns", format!("Patterns in logs{matching}")),
+        Task::PatternValues { template, wildcard, .. } => {
+            ("pattern_values", format!("Values of wildcard {wildcard} in {template}"))
+        }
         Task::Fields { selection } => {
             let lines = match selection {
                 Selection::Window(_) => "differ from the baseline",

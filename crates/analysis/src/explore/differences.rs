@@ -3,6 +3,7 @@
 use super::filter::passes;
 use super::sample::Sample;
 use crate::fields::{self, Document, find_differences};
+use crate::record;
 use api::explore::{
     Condition, FieldDifference, FieldValue, FieldsView, Filter, LogLine, Selection, Severity,
 };
@@ -109,12 +110,19 @@ fn compare(selected: &Sample, others: &Sample, label: String, ignored: &[&str]) 
         sample.lines.iter().map(to_document).collect::<Vec<_>>()
     });
     let differences = find_differences(&selection, &rest, ignored).into_iter();
+    let present = |value: &fields::FieldValue| present(value, selected);
     FieldsView {
         differences: differences
-            .map(|difference| FieldDifference {
-                value: present(&difference.value),
-                equivalent: difference.equivalent.iter().map(present).collect(),
-                shared: difference.shared.iter().map(present).collect(),
+            .filter_map(|difference| {
+                let mut values = [&difference.value]
+                    .into_iter()
+                    .chain(&difference.equivalent)
+                    .filter_map(present);
+                Some(FieldDifference {
+                    value: values.next()?,
+                    equivalent: values.collect(),
+                    shared: difference.shared.iter().filter_map(present).collect(),
+                })
             })
             .collect(),
         selection_label: label,
@@ -125,15 +133,22 @@ fn compare(selected: &Sample, others: &Sample, label: String, ignored: &[&str]) 
     }
 }
 
-fn present(value: &fields::FieldValue) -> FieldValue {
+/// `None` for a range of numbers inside a text, which the source cannot search for.
+fn present(value: &fields::FieldValue, selected: &Sample) -> Option<FieldValue> {
     let (condition, text) = match &value.condition {
         fields::Condition::Equals(text) => (Condition::Equals, text.clone()),
         fields::Condition::AtLeast(bound) => (Condition::AtLeast, bound.to_string()),
         fields::Condition::Below(bound) => (Condition::Below, bound.to_string()),
     };
-    FieldValue {
-        filter: Filter::new(&value.field, condition, &text),
+    let mut filter = Filter::new(&value.field, condition, &text);
+    let (line, _) = selected.lines.iter().find(|(line, _)| passes(line, &filter))?;
+    if record::find_carrier(line, &value.field).is_some() {
+        filter =
+            record::match_field(line, &value.field).filter(|_| condition == Condition::Equals)?;
+    }
+    Some(FieldValue {
+        filter,
         selection_share: value.selection_share,
         others_share: value.baseline_share,
-    }
+    })
 }

@@ -13,6 +13,7 @@ pub use entries::{find_entry, find_span};
 pub(crate) use entries::visit_entries;
 
 use super::filter::passes;
+use super::values::WildcardValues;
 use super::windows::choose_windows;
 use crate::Options;
 use api::explore::{
@@ -204,6 +205,9 @@ fn create_collector(
         | Task::Count { .. }
         | Task::Percentiles { .. } => Box::new(groups::Groups::new(task, window)?),
         Task::Patterns { .. } => Box::new(mining::Mining::new(window, baseline)),
+        Task::PatternValues { template, wildcard, filters } => {
+            Box::new((WildcardValues::new(template, *wildcard)?, filters.clone()))
+        }
         Task::Fields { selection: Selection::Window(_) } if baseline.is_none() => {
             return Err(NO_BASELINE.to_owned());
         }

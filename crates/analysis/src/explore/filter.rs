@@ -1,17 +1,18 @@
 //! Turns a search and its filters into Query DSL. Filter values never pass through a query syntax.
 
-use super::lines::classify;
 use super::schema::{FieldType, Schema};
-use api::explore::{Condition, Filter, Language, LogLine, LogSearch, Severity};
+use api::explore::{Condition, Filter, Language, LogLine, LogSearch};
 use evidence::paste::translate_kql;
-use evidence::telemetry::{FieldRole, name_level};
+use evidence::telemetry::{FieldRole, TIME_FIELDS};
+use evidence::time::parse_timestamp;
 use serde_json::{Value, json};
 
 /// Dynamic mappings leave longer values out of a text field's keyword form.
 const IGNORE_ABOVE: usize = 256;
-const SEVERE_LEVELS: &str = "warn warning error err severe fatal critical crit alert emerg panic";
-/// The highest number on any scale of levels.
-const MAX_NUMERIC_LEVEL: u32 = 600;
+/// A shorter ID, such as a request counter, occurs in text by chance.
+const MIN_UNIQUE_ID_CHARS: usize = 8;
+/// Search engines read `traceId:abc` as one word.
+const JOINED_ID_KEYS: [&str; 5] = ["", "trace_id:", "traceId:", "request_id:", "requestId:"];
 
 /// The clause that selects the lines of a search.
 pub(super) fn build_query(search: &LogSearch, schema: &Schema) -> Result<Value, String> {
@@ -40,20 +41,72 @@ pub(super) fn all_of(clauses: Vec<Value>) -> Value {
     }
 }
 
+pub(super) fn any_of(clauses: Vec<Value>) -> Value {
+    match <[Value; 1]>::try_from(clauses) {
+        Ok([only]) => only,
+        Err(clauses) if clauses.is_empty() => json!({ "match_none": {} }),
+        Err(clauses) => json!({ "bool": { "should": clauses, "minimum_should_match": 1 } }),
+    }
+}
+
+pub(super) fn none_of(clauses: Vec<Value>) -> Value {
+    json!({ "bool": { "must_not": clauses } })
+}
+
+pub(super) fn exists(field: &str) -> Value {
+    json!({ "exists": { "field": field } })
+}
+
+/// Searches the index's default fields, unless some are named. Fields of other types are skipped.
+pub(super) fn match_phrase(fields: &[&str], phrase: &str) -> Value {
+    json!({ "multi_match": { "query": phrase, "type": "phrase", "fields": fields, "lenient": true } })
+}
+
+/// Finds a trace or request ID under any of its names, and in the text of a message.
+pub(super) fn match_request(field: &str, id: &str, schema: &Schema) -> Value {
+    if id.len() < MIN_UNIQUE_ID_CHARS && schema.find_type(field).is_some() {
+        return match_value(field, id, schema);
+    }
+    let fields = [FieldRole::TraceId, FieldRole::Message].map(|role| schema.list(role)).concat();
+    let named = JOINED_ID_KEYS.iter().map(|key| match_phrase(&fields, &format!("{key}{id}")));
+    any_of(named.chain([match_anywhere(id, schema)]).collect())
+}
+
+fn match_anywhere(phrase: &str, schema: &Schema) -> Value {
+    let messages = schema.list(FieldRole::Message).into_iter();
+    let keywords = messages.filter(|field| schema.find_type(field) == Some(FieldType::Keyword));
+    let within = keywords.map(|field| match_substring(field, phrase));
+    any_of(within.chain([match_phrase(&[], phrase)]).collect())
+}
+
+fn match_substring(field: &str, text: &str) -> Value {
+    let escaped = text.replace('\\', r"\\").replace('*', r"\*").replace('?', r"\?");
+    json!({ "wildcard": { field: { "value": format!("*{escaped}*") } } })
+}
+
+/// A time in RFC 3339 is understood whatever the format of the field.
+fn match_range(field: &str, operator: &str, value: &str, schema: &Schema) -> Value {
+    let is_date = schema.list_types(field).iter().any(|it| it.starts_with("date"));
+    if is_date && value.ends_with('Z') {
+        return json!({ "range": { field: { operator: value, "format": "strict_date_optional_time" } } });
+    }
+    json!({ "range": { field: { operator: value } } })
+}
+
 fn build_clause(filter: &Filter, schema: &Schema) -> Value {
     let (field, value) = (filter.field.as_str(), filter.value.as_str());
     let clause = match filter.condition {
         Condition::Equals => match_value(field, value, schema),
+        Condition::Contains if field == Filter::ANY_FIELD => match_anywhere(value, schema),
         Condition::Contains if schema.find_type(field) == Some(FieldType::Keyword) => {
-            let escaped = value.replace('\\', r"\\").replace('*', r"\*").replace('?', r"\?");
-            json!({ "wildcard": { field: { "value": format!("*{escaped}*") } } })
+            match_substring(field, value)
         }
         Condition::Contains => json!({ "match_phrase": { field: value } }),
-        Condition::AtLeast => json!({ "range": { field: { "gte": value } } }),
-        Condition::Below => json!({ "range": { field: { "lt": value } } }),
-        Condition::Exists => json!({ "exists": { "field": field } }),
+        Condition::AtLeast => match_range(field, "gte", value, schema),
+        Condition::Below => match_range(field, "lt", value, schema),
+        Condition::Exists => exists(field),
     };
-    if filter.is_negated { json!({ "bool": { "must_not": [clause] } }) } else { clause }
+    if filter.is_negated { none_of(vec![clause]) } else { clause }
 }
 
 fn match_value(field: &str, value: &str, schema: &Schema) -> Value {
@@ -69,42 +122,33 @@ fn match_value(field: &str, value: &str, schema: &Schema) -> Value {
         _ => format!("{field}.keyword"),
     };
     // Compares the keyword form where a document has one, and the field itself elsewhere.
-    let has_keyword = json!({ "exists": { "field": keyword } });
-    let elsewhere = json!({ "bool": { "filter": [phrase], "must_not": [has_keyword] } });
-    json!({ "bool": { "should": [term(&keyword), elsewhere], "minimum_should_match": 1 } })
+    let elsewhere = json!({ "bool": { "filter": [phrase], "must_not": [exists(&keyword)] } });
+    any_of(vec![term(&keyword), elsewhere])
 }
 
-/// Selects warnings and errors. `None` if the index has no known level field.
-pub(super) fn match_severe(schema: &Schema) -> Option<Value> {
-    let match_field = |field: &str| {
-        let levels: Vec<String> = if schema.find_type(field) == Some(FieldType::Number) {
-            let numbers = (0..=MAX_NUMERIC_LEVEL).map(|number| number.to_string());
-            numbers.filter(|it| classify(name_level(field, it)) <= Severity::Warn).collect()
-        } else {
-            SEVERE_LEVELS.split(' ').flat_map(list_spellings).collect()
-        };
-        json!({ "terms": { field: levels } })
-    };
-    let fields = schema.list(FieldRole::Level).into_iter();
-    let clauses: Vec<_> = (fields.filter(|it| schema.find_type(it) != Some(FieldType::Other)))
-        .map(match_field)
-        .collect();
-    (!clauses.is_empty())
-        .then(|| json!({ "bool": { "should": clauses, "minimum_should_match": 1 } }))
-}
-
-fn list_spellings(lower: &str) -> [String; 3] {
-    let (first, rest) = lower.split_at_checked(1).unwrap_or_default();
-    [lower.to_owned(), lower.to_uppercase(), first.to_uppercase() + rest]
-}
-
-/// Applies a filter to a line in memory. `message` names the line's message, unless it has such a
-/// field.
-pub fn passes(line: &LogLine, filter: &Filter) -> bool {
-    let own = line.fields.iter().filter(|(name, _)| *name == filter.field);
+/// The values that a filter on `field` sees. `message` names the line's message, unless it has such
+/// a field.
+pub(super) fn list_values<'a>(
+    line: &'a LogLine,
+    field: &'a str,
+) -> impl Iterator<Item = &'a String> {
+    let is_any = field == Filter::ANY_FIELD;
+    let own = line.fields.iter().filter(move |(name, _)| is_any || name == field);
     let is_message =
-        own.clone().next().is_none() && FieldRole::Message.rank(&filter.field).is_some();
-    let mut values = own.map(|(_, value)| value).chain(is_message.then_some(&line.message));
+        is_any || own.clone().next().is_none() && FieldRole::Message.rank(field).is_some();
+    own.map(|(_, value)| value).chain(is_message.then_some(&line.message))
+}
+
+/// Applies a filter to a line in memory.
+pub fn passes(line: &LogLine, filter: &Filter) -> bool {
+    if matches!(filter.condition, Condition::AtLeast | Condition::Below)
+        && TIME_FIELDS.contains(&filter.field.as_str())
+        && let Some(at) = line.at
+        && let Ok(bound) = parse_timestamp(&filter.value, at)
+    {
+        return ((at < bound) == (filter.condition == Condition::Below)) != filter.is_negated;
+    }
+    let mut values = list_values(line, &filter.field);
     let compare =
         |value: &str| value.parse::<f64>().ok()?.partial_cmp(&filter.value.parse::<f64>().ok()?);
     let holds = values.any(|value| match filter.condition {

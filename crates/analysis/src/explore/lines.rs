@@ -4,31 +4,20 @@ pub(super) use crate::record::{to_severity, to_text};
 
 use crate::readers::log::Level;
 use crate::record;
-use api::explore::{Bar, FieldSummary, LevelHistogram, LinesView, LogLine, Severity, ValueCount};
-use evidence::query::Query;
-use evidence::reading::{Line, Reading, Total};
-use evidence::search::histogram::{self, MatchHistogram};
-use evidence::telemetry::{FieldRole, Roles, is_shipper_metadata, name_level};
+use api::explore::{FieldSummary, LinesView, LogLine, Severity, ValueCount};
+use evidence::reading::{Line, Total};
+use evidence::telemetry::{FieldRole, Roles, is_shipper_metadata};
 use ledger::id::EvidenceId;
 use serde_json::Value;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The aggregation within each bar of the histogram.
-pub(super) const LEVELS: &str = "levels";
 const MAX_TOP_VALUES: usize = 5;
 
 /// Finds the message, level and service under their usual names, or in the text. Each item of an
 /// array becomes a value of its field.
 pub fn to_log_line(evidence: EvidenceId, line: Line) -> LogLine {
     record::read_line(evidence, line, &Roles::default())
-}
-
-/// The name and value of the best field for a role.
-pub(super) fn find_field(fields: &[(String, String)], role: FieldRole) -> Option<(&str, &str)> {
-    let set = fields.iter().filter(|(_, value)| !matches!(value.as_str(), "" | "null"));
-    let ranked = set.filter_map(|(name, value)| Some((role.rank(name)?, name, value)));
-    ranked.min_by_key(|(rank, ..)| *rank).map(|(_, name, value)| (name.as_str(), value.as_str()))
 }
 
 pub(super) fn classify(level: &str) -> Severity {
@@ -40,7 +29,7 @@ pub fn build_lines_view(lines: Vec<LogLine>, total: Total) -> LinesView {
     let find_name = |role| {
         let found = lines.iter().find_map(|line| {
             let is_own = |(name, _): &(&str, &str)| record::find_carrier(line, name).is_none();
-            find_field(&line.fields, role).filter(is_own)
+            Roles::default().find(role, &line.fields).filter(is_own)
         });
         found.map(|(name, _)| name.to_owned()).unwrap_or_default()
     };
@@ -84,33 +73,6 @@ fn summarize_fields(lines: &[LogLine]) -> Vec<FieldSummary> {
         }
     };
     fields.into_iter().filter(|(name, _)| !is_shipper_metadata(name)).map(summarize).collect()
-}
-
-pub(super) fn read_histogram(
-    query: &Query,
-    reading: &Reading,
-    body: &[u8],
-    level_field: &str,
-) -> Option<LevelHistogram> {
-    let MatchHistogram { interval_secs, buckets } = histogram::read(query, reading, body)?;
-    let response: Value = serde_json::from_slice(body).ok()?;
-    let by_time = response.get("aggregations").and_then(|all| all.get(histogram::AGGREGATION));
-    let to_bar = |(start, total): (evidence::time::Micros, u64)| {
-        let key = Value::from(start.millis());
-        let bucket = list_buckets(by_time).iter().find(|bucket| bucket.get("key") == Some(&key));
-        let levels = list_buckets(bucket.and_then(|bucket| bucket.get(LEVELS)));
-        let count = |severity: Severity| {
-            let levels = levels.iter().filter_map(read_term);
-            let own = levels.filter(|it| classify(name_level(level_field, &it.value)) == severity);
-            own.map(|it| it.count).fold(0, u64::saturating_add)
-        };
-        let [error, warn, info] = [Severity::Error, Severity::Warn, Severity::Info].map(count);
-        let other = [error, warn, info].into_iter().fold(total, u64::saturating_sub);
-        Bar { start, counts: [error, warn, info, other] }
-    };
-    // The window excludes its end.
-    let buckets = buckets.into_iter().filter(|(start, _)| *start < query.window.end);
-    Some(LevelHistogram { interval_secs, bars: buckets.map(to_bar).collect() })
 }
 
 pub(super) fn list_buckets(aggregation: Option<&Value>) -> &[Value] {

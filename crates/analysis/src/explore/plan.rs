@@ -2,40 +2,38 @@
 
 use super::annotation::{Annotation, Part};
 use super::differences::NO_DURATION;
-use super::filter::{all_of, build_query, match_filters, match_severe};
-use super::lines::{LEVELS, find_field};
-use super::read::read;
+use super::filter::{all_of, any_of, build_query, exists, match_filters, match_request};
+use super::levels::{count_levels, match_severe};
 use super::schema::{FieldType, Schema};
-use super::stored::{find_part, load_line};
-use super::values::VALUES;
+use super::stored::{load, load_line};
+use super::values::{VALUES, WildcardValues};
 use super::windows::choose_windows;
+use crate::record;
 use crate::registry::{EvidenceStore, refuse};
 use api::error::ApiError;
-use api::explore::{
-    Baseline, Change, Condition, Content, Exploration, Filter, Language, LogLine, LogSearch,
-    Selection, Task,
-};
+use api::explore::{Baseline, Language, LineRef, LogLine, LogSearch, Selection, Task};
 use evidence::explore::ANNOTATION_KEY;
 use evidence::query::{Ask, Query};
 use evidence::search::series::{self, Grouping};
 use evidence::search::{histogram, sample};
-use evidence::telemetry::FieldRole;
+use evidence::telemetry::{FieldRole, ORIGINAL_FIELD};
 use evidence::time::{Micros, Window};
-use ledger::id::EvidenceId;
 use serde_json::{Map, Value, json};
 
 pub(super) const PAGE_LINES: u32 = 100;
 /// The default of `index.max_result_window`.
 pub(super) const MAX_LINES: u32 = 10_000;
-/// The name of the aggregation that counts patterns.
-pub(super) const PATTERNS: &str = "pattern";
-const MAX_COUNTED_PATTERNS: usize = 12;
+/// How many lines are read for the values of a wildcard.
+const WILDCARD_LINES: u32 = 500;
+/// A mapping that predefines ECS has many duration fields, few of which are in use.
+const MAX_DURATION_FIELDS: usize = 150;
 /// How far to look, in each direction, for the lines around a line and for those of its trace.
 const CONTEXT_SECS: i64 = 900;
 pub(super) const SURROUNDING_LINES: u32 = 50;
 pub(super) const TRACE_LINES: u32 = 200;
 pub(super) const MAX_VALUES: u32 = 10;
-const MAX_LEVELS: u32 = 20;
+/// The lines of each slice in a sample that was too large at first.
+const SMALL_SLICE_LINES: u32 = 10;
 const MAX_INDICES: u32 = 500;
 
 /// Builds requests about the lines of one search.
@@ -71,11 +69,13 @@ impl Planner<'_> {
     /// # Errors
     /// A refusal that says why the task cannot be carried out.
     pub async fn plan(&self, store: &dyn EvidenceStore, task: &Task) -> Result<Plan, ApiError> {
-        let line = match task {
-            Task::Surrounding { line } | Task::Trace { line } => load_line(store, *line).await,
-            _ => None,
+        let (line, position) = match task {
+            Task::Surrounding { line } | Task::Trace { line } => {
+                (load_line(store, *line).await, load_position(store, *line).await)
+            }
+            _ => (None, None),
         };
-        self.build(task, line.as_ref().map(|(_, line)| line)).map_err(|why| {
+        self.build_at(task, line.as_ref().map(|(_, line)| line), position).map_err(|why| {
             refuse("could not search the logs", why, "Correct it and run again; nothing was sent.")
         })
     }
@@ -85,6 +85,16 @@ impl Planner<'_> {
     /// # Errors
     /// Why the task cannot be carried out.
     pub fn build(&self, task: &Task, line: Option<&LogLine>) -> Result<Plan, String> {
+        self.build_at(task, line, None)
+    }
+
+    /// `position` holds the values by which the source sorted the line: its time and its number.
+    fn build_at(
+        &self,
+        task: &Task,
+        line: Option<&LogLine>,
+        position: Option<[i64; 2]>,
+    ) -> Result<Plan, String> {
         if matches!(self.search.time_field.as_str(), "" | "-") {
             return Err("the search has no time field".to_owned());
         }
@@ -102,7 +112,7 @@ impl Planner<'_> {
                 "track_total_hits": true,
             }),
             Task::Surrounding { .. } | Task::Trace { .. } => {
-                return self.list_context(task, line.ok_or("there is no such line")?);
+                return self.list_context(task, line.ok_or("there is no such line")?, position);
             }
             Task::TopValues { field } => count_values(&query, &self.find_exact(field)?, MAX_VALUES),
             Task::Complete { field, prefix } => {
@@ -122,79 +132,47 @@ impl Planner<'_> {
                 let resolve = |baseline| Task::Patterns { baseline };
                 return Ok(self.sample_windows(&query, *baseline, &resolve));
             }
+            Task::PatternValues { template, wildcard, filters } => {
+                WildcardValues::new(template, *wildcard)?;
+                let query = all_of(vec![query, match_filters(filters, self.schema)]);
+                json!({ "query": sample::shuffle(&query), "size": WILDCARD_LINES, "track_total_hits": true })
+            }
             Task::Fields { selection } => return self.sample_selection(query, selection),
             _ => return Err("a search source does not support this task".to_owned()),
         };
         Ok(self.record(task, Part::Main, self.window, body).into())
     }
 
-    /// The requests that count, in both windows, the patterns that one of the samples lacks. Empty
-    /// if there is nothing to confirm.
-    pub async fn plan_counts(&self, store: &dyn EvidenceStore, result: EvidenceId) -> Vec<Query> {
-        let state = store.state();
-        let annotation = state.find_run(result).and_then(|run| Annotation::find(&run.query));
-        let Some(Task::Patterns { baseline: Baseline::Window(baseline) }) =
-            annotation.map(|annotation| annotation.task)
-        else {
-            return Vec::new();
-        };
-        if find_part(state, result, Part::Counts, &|query| query.window == baseline).is_some() {
-            return Vec::new();
-        }
-        let (Ok(Exploration { window, task, content: Content::Patterns(view), .. }), Ok(query)) =
-            (read(store, result).await, build_query(self.search, self.schema))
-        else {
-            return Vec::new();
-        };
-        let filters: Map<_, _> = (view.patterns.iter())
-            .filter(|it| matches!(it.change, Some(Change::PossiblyNew | Change::PossiblyGone)))
-            .filter(|it| !it.filters.is_empty())
-            .take(MAX_COUNTED_PATTERNS)
-            .map(|it| (it.id.clone(), match_filters(&it.filters, self.schema)))
-            .collect();
-        if filters.is_empty() {
-            return Vec::new();
-        }
-        let body = count(&query, json!({ PATTERNS: { "filters": { "filters": filters } } }));
-        [window, baseline].map(|it| self.record(&task, Part::Counts, it, body.clone())).into()
-    }
-
     /// Adds the annotation to a body.
-    fn record(&self, task: &Task, part: Part, window: Window, body: Value) -> Query {
-        self.record_in(&self.search.index, task, part, window, body)
+    pub(super) fn record(&self, task: &Task, part: Part, window: Window, body: Value) -> Query {
+        self.record_in(&self.search.index, Annotation::new(self.search, task, part), window, body)
     }
 
-    fn record_in(
+    pub(super) fn record_in(
         &self,
         index: &str,
-        task: &Task,
-        part: Part,
+        mut annotation: Annotation,
         window: Window,
         body: Value,
     ) -> Query {
         let LogSearch { text, time_field, language, filters, .. } = self.search;
-        let mut annotation = Annotation::new(self.search, task, part);
-        annotation.level_field = self.find(FieldRole::Level).unwrap_or_default().to_owned();
-        annotation.message_field = self.find(FieldRole::Message).unwrap_or_default().to_owned();
+        annotation.roles.clone_from(&self.schema.roles);
         if let Ok(query) = build_query(self.search, self.schema) {
             annotation.unknown_fields = self.schema.list_unknown_fields(&query);
         }
         let mut entries = Map::new();
         // A search that is nothing but KQL is shown, checked for traps and diagnosed as KQL.
         let is_kql = *language == Language::Kql && filters.is_empty() && !text.trim().is_empty();
-        if is_kql && *task == Task::Lines {
+        if is_kql && annotation.task == Task::Lines {
             entries.insert(evidence::kql::TEXT_KEY.to_owned(), json!(text));
         }
-        if let Value::Object(body) = body {
+        if let Value::Object(mut body) = body {
+            self.schema.count_either_form(&mut body);
             entries.extend(body);
         }
         entries.insert(ANNOTATION_KEY.to_owned(), json!(annotation));
         let (index, text) = (index.to_owned(), Value::Object(entries).to_string());
         Query { ask: Ask::QueryDsl { index, text, time_field: time_field.clone() }, window }
-    }
-
-    fn find(&self, role: FieldRole) -> Option<&str> {
-        self.schema.list(role).first().copied()
     }
 
     fn find_exact(&self, field: &str) -> Result<String, String> {
@@ -211,27 +189,44 @@ impl Planner<'_> {
         }
     }
 
-    fn sort(&self) -> Result<Value, String> {
+    fn sort(&self) -> Result<Vec<Value>, String> {
         let LogSearch { sort, time_field, .. } = self.search;
         if sort.field.is_empty() || sort.field == *time_field {
-            return Ok(json!([self.sort_by_time(sort.is_ascending)]));
+            return Ok(self.sort_by_time(sort.is_ascending));
         }
-        let field = self.find_exact(&sort.field)?;
-        let is_number = self.schema.find_type(&field) == Some(FieldType::Number);
-        let own = sort_by(&field, sort.is_ascending, if is_number { "long" } else { "keyword" });
-        Ok(json!([own, self.sort_by_time(false)]))
+        let own = self.sort_by(&self.find_exact(&sort.field)?, sort.is_ascending, "keyword");
+        Ok([vec![own], self.sort_by_time(false)].concat())
     }
 
-    fn sort_by_time(&self, is_ascending: bool) -> Value {
-        sort_by(&self.search.time_field, is_ascending, "date")
+    /// Lines of the same time follow the order in which they were indexed.
+    fn sort_by_time(&self, is_ascending: bool) -> Vec<Value> {
+        let time = self.sort_by(&self.search.time_field, is_ascending, "date");
+        vec![time, json!({ "_doc": name_order(is_ascending) })]
+    }
+
+    /// All indices must sort by the same type, also those that lack the field.
+    fn sort_by(&self, field: &str, is_ascending: bool, default_type: &str) -> Value {
+        let order = name_order(is_ascending);
+        let common = match self.schema.list_types(field) {
+            [_, _, ..] if self.schema.find_type(field) == Some(FieldType::Number) => "double",
+            [date, nanos] if date == "date" && nanos == "date_nanos" => "date_nanos",
+            types => {
+                // These types cannot be instantiated without settings of their own.
+                let own = types.first().map(String::as_str).map(|it| match it {
+                    "scaled_float" => "double",
+                    "constant_keyword" | "wildcard" => "keyword",
+                    plain => plain,
+                });
+                return json!({ field: { "order": order, "unmapped_type": own.unwrap_or(default_type) } });
+            }
+        };
+        json!({ field: { "order": order, "unmapped_type": common, "numeric_type": common } })
     }
 
     fn list_first_lines(&self, query: &Value) -> Result<Plan, String> {
         let interval = histogram::choose_interval(self.window);
         let mut bars = histogram::count_per(&self.search.time_field, interval);
-        let level = self.find(FieldRole::Level).and_then(|field| self.find_exact(field).ok());
-        if let Some((bars, field)) = bars.as_object_mut().zip(level) {
-            let levels = json!({ LEVELS: { "terms": { "field": field, "size": MAX_LEVELS } } });
+        if let Some((bars, levels)) = bars.as_object_mut().zip(count_levels(self.schema)) {
             bars.insert("aggs".to_owned(), levels);
         }
         let aggregations = json!({ histogram::AGGREGATION: bars });
@@ -244,36 +239,51 @@ impl Planner<'_> {
         Ok(Plan { alternatives: bodies.map(record).into(), companion: None })
     }
 
-    fn list_context(&self, task: &Task, line: &LogLine) -> Result<Plan, String> {
+    fn list_context(
+        &self,
+        task: &Task,
+        line: &LogLine,
+        position: Option<[i64; 2]>,
+    ) -> Result<Plan, String> {
         let at = line.at.ok_or("the line has no time")?;
         let (start, end) = (at.plus_secs(-CONTEXT_SECS), at.plus_secs(CONTEXT_SECS));
-        let find_filter = |role| {
-            let (field, value) = find_field(&line.fields, role)?;
-            Some(Filter::new(field, Condition::Equals, value))
-        };
-        let list = |filter: &Option<Filter>, size: u32, is_ascending: bool| {
-            let query = match_filters(filter.as_slice(), self.schema);
-            json!({ "query": query, "size": size, "sort": [self.sort_by_time(is_ascending)] })
-        };
+        let find = |role| record::find(line, &self.schema.roles, role);
         if matches!(task, Task::Trace { .. }) {
-            let filter = find_filter(FieldRole::TraceId).ok_or("the line has no trace ID")?;
-            let body = list(&Some(filter), TRACE_LINES, true);
+            let (field, id) = find(FieldRole::TraceId).ok_or("the line has no trace ID")?;
+            let query = match_request(field, id, self.schema);
+            let body =
+                json!({ "query": query, "size": TRACE_LINES, "sort": self.sort_by_time(true) });
             return Ok(self.record(task, Part::Main, Window { start, end }, body).into());
         }
-        let origin = find_filter(FieldRole::Origin).or_else(|| find_filter(FieldRole::Service));
+        let origin = find(FieldRole::Origin).or_else(|| find(FieldRole::Service));
+        let origin = origin.and_then(|(name, _)| record::match_field(line, name));
+        let [before, after] = [false, true].map(|is_ascending| {
+            let mut body = json!({
+                "query": match_filters(origin.as_slice(), self.schema),
+                "size": SURROUNDING_LINES, "sort": self.sort_by_time(is_ascending),
+            });
+            // The earlier lines begin with the line itself.
+            if let Some((body, [time, number])) = body.as_object_mut().zip(position) {
+                let number = number.saturating_add(i64::from(!is_ascending));
+                body.insert("search_after".to_owned(), json!([time, number]));
+            }
+            body
+        });
         // Dates have a resolution of one millisecond, and a window excludes its end.
-        let next = Micros(at.millis().saturating_add(1).saturating_mul(1_000));
-        let [before, after] = [false, true].map(|it| list(&origin, SURROUNDING_LINES, it));
+        let [own, next] =
+            [0, 1].map(|it| Micros(at.millis().saturating_add(it).saturating_mul(1_000)));
+        let later = Window { start: if position.is_some() { own } else { next }, end };
         Ok(Plan {
             alternatives: vec![self.record(task, Part::Main, Window { start, end: next }, before)],
-            companion: Some(self.record(task, Part::Companion, Window { start: next, end }, after)),
+            companion: Some(self.record(task, Part::Companion, later, after)),
         })
     }
 
     fn list_indices(&self) -> Plan {
         let body = count_values(&all_of(Vec::new()), "_index", MAX_INDICES);
         let record = |index: &String| {
-            self.record_in(index, &Task::Indices, Part::Main, self.window, body.clone())
+            let annotation = Annotation::new(self.search, &Task::Indices, Part::Main);
+            self.record_in(index, annotation, self.window, body.clone())
         };
         let indices = self.all_indices.iter().chain([&self.search.index]);
         Plan { alternatives: indices.map(record).collect(), companion: None }
@@ -303,6 +313,17 @@ impl Planner<'_> {
         Ok(count(query, series::build_aggregations(&groupings, time, percentiles_of)))
     }
 
+    pub(super) fn sample(&self, query: &Value, selection: Option<&Value>, window: Window) -> Value {
+        let mut body = sample::build_request(query, selection, &self.search.time_field, window);
+        // It repeats the whole record, but may be the only message.
+        if self.schema.find_type(ORIGINAL_FIELD).is_some()
+            && !self.schema.list(FieldRole::Message).is_empty()
+        {
+            sample::edit_hits(&mut body, "_source", &json!({ "excludes": [ORIGINAL_FIELD] }));
+        }
+        body
+    }
+
     /// `resolve` gives the task for the baseline that was chosen.
     fn sample_windows(
         &self,
@@ -314,9 +335,7 @@ impl Planner<'_> {
         let task = resolve(baseline.map_or(Baseline::Omitted, Baseline::Window));
         let severe = match_severe(self.schema);
         let sample = |part, window| {
-            let body =
-                sample::build_request(query, severe.as_ref(), &self.search.time_field, window);
-            self.record(&task, part, window, body)
+            self.record(&task, part, window, self.sample(query, severe.as_ref(), window))
         };
         Plan {
             alternatives: vec![sample(Part::Main, window)],
@@ -336,16 +355,24 @@ impl Planner<'_> {
                 return Err("no filter selects the lines".to_owned());
             }
             Selection::Matching(filters) => Some(match_filters(filters, self.schema)),
-            Selection::Severe => {
-                Some(match_severe(self.schema).ok_or("the index has no known level field")?)
-            }
+            Selection::Severe => Some(
+                match_severe(self.schema).ok_or("the index has no known level or message field")?,
+            ),
             Selection::Slowest(field) => {
-                let field = match field.as_str() {
-                    "" => self.schema.find_duration().ok_or(NO_DURATION)?,
-                    field => self.check_numeric(field)?,
-                };
-                query = all_of(vec![query, json!({ "exists": { "field": field } })]);
-                resolved = Selection::Slowest(field.to_owned());
+                let mut fields = self.schema.list(FieldRole::Duration);
+                fields.retain(|it| self.schema.find_type(it) == Some(FieldType::Number));
+                fields.truncate(MAX_DURATION_FIELDS);
+                let named = Some(field.as_str()).filter(|field| !field.is_empty());
+                if let Some(field) = named.or(self.schema.roles.get(FieldRole::Duration)) {
+                    fields = vec![self.check_numeric(field)?];
+                }
+                // Among several fields, the sample shows which is in use.
+                match fields.as_slice() {
+                    [] => return Err(NO_DURATION.to_owned()),
+                    [only] => resolved = Selection::Slowest((*only).to_owned()),
+                    _ => {}
+                }
+                query = all_of(vec![query, any_of(fields.into_iter().map(exists).collect())]);
                 None
             }
         };
@@ -354,18 +381,39 @@ impl Planner<'_> {
             Selection::Matching(_) => self.window,
             _ => choose_windows(self.window, self.onset, Baseline::Automatic).0,
         };
-        let body = sample::build_request(&query, clause.as_ref(), &self.search.time_field, window);
+        let body = self.sample(&query, clause.as_ref(), window);
         Ok(self.record(&Task::Fields { selection: resolved }, Part::Main, window, body).into())
     }
 }
 
-/// `unmapped_type` lets the search succeed in indices that lack the field.
-fn sort_by(field: &str, is_ascending: bool, unmapped_type: &str) -> Value {
-    let order = if is_ascending { "asc" } else { "desc" };
-    json!({ field: { "order": order, "unmapped_type": unmapped_type } })
+/// The last two values by which the source sorted a line, unless its search had no tie-breaker.
+async fn load_position(store: &dyn EvidenceStore, line: LineRef) -> Option<[i64; 2]> {
+    let position = load(store, line.evidence, move |query, _, body| {
+        let response: Value = serde_json::from_slice(body).ok()?;
+        let sort = response.pointer(&format!("/hits/hits/{}/sort", line.index.checked_sub(1)?))?;
+        let [time, number] = sort.as_array()?.last_chunk::<2>()?;
+        let request: Value = serde_json::from_str(query.ask.text()).ok()?;
+        request.get("sort")?.as_array()?.last()?.get("_doc")?;
+        Some([time.as_i64()?, number.as_i64()?])
+    });
+    position.await.ok()
 }
 
-fn count(query: &Value, aggregations: Value) -> Value {
+/// The same request for fewer lines, if it takes a sample that can be smaller.
+pub fn shrink_sample(query: &Query) -> Option<Query> {
+    let Ask::QueryDsl { index, text, time_field } = &query.ask else { return None };
+    let mut body: Value = serde_json::from_str(text).ok()?;
+    sample::edit_hits(&mut body, "size", &json!(SMALL_SLICE_LINES));
+    let (index, time_field) = (index.clone(), time_field.clone());
+    let ask = Ask::QueryDsl { index, text: body.to_string(), time_field };
+    (ask != query.ask).then_some(Query { ask, window: query.window })
+}
+
+fn name_order(is_ascending: bool) -> &'static str {
+    if is_ascending { "asc" } else { "desc" }
+}
+
+pub(super) fn count(query: &Value, aggregations: Value) -> Value {
     json!({ "query": query, "size": 0, "track_total_hits": true, "aggs": aggregations })
 }
 

@@ -1,28 +1,33 @@
 //! Builds the result of a task from its stored responses.
 
 use super::annotation::{Annotation, Part};
+use super::counts::{find_gap, read_counts};
 use super::differences::{compare_groups, compare_selection, compare_windows};
-use super::lines::{build_lines_view, read_histogram};
-use super::patterns::{PatternCount, find_patterns};
-use super::plan::{MAX_LINES, PAGE_LINES, PATTERNS};
+use super::levels::read_histogram;
+use super::lines::build_lines_view;
+use super::patterns::{PatternCount, mine};
+use super::plan::{MAX_LINES, PAGE_LINES};
+use super::sample::Sample;
+use super::selector::{Matcher, Matching};
 use super::stored::{
     Loaded, Page, find_part, list_supporting, load, load_groups, load_line, load_page, load_sample,
 };
-use super::values::{read_values, tabulate};
+use super::values::{WildcardValues, read_values, tabulate};
+use crate::record;
 use crate::registry::EvidenceStore;
 use crate::views::read_stored;
 use api::error::ApiError;
 use api::explore::{
-    Baseline, Change, Content, Exploration, LineRef, LinesView, Selection, Status, Task,
+    Baseline, Change, Content, Exploration, Filter, LineRef, LinesView, Selection, Status, Task,
 };
+use evidence::display::format_grouped;
 use evidence::reading::Total;
 use evidence::search::fields::describe_unknown;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::linked_runs::RunLink;
 use ledger::state::Progress;
-use serde_json::Value;
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 /// Reads the result that a request of the explorer belongs to.
 ///
@@ -105,6 +110,10 @@ impl Reader<'_> {
                 .await
             }
             Task::Patterns { baseline } => self.read_patterns(baseline).await,
+            Task::PatternValues { template, wildcard, .. } => {
+                let values = WildcardValues::new(&template, wildcard).map_err(Status::Failed)?;
+                self.read_wildcard(values).await
+            }
             Task::Fields { selection } => self.read_fields(selection).await,
             _ => Err(Status::Failed("a search source does not support this task".to_owned())),
         }
@@ -147,17 +156,27 @@ impl Reader<'_> {
         Ok(id)
     }
 
-    /// Drops the lines that two responses share.
+    /// Drops the lines that two responses share, and joins stack traces to their errors.
     fn present(&self, page: Page) -> LinesView {
         let mut seen = HashSet::new();
         let lines = (page.lines.into_iter())
             .filter(|(origin, _)| origin.1.is_empty() || seen.insert(origin.clone()))
             .map(|(_, line)| line);
-        let mut view = build_lines_view(lines.collect(), page.total);
-        if !self.annotation.message_field.is_empty() {
-            view.message_field.clone_from(&self.annotation.message_field);
+        let mut lines: Vec<_> = lines.collect();
+        let Annotation { task, search, roles, message_field, .. } = &self.annotation;
+        let is_context = matches!(task, Task::Surrounding { .. } | Task::Trace { .. });
+        let is_by_time = search.sort.field.is_empty() || search.sort.field == search.time_field;
+        // Version 0.2.0 did not order the lines of one time, and any of its lines may be cited.
+        if message_field.is_empty() && (is_context || is_by_time) {
+            let orient = |mut lines: Vec<_>| {
+                if !is_context && !search.sort.is_ascending {
+                    lines.reverse();
+                }
+                lines
+            };
+            lines = orient(record::join_traces(orient(lines), roles));
         }
-        view
+        build_lines_view(lines, page.total)
     }
 
     async fn read_lines(&mut self, supporting: &[(Task, EvidenceId)]) -> Loaded<LinesView> {
@@ -172,6 +191,11 @@ impl Reader<'_> {
         }
         if histogram.is_none() && all.total != Total::Exact(0) {
             self.note("The source could not count the lines over time.");
+        }
+        let (histogram, from_text) = histogram.unzip();
+        if let Some(count) = from_text.filter(|count| *count > 0) {
+            let count = format_grouped(count);
+            self.note(&format!("The histogram estimates the levels of {count} lines from words such as ERROR, because they have no level field."));
         }
         let mut next_offset = find_next_offset(0, &all);
         while let Some(offset) = next_offset {
@@ -207,7 +231,7 @@ impl Reader<'_> {
         Ok(self.present(page))
     }
 
-    async fn load_baseline(&mut self) -> Loaded<super::Sample> {
+    async fn load_baseline(&mut self) -> Loaded<Sample> {
         let baseline = load_sample(self.store, self.find_companion()?).await?;
         if baseline.total == 0 {
             self.note("The baseline has no matching lines.");
@@ -215,24 +239,57 @@ impl Reader<'_> {
         Ok(baseline)
     }
 
+    async fn read_wildcard(&mut self, mut values: WildcardValues) -> Loaded<Content> {
+        let page = load_page(self.store, self.id).await?;
+        page.lines.iter().for_each(|(_, line)| values.add(line));
+        let total = if let Total::Exact(total) = page.total { total } else { values.lines };
+        if values.lines < total {
+            let [read, total] = [values.lines, total].map(format_grouped);
+            self.note(&format!("Estimated from {read} of {total} lines."));
+        }
+        Ok(Content::Values(values.finish(total)))
+    }
+
+    /// The sample of the window, with the denser one of its rare lines if that was taken.
+    async fn load_current(&mut self) -> Loaded<Sample> {
+        let (state, first) = (self.store.state(), load_sample(self.store, self.id).await?);
+        let found = find_part(state, self.id, Part::Remainder, &|_| true);
+        let found = found.and_then(|id| Some((id, Annotation::find(&state.find_run(id)?.query)?)));
+        let Some((id, Annotation { excluded, .. })) = found else { return Ok(first) };
+        self.note_gaps(id);
+        let rest = load_sample(self.store, id).await;
+        let Some(rest) = self.accept(rest, "The sample of rare lines") else { return Ok(first) };
+        let merged = self.store.compute(move || replace_rest(first, &excluded, rest));
+        merged.await.map_err(|error| Status::Failed(error.to_string()))
+    }
+
     async fn read_patterns(&mut self, baseline: Baseline) -> Loaded<Content> {
-        let current = load_sample(self.store, self.id).await?;
+        let current = self.load_current().await?;
         let baseline = if baseline == Baseline::Omitted {
             None
         } else {
             let loaded = self.load_baseline().await;
             self.accept(loaded, "The baseline")
         };
-        let counts = match &baseline {
-            Some(baseline) => self.load_counts(baseline.window).await,
-            None => Vec::new(),
-        };
-        let view = self.store.compute(move || find_patterns(&current, baseline.as_ref(), &counts));
+        let compared = baseline.as_ref().map(|baseline| baseline.window);
+        let (counts, windows) = self.load_counts(compared).await;
+        let roles = self.annotation.roles.clone();
+        let view = self.store.compute(move || mine(&current, baseline.as_ref(), &counts, &roles));
         let mut view = view.await.map_err(|error| Status::Failed(error.to_string()))?;
-        let field = &self.annotation.message_field;
-        let filters = view.patterns.iter_mut().flat_map(|pattern| &mut pattern.filters);
-        for filter in filters.filter(|filter| filter.field == "message" && !field.is_empty()) {
-            filter.field.clone_from(field);
+        // If the whole index has no earlier lines, nothing shows what is normal.
+        let search = &self.annotation.search;
+        if search.text.trim().is_empty()
+            && search.filters.is_empty()
+            && view.baseline.is_some_and(|(_, size)| size.total == 0)
+        {
+            view.patterns.iter_mut().for_each(|row| row.change = None);
+        }
+        let gap = compared.and_then(|baseline| find_gap(baseline, self.window));
+        if gap.is_some_and(|gap| !windows.contains(&gap))
+            && self.status == Status::Complete
+            && view.patterns.iter().any(|it| it.change == Some(Change::New))
+        {
+            self.note("New patterns may have begun earlier: the time after the baseline was not searched.");
         }
         let is_open = |change| matches!(change, Some(Change::PossiblyNew | Change::PossiblyGone));
         if self.status == Status::Complete && view.patterns.iter().any(|it| is_open(it.change)) {
@@ -241,27 +298,28 @@ impl Reader<'_> {
         Ok(Content::Patterns(view))
     }
 
-    /// Empty unless both windows were counted completely.
-    async fn load_counts(&mut self, baseline: Window) -> Vec<PatternCount> {
-        let (state, mut responses) = (self.store.state(), Vec::new());
-        for window in [self.window, baseline] {
-            let found = find_part(state, self.id, Part::Counts, &|query| query.window == window);
-            let Some(id) = found else { return Vec::new() };
-            let counts = load(self.store, id, |_, reading, body| {
-                let response: Value = serde_json::from_slice(body).ok()?;
-                let buckets = response.get("aggregations")?.get(PATTERNS)?.get("buckets")?;
-                Some(buckets.clone()).filter(|_| !reading.partial() && reading.truncated.is_none())
+    /// The counts of the complete responses, and the windows that those cover.
+    async fn load_counts(&mut self, baseline: Option<Window>) -> (Vec<PatternCount>, Vec<Window>) {
+        let (mut counts, mut windows) = (BTreeMap::new(), Vec::new());
+        let requests: Vec<_> = list_supporting(self.store.state(), self.id)
+            .filter(|(_, run)| {
+                Annotation::find(&run.query).is_some_and(|it| it.part == Part::Counts)
+            })
+            .map(|(id, run)| (id, run.query.window))
+            .collect();
+        for (id, window) in requests {
+            let loaded = load(self.store, id, |_, reading, body| {
+                read_counts(body).filter(|_| !reading.partial() && reading.truncated.is_none())
             });
-            let counts = counts.await;
-            responses.extend(self.accept(counts, "The counts of new patterns"));
+            let loaded = loaded.await;
+            let Some(tallies) = self.accept(loaded, "The counts of patterns") else { continue };
+            windows.push(window);
+            for (id, tally) in tallies {
+                let new = PatternCount { id: id.clone(), ..PatternCount::default() };
+                counts.entry(id).or_insert(new).add(tally, window, self.window, baseline);
+            }
         }
-        let [Value::Object(current), baseline] = responses.as_slice() else { return Vec::new() };
-        let count = |bucket: &Value| bucket.get("doc_count")?.as_u64();
-        let pair = |(id, bucket): (&String, &Value)| {
-            let (current, baseline) = (count(bucket)?, count(baseline.get(id)?)?);
-            Some(PatternCount { id: id.clone(), current, baseline })
-        };
-        current.iter().filter_map(pair).collect()
+        (counts.into_values().collect(), windows)
     }
 
     async fn read_fields(&mut self, selection: Selection) -> Loaded<Content> {
@@ -287,6 +345,16 @@ impl Reader<'_> {
         let view = view.await.map_err(|error| error.to_string()).and_then(|view| view);
         view.map(Content::Fields).map_err(Status::Failed)
     }
+}
+
+/// Keeps the lines of the first sample that the second left out, and takes the others from the second.
+fn replace_rest(first: Sample, excluded: &[Vec<Filter>], rest: Sample) -> Sample {
+    let mut matcher =
+        Matcher::new(first.lines.iter().map(|(line, _)| line).collect(), Matching::Words);
+    let all = || (0..first.lines.len()).collect();
+    let kept: HashSet<_> = excluded.iter().flat_map(|it| matcher.keep_all(it, all())).collect();
+    let lines = first.lines.into_iter().enumerate().filter(|(index, _)| kept.contains(index));
+    Sample { lines: lines.map(|(_, line)| line).chain(rest.lines).collect(), ..first }
 }
 
 fn find_next_offset(offset: u32, page: &Page) -> Option<u32> {

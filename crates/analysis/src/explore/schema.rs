@@ -1,13 +1,21 @@
 //! What the mapping of an index says about its fields.
 
 use evidence::search::fields;
-use evidence::telemetry::{FieldRole, pick_duration};
-use serde_json::Value;
+use evidence::telemetry::{FieldRole, Roles};
+use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
+
+/// Gives a document's values in whichever form its index has.
+const EITHER_FORM: &str = "def name = doc.containsKey(params.exact) ? params.exact : params.field; \
+    return doc.containsKey(name) ? doc[name] : [];";
 
 /// The types of an index's fields. Empty if the source could not be asked.
 #[derive(Clone, Debug, Default)]
-pub struct Schema(BTreeMap<String, FieldType>);
+pub struct Schema {
+    /// A field has several types if its indices disagree.
+    types: BTreeMap<String, Vec<String>>,
+    pub(super) roles: Roles,
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FieldType {
@@ -21,36 +29,75 @@ pub(super) enum FieldType {
     Mixed,
 }
 
+impl FieldType {
+    fn parse(written: &str) -> Self {
+        match written {
+            "text" | "match_only_text" => Self::Text,
+            "keyword" | "constant_keyword" | "wildcard" => Self::Keyword,
+            "long" | "integer" | "short" | "byte" | "unsigned_long" | "double" | "float"
+            | "half_float" | "scaled_float" => Self::Number,
+            _ => Self::Other,
+        }
+    }
+}
+
 impl Schema {
     /// Takes names and types as the field capabilities API lists them. A name may repeat.
     pub fn new(fields: impl IntoIterator<Item = (String, String)>) -> Self {
-        let mut types = BTreeMap::new();
+        let mut types: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for (name, written) in fields {
-            let new = match written.as_str() {
-                "object" | "nested" | "unmapped" => continue,
-                "text" | "match_only_text" => FieldType::Text,
-                "keyword" | "constant_keyword" | "wildcard" => FieldType::Keyword,
-                "long" | "integer" | "short" | "byte" | "unsigned_long" | "double" | "float"
-                | "half_float" | "scaled_float" => FieldType::Number,
-                _ => FieldType::Other,
-            };
-            let known = types.entry(name).or_insert(new);
-            if (*known == FieldType::Text) != (new == FieldType::Text) {
-                *known = FieldType::Mixed;
+            if !matches!(written.as_str(), "object" | "nested" | "unmapped") {
+                types.entry(name).or_default().push(written);
             }
         }
-        Self(types)
+        // The source lists them in no fixed order.
+        types.values_mut().for_each(|written| written.sort());
+        Self { types, roles: Roles::default() }
+    }
+
+    #[must_use]
+    pub fn with_roles(self, roles: Roles) -> Self {
+        Self { roles, ..self }
+    }
+
+    /// The types as the mappings name them.
+    pub(super) fn list_types(&self, field: &str) -> &[String] {
+        self.types.get(field).map(Vec::as_slice).unwrap_or_default()
     }
 
     pub(super) fn find_type(&self, field: &str) -> Option<FieldType> {
-        self.0.get(field).copied()
+        let types = self.list_types(field).iter().map(|written| FieldType::parse(written));
+        types.reduce(|known, new| {
+            let agree = (known == FieldType::Text) == (new == FieldType::Text);
+            if agree { known } else { FieldType::Mixed }
+        })
+    }
+
+    /// Makes the `terms` aggregations of a request count a field that is text in some indices and a
+    /// keyword in others. Either name alone would silently leave out some indices.
+    pub(super) fn count_either_form(&self, request: &mut Map<String, Value>) {
+        let exact =
+            request.get("field").and_then(Value::as_str).filter(|_| request.contains_key("size"));
+        let names = exact.and_then(|exact| Some((exact, exact.rsplit_once('.')?.0)));
+        if let Some((exact, field)) = names
+            && self.find_type(field) == Some(FieldType::Mixed)
+        {
+            let script =
+                json!({ "source": EITHER_FORM, "params": { "exact": exact, "field": field } });
+            request.shift_remove("field");
+            request.insert("script".to_owned(), script);
+        }
+        for inner in request.values_mut().filter_map(Value::as_object_mut) {
+            self.count_either_form(inner);
+        }
     }
 
     /// The fields that a Query DSL clause names and the index lacks. Empty without a mapping.
     pub(super) fn list_unknown_fields(&self, clause: &Value) -> Vec<String> {
         let mut named = fields::list_named(clause);
         named.retain(|field| {
-            !self.0.is_empty() && !self.0.keys().any(|known| fields::accounts_for(known, field))
+            !self.types.is_empty()
+                && !self.types.keys().any(|known| fields::accounts_for(known, field))
         });
         named
     }
@@ -67,17 +114,15 @@ impl Schema {
     }
 
     /// The fields with a role, best first.
-    pub(super) fn list(&self, role: FieldRole) -> Vec<&str> {
-        let mut names: Vec<_> =
-            self.0.keys().filter_map(|name| Some((role.rank(name)?, name.as_str()))).collect();
+    pub fn list(&self, role: FieldRole) -> Vec<&str> {
+        let mut names: Vec<_> = self
+            .types
+            .keys()
+            .filter_map(|name| Some((self.roles.rank(role, name)?, name.as_str())))
+            .collect();
         // Among equals, `message` and `log.level` beat the shorter names of single libraries.
         names.sort_by_key(|(rank, name)| (*rank, !matches!(*name, "message" | "log.level")));
         names.into_iter().map(|(_, name)| name).collect()
-    }
-
-    pub(super) fn find_duration(&self) -> Option<&str> {
-        let numbers = self.0.iter().filter(|(_, kind)| **kind == FieldType::Number);
-        pick_duration(numbers.map(|(name, _)| name.as_str()))
     }
 }
 

@@ -101,8 +101,8 @@ impl Page {
     }
 }
 
-fn find_roles(_query: &Query) -> Roles {
-    Roles::default()
+fn find_roles(query: &Query) -> Roles {
+    Annotation::find(query).map(|annotation| annotation.roles).unwrap_or_default()
 }
 
 pub(super) async fn load_page(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<Page> {

@@ -55,7 +55,8 @@ pub fn choose_windows(
             let start = onset.map_or(window.start, |onset| onset.max(window.start));
             let current = Window { start, end: window.end };
             let end = onset.map_or(start, |onset| onset.plus_secs(-GAP_SECS));
-            let start = end.plus_secs(-current.secs().max(MIN_BASELINE_SECS));
+            // A pattern is not new if the earlier part of the window has it.
+            let start = end.plus_secs(-current.secs().max(MIN_BASELINE_SECS)).min(window.start);
             (current, Some(Window { start, end }))
         }
     }

@@ -62,7 +62,7 @@ impl Patterns {
     /// Compares every pattern, given the lengths of the two windows.
     ///
     /// Significant changes come first. Among them, new and grown errors lead, then such warnings,
-    /// then the other changes. An error that names another service with rising errors is likely to
+    /// then rare errors that the baseline lacks, then the other changes. An error that names another service with rising errors is likely to
     /// be a symptom, so it follows the errors that name none.
     pub fn compare(
         &self,
@@ -83,7 +83,10 @@ impl Patterns {
             let (level, pattern) = (it.find_rising_level(), it.pattern);
             let is_symptom = level.is_some() && names_other_service(pattern, &failing);
             let size = pattern.current.count.max(pattern.baseline.count);
-            (Reverse(level), it.change, is_symptom, Reverse(size), pattern.id)
+            let is_rare_and_new = it.change == Change::Rare && it.ratio.is_none();
+            let is_new_error = is_rare_and_new && pattern.level == Some(Level::Error);
+            let rank = (Reverse(level), !is_new_error, it.change, !is_rare_and_new);
+            (rank, is_symptom, Reverse(size), pattern.id)
         });
         comparisons
     }

@@ -62,7 +62,7 @@ impl<'a> Entry<'a> {
 }
 
 /// Where an entry was counted. [`Patterns::find_id`] tells which pattern that became.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Slot(pub(super) u16);
 
 impl Slot {

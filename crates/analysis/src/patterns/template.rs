@@ -1,6 +1,7 @@
 //! Writes the constant parts of a shape, for people and for search engines.
 
 use super::bytes::{self, DELIMITER, DIGIT, LETTER};
+use super::header::Header;
 use super::shape::Shape;
 use super::words::Word;
 
@@ -55,6 +56,23 @@ fn write_gap(template: &mut String, gap: &str, has_value: bool) {
         (true, false) => template.push_str(&after.replacen('"', "", 1)),
         _ => template.push_str(after),
     }
+}
+
+/// The text of a message that a template's wildcard stands for, counting from 1.
+pub(crate) fn find_value(template: &str, wildcard: usize, message: &str) -> Option<String> {
+    let line = message.trim_start().lines().next()?;
+    let words: Vec<_> = line.get(Header::parse(line).length..)?.split_whitespace().collect();
+    let text = words.join(" ");
+    // A long template may have been cut.
+    let mut pieces = template.trim_end_matches('…').split(WILDCARD);
+    let (mut value, mut rest) = ("", text.split_once(pieces.next()?.trim_end())?.1);
+    for _ in 0..wildcard {
+        (value, rest) = match (pieces.next()?, rest.trim_start()) {
+            ("", rest) => (rest, ""),
+            (piece, rest) => rest.split_once(piece).or_else(|| rest.split_once(piece.trim()))?,
+        };
+    }
+    Some(value.trim().to_owned()).filter(|value| !value.is_empty())
 }
 
 /// The runs of words that no value interrupts in any entry.

@@ -1,7 +1,7 @@
 //! The log explorer's requests, and its choice of windows and patterns.
 
 use analysis::explore::{
-    Planner, Sample, Schema, choose_windows, find_patterns, find_search, to_log_line,
+    Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes, to_log_line,
 };
 use api::explore::{Baseline, Change, Condition, Filter, LogLine, LogSearch, Severity, Task};
 use evidence::dsl::build_search;
@@ -119,7 +119,7 @@ fn the_automatic_baseline_ends_before_the_onset() {
         let onset = onset.map(|minute| minutes(minute, minute).start);
         choose_windows(minutes(0, 60), onset, Baseline::Automatic)
     };
-    assert_eq!(choose(Some(50)), (minutes(50, 60), Some(minutes(38, 48))));
+    assert_eq!(choose(Some(50)), (minutes(50, 60), Some(minutes(0, 48))));
     assert_eq!(choose(Some(-30)), (minutes(0, 60), Some(minutes(-92, -32))));
     assert_eq!(choose(Some(70)), (minutes(0, 60), Some(minutes(-60, 0))));
     assert_eq!(choose(None), choose(Some(70)));
@@ -153,4 +153,23 @@ fn a_pattern_that_a_sample_lacks_is_not_yet_new() {
     };
     assert_eq!(judge(1.0, 200), Some(Change::New));
     assert_eq!(judge(2.0, 400), Some(Change::PossiblyNew));
+}
+
+#[test]
+fn the_filters_of_a_pattern_select_only_its_lines() {
+    let kinds = [
+        ("request failed", "cart"),
+        ("request failed at the bank", "cart"),
+        ("request failed badly again today", "search"),
+    ];
+    let create = |(message, service)| (line(message, &[("level", "error"), ("app", service)]), 1.0);
+    let lines: Vec<_> = kinds.into_iter().map(create).collect();
+    let sample = Sample { window: minutes(0, 5), total: 3, lines };
+    let patterns = find_patterns(&sample, None, &[]).patterns;
+    assert_eq!(patterns.len(), 3);
+    for row in patterns {
+        let lines = sample.lines.iter().map(|(line, _)| line);
+        let selected = lines.filter(|line| row.filters.iter().all(|it| passes(line, it)));
+        assert_eq!(selected.map(|line| &line.message).collect::<Vec<_>>(), [&row.template]);
+    }
 }

@@ -70,7 +70,7 @@ fn rates_are_compared_and_ranked() {
         ranked.iter().map(|it| format!("{} {:?}", it.pattern.template, it.change)).collect();
     assert_eq!(
         ranked.join(", "),
-        "broke New, grew Grown, appeared New, vanished Gone, shrank Shrunk, steady Unchanged, once Rare"
+        "broke New, grew Grown, once Rare, appeared New, vanished Gone, shrank Shrunk, steady Unchanged"
     );
 }
 

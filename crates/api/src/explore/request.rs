@@ -69,7 +69,7 @@ pub struct Sort {
 /// A condition on a field. Its value is never read as query syntax.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Filter {
-    /// As it is named in a line, without `.keyword`.
+    /// As it is named in a line, without `.keyword`. A phrase may be sought in [`Self::ANY_FIELD`].
     pub field: String,
     pub condition: Condition,
     #[serde(default)]
@@ -91,6 +91,8 @@ pub enum Condition {
 }
 
 impl Filter {
+    pub const ANY_FIELD: &str = "*";
+
     pub fn new(field: &str, condition: Condition, value: &str) -> Self {
         Self { field: field.to_owned(), condition, value: value.to_owned(), is_negated: false }
     }
@@ -118,6 +120,9 @@ impl Filter {
         let (field, value) = (write(&self.field), self.value.as_str());
         let not = if self.is_negated { "not " } else { "" };
         match self.condition {
+            Condition::Contains if self.field == Self::ANY_FIELD => {
+                format!("{not}{}", quote(value))
+            }
             Condition::Equals | Condition::Contains => format!("{not}{field}:{}", quote(value)),
             Condition::AtLeast => format!("{not}{field} >= {}", write(value)),
             Condition::Below => format!("{not}{field} < {}", write(value)),
@@ -175,6 +180,13 @@ pub enum Task {
     },
     Patterns {
         baseline: Baseline,
+    },
+    /// The most frequent values of one `<*>` of a pattern, in the lines that pass its filters.
+    PatternValues {
+        template: String,
+        /// From 1.
+        wildcard: u32,
+        filters: Vec<Filter>,
     },
     /// The field values that are more common in the selection.
     Fields {

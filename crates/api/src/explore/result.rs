@@ -148,7 +148,6 @@ pub struct SampleSize {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PatternsView {
     /// Significant changes first, led by new errors; without a baseline, the most frequent first.
-    /// The counts add up to `sample.total`.
     pub patterns: Vec<PatternRow>,
     pub sample: SampleSize,
     pub baseline: Option<(Window, SampleSize)>,
@@ -173,12 +172,19 @@ pub struct PatternRow {
     /// Counts in equal parts of the window.
     pub trend: Vec<u64>,
     pub example: String,
-    /// Add these to the search to list the pattern's lines, and perhaps those of a longer pattern.
-    /// Empty if they cannot be searched for.
+    /// Add these to the search to list the pattern's lines. Empty if no search finds just those.
     pub filters: Vec<Filter>,
 }
 
-/// A pattern's lines in one window. The times are those of the sample.
+impl PatternRow {
+    /// Whether the baseline has no such line, but there are too few to call the change significant.
+    pub fn is_rare_and_new(&self) -> bool {
+        self.change == Some(Change::Rare) && self.baseline.count == 0 && !self.baseline.is_estimate
+    }
+}
+
+/// A pattern's lines in one window. If the count is an estimate, so are the times. The first line of
+/// a new pattern may be before the window.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
     pub count: u64,

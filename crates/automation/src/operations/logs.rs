@@ -28,7 +28,8 @@ pub(super) fn operations() -> Vec<Operation> {
 #[derive(Deserialize, ToSchema)]
 struct ExploreLogs {
     /// `patterns` and `changed_fields` compare with a baseline. `error_fields` compares warnings
-    /// and errors with the other lines, and `slow_fields` the slowest 5%.
+    /// and errors with the other lines, and `slow_fields` the slowest 5%. `pattern_values` counts
+    /// what a `<*>` of `pattern` stands for.
     show: LogSummaryKind,
     /// KQL. Default: all lines.
     #[serde(default)]
@@ -48,6 +49,10 @@ struct ExploreLogs {
     over_time: Option<bool>,
     /// The numeric field for `percentiles` or `slow_fields`.
     field: Option<String>,
+    /// The template for `pattern_values`. Set `query` to the pattern's query.
+    pattern: Option<String>,
+    /// Which `<*>` of `pattern`. Default: 1, the first.
+    wildcard: Option<u32>,
     /// An uploaded log, such as E-3, to read instead of a source.
     #[schema(value_type = Option<String>)]
     file: Option<EvidenceId>,
@@ -62,6 +67,7 @@ struct ExploreLogs {
 #[serde(rename_all = "snake_case")]
 enum LogSummaryKind {
     Patterns,
+    PatternValues,
     ChangedFields,
     ErrorFields,
     SlowFields,
@@ -74,6 +80,14 @@ impl ExploreLogs {
     fn take_task(&mut self, context: &Context) -> Result<Task, Problem> {
         let task = match self.show {
             LogSummaryKind::Patterns => Task::Patterns { baseline: self.take_baseline(context)? },
+            LogSummaryKind::PatternValues => Task::PatternValues {
+                template: self
+                    .pattern
+                    .take()
+                    .ok_or_else(|| Problem::invalid("`pattern` is missing"))?,
+                wildcard: self.wildcard.take().unwrap_or(1),
+                filters: Vec::new(),
+            },
             LogSummaryKind::ChangedFields => {
                 Task::Fields { selection: Selection::Window(self.take_baseline(context)?) }
             }
@@ -98,6 +112,8 @@ impl ExploreLogs {
             ("by", self.by.as_ref().is_some_and(|by| !by.is_empty())),
             ("over_time", self.over_time == Some(true)),
             ("field", self.field.is_some()),
+            ("pattern", self.pattern.is_some()),
+            ("wildcard", self.wildcard.is_some()),
         ];
         match unused.into_iter().find(|(_, is_unused)| *is_unused) {
             Some((name, _)) => {

@@ -5,7 +5,9 @@ use crate::context::{Context, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
+use analysis::explore::Schema;
 use api::records::{Health, SourceCard};
+use evidence::telemetry::FieldRole;
 use ledger::id::StreamKey;
 use serde::{Deserialize, Serialize};
 use sources::connectors::Connector;
@@ -52,6 +54,8 @@ struct Source {
     languages: Vec<String>,
     default_index: Option<String>,
     time_field: Option<String>,
+    /// The fields that hold the text of log lines. Each line may use another, so search all of them.
+    message_fields: Option<Vec<String>>,
     policy: BTreeMap<String, String>,
     restriction: Restriction,
     warnings: Vec<String>,
@@ -112,6 +116,12 @@ async fn describe_source(context: Context, input: DescribeSource) -> Result<Sour
             items.retain(|item| listing != "fields" || !item.detail.starts_with('_'));
             if listing == "fields" {
                 items.sort_by(|one, other| one.name.cmp(&other.name));
+                let schema =
+                    Schema::new(items.iter().map(|it| (it.name.clone(), it.detail.clone())));
+                let schema = schema.with_roles(engine.sources.roles(&source.name));
+                let names: Vec<_> =
+                    schema.list(FieldRole::Message).into_iter().map(str::to_owned).collect();
+                source.message_fields = (filter.is_empty() && !names.is_empty()).then_some(names);
             }
             source.total = Some(items.len());
             let pager =
@@ -183,6 +193,7 @@ impl Source {
             name: card.name,
             product: card.build,
             languages,
+            message_fields: None,
             default_index: non_empty(&card.index),
             time_field: non_empty(&card.time_field).filter(|_| has_documents),
             policy: card.policy.into_iter().collect(),

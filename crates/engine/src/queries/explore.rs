@@ -137,7 +137,7 @@ impl Engine {
             job.engine.set_progress(&job.ledger, evidence, Some(String::new())).await;
             drop(sender.send(Ok(started)));
             // The view reports what is missing.
-            let _ = job.compare_fields(evidence, begun, baseline).await;
+            let _ = job.compare_fields(begun, baseline).await;
             job.engine.set_progress(&job.ledger, evidence, None).await;
         });
         let started = queued.await.map_err(failed)?;
@@ -176,6 +176,7 @@ impl Engine {
 struct Begun {
     started: RunStarted,
     companion: Option<Query>,
+    parent: Option<EvidenceId>,
     task: Task,
     search: LogSearch,
     window: Window,
@@ -207,15 +208,12 @@ impl Job {
         self.finish(begun).await
     }
 
-    /// Finishes the patterns of `result`, and adds the fields unless it was stopped.
-    async fn compare_fields(
-        &self,
-        result: EvidenceId,
-        begun: Begun,
-        baseline: Baseline,
-    ) -> Result<(), ApiError> {
+    /// Finishes the patterns, and adds the fields unless it was stopped.
+    async fn compare_fields(&self, begun: Begun, baseline: Baseline) -> Result<(), ApiError> {
         let (search, window) = (begun.search.clone(), begun.window);
-        self.finish(begun).await?;
+        let RunStarted::InLine { evidence: result, .. } = self.finish(begun).await? else {
+            return Ok(());
+        };
         for (step, selection) in [
             ("fields", Selection::Window(baseline)),
             ("slowest", Selection::Slowest(String::new())),
@@ -253,7 +251,8 @@ impl Job {
         let sources = &self.engine.sources;
         // Without the mapping, requests take forms that work for most fields.
         let fields = sources.complete_fields(&self.source, &search.index).await.unwrap_or_default();
-        let schema = Schema::new(fields.into_iter().map(|field| (field.name, field.detail)));
+        let schema = Schema::new(fields.into_iter().map(|field| (field.name, field.detail)))
+            .with_roles(sources.roles(&self.source));
         let onset = self.state.incident.as_ref().and_then(|incident| incident.onset);
         let window = match (parent, &task) {
             (Some(parent), Task::Patterns { .. } | Task::Fields { .. }) => {
@@ -273,23 +272,41 @@ impl Job {
             require_reads(planner.plan(&self.open(&self.state), &task)).await?;
         let main = self.choose(alternatives).await?;
         let started = self.send(&self.state, main, parent, &self.command_id).await?;
-        Ok(Begun { started, companion, task, search, window, schema })
+        Ok(Begun { started, companion, parent, task, search, window, schema })
     }
 
     /// Sends the remaining requests of a task, and waits for them.
     async fn finish(&self, begun: Begun) -> Result<RunStarted, ApiError> {
-        let Begun { started, companion, task, search, window, schema } = begun;
-        let RunStarted::InLine { evidence, .. } = started else { return Ok(started) };
-        if !task.is_standalone() {
-            let planner =
-                Planner { search: &search, window, schema: &schema, onset: None, all_indices: &[] };
-            let state = self.send_parts(evidence, Vec::from_iter(companion), "part").await?;
-            let counts = planner.plan_counts(&self.open(&state), evidence).await;
-            self.send_parts(evidence, counts, "count").await?;
-            // A reused result of an earlier release may be cited by rows that it no longer has.
-            if !self.state.cited_by.contains_key(&evidence.into()) {
-                self.engine.store_view(&self.ledger, evidence, None).await;
+        let Begun { mut started, companion, parent, task, search, window, schema } = begun;
+        let RunStarted::InLine { mut evidence, query } = started.clone() else {
+            return Ok(started);
+        };
+        if task.is_standalone() {
+            return Ok(started);
+        }
+        let planner =
+            Planner { search: &search, window, schema: &schema, onset: None, all_indices: &[] };
+        let state = self.send_parts(evidence, Vec::from_iter(companion.clone()), "part").await?;
+        let can_retry =
+            is_too_large(&state, evidence) && state.redactions.len() == self.state.redactions.len();
+        let next = match can_retry.then(|| explore::shrink_sample(&query)).flatten() {
+            Some(smaller) => {
+                let command_id = ids::derive_command(&self.command_id, "smaller");
+                started = self.send(&state, smaller, parent, &command_id).await?;
+                let RunStarted::InLine { evidence: retry, .. } = started else {
+                    return Ok(started);
+                };
+                evidence = retry;
+                companion.as_ref().and_then(explore::shrink_sample)
             }
+            None => planner.plan_remainder(&self.open(&state), evidence).await,
+        };
+        let state = self.send_parts(evidence, Vec::from_iter(next), "sample").await?;
+        let counts = planner.plan_counts(&self.open(&state), evidence).await;
+        self.send_parts(evidence, counts, "count").await?;
+        // A reused result of an earlier release may be cited by rows that it no longer has.
+        if !self.state.cited_by.contains_key(&evidence.into()) {
+            self.engine.store_view(&self.ledger, evidence, None).await;
         }
         Ok(started)
     }
@@ -377,6 +394,14 @@ impl Job {
         };
         self.engine.enqueue(&self.actor, (&self.ledger, state), command_id, request).await
     }
+}
+
+/// Whether the response to a request, or to one of its probes, was too large to read.
+fn is_too_large(state: &State, result: EvidenceId) -> bool {
+    let own = state.evidence.range(result..).filter(|(id, _)| {
+        **id == result || state.find_link(**id) == Some(RunLink::ProbeOf(result))
+    });
+    own.filter_map(|(_, record)| record.summary()?.reason.as_ref()).any(|it| it.code == "too_large")
 }
 
 fn find_earlier_run(state: &State, parent: EvidenceId, query: &Query) -> Option<EvidenceId> {

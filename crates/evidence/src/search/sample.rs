@@ -43,21 +43,36 @@ pub fn build_request(
         }),
         None => json!({ OTHERS: sample(&json!({ "match_all": {} }), MAX_HITS_PER_SLICE) }),
     };
-    // Top hits are those with the highest score.
-    let shuffled = json!({ "query": query, "random_score": {}, "boost_mode": "replace" });
     json!({
-        "query": { "function_score": shuffled },
+        "query": shuffle(query),
         "size": 0,
         "track_total_hits": true,
         "aggs": aggregations,
     })
 }
 
+/// Scores the matches at random, and the same documents alike each time. Hits are those with the
+/// highest scores.
+pub fn shuffle(query: &Value) -> Value {
+    let random = json!({ "seed": 1, "field": "_seq_no" });
+    json!({ "function_score": { "query": query, "random_score": random, "boost_mode": "replace" } })
+}
+
+/// Sets an option of the hits in each slice of a request from [`build_request`].
+pub fn edit_hits(body: &mut Value, key: &str, value: &Value) {
+    for group in [SELECTED, OTHERS] {
+        let hits = body.pointer_mut(&format!("/aggs/{group}/aggs/slices/aggs/lines/top_hits"));
+        if let Some(hits) = hits.and_then(Value::as_object_mut) {
+            hits.insert(key.to_owned(), value.clone());
+        }
+    }
+}
+
 /// The slices of the selection and of the other documents.
 pub fn read(body: &[u8], time_field: &str) -> Option<[Vec<Slice>; 2]> {
     let response = json::parse(body).ok()?;
     let read_slice = |bucket: &Json| {
-        let lines = hits::lines(bucket.at(&["lines", "hits", "hits"])?.items(), time_field);
+        let lines = hits::documents(bucket.at(&["lines", "hits", "hits"])?.items(), time_field);
         Some(Slice { count: bucket.get("doc_count")?.count()?, lines })
     };
     let read_group = |name: &str| {

@@ -1,15 +1,24 @@
 //! Mines every entry, so that the counts of a file's patterns are exact.
 
 use super::Collector;
-use super::entries::shrink;
+use crate::explore::filter::passes;
 use crate::explore::patterns::{TREND_BUCKETS, describe, measure, to_change, to_entry};
-use crate::patterns::{Miner, Pattern, PatternId, Period, Slot};
-use api::explore::{Content, LogLine, PatternRow, PatternsView, SampleSize, Severity, Tally};
+use crate::explore::selector::{Matching, Selector};
+use crate::explore::values::WildcardValues;
+use crate::patterns::{Miner, Pattern, Period, Slot};
+use crate::record;
+use crate::text::truncate;
+use api::explore::{
+    Content, Filter, LogLine, PatternRow, PatternsView, SampleSize, Severity, Tally,
+};
+use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Window;
 use std::collections::HashMap;
 
 /// The rest are added up in one row.
 const MAX_PATTERNS: usize = 500;
+const MAX_EXAMPLES: usize = 3;
+const MAX_EXAMPLE_BYTES: usize = 512;
 
 pub(super) struct Mining {
     miner: Miner,
@@ -17,8 +26,9 @@ pub(super) struct Mining {
     baseline: Option<Window>,
     current_lines: u64,
     baseline_lines: u64,
-    /// The first two spellings of the level in each slot, which decide the pattern's filters.
-    examples: HashMap<Slot, Vec<LogLine>>,
+    /// Entries of different levels and services, which decide a pattern's filters, and how many
+    /// each stands for.
+    examples: HashMap<Slot, Vec<(LogLine, f64)>>,
 }
 
 impl Mining {
@@ -31,11 +41,44 @@ impl Mining {
     fn mine(&mut self, line: &LogLine, period: Period) {
         let slot = self.miner.add(&to_entry(line, 1.0, period));
         let examples = self.examples.entry(slot).or_default();
-        if examples.len() < 2 && examples.iter().all(|known| known.level != line.level) {
-            let mut example = LogLine { message: String::new(), ..line.clone() };
-            example.fields.retain(|(_, value)| *value == line.level);
-            examples.push(shrink(example));
+        // The last place is kept for another spelling of the level.
+        let is_same = |(known, _): &&mut (LogLine, f64)| known.level == line.level;
+        let is_full = examples.len() + 1 >= MAX_EXAMPLES;
+        let mut alike = examples.iter_mut().filter(is_same);
+        if let Some((_, weight)) = alike.find(|(known, _)| is_full || known.service == line.service)
+        {
+            *weight += 1.0;
+        } else if examples.len() < MAX_EXAMPLES {
+            examples.push((to_example(line), 1.0));
         }
+    }
+}
+
+fn to_example(line: &LogLine) -> LogLine {
+    let cut = |text: &str| truncate(text, MAX_EXAMPLE_BYTES).to_owned();
+    let roles = [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace].into_iter();
+    let fields = roles.filter_map(|role| record::find(line, &Roles::default(), role));
+    LogLine {
+        level: cut(&line.level),
+        service: cut(&line.service),
+        message: cut(&line.message),
+        fields: fields.map(|(name, value)| (name.to_owned(), cut(value))).collect(),
+        ..*line
+    }
+}
+
+/// The values of a wildcard in the entries that pass the filters.
+impl Collector for (WildcardValues, Vec<Filter>) {
+    fn add(&mut self, line: LogLine) {
+        if self.1.iter().all(|filter| passes(&line, filter)) {
+            self.0.add(&line);
+        }
+    }
+
+    fn finish(self: Box<Self>, _: &mut Vec<String>) -> Result<Content, String> {
+        let (values, _) = *self;
+        let total = values.lines;
+        Ok(Content::Values(values.finish(total)))
     }
 }
 
@@ -53,12 +96,20 @@ impl Collector for Mining {
     fn finish(self: Box<Self>, _: &mut Vec<String>) -> Result<Content, String> {
         let Self { miner, window, baseline, current_lines, baseline_lines, examples } = *self;
         let mined = miner.finish();
-        let mut members: HashMap<PatternId, Vec<&LogLine>> = HashMap::new();
-        for (slot, lines) in &examples {
-            members.entry(mined.find_id(*slot)).or_default().extend(lines);
-        }
-        let describe = |pattern: &Pattern| {
-            describe(pattern, members.get(&pattern.id).map(Vec::as_slice).unwrap_or_default())
+        let mut examples = Vec::from_iter(examples);
+        examples.sort_by_key(|(slot, _)| *slot);
+        let members = examples.iter().flat_map(|(slot, lines)| {
+            let id = mined.find_id(*slot);
+            lines.iter().map(move |(line, weight)| (line, *weight, id))
+        });
+        let roles = Roles::default();
+        let mut selector =
+            Selector::new(&mined.patterns, members.collect(), Matching::Substring, &roles);
+        let mut described = 0;
+        let mut describe = |pattern: &Pattern| {
+            described += 1;
+            let selection = (described <= MAX_PATTERNS).then(|| selector.select(pattern));
+            describe(pattern, selection.unwrap_or_default().filters)
         };
         let mut patterns: Vec<_> = match baseline {
             None => mined.patterns.iter().map(describe).collect(),

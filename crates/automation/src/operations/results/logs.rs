@@ -8,9 +8,10 @@ use crate::problem::Problem;
 use crate::share::round_share;
 use api::explore::{
     Change, Content, Exploration, Explorer, FieldDifference, FieldValue, FieldsView, Filter,
-    PatternRow, PatternsView, SampleSize, Severity, Status,
+    PatternRow, PatternsView, SampleSize, Severity, Status, ValueCount, ValuesView,
 };
 use evidence::display::shorten;
+use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
@@ -49,7 +50,7 @@ pub(in crate::operations) struct LogPattern {
     change: Option<Change>,
     count: u64,
     baseline_count: Option<u64>,
-    /// Set if a count is estimated. `first` and `last` are then those of the sample.
+    /// Set if a count is estimated. `first` and `last` are then estimates too.
     is_estimate: Option<bool>,
     services: Option<Vec<String>>,
     first: Option<String>,
@@ -58,7 +59,7 @@ pub(in crate::operations) struct LogPattern {
     exception: Option<String>,
     frame: Option<String>,
     example: Option<String>,
-    /// KQL for the pattern's lines. It may also match a longer pattern.
+    /// KQL for the pattern's lines, to add to the `query` of the call.
     query: Option<String>,
 }
 
@@ -78,7 +79,10 @@ pub(super) struct LogDifference {
 
 pub(super) fn is_summary(run: &Run) -> bool {
     run.query.ask.exploration().is_some_and(|label| {
-        matches!(label.kind.as_str(), "patterns" | "fields" | "count" | "percentiles")
+        matches!(
+            label.kind.as_str(),
+            "patterns" | "pattern_values" | "fields" | "count" | "percentiles"
+        )
     })
 }
 
@@ -139,6 +143,10 @@ impl Evidence {
         }
         let pager = pager.reserve(&*self);
         let limit = pager.limit.or(pager.cursor.is_none().then_some(TOP_ROWS));
+        let content = match content {
+            Content::Values(view) => Content::Table(tabulate_values(view)),
+            other => other,
+        };
         match content {
             Content::Patterns(view) => Some(page_patterns(view, window, Pager { limit, ..pager })),
             Content::Fields(view) => {
@@ -152,6 +160,20 @@ impl Evidence {
             }
             _ => None,
         }
+    }
+}
+
+fn tabulate_values(view: ValuesView) -> Table {
+    let to_row = |it: ValueCount| vec![Cell::Text(it.value), Cell::count(Some(it.count))];
+    let others =
+        (view.other > 0).then(|| ValueCount { value: "(others)".to_owned(), count: view.other });
+    Table {
+        columns: vec![
+            Column::new("value", ColumnRole::Key),
+            Column::new("count", ColumnRole::Count),
+        ],
+        rows: view.values.into_iter().chain(others).map(to_row).collect(),
+        total: None,
     }
 }
 
