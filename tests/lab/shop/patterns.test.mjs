@@ -1,14 +1,14 @@
 // Patterns and fields in the browser, with no typed query. Causes are from samples/shop/TRUTH.md.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../browser/agents.mjs";
 import { hydrated } from "../../browser/demo.mjs";
-import { sample } from "../../browser/stub.mjs";
+import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "../../browser/support.mjs";
 import { chooseFromMenu } from "../../browser/ui.mjs";
-import { startSeededRoom } from "./seeded.mjs";
 
 const STREAM = "shop-logs";
 const TIMEOUT = /timeout exceeded when trying to connect/;
@@ -16,7 +16,7 @@ const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents
 
 let room, browser;
 before(async () => {
-  room = await startSeededRoom(STREAM);
+  room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM);
   browser = await launchBrowser();
 });
 after(async () => {
@@ -86,6 +86,31 @@ test("the leak's error is the top pattern within three actions, and becomes a fi
   const { length } = documents.filter((line) => Date.parse(JSON.parse(line)["@timestamp"]) < Date.parse(leak.blind_cutoff));
   await page.locator(".log-summary").getByText(String(length), { exact: true }).first().waitFor();
   assert.deepEqual(stream.complaints, []);
+});
+
+test("a pattern keeps the time range and is removed at once, and a wildcard leads to its values", async () => {
+  const { page, act, complaints } = await openStream(leak);
+  await act("button", "Run");
+  await act("tab", "Patterns");
+  const [top, chips] = [page.locator("li.pattern").first(), page.locator(".filter")];
+  const count = /[\d,]+/.exec(await top.locator(".now").innerText())[0];
+  const readRange = async () => Date.parse((await page.locator(".log-bar [name=from]").inputValue()).replace(" ", "T"));
+  const from = await readRange();
+  await top.locator("code").click({ position: { x: 5, y: 5 } });
+  await page.locator(".log-summary").getByText(count, { exact: true }).first().waitFor();
+  assert.equal(await readRange(), from);
+  await Promise.all([page.waitForResponse("**/rpc/explore"), page.getByRole("button", { name: /^Remove filter Pattern:/ }).press("Enter")]);
+  assert.equal(await chips.count(), 0);
+
+  await page.locator(".log-summary").getByText(count, { exact: true }).first().waitFor({ state: "detached" });
+  await act("tab", "Patterns");
+  await page.getByRole("button", { name: /^Values of/ }).first().press("Enter");
+  const value = page.getByRole("list", { name: "Values" }).getByRole("button").first();
+  const text = await value.innerText();
+  assert.deepEqual(await findBarriers(page), []);
+  await value.press("Enter");
+  assert.equal(JSON.parse(await page.getByLabel("Query", { exact: true }).inputValue()), text);
+  assert.deepEqual(complaints, []);
 });
 
 test("the slow tenant and its stock source are found within six actions, and become a finding", async () => {

@@ -64,6 +64,7 @@ const slug = await room.ada.send("open-incident", { title: "Recording", severity
 const rest = restClient(room.address, createToken(room.data, "Recorder", { user: "Ada" }), `/incidents/${slug}`);
 const read = async (path) => (await room.ada.get(path)).json();
 const micros = (time) => Date.parse(time) * 1000;
+const formatTime = (at) => new Date(at / 1000).toISOString().replace(".000Z", "Z");
 const toRange = ({ start, end }) => ({ from: new Date(start / 1000).toISOString(), to: new Date(end / 1000).toISOString() });
 
 /** The lines of the recording that do not come from evidence. */
@@ -164,9 +165,18 @@ async function openComparisons(range) {
   const of = { of: (await search("", range)).evidence };
   const { window, content } = await explore(PATTERNS, of);
   await start("indices", of);
-  for (const { filters, current, change } of content.patterns.patterns.filter(({ filters }) => filters.length > 0)) {
-    const lines = await search("", toRange(current.count > 0 ? window : content.patterns.baseline[0]), filters);
+  for (const { filters, current, change, template } of content.patterns.patterns.filter(({ filters }) => filters.length > 0)) {
+    // As on the page, filters limit the range to the time in which the pattern was counted.
+    const { start: first, end: last } = current.count > 0 ? window : content.patterns.baseline[0];
+    const isInside = micros(range.from) <= first && last <= micros(range.to);
+    const ends = isInside ? [["at_least", first, range.from], ["below", last, range.to]] : [];
+    const bounds = ends.filter(([, own, outer]) => own !== micros(outer)).map(([condition, at]) => ({ field: "@timestamp", condition, value: formatTime(at), is_negated: false }));
+    const lines = await search("", isInside ? range : toRange({ start: first, end: last }), [...filters, ...bounds]);
     await openLines(lines, change === "new" ? 1 : 0);
+    for (let wildcard = 1; isInside && wildcard < template.split("<*>").length; wildcard += 1) {
+      const { values } = (await explore({ pattern_values: { template, wildcard, filters: [...filters, ...bounds] } }, of)).content.values;
+      if (change === "new" && values.length > 0) await search(JSON.stringify(values[0].value), range);
+    }
     await search("", range, [negate(filters[0])]);
   }
   for (const task of [FIELDS, { fields: { selection: { slowest: "" } } }, { fields: { selection: "severe" } }]) {

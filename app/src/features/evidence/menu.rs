@@ -91,6 +91,7 @@ fn list_query_actions(record: &EvidencePage, query: &Query) -> Vec<MenuItem> {
         format!("/i/{}/s/{stream}{}", expect_context::<Slug>(), Fields::of(query).to_url(question));
     let is_finished = record.shown.sign != ResultKind::Pending;
     let (edit, rerun) = match query.ask.exploration() {
+        Some(_) if query.ask.kql().is_some() => ("Edit query", build_repeat(record.id, query)),
         Some(_) => ("Edit as Query DSL", build_repeat(record.id, query)),
         None => ("Edit query", Some(build_rerun(record.id, stream, query, question))),
     };

@@ -69,17 +69,27 @@ pub(super) fn render_icon_button(
 #[component]
 pub(super) fn FilterRow(search: Search) -> impl IntoView {
     let chips = move || {
-        search.filters.get().into_iter().map(|filter| render_chip(search, filter)).collect_view()
+        let (mut filters, pattern) = (search.filters.get(), search.pattern.get());
+        let is_open =
+            !pattern.filters.is_empty() && pattern.filters.iter().all(|it| filters.contains(it));
+        filters.retain(|filter| !(is_open && pattern.filters.contains(filter)));
+        let removed = [pattern.filters, pattern.bounds].concat();
+        let pattern = is_open
+            .then(|| render_chip(search, format!("Pattern: {}", pattern.template), false, removed));
+        let chips = filters.into_iter().map(|filter| {
+            let text = Filter { is_negated: false, ..filter.clone() }.label();
+            render_chip(search, text, filter.is_negated, vec![filter])
+        });
+        pattern.into_iter().chain(chips).collect_view()
     };
     view! { <div class="cluster" role="group" aria-label="Filters">{chips} <AddFilter search/></div> }
 }
 
-fn render_chip(search: Search, filter: Filter) -> AnyView {
-    let label = format!("Remove filter {}", filter.label());
-    let text = Filter { is_negated: false, ..filter.clone() }.label();
-    let not = filter.is_negated.then(|| view! { <b>"NOT "</b> });
+fn render_chip(search: Search, text: String, is_negated: bool, removed: Vec<Filter>) -> AnyView {
+    let label = format!("Remove filter {}{text}", if is_negated { "NOT " } else { "" });
+    let not = is_negated.then(|| view! { <b>"NOT "</b> });
     let remove = move || {
-        search.filters.update(|filters| filters.retain(|other| *other != filter));
+        search.filters.update(|filters| filters.retain(|other| !removed.contains(other)));
         search.submit();
     };
     view! {

@@ -145,7 +145,14 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     let fields = move || {
         let shown = all.iter().filter(|(name, _)| shows_all.get() || is_listed(name));
         shown
-            .map(|(name, value)| render_field(context, columns, frames, name, value))
+            .map(|(name, value)| {
+                // The source does not know a field that was found inside the text of another.
+                let is_within =
+                    |own: &str| name.strip_prefix(own).is_some_and(|it| it.starts_with('.'));
+                let is_searchable =
+                    !all.iter().any(|(own, text)| is_within(own) && text.contains([' ', '{']));
+                render_field(context, columns, frames, (name, value), is_searchable)
+            })
             .collect_view()
     };
     let toggle_all = move |_| shows_all.update(|is_on| *is_on = !*is_on);
@@ -175,11 +182,11 @@ fn render_field(
     context: LogContext,
     columns: Columns,
     frames: FrameLinks,
-    name: &str,
-    value: &str,
+    (name, value): (&str, &str),
+    is_searchable: bool,
 ) -> AnyView {
     let is_long = value.len() > MAX_VALUE_BYTES || value.contains('\n');
-    let buttons = (!is_long).then(|| {
+    let buttons = (is_searchable && !is_long).then(|| {
         (
             render_filter_buttons(context, Filter::new(name, Condition::Equals, value)),
             columns.render_toggle(name),

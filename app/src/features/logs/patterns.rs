@@ -1,6 +1,7 @@
 //! The Patterns tab: lines grouped by message, and compared with a baseline.
 
 pub(super) mod row;
+mod values;
 
 use super::baseline::render_picker;
 use super::comparison::{Place, Rows, render_outcome, render_sample};
@@ -55,10 +56,11 @@ pub(super) fn render_patterns(rows: Rows, view: &PatternsView) -> AnyView {
     if view.patterns.is_empty() {
         return view! { <p class="comparison-note meta">"No lines to group."</p> }.into_any();
     }
-    let (changed, others): (NumberedRows, NumberedRows) = (1..)
-        .zip(view.patterns.iter().cloned())
-        .partition(|(_, pattern)| pattern.change.is_some_and(Change::is_significant));
-    let is_compared = view.baseline.is_some();
+    let (changed, others): (NumberedRows, NumberedRows) =
+        (1..).zip(view.patterns.iter().cloned()).partition(|(_, pattern)| {
+            pattern.change.is_some_and(Change::is_significant) || pattern.is_rare_and_new()
+        });
+    let is_compared = view.patterns.iter().any(|pattern| pattern.change.is_some());
     let note = (is_compared && changed.is_empty())
         .then(|| view! { <p class="comparison-note meta">"No pattern changed significantly."</p> });
     let lists = if changed.is_empty() {

@@ -29,11 +29,22 @@ pub(super) enum Tab {
     Count,
 }
 
+/// The filters that a pattern has added to a search, which are shown and removed as one.
+#[derive(Clone, Default)]
+pub(super) struct OpenPattern {
+    pub(super) template: String,
+    pub(super) filters: Vec<Filter>,
+    /// They limit the search to the time in which the pattern was counted.
+    pub(super) bounds: Vec<Filter>,
+}
+
 /// Provided as context by the stream page.
 #[derive(Clone, Copy)]
 pub(crate) struct Search {
     pub(super) draft: Draft,
     pub(super) filters: RwSignal<Vec<Filter>>,
+    /// The pattern that was opened last.
+    pub(super) pattern: RwSignal<OpenPattern>,
     pub(super) sort: RwSignal<Sort>,
     pub(super) tab: RwSignal<Tab>,
     /// What the Patterns and Fields tabs compare.
@@ -53,6 +64,7 @@ impl Search {
         Self {
             draft: Draft::new(to_fields(&query)),
             filters: RwSignal::new(query.search.filters),
+            pattern: RwSignal::default(),
             sort: RwSignal::new(query.search.sort),
             tab: RwSignal::new(Tab::Lines),
             baseline: RwSignal::new(Baseline::Automatic),

@@ -60,7 +60,7 @@ impl Explorer {
                 search.submit();
             }
         });
-        unpin_after_search(search);
+        link_after_search(search);
 
         let last_typed =
             own().next().filter(|query| query.ask.exploration().is_none()).map(Fields::of);
@@ -112,15 +112,25 @@ fn find_linked_search(url: &str) -> Option<LogQuery> {
     (!search.text.is_empty()).then_some(LogQuery { search, from, to })
 }
 
-/// Otherwise a reload would show the result or the search in the URL instead of the new one.
-fn unpin_after_search(search: Search) {
+/// Makes the address that of the new result, so that it can be reloaded and shared.
+fn link_after_search(search: Search) {
     let (url, navigate) = (use_location().search, use_navigate());
     effect(move |_| {
+        let Some(evidence) = search.started() else { return };
         let url = url.get_untracked();
-        let is_set = |name: &&str| find_param(&url, name).is_some_and(|value| !value.is_empty());
-        if let (Some(_), Some(name)) = (search.started(), ["e", "text"].into_iter().find(is_set)) {
-            let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
-            navigate(&with_param(&url, name, ""), options);
+        let is_current = |pair: &&str| {
+            !["language", "text", "from", "to"]
+                .contains(&pair.split('=').next().unwrap_or_default())
+        };
+        let kept: Vec<_> = url.split('&').filter(is_current).collect();
+        let new = with_param(&kept.join("&"), "e", &evidence.to_string());
+        // Navigating loads the page's data again, which only a pinned result or search needs.
+        let is_set = |name: &str| find_param(&url, name).is_some_and(|value| !value.is_empty());
+        if is_set("e") || is_set("text") {
+            navigate(&new, NavigateOptions { replace: true, scroll: false, ..Default::default() });
+        } else if let Ok(history) = window().history() {
+            let state = history.state().unwrap_or_default();
+            let _ = history.replace_state_with_url(&state, "", Some(&new));
         }
     });
 }

@@ -1,17 +1,19 @@
 //! One pattern: its change, counts, trend, message and actions.
 
+use super::values::render_values;
 use crate::features::logs::comparison::{Place, Rows, format_window};
 use crate::features::logs::filters::add_filters;
 use crate::features::logs::line::severity_style;
-use crate::features::logs::search::Tab;
+use crate::features::logs::search::{OpenPattern, Tab};
 use crate::features::query::fields::Fields;
 use crate::ui::count::grouped;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::status::{Tone, badge};
-use api::explore::{Change, Filter, PatternRow, Selection, Severity, Tally};
+use api::explore::{Change, Condition, Filter, PatternRow, Selection, Severity, Tally};
 use evidence::time::Window;
+use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 const PLACEHOLDER: &str = "<*>";
@@ -25,22 +27,20 @@ pub(super) fn render(rows: Rows, number: u32, pattern: &PatternRow) -> AnyView {
         _ => (rows.window, pattern.current),
     };
     let can_search = rows.context.can_query.get() && !pattern.filters.is_empty();
-    let (template, filters) = (render_template(&pattern.template), pattern.filters.clone());
-    let message = if can_search {
-        let on_click = move |_| show_lines(rows, window, &filters);
-        view! { <button type="button" title="Show lines" on:click=on_click>{template}</button> }
-            .into_any()
-    } else {
-        template
-    };
-    let mut actions = if can_search { list_searches(rows, window, pattern) } else { Vec::new() };
+    let (link, wildcard) = (Link::new(rows, window, pattern), RwSignal::new(None));
+    let (mut message, mut actions) = (render_template(&pattern.template), Vec::new());
+    if can_search {
+        (message, actions) = (render_link(link, wildcard), list_searches(link, pattern));
+    }
+    let values =
+        move || Some(render_values(rows.context, link.pattern.get_value(), wildcard.get()?));
     actions.push(MenuItem::copy("Copy an example", pattern.example.clone()));
     let content = view! {
         <span class="change">{pattern.change.map(|change| render_change(change, pattern))}</span>
         <b class="now">{format_tally(pattern.current)} <span class="sr-only">" lines"</span></b>
         <span class="before"><span>"was "</span> {format_tally(pattern.baseline)}</span>
         {render_trend(&pattern.trend)}
-        <div class="message">{message} {render_details(pattern, tally, rows.window)}</div>
+        <div class="message">{message} {render_details(pattern, tally, rows.window)} {values}</div>
         <div class="actions">
             {rows.render_cite_button(number, &pattern.template)}
             {menu(&format!("Actions for pattern {number}"), actions)}
@@ -49,20 +49,80 @@ pub(super) fn render(rows: Rows, number: u32, pattern: &PatternRow) -> AnyView {
     rows.render_item(number, "pattern", content.into_any())
 }
 
-/// Searches the window in which the lines were counted, so that the numbers agree.
-fn show_lines(rows: Rows, window: Window, filters: &[Filter]) {
-    rows.context.refine(&|query| {
-        let Fields { from, to, .. } = Fields::of_window(window);
-        (query.from, query.to) = (from, to);
-        add_filters(&mut query.search.filters, filters);
-    });
-    rows.context.search.tab.try_set(Tab::Lines);
+/// Leads to the lines that a row has counted.
+#[derive(Clone, Copy)]
+struct Link {
+    rows: Rows,
+    /// Replaces the search's time range, if that does not contain it.
+    outside: Option<Window>,
+    pattern: StoredValue<OpenPattern>,
 }
 
-fn list_searches(rows: Rows, window: Window, pattern: &PatternRow) -> Vec<MenuItem> {
-    let (context, filters) = (rows.context, pattern.filters.clone());
-    let mut items =
-        vec![MenuItem::action("Show lines", move || show_lines(rows, window, &filters))];
+impl Link {
+    fn new(rows: Rows, window: Window, pattern: &PatternRow) -> Self {
+        let result = rows.context.result.get_untracked();
+        let (range, field) =
+            result.ready().map_or((window, ""), |it| (it.window, it.search.time_field.as_str()));
+        let field = if field.is_empty() { "@timestamp" } else { field };
+        let is_inside = range.start <= window.start && window.end <= range.end;
+        let ends = [
+            (Condition::AtLeast, window.start, range.start),
+            (Condition::Below, window.end, range.end),
+        ];
+        let bounds = (ends.into_iter().filter(|(_, own, outer)| is_inside && own != outer))
+            .map(|(condition, at, _)| Filter::new(field, condition, &at.rfc3339()))
+            .collect();
+        let (template, filters) = (pattern.template.clone(), pattern.filters.clone());
+        let pattern = StoredValue::new(OpenPattern { template, filters, bounds });
+        Self { rows, outside: (!is_inside).then_some(window), pattern }
+    }
+
+    fn show_lines(self) {
+        let (context, pattern) = (self.rows.context, self.pattern.get_value());
+        context.refine(&|query| {
+            if let Some(Fields { from, to, .. }) = self.outside.map(Fields::of_window) {
+                (query.from, query.to) = (from, to);
+            }
+            // The user's own filters stay when the pattern is removed.
+            let mut added = pattern.clone();
+            added.filters.retain(|filter| !query.search.filters.contains(filter));
+            add_filters(&mut query.search.filters, &added.filters);
+            add_filters(&mut query.search.filters, &added.bounds);
+            context.search.pattern.set(added);
+        });
+        context.search.tab.try_set(Tab::Lines);
+    }
+}
+
+/// The template, whose wildcards open their values. By keyboard, the menu leads to its lines.
+fn render_link(link: Link, open: RwSignal<Option<u32>>) -> AnyView {
+    let render_wildcard = |number: u32| {
+        if link.outside.is_some() {
+            return view! { <var>{PLACEHOLDER}</var> }.into_any();
+        }
+        let is_open = move || open.get() == Some(number);
+        let toggle = move |event: MouseEvent| {
+            event.stop_propagation();
+            open.set((!untrack(is_open)).then_some(number));
+        };
+        let label = format!("Values of {PLACEHOLDER} number {number}");
+        view! {
+            <button type="button" title="Show values" aria-label=label aria-expanded=move || is_open().to_string() on:click=toggle>
+                {PLACEHOLDER}
+            </button>
+        }
+        .into_any()
+    };
+    let template = link.pattern.get_value().template;
+    let parts = (0_u32..).zip(template.split(PLACEHOLDER));
+    let parts = parts
+        .map(|(number, text)| ((number > 0).then(|| render_wildcard(number)), text.to_owned()));
+    view! { <code title="Show lines" on:click=move |_| link.show_lines()>{parts.collect_view()}</code> }.into_any()
+}
+
+fn list_searches(link: Link, pattern: &PatternRow) -> Vec<MenuItem> {
+    let (rows, context) = (link.rows, link.rows.context);
+    let mut items = vec![MenuItem::action("Show lines", move || link.show_lines())];
     if rows.place == Place::Tab && pattern.current.count > 0 {
         let filters = pattern.filters.clone();
         items.push(MenuItem::action("Compare with other lines", move || {
@@ -102,6 +162,7 @@ pub(crate) fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
             badge(Tone::Neutral, Icon::Down, &by("Down", pattern.ratio.map(f64::recip)))
         }
         Change::Unchanged => quiet("Unchanged"),
+        Change::Rare if pattern.is_rare_and_new() => badge(tone, Icon::Ring, "New, rare"),
         Change::Rare => quiet("Rare"),
     }
 }
