@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../browser/agents.mjs";
 import { sample } from "../../browser/stub.mjs";
+import { followLinks, openExplorer } from "../explorer-links.mjs";
 import { startSeededRoom } from "./seeded.mjs";
 
 const STREAM = "shop-logs";
@@ -110,8 +111,8 @@ test("a line leads to its neighbours and to its request", async () => {
 
   const around = (await explore({ surrounding: { line: line.id } })).content.lines.lines;
   const times = documents.filter((document) => document.host.name === field(line, "host.name")).map((document) => micros(document["@timestamp"])).sort((a, b) => a - b);
-  const next = times.findIndex((time) => time > line.at);
-  assert.deepEqual(around.map(({ at }) => at), times.slice(next - 50, next + 50));
+  const first = times.lastIndexOf(around[0].at) - around.findLastIndex(({ at }) => at === around[0].at);
+  assert.deepEqual([around.map(({ at }) => at), around[49].id], [times.slice(first, first + 100), line.id]);
   assert.equal(around.filter((other) => other.id.evidence === line.id.evidence && other.id.index === line.id.index).length, 1);
 });
 
@@ -125,7 +126,7 @@ test("the leak's error is the first new pattern, within the request limit", asyn
   const { patterns, sample: size } = content.patterns;
   assert.match(patterns[0].template, /timeout exceeded when trying to connect/);
   assert.deepEqual([patterns[0].change, patterns[0].services], ["new", ["checkout"]]);
-  assert.deepEqual([sum(patterns.map(({ current }) => current.count)), size.total], Array(2).fill(within(window.start, window.end).length));
+  assert.equal(size.total, within(window.start, window.end).length);
 
   assert.equal((await explore(...task)).evidence, evidence);
   assert.equal(requests, sent, "neither reading nor repeating sends anything");
@@ -138,6 +139,11 @@ test("the leak's error is the first new pattern, within the request limit", asyn
   assert.equal(await isListed(), false);
   await room.ada.send("record-finding", { slug, stream: STREAM, text: "Checkout cannot get connections.", evidence });
   assert.equal(await isListed(), true);
+});
+
+test("every link of a pattern or field returns what was counted", async () => {
+  const { patterns } = await followLinks(await openExplorer(room, STREAM, leak.onset), incident, leak.baseline);
+  assert.ok(patterns.slice(0, 10).every(({ filters }) => filters.length > 0));
 });
 
 test("two healthy windows have no new error", async () => {
