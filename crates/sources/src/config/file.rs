@@ -3,8 +3,7 @@
 mod keys;
 mod options;
 
-pub use evidence::telemetry::Roles;
-use keys::SourceKeys;
+pub use keys::SourceKeys;
 
 use super::options::SourceOptions;
 use super::{
@@ -12,6 +11,7 @@ use super::{
 };
 use crate::connectors::Connector;
 use crate::recording::Recording;
+use evidence::telemetry::Roles;
 use keys::{HTTP_OPTIONS, PLAIN, RawTable};
 use options::{OptionsReader, ProxyTable, SigV4Table};
 use reqwest::header::{
