@@ -20,8 +20,8 @@ pub(crate) mod versions;
 
 #[cfg(feature = "readers")]
 pub use fields::{
-    FieldRole, ORIGINAL_FIELD, TIME_FIELDS, is_identifier, is_message_or_time, is_process_id,
-    is_shipper_metadata, name_level, pick_duration,
+    FieldRole, MESSAGE_FIELDS, ORIGINAL_FIELD, TIME_FIELDS, is_identifier, is_instance_id,
+    is_message_or_time, is_process_id, is_shipper_metadata, name_level, pick_duration,
 };
 pub use labels::LabelRole;
 pub use metrics::{
@@ -31,5 +31,5 @@ pub use metrics::{
 pub use roles::Roles;
 pub use services::{normalize_service, workload_of_job, workload_of_pod};
 pub(crate) use units::unit_of_name;
-pub use units::{FAMILY_SUFFIXES, unit_of_field};
+pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::{VERSION_WORDS, rank_version_label};
