@@ -53,6 +53,7 @@ pub struct ScanStream {
     pub name: String,
     pub source: String,
     pub has_metrics: bool,
+    pub has_logs: bool,
     pub has_owner: bool,
     /// The open question that asks it for a scan.
     pub request: Option<(QuestionId, Option<Window>)>,
@@ -68,11 +69,14 @@ impl SharedState {
                     && state.is_open(question)
                     && state.find_analysis_request(question).is_some_and(|it| it.analysis == NAME)
             });
-            (kind.has_metrics() || kind.find_language("dsl").is_some()).then(|| ScanStream {
+            let [has_logs, has_traces] =
+                ["dsl", api::traces::NAME].map(|key| kind.find_language(key).is_some());
+            (kind.has_metrics() || has_logs || has_traces).then(|| ScanStream {
                 key: stream.key.clone(),
                 name: stream.name.clone(),
                 source: source.name.clone(),
                 has_metrics: kind.has_metrics(),
+                has_logs,
                 has_owner: stream.owner.is_some(),
                 request: request.map(|question| (question.id, question.window)),
             })

@@ -59,6 +59,8 @@ impl Analysis for ChangesAnalysis {
         let scan = ScanRequest::resolve(source, &request)?;
         let started = if source.has_metrics() {
             source.submit("", scan.to_query()).await?
+        } else if source.has_language(api::traces::NAME) {
+            crate::traces::submit(source, "", scan.windows).await?
         } else {
             source.compare_logs(scan.windows).await?
         };

@@ -5,12 +5,14 @@
 mod compare;
 mod dataset;
 mod overview;
+mod scan;
 mod tables;
 mod timing;
 mod view;
 mod waterfall;
 
 pub(crate) use dataset::read_traces;
+pub(crate) use scan::list_scans;
 pub(crate) use tables::{SPAN_COLUMNS, list_span_rows};
 pub(crate) use view::TracesView;
 

@@ -79,7 +79,7 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
         has_none && scans.any(|scan| scan.status == ScanStatus::Complete)
     });
     view! {
-        <Show when=move || leads.shared.read().streams.iter().any(|stream| !stream.has_metrics)>
+        <Show when=move || leads.shared.read().streams.iter().any(|stream| stream.has_logs)>
             <header class="group-header">
                 <h2>"Logs"</h2> {render_coverage(leads, ScanKind::Logs)}
             </header>

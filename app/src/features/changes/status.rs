@@ -135,7 +135,7 @@ pub(super) fn render_coverage(leads: Leads, kind: ScanKind) -> AnyView {
     let missing = Memo::new(move |_| {
         let mut streams = leads.shared.read().streams.clone();
         streams.retain(|stream| {
-            stream.has_metrics == (kind == ScanKind::Metrics)
+            (if kind == ScanKind::Metrics { stream.has_metrics } else { stream.has_logs })
                 && scans.read().iter().all(|scan| scan.source != stream.source)
         });
         streams

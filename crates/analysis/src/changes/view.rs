@@ -65,6 +65,9 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
             ScanKind::Logs => logs::add_leads(context, scan, &mut view).await?,
         }
     }
+    let (comparisons, signals) = crate::traces::list_scans(context.evidence()).await?;
+    found.comparisons.extend(comparisons);
+    found.signals.extend(signals);
     view.metrics.sort_by(|left, right| right.shift.score.total_cmp(&left.shift.score));
     let Collected { signals, mut events, comparisons } = found;
     let mut services = ServicesView::default();

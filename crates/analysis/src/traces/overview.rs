@@ -29,6 +29,7 @@ pub(super) struct Selection {
 
 pub(super) struct Comparison {
     pub overview: Overview,
+    pub has_enough_data: bool,
     pub headline: String,
     pub coverage: String,
     pub warnings: Vec<String>,
@@ -107,7 +108,8 @@ impl Selection {
         ]);
         let datasets = || healthy.into_iter().chain([dataset]);
         let mut warnings: Vec<_> = datasets().flat_map(|it| it.traces.missing.clone()).collect();
-        let headline = if counts.iter().any(|count| *count < MIN_TRACES) {
+        let has_enough_data = counts.iter().all(|count| *count >= MIN_TRACES);
+        let headline = if !has_enough_data {
             operations.iter_mut().for_each(|operation| operation.change = None);
             format!("Not enough data: a comparison needs {MIN_TRACES} traces on each side.")
         } else {
@@ -139,7 +141,7 @@ impl Selection {
         );
         let windows = self.windows;
         let overview = Overview { windows, counts, failed, names, scatter, operations, traces };
-        Comparison { overview, headline, coverage: coverage.join(" "), warnings }
+        Comparison { overview, has_enough_data, headline, coverage: coverage.join(" "), warnings }
     }
 }
 

@@ -7,14 +7,12 @@ use api::analyses::ResultTable;
 use api::traces::{Change, Operation};
 use evidence::display::shorten;
 use evidence::reading::{Cell, Table};
-use evidence::telemetry::FieldRole;
+use evidence::telemetry::{ERROR_KEYS, FieldRole};
 use evidence::traces::{Span, Trace, Traces};
 
 /// These keep an agent's answer under 8 kB.
 const MAX_ROWS: usize = 10;
 const MAX_CHARS: usize = 80;
-const ERROR_KEYS: [&str; 4] =
-    ["exception.message", "otel.status_description", "error.type", "http.response.status_code"];
 
 fn round(ms: Option<f64>) -> Option<f64> {
     ms.map(|ms| (ms * 10.0).round() / 10.0)

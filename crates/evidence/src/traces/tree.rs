@@ -1,22 +1,11 @@
 //! The tree of one trace.
 
 use super::{Extent, Record, SpanKind, Traces};
+use crate::telemetry::PEER_KEYS;
 use crate::time::Micros;
 
 /// Some SDKs round a start to the millisecond, so smaller disagreements mean nothing.
 const TOLERANCE_MICROS: i64 = 2_000;
-/// The attributes that name what a client span called, best first.
-const PEER_KEYS: [&str; 9] = [
-    "peer.service",
-    "db.system.name",
-    "db.system",
-    "db.type",
-    "messaging.system",
-    "server.address",
-    "net.peer.name",
-    "peer.hostname",
-    "http.host",
-];
 
 #[derive(Debug)]
 #[non_exhaustive]
