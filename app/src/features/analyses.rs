@@ -8,6 +8,7 @@ mod leadership;
 pub mod page;
 mod panels;
 pub mod request_path;
+pub(crate) mod traces;
 
 use crate::ui::page::PageContext;
 use api::error::ApiError;
@@ -21,6 +22,7 @@ fn find_view(name: &str) -> View {
         "leadership" => leadership::view,
         "request_path" => request_path::view,
         "consumer_groups" => consumer_groups::view,
+        "traces" | "trace" => traces::view,
         _ => generic::view,
     }
 }

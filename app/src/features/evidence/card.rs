@@ -14,6 +14,7 @@ use crate::features::logs::FileLines;
 use crate::features::query::pending::Pending;
 use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
+use crate::live::Live;
 use crate::ui::chip::id_chip;
 use crate::ui::item::context::{can_write, is_in_drawer};
 use crate::ui::item::details::Properties;
@@ -50,7 +51,9 @@ pub(crate) fn ResultCard(
         Memo::new(move |_| suggest_question(&record.read(), current.and_then(|id| id.0.get())));
     let open = Memo::new(move |_| record.read().open.clone());
     let prediction = Memo::new(move |_| record.read().prediction.clone());
-    let renderer = find_view(&record.read_untracked());
+    let renderer = find_view(&record.read_untracked(), None);
+    let live = use_context::<Live>().unwrap_or_default();
+    let file_view = Memo::new(move |_| live.shown(|room| room?.state.find_file_view(id)));
     let ranks = find_run(&record.read_untracked()).is_none()
         || matches!(renderer, Some(Renderer::Reviewed(_)));
     let cited = RwSignal::new(None::<String>);
@@ -60,7 +63,7 @@ pub(crate) fn ResultCard(
         // Leptos misses a change of `is_ready` if the memo derived from it is read first.
         is_ready.get().then(|| {
             let cite = can_record.get().then_some(cite);
-            render_content(&record.get_untracked(), result.get(), cite, is_compact)
+            render_content(&record.get_untracked(), file_view.get(), result.get(), cite, is_compact)
         })
     };
     let baseline =
@@ -140,12 +143,14 @@ fn render_headline(shown: &ResultDisplay) -> Option<AnyView> {
 
 fn render_content(
     record: &EvidencePage,
+    file_view: Option<String>,
     result: LoadedResult,
     cite: Option<Callback<String>>,
     compact: bool,
 ) -> AnyView {
     let loaded = result.as_ref().and_then(|result| result.as_ref().ok());
-    if let Some(Renderer::Content(render) | Renderer::Reviewed(render)) = find_view(record)
+    if let Some(Renderer::Content(render) | Renderer::Reviewed(render)) =
+        find_view(record, file_view.as_deref())
         && let Some(own) = render(ViewProps { record, result: loaded, cite })
     {
         return own;

@@ -1,11 +1,13 @@
 //! The components of result views, by name. A view without one lists its stored rows.
 
+use crate::features::analyses::traces;
 use crate::features::code::listing::render_code_result;
 use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_comparison};
-use api::records::ResultView;
+use api::records::{ResultContent, ResultView};
 use ledger::id::EvidenceId;
 use ledger::result_views::{CODE, LOGS, name_material_view, name_query_view};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
+use ledger::view::parts::ResultKind;
 use leptos::prelude::*;
 
 #[derive(Clone, Copy)]
@@ -27,10 +29,11 @@ pub(super) enum Renderer {
     Card(fn(EvidenceId, Signal<Option<Callback<String>>>) -> AnyView),
 }
 
-pub(super) fn find_view(record: &EvidencePage) -> Option<Renderer> {
+/// `of_file` is the view that a file was given when it was added.
+pub(super) fn find_view(record: &EvidencePage, of_file: Option<&str>) -> Option<Renderer> {
     let name = match &record.body {
         EvidenceBody::Run(run) => name_query_view(&run.query.ask),
-        EvidenceBody::Material { material, .. } => name_material_view(material)?,
+        EvidenceBody::Material { material, .. } => name_material_view(material).or(of_file)?,
     };
     Some(match name {
         CODE => Renderer::Reviewed(|ViewProps { record, result, cite }| {
@@ -43,6 +46,12 @@ pub(super) fn find_view(record: &EvidencePage) -> Option<Renderer> {
         LOGS if is_comparison(record) => {
             Renderer::Content(|props| Some(render_comparison(props.record.id, props.cite)))
         }
+        api::traces::NAME => Renderer::Content(|ViewProps { record, result, cite }| {
+            let has_spans = result?.holds != ResultContent::TakenOut
+                && record.shown.reason.is_none()
+                && !matches!(record.shown.sign, ResultKind::NoData { .. });
+            has_spans.then(|| traces::render_result(record.id, cite))
+        }),
         _ => return None,
     })
 }

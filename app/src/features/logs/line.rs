@@ -4,13 +4,18 @@ use super::columns::Columns;
 use super::context::LogContext;
 use super::filters::render_filter_buttons;
 use crate::features::code::frames::FrameLinks;
+use crate::live::Live;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::list::CollectView;
+use crate::ui::page::PageContext;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::time::format_local;
 use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
+use api::traces;
+use evidence::telemetry::is_trace_id;
 use evidence::time::{Micros, Zone};
+use ledger::state::State;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
@@ -128,6 +133,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     };
     let surrounding = line.at.map(|_| offer("Surrounding lines", Task::Surrounding { line: id }));
     let trace = line.has_trace.then(|| offer("Same request", Task::Trace { line: id }));
+    let spans = render_trace_link(&line.fields);
     // The field list leaves out the shipper's metadata.
     let is_listed = move |name: &str| {
         context
@@ -159,7 +165,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     view! {
         <div class="stack">
             <div class="cluster log-actions">
-                {render_cite(context, id)} {surrounding} {trace}
+                {render_cite(context, id)} {surrounding} {trace} {spans}
                 <button
                     type="button"
                     class="link"
@@ -244,4 +250,25 @@ fn centre_anchor(list: NodeRef<html::Div>) {
             row.unchecked_into::<web_sys::HtmlElement>().offset_top() - list.client_height() / 2,
         );
     }
+}
+
+/// Leads to the trace that the line names, if the incident has a source or a file of traces.
+fn render_trace_link(fields: &[(String, String)]) -> Option<AnyView> {
+    let (_, id) = fields.iter().find(|(name, value)| is_trace_id(name, value))?;
+    let (page, live) = (use_context::<PageContext>()?, use_context::<Live>()?);
+    let has_traces = Memo::new(move |_| {
+        let has_file = |state: &State| {
+            state
+                .evidence
+                .keys()
+                .any(|id| state.find_file_view(*id).is_some_and(|it| it == traces::NAME))
+        };
+        page.sources.read().iter().any(|it| it.descriptor().find_language(traces::NAME).is_some())
+            || live.shown(|room| room.is_some_and(|room| has_file(&room.state)))
+    });
+    let url = page.path(&format!("analyses/{}?trace={id}", traces::TRACE_NAME));
+    Some(
+        view! { <a class="link" href=url hidden=move || !has_traces.get()>"Open trace"</a> }
+            .into_any(),
+    )
 }

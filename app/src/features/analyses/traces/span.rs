@@ -1,0 +1,60 @@
+//! The selected span: its times and attributes, and the ways to its logs and code.
+
+use super::{Place, render_facts, render_query_link};
+use crate::features::code::frames::FrameLinks;
+use crate::features::query::fields::Fields;
+use crate::ui::list::CollectView;
+use crate::ui::status::{Tone, notice};
+use api::traces::{SpanRow, Waterfall};
+use evidence::display::format_latency;
+use evidence::telemetry::ERROR_KEYS;
+use evidence::time::Window;
+use leptos::prelude::*;
+
+/// Logs are written late, and by other clocks.
+const LOG_MARGIN_SECS: i64 = 60;
+
+pub(super) fn render(place: Place, trace: &Waterfall, row: &SpanRow) -> AnyView {
+    let attributes = row.attributes.clone().unwrap_or_default();
+    let frames = FrameLinks::for_fields(&row.service, &attributes);
+    let find = |keys: &[&str]| {
+        keys.iter().find_map(|key| attributes.iter().find(|it| it.0 == *key)).map(|it| it.1.clone())
+    };
+    let error = row.is_failed.then(|| {
+        let message = find(&ERROR_KEYS);
+        notice(Tone::Danger, message.unwrap_or_else(|| "Failed".to_owned()))
+    });
+    let flags = row.flags.iter().map(|flag| notice(Tone::Warning, flag.clone())).collect_view();
+    let duration = format_latency(row.duration_ms());
+    let mut facts = vec![("Duration", duration.clone())];
+    facts.extend(row.waiting_ms.map(|ms| ("Waiting", format_latency(ms))));
+    facts.push(("Starts after", format_latency(row.extent.0 as f64 / 1000.0)));
+    let text = format!("{} {} took {duration}", row.service, row.name);
+    let Window { start, end } = trace.window;
+    let window =
+        Window { start: start.plus_secs(-LOG_MARGIN_SECS), end: end.plus_secs(LOG_MARGIN_SECS) };
+    // A logger writes an ID of 64 bits without the zeros that pad it.
+    let short = trace.id.strip_prefix(&"0".repeat(16)).map(|id| format!(" or \"{id}\""));
+    let search = format!("\"{}\"{}", trace.id, short.unwrap_or_default());
+    let logs = Fields { text: search, ..Fields::of_window(window) };
+    let source =
+        find(&["code.file.path", "code.filepath"]).zip(find(&["code.line.number", "code.lineno"]));
+    let source = source.map(|(path, line)| frames.link_briefly(&format!("{path}:{line}")));
+    let attribute = |(key, value): &(String, String)| {
+        view! { <div><dt>{key.clone()}</dt><dd><code>{frames.link(value)}</code></dd></div> }
+    };
+    let attributes = attributes.iter().map(attribute).collect_view();
+    view! {
+        <header class="card-header"><h2>{row.service.clone()}</h2> <span class="meta">{row.name.clone()}</span></header>
+        <div class="card-body stack">
+            {error} {flags} {render_facts(facts)}
+            <div class="cluster">
+                {place.render_cite("Cite span", &text, row.row)}
+                {render_query_link(place.page, "kql", "Logs", logs)}
+                {source}
+            </div>
+            <div class="span-attributes" tabindex="0" role="group" aria-label="Attributes"><dl>{attributes}</dl></div>
+        </div>
+    }
+    .into_any()
+}
