@@ -4,6 +4,8 @@
 //! the user asked for is stored beside the body.
 
 use crate::query::Ask;
+use crate::telemetry::Roles;
+use serde::Deserialize;
 
 /// The key of the task, which is an object with at least a `title` and a `kind`.
 pub const ANNOTATION_KEY: &str = "explore";
@@ -22,5 +24,11 @@ impl Ask {
         let annotation = self.annotation()?;
         let read = |key: &str| Some(annotation.get(key)?.as_str()?.to_owned());
         Some(Label { title: read("title")?, kind: read("kind")? })
+    }
+
+    /// The names that the source's configuration gave to roles when the explorer made the request.
+    pub fn roles(&self) -> Roles {
+        let stored = self.annotation().and_then(|it| Roles::deserialize(it.get("roles")?).ok());
+        stored.unwrap_or_default()
     }
 }

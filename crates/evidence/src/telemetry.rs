@@ -20,7 +20,7 @@ pub(crate) mod versions;
 #[cfg(feature = "readers")]
 pub use fields::{
     FieldRole, MESSAGE_FIELDS, ORIGINAL_FIELD, TIME_FIELDS, is_identifier, is_instance_id,
-    is_message_or_time, is_process_id, is_shipper_metadata, name_level, pick_duration,
+    is_message_or_time, is_process_id, is_shipper_metadata, name_level,
 };
 pub use labels::LabelRole;
 pub use roles::Roles;

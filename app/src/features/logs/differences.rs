@@ -14,6 +14,7 @@ use crate::ui::reactive::{For, Show};
 use api::explore::{
     Baseline, Condition, FieldSummary, FieldValue, FieldsView, Filter, Selection, Task,
 };
+use evidence::telemetry::Roles;
 use leptos::prelude::*;
 
 /// A field with more values is not offered for selecting lines.
@@ -197,10 +198,11 @@ fn render_value(rows: Rows, number: u32, value: &FieldValue, view: &FieldsView) 
 }
 
 fn format_condition(filter: &Filter) -> String {
-    let bound = || filter.value.parse().map_or_else(|_| filter.value.clone(), grouped);
+    let bound = filter.format_bound(&Roles::default());
+    let bound = bound.parse().map(grouped).unwrap_or(bound);
     match filter.condition {
-        Condition::AtLeast => format!("≥ {}", bound()),
-        Condition::Below => format!("< {}", bound()),
+        Condition::AtLeast => format!("≥ {bound}"),
+        Condition::Below => format!("< {bound}"),
         Condition::Equals | Condition::Contains | Condition::Exists => filter.value.clone(),
     }
 }

@@ -2,8 +2,7 @@
 
 use super::CalculationError;
 use super::table::{InputTable, LINE};
-use crate::explore::to_log_line;
-use crate::record::read_document;
+use crate::record::{read_document, read_line};
 use crate::report::row;
 use api::calculations::ColumnType;
 use api::explore::LogLine;
@@ -11,7 +10,6 @@ use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
 use evidence::search::sample::{self, Slice};
-
 use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
 
@@ -25,18 +23,19 @@ pub fn read_response(
     data: Data,
     body: &[u8],
 ) -> Result<InputTable, CalculationError> {
+    let roles = query.ask.roles();
     let mut table = match data {
         Data::Nothing => return Err(CalculationError::NoTable(id)),
         Data::Series { series } => list_samples(id, &series),
         Data::Table(table) => copy_table(id, &table),
         Data::Lines { total, lines } => {
             let mut table = start_lines(id);
-            lines.into_iter().for_each(|line| add_line(&mut table, to_log_line(id, line)));
+            lines.into_iter().for_each(|line| add_line(&mut table, read_line(id, line, &roles)));
             note_unread_lines(&mut table, total);
             table
         }
         Data::Total(total) => match find_sample(query, body) {
-            Some(slices) => list_sampled_lines(id, slices, total),
+            Some(slices) => list_sampled_lines(id, slices, total, &roles),
             None => list_total(id, total),
         },
         Data::Names { names } => list_texts(id, "name", names),
@@ -113,12 +112,17 @@ fn find_sample(query: &Query, body: &[u8]) -> Option<Vec<Slice>> {
 }
 
 /// Each line stands for `sample_weight` lines.
-fn list_sampled_lines(id: EvidenceId, slices: Vec<Slice>, total: Total) -> InputTable {
+fn list_sampled_lines(
+    id: EvidenceId,
+    slices: Vec<Slice>,
+    total: Total,
+    roles: &Roles,
+) -> InputTable {
     let mut table = start_lines(id);
     for slice in slices {
         let weight = (slice.count as f64 / slice.lines.len() as f64).to_string();
         for line in slice.lines {
-            add_line(&mut table, read_document(id, line, &Roles::default()));
+            add_line(&mut table, read_document(id, line, roles));
             table.add_field("sample_weight", &weight);
         }
     }

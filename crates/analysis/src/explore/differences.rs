@@ -7,8 +7,7 @@ use crate::record;
 use api::explore::{
     Condition, FieldDifference, FieldValue, FieldsView, Filter, LogLine, Selection, Severity,
 };
-use evidence::display::format_value;
-use evidence::telemetry::{FieldRole, pick_duration, unit_of_field};
+use evidence::telemetry::{FieldRole, Roles};
 
 /// The share of lines that count as slow.
 const SLOW_SHARE: f64 = 0.05;
@@ -27,34 +26,40 @@ pub fn compare_windows(current: &Sample, baseline: &Sample) -> FieldsView {
 /// # Errors
 /// Why the lines cannot be selected.
 pub fn compare_selection(sample: &Sample, selection: &Selection) -> Result<FieldsView, String> {
-    let split = |sample: &Sample, is_selected: &dyn Fn(&LogLine) -> bool| {
-        [sample.select(is_selected), sample.select(&|line| !is_selected(line))]
-    };
-    match selection {
-        Selection::Window(_) => Err("a window is compared with a baseline".to_owned()),
-        Selection::Severe => {
-            Ok(compare_groups(&split(sample, &|line| line.severity <= Severity::Warn), selection))
-        }
+    let roles = Roles::default();
+    let groups = match selection {
+        Selection::Window(_) => return Err("a window is compared with a baseline".to_owned()),
+        Selection::Slowest(field) => return compare_slowest(sample, field, &roles),
+        Selection::Severe => split(sample, &|line| line.severity <= Severity::Warn),
         Selection::Matching(filters) => {
-            let groups = split(sample, &|line| filters.iter().all(|it| passes(line, it)));
-            Ok(compare_groups(&groups, selection))
+            split(sample, &|line| filters.iter().all(|it| passes(line, it)))
         }
-        Selection::Slowest(field) => {
-            let slow = find_slow_filter(sample, field)?;
-            let measured = sample.select(&|line| read_number(line, &slow.field).is_some());
-            let groups = split(&measured, &|line| passes(line, &slow));
-            let bound = slow.value.parse().map(|it| format_value(it, unit_of_field(&slow.field)));
-            let label = format!("{} ≥ {}", slow.field, bound.as_ref().unwrap_or(&slow.value));
-            let [selected, others] = &groups;
-            Ok(compare(selected, others, label, &[&slow.field]))
-        }
-    }
+    };
+    Ok(compare_groups(&groups, selection, &roles))
+}
+
+/// An empty `field` stands for the most likely duration.
+pub(super) fn compare_slowest(
+    sample: &Sample,
+    field: &str,
+    roles: &Roles,
+) -> Result<FieldsView, String> {
+    let slow = find_slow_filter(sample, field, roles)?;
+    let measured = sample.select(&|line| read_number(line, &slow.field).is_some());
+    let [selected, others] = split(&measured, &|line| passes(line, &slow));
+    let label = format!("{} ≥ {}", slow.field, slow.format_bound(roles));
+    Ok(compare(&selected, &others, label, &[&slow.field]))
+}
+
+fn split(sample: &Sample, is_selected: &dyn Fn(&LogLine) -> bool) -> [Sample; 2] {
+    [sample.select(is_selected), sample.select(&|line| !is_selected(line))]
 }
 
 /// Compares selected lines with the others, ignoring the fields that select them.
 pub(super) fn compare_groups(
     [selected, others]: &[Sample; 2],
     selection: &Selection,
+    roles: &Roles,
 ) -> FieldsView {
     if let Selection::Matching(filters) = selection {
         let label = filters.iter().map(Filter::label).collect::<Vec<_>>().join(", ");
@@ -62,7 +67,7 @@ pub(super) fn compare_groups(
         return compare(selected, others, label, &ignored);
     }
     let mut levels: Vec<_> =
-        list_names(selected).filter(|name| FieldRole::Level.rank(name).is_some()).collect();
+        list_names(selected).filter(|name| roles.rank(FieldRole::Level, name).is_some()).collect();
     levels.dedup();
     compare(selected, others, "Warnings and errors".to_owned(), &levels)
 }
@@ -76,11 +81,11 @@ fn read_number(line: &LogLine, field: &str) -> Option<f64> {
     value.parse().ok().filter(|number: &f64| number.is_finite())
 }
 
-fn find_slow_filter(sample: &Sample, field: &str) -> Result<Filter, String> {
+fn find_slow_filter(sample: &Sample, field: &str, roles: &Roles) -> Result<Filter, String> {
     let fields = sample.lines.iter().flat_map(|(line, _)| &line.fields);
     let numeric = fields.filter(|(_, value)| value.parse::<f64>().is_ok());
     let field = match field {
-        "" => pick_duration(numeric.map(|(name, _)| name.as_str())).ok_or(NO_DURATION)?,
+        "" => roles.pick_duration(numeric.map(|(name, _)| name.as_str())).ok_or(NO_DURATION)?,
         field => field,
     };
     let mut values: Vec<(f64, f64)> = (sample.lines.iter())

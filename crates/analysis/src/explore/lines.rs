@@ -26,10 +26,14 @@ pub(super) fn classify(level: &str) -> Severity {
 
 /// Summarizes the fields of the lines. The caller adds the histogram and the next offset.
 pub fn build_lines_view(lines: Vec<LogLine>, total: Total) -> LinesView {
+    summarize_lines(lines, total, &Roles::default())
+}
+
+pub(super) fn summarize_lines(lines: Vec<LogLine>, total: Total, roles: &Roles) -> LinesView {
     let find_name = |role| {
         let found = lines.iter().find_map(|line| {
             let is_own = |(name, _): &(&str, &str)| record::find_carrier(line, name).is_none();
-            Roles::default().find(role, &line.fields).filter(is_own)
+            roles.find(role, &line.fields).filter(is_own)
         });
         found.map(|(name, _)| name.to_owned()).unwrap_or_default()
     };
@@ -37,7 +41,7 @@ pub fn build_lines_view(lines: Vec<LogLine>, total: Total) -> LinesView {
         total,
         next_offset: None,
         histogram: None,
-        fields: summarize_fields(&lines),
+        fields: summarize_fields(&lines, roles),
         level_field: find_name(FieldRole::Level),
         service_field: find_name(FieldRole::Service),
         message_field: "message".to_owned(),
@@ -45,13 +49,14 @@ pub fn build_lines_view(lines: Vec<LogLine>, total: Total) -> LinesView {
     }
 }
 
-fn summarize_fields(lines: &[LogLine]) -> Vec<FieldSummary> {
+fn summarize_fields(lines: &[LogLine], roles: &Roles) -> Vec<FieldSummary> {
     let mut fields: BTreeMap<&str, (u64, BTreeMap<&str, u64>)> = BTreeMap::new();
     for line in lines {
         for repeats in line.fields.chunk_by(|a, b| a.0 == b.0) {
             let Some((name, _)) = repeats.first() else { continue };
             // A source cannot count or filter by what was found inside a text.
-            if FieldRole::Message.rank(name).is_some() || record::find_carrier(line, name).is_some()
+            if roles.rank(FieldRole::Message, name).is_some()
+                || record::find_carrier(line, name).is_some()
             {
                 continue;
             }

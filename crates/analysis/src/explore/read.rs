@@ -2,9 +2,9 @@
 
 use super::annotation::{Annotation, Part};
 use super::counts::{find_gap, read_counts};
-use super::differences::{compare_groups, compare_selection, compare_windows};
+use super::differences::{compare_groups, compare_slowest, compare_windows};
 use super::levels::read_histogram;
-use super::lines::build_lines_view;
+use super::lines::summarize_lines;
 use super::patterns::{PatternCount, mine};
 use super::plan::{MAX_LINES, PAGE_LINES};
 use super::sample::Sample;
@@ -176,7 +176,7 @@ impl Reader<'_> {
             };
             lines = orient(record::join_traces(orient(lines), roles));
         }
-        build_lines_view(lines, page.total)
+        summarize_lines(lines, page.total, roles)
     }
 
     async fn read_lines(&mut self, supporting: &[(Task, EvidenceId)]) -> Loaded<LinesView> {
@@ -335,12 +335,13 @@ impl Reader<'_> {
             }
             _ => None,
         };
+        let roles = self.annotation.roles.clone();
         let view = self.store.compute(move || match (baseline, &selection, groups) {
             (Some(baseline), _, [severe, others]) => {
                 Ok(compare_windows(&severe.join(others), &baseline))
             }
-            (None, Selection::Slowest(_), [_, all]) => compare_selection(&all, &selection),
-            (None, _, groups) => Ok(compare_groups(&groups, &selection)),
+            (None, Selection::Slowest(field), [_, all]) => compare_slowest(&all, field, &roles),
+            (None, _, groups) => Ok(compare_groups(&groups, &selection, &roles)),
         });
         let view = view.await.map_err(|error| error.to_string()).and_then(|view| view);
         view.map(Content::Fields).map_err(Status::Failed)

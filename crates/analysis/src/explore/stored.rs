@@ -9,7 +9,6 @@ use api::explore::{LineRef, LogLine, Status};
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::search::{read_documents, sample};
-use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, Run, State};
@@ -95,14 +94,10 @@ impl Page {
             Data::Total(total) => (total, Vec::new()),
             _ => return None,
         };
-        let roles = find_roles(query);
+        let roles = query.ask.roles();
         let read = |line: Line| (line.origin.clone(), read_document(id, line, &roles));
         Some(Self { total, lines: lines.into_iter().map(read).collect() })
     }
-}
-
-fn find_roles(query: &Query) -> Roles {
-    Annotation::find(query).map(|annotation| annotation.roles).unwrap_or_default()
 }
 
 pub(super) async fn load_page(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<Page> {
@@ -121,7 +116,7 @@ pub(super) async fn load_line(
 /// The samples of the selected and of the other lines.
 pub(super) async fn load_groups(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<[Sample; 2]> {
     load(store, id, move |query, _, body| {
-        let (groups, roles) = (sample::read(body, query.ask.time_field()?)?, find_roles(query));
+        let (groups, roles) = (sample::read(body, query.ask.time_field()?)?, query.ask.roles());
         let groups = groups.map(|slices| Sample::from_slices(id, query.window, slices, &roles));
         Some(Sample::drop_fragments(groups, &roles))
     })

@@ -1,6 +1,8 @@
 //! What the explorer can be asked. Searches and tasks are stored with their evidence, so their JSON
 //! must stay readable.
 
+use evidence::display::format_value;
+use evidence::telemetry::Roles;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
 use serde::{Deserialize, Serialize};
@@ -104,9 +106,19 @@ impl Filter {
         match self.condition {
             Condition::Equals => format!("{not}{field}: {value}"),
             Condition::Contains => format!("{not}{field} contains {value}"),
-            Condition::AtLeast => format!("{not}{field} ≥ {value}"),
-            Condition::Below => format!("{not}{field} < {value}"),
+            Condition::AtLeast => {
+                format!("{not}{field} ≥ {}", self.format_bound(&Roles::default()))
+            }
+            Condition::Below => format!("{not}{field} < {}", self.format_bound(&Roles::default())),
             Condition::Exists => format!("{not}{field} exists"),
+        }
+    }
+
+    /// The value, which is rounded and scaled if it is a number in a field with a known unit.
+    pub fn format_bound(&self, roles: &Roles) -> String {
+        match (self.value.parse(), roles.unit_of_field(&self.field)) {
+            (Err(_), _) | (_, "") => self.value.clone(),
+            (Ok(bound), unit) => format_value(bound, unit),
         }
     }
 

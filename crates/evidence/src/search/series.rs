@@ -85,7 +85,7 @@ pub fn add_to_reading(reading: &mut Reading, query: &Query, body: &[u8]) {
     (reading.outcome, reading.headline) =
         (Outcome::of_series(&series), Headline::of_series(&series));
     if let Some(field) = find_measured_field(query).filter(|_| !series.is_empty()) {
-        unit_of_field(&field).clone_into(&mut reading.headline.unit);
+        query.ask.roles().unit_of_field(&field).clone_into(&mut reading.headline.unit);
     }
     reading.data = Data::Series { series };
 }

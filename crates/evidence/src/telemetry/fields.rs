@@ -388,11 +388,6 @@ impl Scale {
     }
 }
 
-/// The numeric field that is most likely to hold a duration.
-pub fn pick_duration<'a>(fields: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    Roles::default().pick_duration(fields)
-}
-
 /// Whether the field describes how a log was collected, not what happened.
 pub fn is_shipper_metadata(field: &str) -> bool {
     let groups = ["agent.", "elastic_agent.", "ecs.", "input.", "log.file.", "@metadata."];

@@ -6,6 +6,7 @@ use crate::explore::differences::{compare_groups, compare_selection, compare_win
 use crate::explore::filter::passes;
 use crate::explore::sample::Sample;
 use api::explore::{Content, LogLine, Selection, Severity};
+use evidence::telemetry::Roles;
 use evidence::time::Window;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -120,7 +121,7 @@ impl Collector for Samples {
         Ok(Content::Fields(match selection {
             Selection::Window(_) => compare_windows(&selected, &others),
             Selection::Slowest(_) => compare_selection(&selected, &selection)?,
-            _ => compare_groups(&[selected, others], &selection),
+            _ => compare_groups(&[selected, others], &selection, &Roles::default()),
         }))
     }
 }
