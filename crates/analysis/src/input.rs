@@ -2,6 +2,7 @@
 
 mod decode;
 mod framing;
+mod loki;
 
 pub use decode::{Decoder, gunzip};
 pub use framing::find_json;
@@ -146,8 +147,21 @@ pub(crate) struct Input<'a> {
 
 impl<'a> Input<'a> {
     pub fn open(source: &'a mut dyn Read, options: &'a Options) -> io::Result<Self> {
+        Self::open_as(source, options, false)
+    }
+
+    /// Like [`Self::open`], but also reads the lines that were converted to others.
+    pub fn open_verbatim(source: &'a mut dyn Read, options: &'a Options) -> io::Result<Self> {
+        Self::open_as(source, options, true)
+    }
+
+    fn open_as(
+        source: &'a mut dyn Read,
+        options: &'a Options,
+        is_verbatim: bool,
+    ) -> io::Result<Self> {
         let mut decoder = Decoder::open(source)?;
-        let chunk = decoder.read_chunk()?;
+        let (chunk, lines) = loki::read_start(&mut decoder, is_verbatim)?;
         let head = chunk.as_deref().unwrap_or_default();
         Ok(Self {
             prefix: Prefix::detect(head),
@@ -155,7 +169,7 @@ impl<'a> Input<'a> {
             decoder,
             chunk,
             is_mid_line: false,
-            lines: 0,
+            lines,
             pause_marker: None,
             observer: None,
             options,

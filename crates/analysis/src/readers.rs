@@ -10,6 +10,7 @@ mod hot_threads;
 mod jvm_crash;
 mod kubectl;
 pub mod log;
+mod out_of_memory;
 pub mod request_log;
 pub mod thread_dump;
 pub mod topics;
@@ -35,6 +36,7 @@ pub const READERS: &[Reader] = &[
     election::READER,
     request_log::READER,
     gc_log::READER,
+    out_of_memory::READER,
     log::BROKER_READER,
     log::READER,
     goroutines::READER,

@@ -49,7 +49,7 @@ pub fn read_page(
     filter: &Filter,
     start: u32,
 ) -> io::Result<Page> {
-    let mut input = Input::open(source, options)?;
+    let mut input = Input::open_verbatim(source, options)?;
     let is_filtered = *filter != Filter::default();
     let mut matcher = Matcher {
         filter,

@@ -20,7 +20,7 @@ pub use crate::compat::entries::*;
 pub use document::{compose_message, find_message, is_json_object, list_request_fields};
 pub use links::slack_channel;
 pub use log::{BORDERS, LogTimeParser};
-pub use loki::{LokiExport, parse_common_labels};
+pub use loki::{LokiExport, parse_loki_heading};
 pub use overview::Overview;
 pub use record::LogRecord;
 pub use timestamp::Timestamp;

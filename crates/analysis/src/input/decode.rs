@@ -5,6 +5,7 @@
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use flate2::read::MultiGzDecoder;
+use std::collections::VecDeque;
 use std::io::{self, Cursor, ErrorKind, Read};
 
 const BLOCK_BYTES: u64 = 256 * 1024;
@@ -28,6 +29,8 @@ pub struct Decoder<'a> {
     utf16: Option<encoding_rs::Decoder>,
     /// Bytes that have been read but not returned. UTF-16 is already converted.
     pending: Vec<u8>,
+    /// Chunks that are returned before any other.
+    pub(super) queued: VecDeque<String>,
     is_exhausted: bool,
     has_returned_text: bool,
     /// Whether a carriage return alone ends a line.
@@ -55,6 +58,7 @@ impl<'a> Decoder<'a> {
             source: source.take(if is_gzip { max_unpacked_bytes } else { u64::MAX }),
             utf16: None,
             pending: Vec::new(),
+            queued: VecDeque::new(),
             is_exhausted: false,
             has_returned_text: false,
             has_cr_line_ends: false,
@@ -82,7 +86,7 @@ impl<'a> Decoder<'a> {
             None => self.encoding = detect_encoding(head),
         }
         match self.encoding {
-            None => (self.pending, self.is_exhausted) = (Vec::new(), true),
+            None => self.discard_rest(),
             Some(encoding) if encoding != UTF_8 => {
                 self.utf16 = Some(encoding.new_decoder());
                 self.convert_utf16(0);
@@ -91,8 +95,15 @@ impl<'a> Decoder<'a> {
         }
     }
 
+    pub(super) fn discard_rest(&mut self) {
+        (self.pending, self.is_exhausted) = (Vec::new(), true);
+    }
+
     /// Returns the next lines. A chunk ends inside a line only if that line exceeds 4 MiB.
     pub fn read_chunk(&mut self) -> io::Result<Option<String>> {
+        if let Some(chunk) = self.queued.pop_front() {
+            return Ok(Some(chunk));
+        }
         while let Some(mut chunk) = self.decode_chunk()? {
             if !self.has_returned_text {
                 let blank = chunk.split_inclusive('\n').take_while(|line| line.trim().is_empty());

@@ -18,7 +18,7 @@ use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, contains_any};
 use crate::time::{describe_span, extend_span};
 use evidence::display::format_count;
-use evidence::entries::parse_common_labels;
+use evidence::entries::parse_loki_heading;
 use evidence::time::Micros;
 use rebalances::{MAX_EVENTS, PREPARING, Tracker};
 use serde::Serialize;
@@ -139,7 +139,7 @@ impl Log {
         if self.entries > 0 && line.text.starts_with("\tat ") {
             return Ok(());
         }
-        if self.entries == 0 && parse_common_labels(line.text).is_some() {
+        if parse_loki_heading(line.text).is_some() {
             return Ok(());
         }
         let at = self.count_entries(line, state);

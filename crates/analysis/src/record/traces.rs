@@ -33,7 +33,7 @@ pub(crate) fn join_traces(lines: Vec<LogLine>, roles: &Roles) -> Vec<LogLine> {
                 continue;
             }
             // Another thread may log in the middle of a traceback.
-            if open.state == State::Python && !line.level.is_empty() {
+            if open.state == State::Python && has_level(&line) {
                 joined.push(line);
                 continue;
             }
@@ -54,7 +54,7 @@ pub(crate) fn identify_fragments(
 ) -> impl Fn(&LogLine) -> bool + use<> {
     let describe = |line: &LogLine| {
         let class = find_class(&line.message).filter(|_| is_exception(&line.message))?;
-        line.level.is_empty().then(|| (line.service.clone(), class.to_owned()))
+        (!has_level(line)).then(|| (line.service.clone(), class.to_owned()))
     };
     let second = |line: &LogLine| line.at.map_or(0, Micros::secs);
     let errors = lines.iter().filter(|line| line.severity <= Severity::Warn);
@@ -76,6 +76,10 @@ pub(crate) fn identify_fragments(
 /// Whether a message, seen alone, is a line of a stack trace.
 pub(crate) fn is_trace_fragment(message: &str) -> bool {
     is_frame(message) || is_indented(message) || is_exception(message)
+}
+
+fn has_level(line: &LogLine) -> bool {
+    Level::parse_value(&line.level).is_some()
 }
 
 /// The pod or host, the service and the stream.
@@ -125,7 +129,7 @@ impl Open {
     fn is_continued_by(&self, head: &LogLine, line: &LogLine) -> bool {
         let text = before(&line.message, "\n");
         // Some platforms give every line of a stream the same level.
-        let has_own_level = !line.level.is_empty() && line.level != head.level;
+        let has_own_level = has_level(line) && line.level != head.level;
         let is_severe = head.severity <= Severity::Warn;
         if text.starts_with(PYTHON_TITLE) {
             // Below an ordinary line, a traceback reports an uncaught exception.
@@ -133,13 +137,13 @@ impl Open {
         }
         is_frame(text)
             || match self.state {
-                State::Python => line.level.is_empty() || is_class(text) || is_indented(text),
+                State::Python => !has_level(line) || is_class(text) || is_indented(text),
                 State::Go => !has_own_level && is_go_frame(text),
                 _ if has_own_level => false,
                 State::Frames => text.is_empty() || is_indented(text),
                 State::Message => {
                     let is_detail = text.is_empty() || is_indented(text);
-                    is_severe && (is_detail || line.level.is_empty() && is_exception(text))
+                    is_severe && (is_detail || !has_level(line) && is_exception(text))
                 }
             }
     }

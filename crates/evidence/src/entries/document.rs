@@ -25,7 +25,10 @@ pub fn find_message(fields: &mut Vec<(String, String)>, roles: &Roles) -> Option
             let is_empty = matches!(value.as_str(), "" | "null");
             Some(((is_empty, is_original, is_json_object(value), rank), position))
         });
-        let ((_, _, is_wrapper, _), position) = ranked.min()?;
+        let ((is_empty, _, is_wrapper, _), position) = ranked.min()?;
+        if is_empty && !list_request_fields(fields).is_empty() {
+            return None;
+        }
         if !is_wrapper || wrappers.len() >= MAX_WRAPPERS {
             return Some(position);
         }

@@ -1,12 +1,13 @@
 //! Reads what `logcli`, Grafana and Loki's API give for a log query.
 
 use super::messages::visit_children;
-use super::record::find_member;
+use super::record::{find_member, to_text};
 use super::timestamp::{Timestamp, TimestampParser};
 use serde_json::{Map, Value, json};
 
 /// The labels of a stream are repeated in each of its records.
 const MAX_LABEL_BYTES: usize = 16 * 1024;
+const MAX_CONVERTED_BYTES: usize = 256 * 1024 * 1024;
 /// This much of the start of a file shows its format.
 const HEAD_BYTES: usize = 4_096;
 
@@ -56,9 +57,18 @@ pub(super) fn visit_labels<'a>(
     }
 }
 
-/// The labels that `logcli` and Grafana print once, above the lines that share them.
-pub fn parse_common_labels(line: &str) -> Option<Vec<(String, String)>> {
-    let (_, text) = line.split_once("Common labels: ").filter(|_| line.len() <= MAX_LABEL_BYTES)?;
+/// Reads a line that `logcli` or Grafana prints above the entries. Returns the labels that the
+/// following entries share, and therefore omit.
+pub fn parse_loki_heading(line: &str) -> Option<Vec<(String, String)>> {
+    // `logcli` puts the current time first.
+    let text = match line.as_bytes() {
+        [_, _, _, _, b'/', ..] => line.get("2026/04/07 08:10:00 ".len()..)?,
+        _ => line,
+    };
+    if text.starts_with("http") && text.contains("/loki/api/v1/query") && !text.contains(' ') {
+        return Some(Vec::new());
+    }
+    let text = text.strip_prefix("Common labels: ").filter(|_| line.len() <= HEAD_BYTES)?;
     let mut labels = Vec::new();
     let mut add = |name: &str, value: &str| {
         labels.extend(serde_json::from_str::<String>(value).ok().map(|it| (name.to_owned(), it)));
@@ -93,48 +103,56 @@ impl LokiExport {
         }
     }
 
-    /// Passes each entry to `visit` as a line of `logcli --output jsonl`. Returns `false` if a
-    /// part of the text is invalid.
-    pub fn visit_entries(self, text: &str, visit: &mut dyn FnMut(&str)) -> bool {
-        match self {
-            Self::GrafanaCsv => visit_rows(text, visit).is_some(),
-            Self::GrafanaJson => visit_children(text, |_, item| visit(&item.replace('\n', ""))),
+    /// Appends each entry to `out` as a line of `logcli --output jsonl`. Returns `false` if a part of
+    /// the text is invalid, or if there is too much.
+    pub fn convert(self, text: &str, out: &mut String) -> bool {
+        let mut is_complete = true;
+        let is_valid = match self {
+            Self::GrafanaCsv => convert_rows(text, out).is_some(),
+            Self::GrafanaJson => visit_children(text, |_, item| {
+                out.extend(item.split('\n').map(str::trim).chain(["\n"]));
+            }),
             Self::ApiResponse => {
                 let streams = find_member(text, "data").and_then(|it| find_member(it, "result"));
-                let mut is_valid = true;
                 visit_children(streams.unwrap_or_default(), |_, stream| {
-                    is_valid &= visit_stream(stream, visit).is_some();
-                }) && is_valid
+                    is_complete &= convert_stream(stream, out).is_some();
+                })
             }
-        }
+        };
+        is_valid && is_complete && out.len() < MAX_CONVERTED_BYTES
     }
 }
 
-fn visit_stream(stream: &str, visit: &mut dyn FnMut(&str)) -> Option<()> {
+fn convert_stream(stream: &str, out: &mut String) -> Option<()> {
     let labels = find_member(stream, "stream").filter(|labels| labels.len() <= MAX_LABEL_BYTES)?;
     let labels: Map<String, Value> = serde_json::from_str(labels).ok()?;
     let is_valid = visit_children(find_member(stream, "values")?, |_, value| {
-        let mut parts = Vec::new();
-        visit_children(value, |_, part| parts.extend((parts.len() < 3).then_some(part)));
-        let [time, line, more @ ..] = parts.as_slice() else { return visit("{}") };
+        if out.len() >= MAX_CONVERTED_BYTES {
+            return;
+        }
+        let mut parts = ["null", "null", "{}"];
+        let mut slots = parts.iter_mut();
+        visit_children(value, |_, part| slots.next().into_iter().for_each(|slot| *slot = part));
+        let [time, line, metadata] = parts;
         let mut labels = labels.clone();
         // Structured metadata and parsed labels follow the line if the client asked for that.
-        visit_children(more.first().copied().unwrap_or_default(), |_, group| {
+        visit_children(metadata, |_, group| {
             visit_children(group, |name, value| {
-                labels.insert(name.to_owned(), super::record::to_text(value).into());
+                labels.insert(name.to_owned(), to_text(value).into());
             });
         });
         let labels = Value::Object(labels);
-        visit(&format!(r#"{{"timestamp":{time},"line":{line},"labels":{labels}}}"#));
+        let entry = format!(r#"{{"timestamp":{time},"line":{line},"labels":{labels}}}"#);
+        out.extend(entry.split('\n').chain(["\n"]));
     });
     is_valid.then_some(())
 }
 
-fn visit_rows(text: &str, visit: &mut dyn FnMut(&str)) -> Option<()> {
+fn convert_rows(text: &str, out: &mut String) -> Option<()> {
     let mut reader = csv::ReaderBuilder::new().flexible(true).from_reader(text.as_bytes());
     let names = reader.headers().ok().filter(|it| it.as_slice().len() <= MAX_LABEL_BYTES)?.clone();
     for row in reader.records() {
-        let row = row.ok()?;
+        let row = row.ok().filter(|_| out.len() < MAX_CONVERTED_BYTES)?;
         let (mut time, mut line, mut labels) = ("", "", Map::new());
         for (name, cell) in names.iter().zip(&row).filter(|(_, cell)| !cell.is_empty()) {
             match name {
@@ -146,11 +164,13 @@ fn visit_rows(text: &str, visit: &mut dyn FnMut(&str)) -> Option<()> {
                 "labels" if cell.len() <= MAX_LABEL_BYTES => {
                     labels.extend(serde_json::from_str::<Map<_, _>>(cell).unwrap_or_default());
                 }
-                _ => drop(labels.insert(name.to_owned(), cell.into())),
+                _ => {
+                    labels.insert(name.to_owned(), cell.into());
+                }
             }
         }
-        let entry = json!({ "timestamp": time, "line": line, "labels": labels });
-        visit(&entry.to_string());
+        let entry = json!({ "timestamp": time, "line": line, "labels": labels }).to_string();
+        out.extend([entry.as_str(), "\n"]);
     }
     Some(())
 }

@@ -304,6 +304,12 @@ impl<'a> Members<'a> {
                     (self.time, self.timestamp) = (Some(member(rank)), Some(timestamp));
                 }
             }
+            // OpenTelemetry's exporter for OpenSearch.
+            Role::Level(..) if key == "severity" && value.starts_with('{') => {
+                visit_children(value, |part, value| {
+                    self.add(&format!("{key}.{part}"), value, penalty, parser)
+                });
+            }
             Role::Level(rank, scale) => {
                 let is_number = value.trim_matches('"').parse::<u32>().is_ok();
                 let level = member(if is_number { rank + Self::NUMERIC } else { rank });

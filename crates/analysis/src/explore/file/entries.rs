@@ -7,7 +7,7 @@ use crate::record::{self, MAX_JOINED_BYTES, MESSAGE_FIELD, Part, PartKind, Split
 use crate::text::truncate;
 use crate::time::extend_span;
 use api::explore::{LineRef, LogLine};
-use evidence::entries::{LogRecord, is_json_object, parse_common_labels};
+use evidence::entries::{LogRecord, is_json_object, parse_loki_heading};
 use evidence::reading;
 use evidence::telemetry::{ORIGINAL_FIELD, Roles};
 use evidence::time::{Micros, Window};
@@ -18,8 +18,6 @@ use std::io::{self, Read};
 const BATCH_ENTRIES: usize = 1_024;
 const BATCH_BYTES: usize = 4 * 1024 * 1024;
 const WAITING_ENTRIES: usize = 64;
-/// Loki's tools print a few lines about the query above its result.
-const MAX_HEADING_LINES: u32 = 5;
 /// What is kept of an entry's message, and again of its fields.
 const MAX_KEPT_BYTES: usize = 4 * 1024;
 /// These limits bound the copies of a name, of which each item of an array gets one.
@@ -34,7 +32,8 @@ pub fn find_span(source: &mut dyn Read, options: &Options) -> io::Result<Option<
     let (mut first, mut last, mut splitter) = (None, None, Splitter::default());
     Input::open(source, options)?.read_lines(|line| {
         let records = line.parse_json();
-        let own = records.is_empty().then(|| splitter.read(line).at).flatten();
+        let is_text = records.is_empty() && parse_loki_heading(line.text).is_none();
+        let own = is_text.then(|| splitter.read(line).at).flatten();
         let times = records.iter().map(|record| line.times.resolve(record.timestamp));
         times.chain(own).for_each(|at| extend_span(&mut first, &mut last, at));
         Ok(())
@@ -180,9 +179,7 @@ impl<'a> Joiner<'a> {
         if !records.is_empty() || line.text.trim().is_empty() {
             return;
         }
-        if self.number <= MAX_HEADING_LINES
-            && let Some(labels) = parse_common_labels(line.text)
-        {
+        if let Some(labels) = parse_loki_heading(line.text) {
             self.common_labels = labels;
             return;
         }
