@@ -229,6 +229,14 @@ fn entries_and_pasted_lines() {
 }
 
 #[test]
+fn records() {
+    let inputs = ["json-nan.jsonl", "level-above-message.log", "kernel-uptime.log"];
+    let inputs = inputs.map(|name| load_text(&format!("inputs/{name}")));
+    let samples = crate::records::list_loki_files().into_iter().chain(inputs);
+    fuzz(&Vec::from_iter(samples.map(String::into_bytes)), |bytes| check_reader(None, bytes));
+}
+
+#[test]
 fn decoding_and_detection() {
     let names = [
         "inputs/topics-utf-16.txt",

@@ -21,6 +21,7 @@ mod numbers;
 mod pattern_baseline;
 mod patterns;
 mod playbooks;
+mod records;
 mod runtimes;
 mod shop;
 mod thread_dumps;
