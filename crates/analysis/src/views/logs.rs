@@ -61,7 +61,8 @@ fn list_pattern(row: &PatternRow, has_baseline: bool) -> Row {
 
 fn list_value(value: &FieldValue) -> Row {
     let shares = [("share", value.selection_share), ("other_share", value.others_share)];
-    (value.filter.label(), shares.map(|(name, share)| (name.into(), format!("{share:.4}"))).into())
+    let fields = shares.map(|(name, share)| (name.to_owned(), format!("{share:.4}")));
+    (value.filter.label(), fields.to_vec())
 }
 
 pub(crate) fn list_numbers(content: &Content) -> Numbers {
