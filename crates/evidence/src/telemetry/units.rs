@@ -47,8 +47,9 @@ pub(crate) fn unit_of_name(name: &str) -> &'static str {
     if name.ends_with("timems") {
         return "ms";
     }
-    let start = name.rfind(|it: char| it == '_' || it == '.' || it.is_ascii_uppercase());
-    let (rest, last) = name.split_at(start.unwrap_or(name.len()));
+    let is_border = |pair: &[u8]| matches!(pair, [_, b'_' | b'.'] | [b'a'..=b'z', b'A'..=b'Z']);
+    let border = name.as_bytes().windows(2).rposition(is_border);
+    let (rest, last) = name.split_at(border.map_or(name.len(), |before| before + 1));
     let is_rate = ["_per", ".per", "Per"].iter().any(|per| rest.ends_with(per));
     let (rest, last) = (rest.to_lowercase(), last.trim_start_matches(['_', '.']).to_lowercase());
     // `orders_us` is not a time, and `time_to_first_byte` is not a size.
@@ -79,7 +80,7 @@ mod tests {
         for (unit, names) in [
             ("ns", "event.duration duration_ns"),
             ("µs", "transaction.duration.us lock_wait_microseconds_total"),
-            ("ms", "took_ms elapsedMillis latencyMs network_totaltimems"),
+            ("ms", "took_ms elapsedMillis latencyMS TIME_MS network_totaltimems"),
             ("s", "cpu_seconds_total response_time_s"),
             ("bytes", "http.response.body.bytes"),
             ("", "orders_us requests_per_sec bytesPerSec time_to_first_byte heap_mb items TPS"),
