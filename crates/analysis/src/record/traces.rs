@@ -2,7 +2,7 @@
 
 use crate::patterns::Header;
 use crate::readers::log::Level;
-use crate::text::{before, starts_with_any};
+use crate::text::{before, contains_any, starts_with_any};
 use api::explore::{LogLine, Severity};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Micros;
@@ -112,7 +112,7 @@ impl State {
     fn advance(self, line: &str) -> Self {
         let text = line.trim_start();
         match self {
-            _ if starts_with_any(text, &[PYTHON_TITLE, "File \""]) => Self::Python,
+            _ if text.starts_with(PYTHON_TITLE) || is_python_frame(text) => Self::Python,
             _ if is_goroutine(text) => Self::Go,
             Self::Python if is_class(line) => Self::Frames,
             Self::Message if is_frame(line) => Self::Frames,
@@ -162,7 +162,6 @@ impl Open {
 fn is_frame(line: &str) -> bool {
     const STARTS: &[&str] = &[
         PYTHON_TITLE,
-        "File \"",
         "Caused by: ",
         "Suppressed: ",
         "During handling of the above exception",
@@ -173,13 +172,17 @@ fn is_frame(line: &str) -> bool {
     let text = line.trim_start();
     match text.strip_prefix("at ") {
         Some(frame) => {
-            frame.contains('(') && before(frame, "(").split(' ').count() <= 3
-                || frame.contains(".js:")
-                || frame.starts_with("node:")
+            let method = frame.split_once('(').map_or("", |(method, _)| method);
+            method.contains('.') && !method.contains(' ')
+                || contains_any(before(frame, "\n"), &["js:", ".ts:", "node:", "<anonymous>"])
         }
         None if text.starts_with("... ") => text.ends_with(" more") || text.ends_with(" omitted"),
-        None => starts_with_any(text, STARTS) || is_goroutine(text),
+        None => starts_with_any(text, STARTS) || is_python_frame(text) || is_goroutine(text),
     }
+}
+
+fn is_python_frame(text: &str) -> bool {
+    text.starts_with("File \"") && text.contains("\", line ")
 }
 
 fn is_goroutine(text: &str) -> bool {
@@ -228,5 +231,6 @@ fn find_class(line: &str) -> Option<&str> {
     let is_whole = rest.is_empty() || rest.starts_with(": ") || rest.starts_with('\n');
     let is_capitalized =
         || name.rsplit('.').next().is_some_and(|it| it.starts_with(char::is_uppercase));
-    (is_whole && is_capitalized()).then_some(name)
+    // Python has classes such as `socket.timeout`.
+    (is_whole && is_capitalized() || rest.starts_with(": ") && name.contains('.')).then_some(name)
 }
