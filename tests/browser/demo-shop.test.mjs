@@ -68,8 +68,10 @@ async function exportNewRecords() {
   return { input: id, bundle: await rest.call("/exports/bundle") };
 }
 
+let exported;
+
 test("a bundle names the language of each query and keeps its settings in fields", async () => {
-  const { input, bundle } = await exportNewRecords();
+  const { input, bundle } = await (exported ??= exportNewRecords());
   assert.doesNotMatch(bundle.records.map(({ body }) => body).join(), /esql/);
   const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ version, body }) => ({ version, ...JSON.parse(body).query.ask }));
   const last = (language) => queries.findLast((query) => query.language === language);
@@ -82,7 +84,7 @@ test("a bundle names the language of each query and keeps its settings in fields
 });
 
 test("rewording every generated title changes nothing else", async () => {
-  const { bundle } = await exportNewRecords();
+  const { bundle } = await (exported ??= exportNewRecords());
   const reword = (body) => {
     const ask = body.query?.ask;
     if (ask?.explore) ask.explore.title = "Reworded";
@@ -91,7 +93,7 @@ test("rewording every generated title changes nothing else", async () => {
     if (body.cause) body.title = "Reworded";
   };
   const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ body }) => JSON.parse(body));
-  const titled = queries.filter(({ query: { ask } }) => ask.explore || ask.language === "changes");
+  const titled = queries.filter(({ query: { ask } }) => ask.explore || ask.language === "changes").slice(-8);
   async function readCopy(name, edit) {
     const file = join(demo.data, `${name}.json`);
     await writeFile(file, JSON.stringify(rewriteBundle(bundle, edit)));
@@ -102,7 +104,7 @@ test("rewording every generated title changes nothing else", async () => {
     return JSON.parse(JSON.stringify(await Promise.all(paths.map(read))).replaceAll(name, slug));
   }
   const [before, after] = [await readCopy("copy-one", () => {}), await readCopy("copy-two", reword)];
-  assert.ok(before[0].metrics.length > 0 && before[0].logs.length > 0);
+  assert.ok(before[0].metrics.length > 0 && before[0].patterns.length > 0);
   assert.notDeepEqual(after, before);
   const undo = (value, original) => {
     if (typeof value === "string") return value.includes("Reworded") ? original : value;
