@@ -81,7 +81,7 @@ pub(super) fn render_section(leads: Leads, opened: OpenLists) -> AnyView {
     let comparisons = move || {
         let list = leads.services.read().comparisons.clone().into_iter();
         list.map(
-            |it| view! { <p class="lead-note meta">{id_chip(it.evidence)} " " {it.coverage}</p> },
+            |it| view! { <div class="lead-note meta">{id_chip(it.evidence)} " " {it.coverage}</div> },
         )
         .collect_view()
     };

@@ -222,7 +222,7 @@ impl Describer<'_> {
             ([], Some(only))
                 if instances.len() == 1
                     && !key.is_total
-                    && !only.is_empty()
+                    && !["", key.service.as_str()].contains(only)
                     && (picked.is_some() || is_shared()) =>
             {
                 Some(format!("on {only}"))

@@ -6,8 +6,8 @@ use crate::registry::Context;
 use api::changes::{ChangesView, FieldLead, PatternLead, Scan, ScanStatus, Windows};
 use api::error::ApiError;
 use api::explore::{
-    Baseline, Change, Condition, Content, Exploration, FieldsView, PatternsView, Selection,
-    Severity, Status, Task,
+    Baseline, Change, Condition, Content, Exploration, FieldsView, PatternRow, PatternsView,
+    Selection, Severity, Status, Task,
 };
 use evidence::display::format_grouped;
 use evidence::query::Query;
@@ -17,6 +17,8 @@ use ledger::id::EvidenceId;
 const MAX_PATTERNS: usize = 8;
 /// What has ended says less about an incident than what has begun.
 const MAX_DECLINING_PATTERNS: usize = 2;
+/// A new error counts even if it is too rare for a statistical test.
+const MIN_NEW_ERRORS: u64 = 3;
 const MAX_FIELDS_PER_COMPARISON: usize = 4;
 /// The patterns, and two comparisons of fields.
 const STEPS: usize = 3;
@@ -45,9 +47,8 @@ pub(super) async fn add_leads(
                 ScanStatus::Stopped("the baseline has no lines. Choose another".to_owned());
             return Ok(());
         }
-        let (declining, growing): (Vec<_>, Vec<_>) = (patterns.patterns.into_iter())
-            .filter(|it| it.change.is_some_and(Change::is_significant))
-            .partition(|it| {
+        let (declining, growing): (Vec<_>, Vec<_>) =
+            (patterns.patterns.into_iter()).filter(is_lead).partition(|it| {
                 matches!(it.change, Some(Change::Gone | Change::PossiblyGone | Change::Shrunk))
             });
         // A release that rewords a rare error is no sign of an outage.
@@ -93,6 +94,12 @@ pub(super) async fn add_leads(
         _ => (ScanStatus::Complete, skipped),
     };
     Ok(())
+}
+
+fn is_lead(pattern: &PatternRow) -> bool {
+    let is_new_error = pattern.is_rare_and_new() && pattern.severity == Severity::Error;
+    pattern.change.is_some_and(Change::is_significant)
+        || is_new_error && pattern.current.count >= MIN_NEW_ERRORS
 }
 
 fn list_fields(evidence: EvidenceId, fields: FieldsView) -> Vec<FieldLead> {

@@ -101,10 +101,8 @@ fn choose_signals<'a, 'b>(all: &[&'a Scored<'b>]) -> Vec<&'a Scored<'b>> {
     totals.sort_by_key(|it| {
         let key = &it.track.key;
         let is_timed = key.measure == Measure::Mean || key.metric.ends_with("_count");
-        let is_plain = key.kind == SignalKind::Errors && key.measure == Measure::Rate;
         (
             key.callee.is_some(),
-            is_plain,
             !is_timed,
             !key.metric.contains("server"),
             !key.metric.contains("http"),

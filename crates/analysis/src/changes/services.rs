@@ -150,7 +150,9 @@ fn score_pattern(pattern: &PatternRow, windows: Windows) -> Option<f64> {
         Severity::Warn => DETAIL_WEIGHT,
         _ => return None,
     };
-    pattern.change.filter(|it| matches!(it, Change::New | Change::PossiblyNew | Change::Grown))?;
+    pattern.change.filter(|it| {
+        matches!(it, Change::New | Change::PossiblyNew | Change::Grown | Change::Rare)
+    })?;
     let per_minute = |count: u64, secs: i64| 60.0 * count as f64 / secs.max(60) as f64;
     let span = pattern
         .current

@@ -48,6 +48,9 @@ pub(super) struct Values {
     pub counts: Vec<f64>,
 }
 
+/// One thing that a series measures.
+type Reading = (SignalKind, Measure, Values);
+
 #[derive(Clone)]
 pub(super) struct Member<'a> {
     pub labels: &'a Labels,
@@ -79,6 +82,10 @@ pub(super) fn combine<'a>(measure: Measure, parts: impl Iterator<Item = &'a Valu
         merge(&mut all.counts, &part.counts);
     }
     all
+}
+
+fn find_status(labels: &Labels) -> Option<(&str, &str)> {
+    find_first(labels, STATUS_LABELS.iter().copied())
 }
 
 /// The status label that says that the series counts failures, and its value.
@@ -117,8 +124,14 @@ pub(super) fn build_tracks<'a>(
         let is_epoch = |value: f64| (1e9..4e9).contains(&value) || (1e12..4e12).contains(&value);
         let holds_times =
             metric.contains("time") && members.iter().all(|it| it.raw.values().all(is_epoch));
+        // Some clients give a status only to the requests that fail.
+        let has_status = members.iter().any(|it| find_status(it.labels).is_some());
         for member in members.into_iter().filter(|_| !holds_times) {
-            builder.add(metric, member, is_counter);
+            let readings = match is_counter {
+                true => builder.read_counter(metric, &member, has_status),
+                false => Vec::from_iter(builder.read_gauge(metric, &member)),
+            };
+            builder.add(metric, &member, readings);
         }
     }
     let groups = std::mem::take(&mut builder.groups);
@@ -134,7 +147,7 @@ fn behaves_as_counter(metric: &str, catalog: &Catalog, members: &[Member<'_>]) -
     let rises = |steps: &[f64]| steps.iter().filter(|step| **step > 0.0).count();
     let falls = |steps: &[f64]| steps.iter().filter(|step| **step < 0.0).count();
     let (mut early_rises, mut early_falls, mut later_falls, mut most_rises, mut has_ramp) =
-        (0, 0, 0, 0, false);
+        (0, 0, 0, 0_usize, false);
     for Member { raw, .. } in members {
         let (early, later) = (steps(&raw.baseline), steps(&raw.recent));
         early_rises += rises(&early);
@@ -161,13 +174,12 @@ struct Builder<'a, 'b> {
 }
 
 impl<'a> Builder<'a, '_> {
-    fn add(&mut self, metric: &'a str, member: Member<'a>, is_counter: bool) {
-        let Some(key) = self.place(metric, &member) else { return };
-        let readings = if is_counter {
-            self.read_counter(metric, &member)
-        } else {
-            Vec::from_iter(self.read_gauge(metric, &member))
-        };
+    fn add(&mut self, metric: &'a str, member: &Member<'a>, readings: Vec<Reading>) {
+        let Some(key) = self.place(metric, member) else { return };
+        let is_of_requests = matches!(
+            Quantity::of(metric),
+            Quantity::Latency | Quantity::Requests | Quantity::Success
+        );
         for (kind, measure, values) in readings {
             let (mut key, member) =
                 (Key { kind, measure, ..key.clone() }, Member { values, ..member.clone() });
@@ -179,7 +191,7 @@ impl<'a> Builder<'a, '_> {
                 key.scope
                     .retain(|label, _| STATUS_LABELS.iter().all(|name| !is_named(label, name)));
             }
-            if SignalKind::OVERALL.contains(&kind) && !member.raw.is_picked {
+            if is_of_requests && SignalKind::OVERALL.contains(&kind) && !member.raw.is_picked {
                 let mut total = Key { is_total: true, ..key.clone() };
                 total.scope.retain(|label, _| LabelRole::AlertPlace.includes(label));
                 self.groups.entry(total).or_default().push(member.clone());
@@ -222,11 +234,7 @@ impl<'a> Builder<'a, '_> {
         Some(Key { service, callee, kind, metric, measure, scope, is_total: false })
     }
 
-    fn read_counter(
-        &self,
-        metric: &str,
-        member: &Member<'_>,
-    ) -> Vec<(SignalKind, Measure, Values)> {
+    fn read_counter(&self, metric: &str, member: &Member<'_>, has_status: bool) -> Vec<Reading> {
         let Member { labels, raw, .. } = *member;
         let (quantity, sums) = (Quantity::of(metric), raw.to_increases(self.grid));
         let find_pair = |own: &str, other: &str| {
@@ -244,8 +252,7 @@ impl<'a> Builder<'a, '_> {
                 Values { sums, counts: counts.to_increases(self.grid) },
             )];
         }
-        let (status, has_failed) =
-            (find_first(labels, STATUS_LABELS.iter().copied()), find_failure(labels).is_some());
+        let (status, has_failed) = (find_status(labels), find_failure(labels).is_some());
         let is_coded = status.is_none_or(|(_, it)| {
             has_failed || it.starts_with(|first: char| first.is_ascii_digit())
         });
@@ -262,11 +269,7 @@ impl<'a> Builder<'a, '_> {
             _ => SignalKind::Other,
         };
         let mut readings = Vec::new();
-        if status.is_some()
-            && !raw.is_picked
-            && !kind.is_symptom()
-            && quantity != Quantity::Incidental
-        {
+        if has_status && !raw.is_picked && !kind.is_symptom() && quantity != Quantity::Incidental {
             let failures = sums.iter().map(|sum| sum * f64::from(u8::from(has_failed))).collect();
             readings.push((
                 SignalKind::Errors,
@@ -278,11 +281,7 @@ impl<'a> Builder<'a, '_> {
         readings
     }
 
-    fn read_gauge(
-        &self,
-        metric: &str,
-        member: &Member<'_>,
-    ) -> Option<(SignalKind, Measure, Values)> {
+    fn read_gauge(&self, metric: &str, member: &Member<'_>) -> Option<Reading> {
         let mut sums = member.raw.to_levels(self.grid);
         let highest = member.raw.values().fold(0.0, f64::max);
         let (kind, measure) = match Quantity::of(metric) {
