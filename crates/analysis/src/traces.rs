@@ -53,7 +53,9 @@ impl Analysis for TracesAnalysis {
             .param("healthy_from", "Baseline start")
             .param("healthy_to", "Baseline end")
             .param("healthy", "Other evidence as the baseline")
-            .option("search", "`traces`, `trace`: conditions such as `service=web`, or a trace ID.")
+            .option("healthy_from", "Baseline start")
+            .option("healthy_to", "Baseline end")
+            .option("search", "`traces` only: conditions such as `service=web`.")
             .unlisted()
     }
 
@@ -120,10 +122,10 @@ impl Analysis for TraceAnalysis {
 
     async fn run_queries(
         &self,
-        source: &dyn Source,
-        request: QueryRequest,
+        _: &dyn Source,
+        _: QueryRequest,
     ) -> Result<Vec<RunStarted>, ApiError> {
-        TracesAnalysis.run_queries(source, request).await
+        Err(refuse("collect a trace", "it needs no time range", "Run a query with its ID."))
     }
 
     async fn analyze(

@@ -49,7 +49,7 @@ pub(super) fn find_view(record: &EvidencePage, of_file: Option<&str>) -> Option<
         api::traces::NAME => Renderer::Content(|ViewProps { record, result, cite }| {
             let has_spans = result?.holds != ResultContent::TakenOut
                 && record.shown.reason.is_none()
-                && !matches!(record.shown.sign, ResultKind::NoData { .. });
+                && record.shown.sign != ResultKind::NoData;
             has_spans.then(|| traces::render_result(record.id, cite))
         }),
         _ => return None,

@@ -8,14 +8,17 @@ use crate::{CompletionRequest, Source, offload_if_large};
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
-use evidence::traces::{Slice, Traces};
+use evidence::traces::{Search, Slice, Traces};
 use evidence::transport::Failure;
 use futures::future::BoxFuture;
-use serde_json::json;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 const MAX_SLICES: usize = 10;
 /// For each window.
-const MAX_REQUESTS: usize = 60;
+const MAX_REQUESTS: usize = 90;
+/// With more operations, each would get too few slices.
+const MAX_SEARCHES: usize = MAX_REQUESTS / 3;
 /// Room for the lines that describe the remaining slices.
 const RESERVED_BYTES: usize = 32 * 1024;
 
@@ -113,7 +116,8 @@ async fn fetch_slices(source: &Source, mut api: Api, plan: &Plan, known: Vec<Str
         }
         None => known,
     };
-    let count = services.len().max(1);
+    let searches = list_searches(source, api, &plan.search, services).await;
+    let count = searches.len().max(1);
     let slices = (MAX_REQUESTS / count).min(plan.traces.div_ceil(count)).clamp(1, MAX_SLICES);
     let limit = plan.traces.div_ceil(slices * count);
     let max_bytes = usize::try_from(source.config.policy.max_body_bytes()).unwrap_or(usize::MAX);
@@ -123,10 +127,10 @@ async fn fetch_slices(source: &Source, mut api: Api, plan: &Plan, known: Vec<Str
         .flat_map(|it| plan.windows.iter().map(move |all| cut(*all, it, slices)))
         .collect();
     for window in windows {
-        for service in &services {
+        for search in &searches {
             let mut response = Response::text("");
             if !is_skipped {
-                let build = |api: Api| api.search(source, &plan.search, service, window, limit);
+                let build = |api: Api| api.search(source, search, window, limit);
                 response = send(source, &build(api)).await;
                 if api == Api::V3 && response.status == Some(400) {
                     api = Api::EarlyV3;
@@ -150,6 +154,41 @@ async fn fetch_slices(source: &Source, mut api: Api, plan: &Plan, known: Vec<Str
         }
     }
     result
+}
+
+/// One search for each service. Unless conditions select the traces, each operation that a service
+/// answers gets one too, because a sample of the service would miss the rare ones.
+async fn list_searches(
+    source: &Source,
+    api: Api,
+    asked: &Search,
+    services: Vec<String>,
+) -> Vec<Search> {
+    let narrow = |service: &str, operation: Option<&str>| {
+        let mut search = asked.clone();
+        search.service = Some(service.to_owned());
+        search.operation = operation.map(str::to_owned).or(search.operation);
+        search
+    };
+    let mut searches: Vec<Search> = services.iter().map(|name| narrow(name, None)).collect();
+    let mut conditions = asked.clone();
+    conditions.service = None;
+    for service in &services {
+        if conditions != Search::default() || searches.len() > MAX_SEARCHES {
+            break;
+        }
+        // A server that cannot list them is sampled by service alone.
+        let response = source.send(&api.list_operations(source, service)).await;
+        let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+        let listed = json.get("data").or(json.get("operations")).and_then(Value::as_array);
+        let names = listed.into_iter().flatten().filter_map(|it| it.get("name")?.as_str());
+        searches
+            .extend(names.collect::<BTreeSet<_>>().into_iter().map(|it| narrow(service, Some(it))));
+    }
+    if searches.len() > MAX_SEARCHES {
+        searches.truncate(services.len());
+    }
+    searches
 }
 
 fn cut(window: Window, index: usize, count: usize) -> Window {

@@ -25,20 +25,19 @@ impl Api {
         self.get(source, "services", Vec::new())
     }
 
+    pub fn list_operations(self, source: &Source, service: &str) -> Request {
+        let kind = if self == Self::V1 { "spanKind" } else { "span_kind" };
+        let params = [("service", service), (kind, "server")];
+        self.get(source, "operations", params.map(|(name, it)| (name.into(), it.into())).into())
+    }
+
     /// Like a search, it asks for spans that are not adjusted for clock skew.
     pub fn get_trace(self, source: &Source, id: u128) -> Request {
         let raw = if self == Self::V1 { "raw" } else { "raw_traces" };
         self.get(source, &format!("traces/{id:032x}"), vec![(raw.to_owned(), "true".to_owned())])
     }
 
-    pub fn search(
-        self,
-        source: &Source,
-        search: &Search,
-        service: &str,
-        window: Window,
-        limit: usize,
-    ) -> Request {
+    pub fn search(self, source: &Source, search: &Search, window: Window, limit: usize) -> Request {
         let time = |at: Micros| if self == Self::V1 { at.0.to_string() } else { at.rfc3339() };
         let duration = |micros: i64| match self {
             Self::V1 => format!("{micros}us"),
@@ -49,7 +48,7 @@ impl Api {
         let object: Map<_, _> = attributes.clone().map(|(key, it)| (key, it.into())).collect();
         let has_object = !object.is_empty() && self != Self::EarlyV3;
         let named = [
-            ("service", "service_name", Some(service.to_owned())),
+            ("service", "service_name", search.service.clone()),
             ("operation", "operation_name", search.operation.clone()),
             ("start", "start_time_min", Some(time(window.start))),
             ("end", "start_time_max", Some(time(window.end))),
