@@ -41,6 +41,8 @@ const TOOLS = {
   analyze_playbooks: [READERS],
   analyze_consumer_groups: [READERS],
   analyze_changes: [READERS],
+  analyze_traces: [READERS],
+  analyze_trace: [READERS],
   analyze_request_path: [READERS],
   describe_source: [OWNER, { stream }],
   run_query: [OWNER, { stream, query: "up", ...window }],

@@ -262,6 +262,8 @@ async fn an_agent_finds_it_and_runs_it_over_mcp() {
         "consumer_groups",
         "changes",
         "playbooks",
+        "traces",
+        "trace",
         "targets_down"
     ]);
     assert_eq!(inputs("run_analysis_queries")["analysis"]["enum"], names);

@@ -229,7 +229,10 @@ async fn mcp_lists_the_language_and_runs_it() {
         let body = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
         site.post_as_agent("/mcp", body)
     };
-    assert_contains(&call("tools/list", json!({})).await.to_string(), &[r#""git","words""#]);
+    assert_contains(
+        &call("tools/list", json!({})).await.to_string(),
+        &[r#""git","traces","words""#],
+    );
     let arguments = json!({ "query": "fan", "language": "words" });
     let result = call("tools/call", json!({ "name": "run_query", "arguments": arguments })).await;
     assert_contains(&result.to_string(), &["ops: fan noisy"]);

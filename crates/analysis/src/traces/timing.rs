@@ -168,3 +168,65 @@ impl Part<'_, '_> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use evidence::traces::Traces;
+    use serde_json::{Value, json};
+
+    /// Each span has its parent, kind, service, start and end in milliseconds. IDs count from 1.
+    fn build(spans: &[(u32, &str, &str, i64, i64)]) -> Traces {
+        let spans = (1_u32..).zip(spans).map(|(id, (parent, kind, service, start, end))| {
+            json!({
+                "traceId": "1", "id": id.to_string(), "parentId": parent.to_string(), "kind": kind,
+                "localEndpoint": { "serviceName": service },
+                "timestamp": (1 + start) * 1000, "duration": (end - start) * 1000,
+            })
+        });
+        Traces::parse(&spans.collect::<Value>().to_string())
+    }
+
+    /// The ID and the milliseconds of each span on the critical path.
+    fn list_path(spans: &[(u32, &str, &str, i64, i64)]) -> Vec<(u64, i64)> {
+        let traces = build(spans);
+        let trace = traces.find(1).unwrap();
+        let parts = list_parts(&trace, &find_critical_path(&trace));
+        parts.iter().map(|part| (part.span.id, part.micros / 1000)).collect()
+    }
+
+    #[test]
+    fn the_path_skips_covered_and_asynchronous_work() {
+        let path = list_path(&[
+            (0, "SERVER", "web", 0, 100),
+            (1, "CLIENT", "web", 10, 80),
+            (1, "CLIENT", "web", 20, 50),
+            (1, "", "web", 85, 900),
+            (1, "CONSUMER", "mail", 90, 95),
+        ]);
+        assert_eq!(path, [(2, 70), (1, 30)]);
+    }
+
+    #[test]
+    fn skew_does_not_turn_work_into_waiting() {
+        for skew in [0, 40, 500] {
+            let spans = [(0, "CLIENT", "web", 0, 30), (1, "SERVER", "api", 5 + skew, 25 + skew)];
+            assert_eq!(list_path(&spans), [(2, 20), (1, 10)], "{skew}");
+        }
+    }
+
+    #[test]
+    fn own_time_counts_parallel_calls_once() {
+        let traces = build(&[
+            (0, "CLIENT", "web", 0, 130),
+            (1, "SERVER", "api", 20, 120),
+            (2, "", "api", 25, 115),
+            (3, "CLIENT", "api", 30, 70),
+            (3, "CLIENT", "api", 50, 90),
+        ]);
+        let trace = traces.find(1).unwrap();
+        let calls = list_calls(&trace);
+        let times: Vec<_> = calls.iter().map(|it| (it.own_micros, it.waiting_micros)).collect();
+        assert_eq!(times, [(Some(40_000), Some(30_000)), (None, None), (None, None)]);
+    }
+}

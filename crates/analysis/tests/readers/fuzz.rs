@@ -150,6 +150,15 @@ fn kubectl() {
 }
 
 #[test]
+fn traces() {
+    let names = ["otlp.jsonl", "jaeger.json", "jaeger-1.31-v3.json"];
+    let zipkin = r#"[{"traceId":"a1","id":"01","kind":"CLIENT","timestamp":1790000000000000,"duration":900,"localEndpoint":{"serviceName":"web"},"tags":{"error":""}},
+{"traceId":"a1","id":"02","parentId":"01","kind":"SERVER","timestamp":1790000000000100,"duration":50,"annotations":[{"value":"ws"}]}]"#;
+    let samples = names.map(|name| load(&format!("traces/{name}")));
+    fuzz_reader("traces", &[samples.as_slice(), &[zipkin.into()]].concat());
+}
+
+#[test]
 fn hot_threads() {
     let names = ["inputs/hot-threads.txt", "hot-threads/cpu.txt", "hot-threads/wait.txt"];
     fuzz_reader("hot-threads", &names.map(load));

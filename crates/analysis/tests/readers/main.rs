@@ -25,6 +25,7 @@ mod records;
 mod runtimes;
 mod shop;
 mod thread_dumps;
+mod traces;
 
 use analysis::{Options, analyze};
 use evidence::time::Micros;
