@@ -177,13 +177,13 @@ export function listSourceChecks({ ada, slug, rest }, stream, logs, mixed) {
   const summarize = (fields) => rest.call("/logs", { stream, index, ...fields });
   return {
     ...listLogChecks({ explore, summarize }),
-    async "indices that disagree on types are sorted and counted together"() {
+    async "indices that disagree on types are sorted together, and omissions are named"() {
       const all = await explore("lines", { index: mixed });
       const { lines, histogram } = all.content.lines;
       assert.deepEqual([lines[0].service, lines.at(-1).service], ["legacy", "cart"]);
       assert.deepEqual([0, 1, 2, 3].map((level) => sum(histogram.bars.map(({ counts }) => counts[level]))), [30, 80, 0, 0]);
       assert.equal(numbersOf(await explore("lines", { index: mixed, sort: { field: "load" } }))[0], 29);
-      assert.deepEqual(valuesOf(await explore({ top_values: { field: "service" } }, { index: mixed })), { legacy: 80, cart: 30 });
+      assert.match(JSON.stringify(await summarize({ show: "counts", by: ["service"], ...WINDOW, index: mixed })), /omit 30 lines .*mixed\w+-a/);
       const { patterns } = (await explore({ patterns: { baseline: "omitted" } }, { index: mixed })).content.patterns;
       assert.deepEqual(patterns.map(({ current, filters }) => [current.count, filters[0].field]), [[80, "message"], [30, "msg"]]);
     },

@@ -157,12 +157,13 @@ fn read_search(response: &Json, time_field: &str) -> Option<Reading> {
         reading.remarks.extend(hits::ignored_fields(found));
     }
     completeness.annotate(&mut reading);
+    reading.missing.extend(fields::describe_omitted(response));
     Some(reading)
 }
 
 /// Whether Inquest added the aggregation, and does not show it as a table.
 fn has_own_reader((name, _): &(String, Json)) -> bool {
-    [histogram::AGGREGATION, series::AGGREGATION, sample::SELECTED, sample::OTHERS]
+    [histogram::AGGREGATION, series::AGGREGATION, sample::SELECTED, sample::OTHERS, fields::OMITTED]
         .contains(&name.as_str())
 }
 

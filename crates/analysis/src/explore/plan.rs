@@ -15,7 +15,7 @@ use api::explore::{Baseline, Language, LineRef, LogLine, LogSearch, Selection, T
 use evidence::explore::ANNOTATION_KEY;
 use evidence::query::{Ask, Query};
 use evidence::search::series::{self, Grouping};
-use evidence::search::{histogram, sample};
+use evidence::search::{fields, histogram, sample};
 use evidence::telemetry::{FieldRole, ORIGINAL_FIELD};
 use evidence::time::{Micros, Window};
 use serde_json::{Map, Value, json};
@@ -102,7 +102,7 @@ impl Planner<'_> {
             return Err("a filter names no field".to_owned());
         }
         let query = build_query(self.search, self.schema)?;
-        let body = match task {
+        let mut body = match task {
             Task::Lines => return self.list_first_lines(&query),
             Task::More { offset } if offset.saturating_add(PAGE_LINES) > MAX_LINES => {
                 return Err(format!("only the first {MAX_LINES} lines can be listed"));
@@ -140,7 +140,25 @@ impl Planner<'_> {
             Task::Fields { selection } => return self.sample_selection(query, selection),
             _ => return Err("a search source does not support this task".to_owned()),
         };
+        self.count_omitted(task, &mut body);
         Ok(self.record(task, Part::Main, self.window, body).into())
+    }
+
+    /// A field that is text in only some indices is aggregated by a form that the others lack.
+    fn count_omitted(&self, task: &Task, body: &mut Value) {
+        let grouped = match task {
+            Task::TopValues { field } => std::slice::from_ref(field),
+            Task::Count { by, .. } | Task::Percentiles { by, .. } => by.as_slice(),
+            _ => &[],
+        };
+        let mixed = grouped.iter().filter(|it| self.schema.find_type(it) == Some(FieldType::Mixed));
+        let forms: Vec<_> =
+            mixed.filter_map(|it| Some((it.as_str(), self.find_exact(it).ok()?))).collect();
+        if let Some(all) =
+            body.get_mut("aggs").and_then(Value::as_object_mut).filter(|_| !forms.is_empty())
+        {
+            all.insert(fields::OMITTED.to_owned(), fields::count_omitted(&forms));
+        }
     }
 
     /// Adds the annotation to a body.
@@ -166,8 +184,7 @@ impl Planner<'_> {
         if is_kql && annotation.task == Task::Lines {
             entries.insert(evidence::kql::TEXT_KEY.to_owned(), json!(text));
         }
-        if let Value::Object(mut body) = body {
-            self.schema.count_either_form(&mut body);
+        if let Value::Object(body) = body {
             entries.extend(body);
         }
         entries.insert(ANNOTATION_KEY.to_owned(), json!(annotation));

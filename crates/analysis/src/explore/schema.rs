@@ -2,12 +2,8 @@
 
 use evidence::search::fields;
 use evidence::telemetry::{FieldRole, Roles};
-use serde_json::{Map, Value, json};
+use serde_json::Value;
 use std::collections::BTreeMap;
-
-/// Gives a document's values in whichever form its index has.
-const EITHER_FORM: &str = "def name = doc.containsKey(params.exact) ? params.exact : params.field; \
-    return doc.containsKey(name) ? doc[name] : [];";
 
 /// The types of an index's fields. Empty if the source could not be asked.
 #[derive(Clone, Debug, Default)]
@@ -71,25 +67,6 @@ impl Schema {
             let agree = (known == FieldType::Text) == (new == FieldType::Text);
             if agree { known } else { FieldType::Mixed }
         })
-    }
-
-    /// Makes the `terms` aggregations of a request count a field that is text in some indices and a
-    /// keyword in others. Either name alone would silently leave out some indices.
-    pub(super) fn count_either_form(&self, request: &mut Map<String, Value>) {
-        let exact =
-            request.get("field").and_then(Value::as_str).filter(|_| request.contains_key("size"));
-        let names = exact.and_then(|exact| Some((exact, exact.rsplit_once('.')?.0)));
-        if let Some((exact, field)) = names
-            && self.find_type(field) == Some(FieldType::Mixed)
-        {
-            let script =
-                json!({ "source": EITHER_FORM, "params": { "exact": exact, "field": field } });
-            request.shift_remove("field");
-            request.insert("script".to_owned(), script);
-        }
-        for inner in request.values_mut().filter_map(Value::as_object_mut) {
-            self.count_either_form(inner);
-        }
     }
 
     /// The fields that a Query DSL clause names and the index lacks. Empty without a mapping.

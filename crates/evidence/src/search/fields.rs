@@ -1,11 +1,16 @@
 //! Finds the fields that a search names and its index lacks. A condition on such a field matches
 //! nothing and raises no error.
 
+use crate::display::format_count;
+use crate::json::Json;
 use crate::scanner::{self, Token, TokenKind};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 const MAX_FIELDS: usize = 50;
+/// The name of the aggregation from [`count_omitted`].
+pub const OMITTED: &str = "inquest_omitted";
+const MAX_NAMED_INDICES: usize = 3;
 
 /// The fields that a Query DSL clause names, except patterns and metadata fields.
 pub fn list_named(clause: &Value) -> Vec<String> {
@@ -26,6 +31,30 @@ pub fn accounts_for(known: &str, field: &str) -> bool {
 
 pub fn describe_unknown(field: &str) -> String {
     format!("The index has no field {field}, so no line has a value for it.")
+}
+
+/// Counts the documents that have one of these fields, but not the form by which it is aggregated.
+pub fn count_omitted(forms: &[(&str, String)]) -> Value {
+    let exists = |field: &str| json!({ "exists": { "field": field } });
+    let lacking = forms.iter().map(
+        |(field, form)| json!({ "bool": { "filter": exists(field), "must_not": exists(form) } }),
+    );
+    json!({
+        "filter": { "bool": { "should": lacking.collect::<Vec<_>>() } },
+        "aggs": { "indices": { "terms": { "field": "_index", "size": MAX_NAMED_INDICES } } },
+    })
+}
+
+pub(super) fn describe_omitted(response: &Json) -> Option<String> {
+    let omitted = response.at(&["aggregations", OMITTED])?;
+    let count = omitted.get("doc_count")?.count().filter(|count| *count > 0)?;
+    let buckets = omitted.at(&["indices", "buckets"])?.items().iter();
+    let indices: Vec<_> = buckets.filter_map(|bucket| bucket.get("key")?.text()).collect();
+    Some(format!(
+        "the groups omit {} of indices that map the field differently, such as {}. Search those separately",
+        format_count(count, "line"),
+        indices.join(", ")
+    ))
 }
 
 fn collect(clause: &Value, fields: &mut BTreeSet<String>) {
