@@ -1,24 +1,9 @@
 // Prometheus and VictoriaMetrics. `start` loads OpenMetrics text and returns the server's URL.
 
 import assert from "node:assert/strict";
-import { existsSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
 import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
-import { createCacheFolder, runTool, startProcess } from "./processes.mjs";
-
-/** Leaves out optimization and service discovery, which take most of the build time. */
-function buildGoProgram(path, version, linkerFlags = "") {
-  const folder = createCacheFolder(`${basename(path)}-${version}`);
-  const program = join(folder, basename(path));
-  if (!existsSync(program)) {
-    const go = (...args) => runTool(folder, "go", args, { CGO_ENABLED: "0" });
-    writeFileSync(join(folder, "go.mod"), "module matrix\n");
-    go("get", `${path}@${version}`);
-    go("build", "-mod=mod", "-tags=remove_all_sd", "-gcflags=all=-N -l -dwarf=false", `-ldflags=-s -w ${linkerFlags}`, "-o", program, path);
-  }
-  return program;
-}
+import { buildGoProgram, startProcess } from "./processes.mjs";
 
 async function startPrometheus(t, samples, program) {
   const { url, stop } = await serveSamples(samples, program);

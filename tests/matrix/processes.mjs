@@ -2,10 +2,10 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { setInterval } from "node:timers/promises";
 import { findFreePort } from "../browser/nginx.mjs";
 
@@ -23,6 +23,19 @@ export function runTool(cwd, program, args, env = {}) {
   } catch (error) {
     throw error.code === "ENOENT" ? new Error(`${program} is required to build this server; install it`) : error;
   }
+}
+
+/** Leaves out optimization and service discovery, which take most of the build time. */
+export function buildGoProgram(path, version, linkerFlags = "") {
+  const folder = createCacheFolder(`${basename(path)}-${version}`);
+  const program = join(folder, basename(path));
+  if (!existsSync(program)) {
+    const go = (...args) => runTool(folder, "go", args, { CGO_ENABLED: "0" });
+    writeFileSync(join(folder, "go.mod"), "module matrix\n");
+    go("get", `${path}@${version}`);
+    go("build", "-mod=mod", "-tags=remove_all_sd", "-gcflags=all=-N -l -dwarf=false", `-ldflags=-s -w ${linkerFlags}`, "-o", program, path);
+  }
+  return program;
 }
 
 /** Runs a server until the test `t` ends. Returns its URL once `readyPath` answers. */

@@ -7,6 +7,7 @@
 pub mod data;
 mod error;
 mod http;
+pub mod jaeger;
 mod process;
 pub mod prometheus;
 mod recording;

@@ -36,7 +36,7 @@ impl Recording {
 
     /// The index has Elasticsearch's default dynamic mapping.
     pub fn start_search(self, folder: &Path) -> Result<Search, LabError> {
-        let logs = self.unpack_logs(folder)?;
+        let logs = self.unpack("logs.ndjson", folder)?;
         let bulks = build_bulk_bodies(logs.lines().map(|line| (self.index(), line)));
         Search::serve(folder, &[(&self.index_family(), json!({}))], &bulks)
     }
@@ -49,13 +49,14 @@ impl Recording {
         Path::new(SAMPLES).join(self.name).join(name)
     }
 
-    fn unpack_logs(self, folder: &Path) -> Result<String, LabError> {
+    /// The text of a file, which is stored with the ending `.gz`.
+    pub fn unpack(self, name: &str, folder: &Path) -> Result<String, LabError> {
         create_folder(folder)?;
-        let path = folder.join("logs.ndjson");
+        let path = folder.join(name);
         let mut gzip = Command::new("sh");
         gzip.args(["-c", r#"gzip -dc "$0" > "$1""#]);
-        gzip.arg(self.file("logs.ndjson.gz")).arg(&path);
-        run("unpacking the recorded logs", &mut gzip, "gzip", HINT)?;
+        gzip.arg(self.file(&format!("{name}.gz"))).arg(&path);
+        run("unpacking the recording", &mut gzip, "gzip", HINT)?;
         let logs = fs::read_to_string(&path);
         remove_file(&path)?;
         logs.map_err(|source| LabError::File { attempt: "read", path, source })

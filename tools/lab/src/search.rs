@@ -145,7 +145,7 @@ fn compile() -> Result<PathBuf, LabError> {
     clippy::disallowed_methods,
     reason = "the cache location is the lab's only environment setting"
 )]
-fn cache_folder() -> Result<PathBuf, LabError> {
+pub(crate) fn cache_folder() -> Result<PathBuf, LabError> {
     let named =
         std::env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
     named
