@@ -25,6 +25,7 @@ import { measureNumbers } from "./numbers.mjs";
 import { measurePatterns } from "./patterns.mjs";
 import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
+import { measureTraces } from "./traces.mjs";
 import { measureWrites } from "./writes.mjs";
 
 const binary = process.env.INQUEST_BIN;
@@ -367,7 +368,7 @@ await prometheus.stop();
 
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
-  measureChanges, measureParsing, measureAlerts,
+  measureChanges, measureParsing, measureAlerts, measureTraces,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -82,7 +82,9 @@ impl ResultView for TracesView {
             Some(trace) => (Layout::new(&trace).write_headline(), "analyze_trace"),
             None => (Selection::of(dataset).compare(dataset, None).headline, "analyze_traces"),
         };
-        Some(json!({ "headline": headline, "details": format!("Call {tool} with this evidence.") }))
+        Some(
+            json!({ "traces": dataset.traces.count_traces(), "headline": headline, "details": format!("Call {tool} with this evidence.") }),
+        )
     }
 }
 
