@@ -1,13 +1,13 @@
 // The What changed page and the metric browser on the shop's first incident. Expected values are from samples/shop/truth.json.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../../browser/agents.mjs";
 import { hydrated } from "../../browser/demo.mjs";
-import { sample } from "../../browser/stub.mjs";
+import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../../browser/support.mjs";
 import { failWithPage } from "../../browser/ui.mjs";
-import { startSeededRoom } from "./seeded.mjs";
 
 const [METRICS, LOGS] = ["prometheus-main", "shop-logs"];
 const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -18,7 +18,7 @@ const openIncident = (title) =>
   room.ada.send("open-incident", { title, severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "" });
 
 before(async () => {
-  [room, browser] = await Promise.all([startSeededRoom(METRICS), launchBrowser()]);
+  [room, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS), launchBrowser()]);
   slug = await openIncident("Orders fail");
   ({ page, complaints } = await room.open(browser, room.ada, `/i/${slug}`));
 });

@@ -1,11 +1,11 @@
 // What changed over REST, on a real Prometheus and search engine. Causes are from samples/shop/truth.json.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createToken, restClient } from "../../browser/agents.mjs";
-import { sample, startSource } from "../../browser/stub.mjs";
-import { startSeededRoom } from "./seeded.mjs";
+import { sample, startRoom, startSource } from "../../browser/stub.mjs";
 
 const [METRICS, LOGS] = ["prometheus-main", "shop-logs"];
 const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -25,8 +25,8 @@ before(async () => {
     const answer = await fetch(process.env.LAB_PROMETHEUS + request.url, { method: request.method, headers, body: body || undefined });
     response.writeHead(answer.status, { "content-type": "application/json" }).end(await answer.text());
   });
-  const editConfig = (config) => config.replace(`url = "${process.env.LAB_PROMETHEUS}"`, `url = "${proxy.address}"\npolicy = { permits = 1 }`);
-  room = await startSeededRoom(METRICS, { editConfig });
+  const config = (await readFile(process.env.INQUEST_CONFIG, "utf8")).replace(`url = "${process.env.LAB_PROMETHEUS}"`, `url = "${proxy.address}"\npolicy = { permits = 1 }`);
+  room = await startRoom(config, METRICS);
   token = createToken(room.data, "Script", { user: "Ada" });
 });
 after(async () => {

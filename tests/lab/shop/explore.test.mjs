@@ -1,12 +1,13 @@
 // The log explorer on a real search engine. Counts are checked against the recording's documents, and causes are from samples/shop/TRUTH.md.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../browser/agents.mjs";
-import { sample } from "../../browser/stub.mjs";
+import { forward } from "../../browser/connected.mjs";
+import { sample, startRoom, startSource } from "../../browser/stub.mjs";
 import { followLinks, openExplorer } from "../explorer-links.mjs";
-import { startSeededRoom } from "./seeded.mjs";
 
 const STREAM = "shop-logs";
 const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
@@ -19,23 +20,30 @@ const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 const countBy = (list, key) => list.map(key).reduce((counts, name) => ({ ...counts, [name]: (counts[name] ?? 0) + 1 }), {});
 const field = (line, name) => line.fields.find(([other]) => other === name)?.[1];
 
-let room, slug, search;
+let proxy, room, slug, search;
 let requests = 0;
 /** Requests whose body matches are answered with an error. */
 let failing;
 
-function intercept(request, body) {
+async function relay(request, response, body) {
   // Health checks run on their own schedule.
   if (request.url !== "/" && !/match_none|ROW one/.test(body)) requests += 1;
-  return failing?.test(body) ? { status: 400, text: '{"error":{"type":"aggregation_execution_exception","reason":"no"}}' } : undefined;
+  const failure = { status: 400, text: '{"error":{"type":"aggregation_execution_exception","reason":"no"}}' };
+  const { status, text } = failing?.test(body) ? failure : await forward(process.env.LAB_SEARCH + request.url, request, body);
+  response.writeHead(status, { "content-type": "application/json" }).end(text);
 }
 
 before(async () => {
-  room = await startSeededRoom(STREAM, { intercept });
+  proxy = await startSource(relay);
+  const config = await readFile(process.env.INQUEST_CONFIG, "utf8");
+  room = await startRoom(config.replace(`"${process.env.LAB_SEARCH}"`, `"${proxy.address}"`), STREAM);
   slug = await room.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   search = await explore("lines", incident);
 });
-after(() => room?.stop());
+after(async () => {
+  await room?.stop();
+  proxy?.close();
+});
 
 const get = async (path) => (await room.ada.get(path)).json();
 const read = (evidence) => get(`/rpc/exploration?slug=${slug}&evidence=${evidence}`);

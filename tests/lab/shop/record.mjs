@@ -265,7 +265,7 @@ function identify({ ask, window }) {
 async function save(folder, examples, scan) {
   const { state } = await read(`/i/${slug}/state`);
   const [lines, builds] = [new Map(), {}];
-  for (const { id, what } of Object.values(state.evidence)) {
+  for (const { id, what } of Object.values(state.evidence).filter(({ what }) => what.run)) {
     const { source: lab, query, progress } = what.run;
     const { raw, status, executed_at: recorded_at, took_us, source_build, summary } = progress.answered;
     if (summary.reason || lines.has(identify(query))) continue;
@@ -300,7 +300,7 @@ async function save(folder, examples, scan) {
 try {
   await room.ada.send("find-changes", { slug, window: "custom", ...SCANNED });
   const { scans } = await poll(() => sleep(500).then(() => rest.call("/analyses/changes")), ({ pending }) => pending);
-  const links = await listLinks("changes?all_metrics=true&all_logs=true");
+  const links = await listLinks("changes?all_metrics=true&all_logs=true&unchanged=true");
   const leadsOf = (source) => links.filter(({ stream }) => stream === source);
   const code = [...leadsOf(CODE).map(({ text }) => text), ...EXAMPLES[CODE], "log"];
   await Promise.all([recordMetrics(leadsOf(METRICS)), recordLogs(leadsOf(LOGS)), recordCode(code).then(recordCodeNames)]);
