@@ -110,8 +110,8 @@ fn read_message(mut line: LogLine, carrier: &str, roles: &Roles) -> LogLine {
     found.retain(|(name, _)| {
         let is_taken =
             |role| roles.rank(role, name).is_some() && roles.find(role, &line.fields).is_some();
-        !(is_taken(FieldRole::Service) || is_taken(FieldRole::Origin))
-            && !(has_level && FieldRole::Level.rank(name).is_some())
+        let is_level = has_level && FieldRole::Level.rank(name).is_some();
+        !(is_level || is_taken(FieldRole::Service) || is_taken(FieldRole::Origin))
     });
     if !line.has_trace && find_trace_id(&found, roles).is_none() {
         found.extend(text::find_trace_id(head, roles));
