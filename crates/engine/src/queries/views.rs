@@ -3,7 +3,7 @@
 use crate::analyses::StoredEvidence;
 use crate::commands::execute::system_actor;
 use crate::parsing::require_reads;
-use crate::{Engine, failed};
+use crate::{Engine, failed, raw_of};
 use analysis::views::{self, Payload, Rows, View};
 use api::error::ApiError;
 use evidence::calculation::SOURCE;
@@ -69,19 +69,19 @@ impl Engine {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state: &state };
         let Some(payload) = require_reads(view.load(&stored)).await? else { return Ok(()) };
         let json = payload.to_json().map_err(failed)?;
-        self.store_rows(ledger, &state, id, view.name, json).await.map(drop)
+        self.store_rows(ledger, &state, id, view.name, json).await
     }
 
-    /// Records a payload that was computed from `result` as of `read`. Returns `None` if the result
+    /// Records a payload that was computed from `result` as of `read`. Does nothing if the result
     /// has rows already, or if a redaction came in between.
-    pub(crate) async fn store_rows(
+    async fn store_rows(
         &self,
         ledger: &LedgerId,
         read: &State,
         result: EvidenceId,
         view: &str,
         json: String,
-    ) -> Result<Option<EvidenceId>, ApiError> {
+    ) -> Result<(), ApiError> {
         let record = read.evidence.get(&result).ok_or(ApiError::Missing)?;
         let mut writer = self.bodies.begin(ledger, "application/json").await.map_err(failed)?;
         writer.write(json.as_bytes()).await.map_err(failed)?;
@@ -123,10 +123,9 @@ impl Engine {
         };
         self.record_events(ledger, &system_actor().id, derive).await?;
         let state = self.state(ledger).await?;
-        let own = state.evidence.values().rev().find(|it| crate::raw_of(it) == Some(&raw));
-        if own.is_none() {
+        if !state.evidence.values().rev().any(|it| raw_of(it) == Some(&raw)) {
             self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
         }
-        Ok(own.map(|record| record.id))
+        Ok(())
     }
 }
