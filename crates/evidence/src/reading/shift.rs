@@ -277,8 +277,9 @@ fn find_spike<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     let first = samples.get(start).filter(|_| is_clear)?;
     // With this target, the first high sample is halfway.
     let foot = find_start(samples, start, 2.0 * first.value - level.value);
+    let has_returned = !samples.iter().skip(start).all(is_high);
     Some(Shift {
-        kind: ShiftKind::Spike,
+        kind: if has_returned { ShiftKind::Spike } else { ShiftKind::Step },
         began: samples.get(foot.map_or(start, |(foot, _)| foot.min(start)))?.point.at,
         until: None,
         before: Some(select_middle(quiet)?.point),

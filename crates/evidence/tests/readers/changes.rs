@@ -94,6 +94,7 @@ fn the_last_samples_of_a_series_are_not_a_fall() {
         read(vec![series("a", 0, values)]).headline.text
     };
     assert!(describe(50, &[36.0, 24.0, 12.0]).starts_with("ended at 00:52:00"));
+    assert!(describe(57, &[36.0, 24.0, 12.0]).starts_with("fell at 00:57:00"));
     assert!(describe(59, &[36.0]).starts_with("no clear change"));
     assert!(describe(50, &[12.0; 3]).starts_with("fell at 00:50:00"));
 }
