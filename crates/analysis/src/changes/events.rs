@@ -313,6 +313,7 @@ fn list_explanations(kind: EventKind) -> &'static [EventKind] {
         Rollout => &[Deploy],
         JobStart => &[JobUnfinished],
         Restart => &[Deploy, OomKill],
+        EventKind::TargetDown => &[Deploy, Rollout],
         EventKind::Reload => &[Deploy, OomKill, Restart],
         EventKind::TargetAppeared | EventKind::TargetVanished => {
             &[Deploy, OomKill, Rollout, Scaling, JobStart, JobUnfinished]

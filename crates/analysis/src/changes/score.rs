@@ -71,7 +71,11 @@ impl<'a> Scored<'a> {
         let mut peers: Vec<(&str, Shift, Option<Values>)> = Vec::new();
         for (name, parts) in instances {
             let values = combine(track.key.measure, parts.into_iter());
-            if let Some(shift) = compare(&values, &values) {
+            if let Some(own) = compare(&values, &values) {
+                // The few requests of one instance do not show how often they usually fail.
+                let pooled =
+                    compare(&track.values, &values).filter(|_| track.key.measure == Measure::Share);
+                let shift = pooled.filter(|it| it.doublings < own.doublings).unwrap_or(own);
                 peers.push((name, shift, Some(values)));
             } else if track.key.measure != Measure::Rate || track.is_new {
                 // A new instance is compared with its predecessors.
@@ -196,6 +200,8 @@ impl Scale {
             Measure::Rate if has(&["seconds", "_time"]) => Some(FLOOR_CORES),
             Measure::Rate => Some(FLOOR_EVENTS_PER_MINUTE / 60.0),
             _ if has(&["milliseconds", "_ms"]) => Some(1_000.0 * FLOOR_SECS),
+            // A gauge of whole seconds cannot show less than one.
+            Measure::Level if has(&["seconds"]) && is_whole() => Some(1.0),
             _ if has(&["seconds"]) => Some(FLOOR_SECS),
             _ => is_whole().then_some(1.0),
         };
@@ -228,9 +234,10 @@ impl Scale {
             if self.measure == Measure::Share {
                 let (measured, requests) =
                     (average(run), run.iter().map(|it| it.weight).sum::<f64>());
-                // One failure is no evidence.
-                let scored =
-                    (measured * requests - 1.0).max(0.0) / requests.max(FLOOR_EVENTS_PER_MINUTE);
+                // One failure is no evidence, and a count varies by its square root.
+                let failures = measured * requests;
+                let scored = (failures - failures.sqrt().max(1.0)).max(0.0)
+                    / requests.max(FLOOR_EVENTS_PER_MINUTE);
                 return Level { measured, scored, spread: 0.0 };
             }
             let mut sorted: Vec<f64> = run.iter().map(|it| it.value).collect();
@@ -266,7 +273,12 @@ impl Scale {
         let (doublings, lasting_doublings, worst, limit) = if is_fall {
             (fall(lowest.scored), fall(middle), lowest.measured, low.measured)
         } else {
-            (rise(highest.scored).max(0.0), rise(middle), highest.measured, high.measured)
+            (
+                rise(highest.scored).max(0.0),
+                rise(middle.min(highest.scored)),
+                highest.measured,
+                high.measured,
+            )
         };
         let after = if doublings < MOVED { middle } else { worst };
         Some(Shift { before, after, doublings, lasting_doublings, is_fall, limit })

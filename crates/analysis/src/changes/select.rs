@@ -4,7 +4,7 @@ use super::describe::Describer;
 use super::score::{MOVED, Scored, score_control};
 use super::track::Measure;
 use api::changes::{MetricShift, STANDS_OUT, Signal, SignalKind};
-use evidence::telemetry::is_tail_metric;
+use evidence::telemetry::{Quantity, is_tail_metric};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const MAX_SERVICES: usize = 60;
@@ -60,6 +60,17 @@ pub(super) fn select(describer: &Describer<'_>) -> Selection {
         {
             continue;
         }
+        // A counter of requests and the count of their histogram say the same.
+        let repeats = |other: &&Scored<'_>| {
+            let other = &other.track.key;
+            (&other.service, &other.callee, other.kind, other.measure, &other.scope)
+                == (&key.service, &key.callee, key.kind, key.measure, &key.scope)
+        };
+        if (key.kind == SignalKind::Traffic || key.measure == Measure::Share)
+            && leads.iter().flatten().any(repeats)
+        {
+            continue;
+        }
         let mut own: Vec<_> = leads
             .iter_mut()
             .filter(|group| group.iter().all(|it| it.track.key.service == key.service))
@@ -84,10 +95,12 @@ pub(super) fn select(describer: &Describer<'_>) -> Selection {
     Selection { signals, leads, weaker, services: services.len() }
 }
 
-/// A high percentile stays where one slow request has put it.
+/// A high percentile stays where one slow request has put it, and work that was idle is mostly periodic.
 fn is_lasting(one: &Scored<'_>) -> bool {
     let key = &one.track.key;
-    one.shift.is_some_and(|it| it.lasting_doublings >= LEAD_DOUBLINGS)
+    let is_work = key.kind == SignalKind::Other && key.measure == Measure::Rate;
+    one.shift
+        .is_some_and(|it| it.lasting_doublings >= LEAD_DOUBLINGS && (!is_work || it.before > 0.0))
         && !is_tail_metric(key.metric)
         && !key.scope.contains_key("quantile")
 }
@@ -100,12 +113,15 @@ fn choose_signals<'a, 'b>(all: &[&'a Scored<'b>]) -> Vec<&'a Scored<'b>> {
     totals.retain(|it| it.track.key.callee.is_some() || !it.track.key.metric.contains("client"));
     totals.sort_by_key(|it| {
         let key = &it.track.key;
-        let is_timed = key.measure == Measure::Mean || key.metric.ends_with("_count");
+        let is_timed =
+            Quantity::of(key.metric) == Quantity::Latency && key.measure != Measure::Level;
         (
             key.callee.is_some(),
             !is_timed,
             !key.metric.contains("server"),
             !key.metric.contains("http"),
+            !key.metric.contains("requests"),
+            key.metric,
         )
     });
     let mut filled = BTreeSet::new();

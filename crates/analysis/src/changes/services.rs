@@ -14,7 +14,8 @@ use std::collections::BTreeMap;
 const NEAR_SECS: i64 = 900;
 /// If a service stands out, so many are listed if they moved at all.
 const FIRST_SERVICES: usize = 3;
-const MIN_SCORE: f64 = 0.1;
+/// A signal that scores less is not listed.
+const MIN_SCORE: f64 = MOVED * DETAIL_WEIGHT;
 const FLOOR_LINES_PER_MINUTE: f64 = 3.0;
 /// How far along a chain of calls a callee precedes its callers.
 const MAX_CALL_DEPTH: usize = 4;
@@ -64,8 +65,22 @@ pub(super) fn build(
         right.weigh().total_cmp(&left.weigh()).then(right.shift.score.total_cmp(&left.shift.score))
     });
     let calls = add_calls(&signals, &mut rows);
-    for signal in signals.into_iter().filter(|it| it.shift.score >= MOVED * DETAIL_WEIGHT) {
-        rows.get(&signal.service).signals.push(signal);
+    for signal in signals.into_iter().filter(|it| it.shift.score >= MIN_SCORE) {
+        // Several metrics may count the same requests.
+        let repeats = |other: &Signal| {
+            (other.kind, &other.callee, &other.shift.scope, other.shift.before, other.shift.after)
+                == (
+                    signal.kind,
+                    &signal.callee,
+                    &signal.shift.scope,
+                    signal.shift.before,
+                    signal.shift.after,
+                )
+        };
+        let listed = &mut rows.get(&signal.service).signals;
+        if !listed.iter().any(repeats) {
+            listed.push(signal);
+        }
     }
     for lead in patterns {
         let Some(score) = score_pattern(&lead.pattern, windows) else { continue };

@@ -118,7 +118,9 @@ pub(super) fn build_tracks<'a>(
         let member = Member { labels, identity, raw, values: Values::default() };
         metrics.entry(metric).or_default().push(member);
     }
-    let mut builder = Builder { samples, catalog, grid, services, groups: BTreeMap::new() };
+    let pods = metrics.values().flatten().filter(|it| it.identity.is_from_pod);
+    let pods = pods.map(|it| it.identity.instance.1).collect();
+    let mut builder = Builder { samples, catalog, grid, services, pods, groups: BTreeMap::new() };
     for (metric, members) in metrics {
         let is_counter = behaves_as_counter(metric, catalog, &members);
         let is_epoch = |value: f64| (1e9..4e9).contains(&value) || (1e12..4e12).contains(&value);
@@ -161,7 +163,7 @@ fn behaves_as_counter(metric: &str, catalog: &Catalog, members: &[Member<'_>]) -
     }
     let is_whole = members.iter().all(|it| it.raw.values().all(|value| value.fract() == 0.0));
     let is_ticking = is_whole && early_falls + later_falls == 0 && most_rises >= 2 && !has_ramp;
-    !["memory", "resident", "heap", "max_"].iter().any(|word| metric.contains(word))
+    !["memory", "resident", "heap", "max_", "average"].iter().any(|word| metric.contains(word))
         && (early_rises >= 10 && early_falls <= early_rises / 20 || is_ticking)
 }
 
@@ -170,6 +172,7 @@ struct Builder<'a, 'b> {
     catalog: &'b Catalog,
     grid: Grid,
     services: BTreeMap<String, Presence>,
+    pods: BTreeSet<&'a str>,
     groups: BTreeMap<Key<'a>, Vec<Member<'a>>>,
 }
 
@@ -205,6 +208,10 @@ impl<'a> Builder<'a, '_> {
     fn place(&self, metric: &'a str, member: &Member<'a>) -> Option<Key<'a>> {
         let Member { labels, identity, .. } = member;
         let mut scope = identity.keep_lasting(metric, labels, &self.catalog.roles);
+        // A proxy names the pods behind it. The name of a workload is no such name.
+        scope.retain(|_, value| {
+            !self.pods.contains(value.as_str()) || self.services.contains_key(value.as_str())
+        });
         let list = |names: &'static [&'static str]| {
             let found = names.iter().filter_map(|name| find_first(labels, [*name]));
             found.map(|(label, value)| (label, normalize_service(value))).collect::<Vec<_>>()

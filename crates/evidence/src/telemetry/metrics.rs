@@ -105,7 +105,7 @@ impl Quantity {
         {
             Self::Description
         } else if starts(&["go_", "python_gc_", "promhttp_", "prometheus_", "jmx_"])
-            || has(&["_exporter_", "_scrape", "_limit"])
+            || has(&["_exporter_", "_scrape", "_limit", "_last_"])
         {
             Self::Incidental
         } else if has(&[
@@ -123,7 +123,7 @@ impl Quantity {
             Self::Latency
         } else if has(&["error", "fail", "timeout"]) {
             Self::Errors
-        } else if has(REQUEST_WORDS) && !has(&["bytes", "size", "_time"]) {
+        } else if has(REQUEST_WORDS) && !has(&["bytes", "size", "time", "idle", "percent"]) {
             Self::Requests
         } else {
             Self::Other
