@@ -56,7 +56,9 @@ fn list_pattern(row: &PatternRow, has_baseline: bool) -> Row {
     let count = |it: Tally| format!("{}{}", if it.is_estimate { "~" } else { "" }, it.count);
     let baseline = has_baseline.then(|| format!(" (baseline {})", count(row.baseline)));
     let text = format!("{}{} × {}", count(row.current), baseline.unwrap_or_default(), row.template);
-    (text, Vec::new())
+    // Patterns with one message can differ in their frame.
+    let frame = (!row.frame.is_empty()).then(|| ("frame".to_owned(), row.frame.clone()));
+    (text, Vec::from_iter(frame))
 }
 
 fn list_value(value: &FieldValue) -> Row {
