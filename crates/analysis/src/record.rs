@@ -11,8 +11,8 @@ mod traces;
 pub(crate) use split::{Part, PartKind, Splitter, is_untimed_entry, strip_uptime};
 pub(crate) use text::{read_text, to_level_field};
 pub(crate) use traces::{
-    MAX_JOINED_BYTES, PYTHON_TITLE, find_exception, identify_fragments, is_trace_fragment,
-    join_traces,
+    MAX_JOINED_BYTES, PYTHON_TITLE, find_exception, identify_fragments, is_exception,
+    is_trace_fragment, join_traces,
 };
 
 use crate::readers::log::Level;

@@ -26,6 +26,8 @@ pub(super) struct LineMiner {
     open: OpenEntry,
     /// The slot of the last record that was a warning or an error. Records of its trace may follow.
     last_error: Option<Slot>,
+    /// Whether a record with a frame has come since then.
+    is_in_trace: bool,
 }
 
 /// A text entry that the next line may continue.
@@ -49,6 +51,7 @@ impl LineMiner {
             waiting: 0,
             open: OpenEntry::default(),
             last_error: None,
+            is_in_trace: false,
         }
     }
 
@@ -184,13 +187,19 @@ impl LineMiner {
     }
 
     fn add_entry(&mut self, entry: &Entry<'_>) {
-        let is_fragment = || entry.level.is_none() && is_trace_fragment(entry.message);
-        let slot = self.last_error.filter(|_| is_fragment()).unwrap_or_else(|| {
-            let slot = self.miner.add(entry);
-            let level = entry.level.or_else(|| Level::find(entry.message));
-            self.last_error = (level >= Some(Level::Warn)).then_some(slot);
-            slot
-        });
+        // The lines of a trace that was shipped one by one are no events, but an exception may be.
+        let text = entry.message;
+        if entry.level.is_none() && is_trace_fragment(text) && !text.contains('\n') {
+            self.is_in_trace |= !record::is_exception(text);
+            if self.is_in_trace {
+                self.last_error.into_iter().for_each(|slot| self.assign(slot));
+                return;
+            }
+        }
+        let slot = self.miner.add(entry);
+        if entry.level.or_else(|| Level::find(text)) >= Some(Level::Warn) {
+            (self.last_error, self.is_in_trace) = (Some(slot), false);
+        }
         self.assign(slot);
     }
 

@@ -204,7 +204,7 @@ fn is_indented(line: &str) -> bool {
 }
 
 /// Whether a line names an exception, such as `KeyError: 'id'` or `db.errors.Canceled: timeout`.
-fn is_exception(line: &str) -> bool {
+pub(crate) fn is_exception(line: &str) -> bool {
     let Some(name) = find_class(line) else { return false };
     find_exception(name).is_some() || name.contains("error") || name.contains("exception")
 }

@@ -102,6 +102,15 @@ fn patterns_are_those_of_the_messages() {
 }
 
 #[test]
+fn a_trace_in_one_record_for_each_line_is_one_pattern() {
+    let ship = |(millis, app, text): &(i64, &str, &str)| {
+        format!("{}\n", json!({ "ts": 1_775_549_400_000 + millis, "app": app, "log": text }))
+    };
+    let text: String = LOKI_LINES[1..7].iter().rev().map(ship).collect();
+    assert_eq!(list_patterns(&text), ["1 booked \"A\", <*> seats", "1 no fare"]);
+}
+
+#[test]
 fn a_status_code_is_found_anywhere_in_an_access_log() {
     for format in [
         "2026-04-07T08:10:00 192.0.2.10:8080 STATUS GET /sailings HTTP/1.1 SIZE",
