@@ -42,7 +42,7 @@ test("every lead of What changed opens a recorded result", async () => {
   for (const [, stream, params] of links) {
     const { text, from, to } = Object.fromEntries(new URLSearchParams(params.replaceAll("&amp;", "&")));
     if (stream === "logs") assert.equal((await search({ text, from, to })).status, "complete", text);
-    else assert.equal((await rest.call("/queries", { stream, query: text, from, to })).outcome, "value", text);
+    else assert.match((await rest.call("/queries", { stream, query: text, from, to })).outcome, /^(value|zero)$/, text);
   }
 });
 

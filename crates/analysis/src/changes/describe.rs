@@ -1,17 +1,18 @@
 //! Puts a track into words and PromQL, by rules that hold for any metric.
 
 use super::catalog::Catalog;
-use super::promql::{join_matchers, match_any, match_labels, select};
+use super::identity::is_named;
+use super::promql::{join_matchers, match_any, match_labels, select, write_label};
 use super::samples::Grid;
 use super::score::{Scale, Scored, average};
-use super::track::{Key, Measure, Member, Track, find_failure};
+use super::track::{Key, Measure, Member, Track, find_failure, find_status};
 use super::view::to_key;
 use api::changes::{MetricShift, Signal, SignalKind};
 use evidence::display::{format_value, query_title};
 use evidence::promql::unit_of;
 use evidence::query::Ask;
 use evidence::statistics::median;
-use evidence::telemetry::{POD_SUFFIX, workload_of_pod};
+use evidence::telemetry::{POD_SUFFIX, STATUS_LABELS, workload_of_pod};
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,8 @@ const MAX_HELP_CHARS: usize = 64;
 const MAX_SCOPE_LABELS: usize = 4;
 const MAX_NAMED_INSTANCES: usize = 2;
 const MAX_POINTS: usize = 60;
+/// Matches the usual statuses of failures, where none has occurred.
+const FAILURE_PATTERN: &str = "(?i)5..|.*(error|fail|timeout).*";
 const ABSENT: &str = "No series";
 
 #[derive(Clone, Copy)]
@@ -93,6 +96,12 @@ impl Describer<'_> {
             identity.keep_lasting(scored.track.key.metric, labels, &self.catalog.roles);
         shared
             .retain(|label, value| members.iter().all(|it| it.labels.get(label) == Some(&*value)));
+        // A status that has not occurred yet still belongs to all requests.
+        if scored.track.key.kind == SignalKind::Traffic
+            || matches!(scored.track.key.measure, Measure::Mean | Measure::Share)
+        {
+            shared.retain(|label, _| STATUS_LABELS.iter().all(|name| !is_named(label, name)));
+        }
         let (label, _) = identity.origin;
         let values = members.iter().filter_map(|it| it.labels.get(label)).map(String::as_str);
         let mut origin = match (label, identity.is_from_pod) {
@@ -141,13 +150,15 @@ impl Describer<'_> {
                 {
                     failures.entry(label).or_default().insert(value);
                 }
-                let parts = failures
-                    .iter()
-                    .map(|(label, values)| rate("count", &match_any(label, values, "")));
-                match parts.collect::<Vec<_>>().join(" or ") {
-                    failed if failed.is_empty() => format!("0 * {total}"),
-                    failed => format!("(sum({failed}) or vector(0)) / {total}"),
+                let mut matchers: Vec<String> =
+                    failures.iter().map(|(label, values)| match_any(label, values, "")).collect();
+                if matchers.is_empty() {
+                    let status = track.members.iter().find_map(|it| find_status(it.labels));
+                    let label = status.map_or("error_type", |(label, _)| label);
+                    matchers.push(format!("{}=~\"{FAILURE_PATTERN}\"", write_label(label)));
                 }
+                let failed: Vec<String> = matchers.iter().map(|it| rate("count", it)).collect();
+                format!("(sum({}) or vector(0)) / {total}", failed.join(" or "))
             }
             Measure::Level => format!("max({selector})"),
             Measure::Shortfall(top) => format!("1 - min({selector}) / {top}"),

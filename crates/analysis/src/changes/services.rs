@@ -112,7 +112,7 @@ pub(super) fn build(
         let mut kinds = Vec::new();
         let (mut first, mut rest): (Vec<Signal>, Vec<Signal>) =
             std::mem::take(&mut service.signals).into_iter().partition(|it| {
-                let is_first = !kinds.contains(&it.kind);
+                let is_first = it.kind != SignalKind::Other && !kinds.contains(&it.kind);
                 kinds.push(it.kind);
                 is_first
             });

@@ -84,7 +84,7 @@ pub(super) fn combine<'a>(measure: Measure, parts: impl Iterator<Item = &'a Valu
     all
 }
 
-fn find_status(labels: &Labels) -> Option<(&str, &str)> {
+pub(super) fn find_status(labels: &Labels) -> Option<(&str, &str)> {
     find_first(labels, STATUS_LABELS.iter().copied())
 }
 

@@ -181,7 +181,8 @@ pub(super) async fn analyze(context: Context, _: AnalyzeChanges) -> Result<WhatC
     let max_bytes = context.pager.requested_bytes.unwrap_or(DEFAULT_BYTES);
     let mut pager = context.pager;
     pager.max_bytes = max_bytes * SERVICES_SHARE / 100;
-    let room = pager.max_bytes / services.len().clamp(1, FIRST_SERVICES + 1);
+    // One share is left for what surrounds the rows.
+    let room = pager.max_bytes / (services.len().min(FIRST_SERVICES) + 1);
     let (services, next_cursor) =
         pager.page(services.iter().map(|it| ChangedService::new(it, &view, room)));
     let scans = view.scans.into_iter().map(|scan| ChangesScan {
