@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 /// A change this long before the window is near its onset.
 const NEAR_SECS: i64 = 900;
-/// If a service stands out, so many are listed if they moved at all.
+/// If anything stands out, so many services are listed if they moved at all.
 const FIRST_SERVICES: usize = 3;
 /// A signal that scores less is not listed.
 const MIN_SCORE: f64 = MOVED * DETAIL_WEIGHT;
@@ -47,11 +47,12 @@ impl Rows {
     }
 }
 
-/// `events` has the most relevant first.
+/// `events` has the most relevant first. `has_series` says whether a single series is a lead.
 pub(super) fn build(
     mut signals: Vec<Signal>,
     events: Vec<Event>,
     patterns: &[PatternLead],
+    has_series: bool,
     windows: Windows,
 ) -> ServicesView {
     let mut rows = Rows::default();
@@ -98,7 +99,7 @@ pub(super) fn build(
         }
     }
     let mut view = ServicesView::default();
-    view.services = order(rows, &calls);
+    view.services = order(rows, &calls, has_series);
     for event in events {
         let is_listed =
             |it: &&mut Service| it.name == event.subject && it.state != ServiceState::Unchanged;
@@ -182,7 +183,7 @@ fn score_pattern(pattern: &PatternRow, windows: Windows) -> Option<f64> {
 
 /// Of two services that stand out, a callee whose calls fail or slow down precedes its caller,
 /// unless those calls multiplied. This is an order of checking, and says nothing about causes.
-fn order(Rows(rows): Rows, calls: &[Call]) -> Vec<Service> {
+fn order(Rows(rows): Rows, calls: &[Call], has_series: bool) -> Vec<Service> {
     let own: BTreeMap<String, f64> =
         rows.iter().map(|(name, it)| (name.clone(), it.score)).collect();
     let stands_out = |name: &String| own.get(name).is_some_and(|score| *score >= STANDS_OUT);
@@ -212,7 +213,7 @@ fn order(Rows(rows): Rows, calls: &[Call]) -> Vec<Service> {
     let weigh = |service: &Service| weights.get(&service.name).copied().unwrap_or(0.0);
     let mut services: Vec<Service> = rows.into_values().collect();
     services.sort_by(|left, right| weigh(right).total_cmp(&weigh(left)));
-    let is_quiet = services.iter().all(|it| it.score < STANDS_OUT);
+    let is_quiet = !has_series && services.iter().all(|it| it.score < STANDS_OUT);
     for (position, service) in services.iter_mut().enumerate() {
         if service.score >= STANDS_OUT {
             service.state = ServiceState::StandsOut;
@@ -250,7 +251,7 @@ mod tests {
             ..Event::default()
         };
         let windows = Windows { baseline: window(9_000), incident: window(10_000) };
-        let view = build(signals, deploys.iter().map(deploy).collect(), &[], windows);
+        let view = build(signals, deploys.iter().map(deploy).collect(), &[], false, windows);
         view.services.into_iter().map(|it| (it.name, it.state)).collect()
     }
 

@@ -332,7 +332,9 @@ impl<'a> Builder<'a, '_> {
         let presence = services.into_iter().find_map(|name| self.services.get(name));
         let (has_baseline, last) = presence.map_or((false, 0), |it| (it.has_baseline, it.last));
         let is_count = matches!(key.measure, Measure::Rate | Measure::Share)
-            || key.kind == SignalKind::Gauge && key.measure == Measure::Level;
+            || key.kind == SignalKind::Gauge
+                && key.measure == Measure::Level
+                && Quantity::of(key.metric) != Quantity::Latency;
         let is_failure = matches!(key.kind, SignalKind::Errors | SignalKind::Restarts);
         let is_new = is_count && present == 0 && (has_baseline || is_failure);
         let own_last =

@@ -79,7 +79,7 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
         view.changes = events.iter().filter_map(Event::to_change).collect();
         let mut patterns = view.patterns.clone();
         patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
-        services = services::build(signals, events, &patterns, windows);
+        services = services::build(signals, events, &patterns, !view.metrics.is_empty(), windows);
     }
     services.comparisons = comparisons;
     Ok(Details { leads: ChangesView { scans, ..view }, services })

@@ -105,7 +105,7 @@ pub struct Service {
 #[non_exhaustive]
 pub enum ServiceState {
     StandsOut,
-    /// It moved too little to stand out, and is listed because another service does.
+    /// It moved too little to stand out, and is listed because something else does.
     Moved,
     /// It had a deploy or another change near the onset.
     Changed,
