@@ -101,7 +101,7 @@ test("Go's escapes and whitespace do not change the stored payload", async () =>
   assert.equal((await api.call(`/incidents/${incident}`)).title, "Errors (3 alerts)");
 });
 
-test("the alerts of a notification are added in one write, and resolved in one", async () => {
+test("resolving alerts takes one write for every 500", async () => {
   for (const count of [500, 5_000]) {
     const alerts = repeat(count, (index) => alert({ pod: `web-${index}` }, { fingerprint: index.toString(16) }));
     const { incident } = await notify(`resolve ${count}`, alerts);
@@ -109,9 +109,16 @@ test("the alerts of a notification are added in one write, and resolved in one",
     const ends = Object.values((await readState(incident)).moments).map(({ occurred }) => occurred.until);
     assert.deepEqual(ends, repeat(count, () => Date.parse(endsAt) * 1_000));
     const { records } = await api.call(`/incidents/${incident}/exports/bundle`);
-    const writes = Object.values(records.reduce((sizes, { command }) => ({ ...sizes, [command]: (sizes[command] ?? 0) + 1 }), {}));
-    assert.equal(writes.filter((events) => events >= count).length, 2, String(writes));
+    assert.equal(new Set(records.slice(-count).map(({ command }) => command)).size, count / 500);
   }
+});
+
+test("an import in several writes is refused before the first", async () => {
+  const tomorrow = new Date(Date.now() + 86_400_000).toISOString();
+  const alerts = [...repeat(500, (index) => alert({ pod: `web-${index}` })), alert({ pod: "last" }, { startsAt: tomorrow })];
+  const { incident, timeline } = await notify("refused last", alerts);
+  assert.match(timeline, /^Nothing went on the timeline: .*in the future/);
+  assert.deepEqual(Object.keys((await readState(incident)).moments), []);
 });
 
 test("equal groups of different senders get separate incidents", async () => {

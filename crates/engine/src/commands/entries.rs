@@ -7,6 +7,7 @@ mod spans;
 use crate::Engine;
 use crate::exports::charts::parse_evidence;
 use crate::files::{Corrections, StoredFile};
+use crate::ids;
 use crate::queries::results::parse_measurement;
 use crate::refusal::refuse;
 use crate::zones::zone;
@@ -282,22 +283,41 @@ impl Engine {
         corrections.sort_by_key(|(moment, _)| *moment);
         corrections.dedup_by_key(|(moment, _)| *moment);
         let corrections = corrections.into_iter().map(|(_, change)| Command::Moment(change));
-        let additions =
-            moments.chunks(MAX_MOMENTS).map(|some| Command::AddMoments { moments: some.to_vec() });
-        let commands: Vec<_> = corrections.chain(additions).collect();
-        if commands.is_empty() {
+        let mut writes = plan_writes(&corrections.collect::<Vec<_>>(), &moments);
+        let Some(last) = writes.pop() else {
             return Ok(CommandResult {
                 seq: state.seq,
                 hint: Some(summary),
                 ..CommandResult::default()
             });
+        };
+        if !writes.is_empty() {
+            let commands: Vec<_> = writes.iter().flatten().chain(&last).cloned().collect();
+            self.validate_all(actor, (ledger, &state), &commands).await?;
         }
         let incident = self.load_incident(ledger).await?;
-        let done = self.execute_all(actor, &incident, command_id, &commands).await?;
+        for (index, commands) in writes.iter().enumerate() {
+            // Counted from the end, because a retry has only the remaining writes.
+            let id = ids::derive_command(command_id, &format!("batch-{}", writes.len() - index));
+            self.execute_all(actor, &incident, &id, commands).await?;
+        }
+        let done = self.execute_all(actor, &incident, command_id, &last).await?;
         let summary =
             if done.repeated { "These entries were already imported.".to_owned() } else { summary };
         Ok(CommandResult { hint: Some(summary), ..done.made })
     }
+}
+
+/// An import is one write, unless it is so large that it would hold up other writers.
+fn plan_writes(corrections: &[Command], new: &[NewMoment]) -> Vec<Vec<Command>> {
+    let mut writes: Vec<_> = corrections.chunks(MAX_MOMENTS).map(<[Command]>::to_vec).collect();
+    let mut additions =
+        new.chunks(MAX_MOMENTS).map(|moments| Command::AddMoments { moments: moments.to_vec() });
+    if let Some(last) = writes.last_mut() {
+        last.extend(additions.next());
+    }
+    writes.extend(additions.map(|addition| vec![addition]));
+    writes
 }
 
 /// The entries that contain a search text.

@@ -152,6 +152,18 @@ impl Engine {
         self.commit(incident, command_id, write, amend).await
     }
 
+    /// Decides commands without saving them, so that several writes are refused before the first.
+    pub(crate) async fn validate_all(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        commands: &[Command],
+    ) -> Result<(), ApiError> {
+        let draft = Draft::new(state, state.at.max(self.clock.now()));
+        let write = Write { actor, commands, dependent: &|_| Vec::new() };
+        self.decide_write(ledger, draft, write).await.map(drop)
+    }
+
     /// Decides and appends a write, and decides it again after a conflict.
     async fn commit(
         &self,
