@@ -265,8 +265,10 @@ function identify({ ask, window }) {
 async function save(folder, examples, scan) {
   const { state } = await read(`/i/${slug}/state`);
   const [lines, builds] = [new Map(), {}];
-  for (const { id, what } of Object.values(state.evidence).filter(({ what }) => what.run)) {
+  for (const { id, what } of Object.values(state.evidence)) {
     const { source: lab, query, progress } = what.run;
+    // Stored rows are evidence too, but come from no source.
+    if (!(lab in SOURCES)) continue;
     const { raw, status, executed_at: recorded_at, took_us, source_build, summary } = progress.answered;
     if (summary.reason || lines.has(identify(query))) continue;
     builds[lab] ??= source_build;
