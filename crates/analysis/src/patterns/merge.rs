@@ -69,8 +69,13 @@ fn count_needed_forms(shape: &Shape, position: usize, is_value_elsewhere: bool) 
     let text = word.text(shape.message());
     let adjoins_value = word.follows_value || words.has_value_at(position + 1);
     let is_subject = position == 0 && text.chars().all(char::is_alphabetic);
+    // A random code in capitals, such as a booking's, sometimes has no digit, and never recurs.
+    let is_code = shape.stats.current.size + shape.stats.baseline.size == 1
+        && text.bytes().all(|byte| byte.is_ascii_uppercase());
     if word.kind == Kind::Status || Level::parse(text).is_some() {
         usize::MAX
+    } else if is_code && is_value_elsewhere && word.kind == Kind::Text {
+        MIN_TEXT_FORMS
     } else if word.kind == Kind::Route || words.list.len() < MIN_WORDS || is_outcome(text) {
         MIN_MEANINGFUL_FORMS
     } else if is_value_elsewhere && !adjoins_value && !is_subject {
