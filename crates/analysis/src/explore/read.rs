@@ -255,11 +255,15 @@ impl Reader<'_> {
         let (state, first) = (self.store.state(), load_sample(self.store, self.id).await?);
         let found = find_part(state, self.id, Part::Remainder, &|_| true);
         let found = found.and_then(|id| Some((id, Annotation::find(&state.find_run(id)?.query)?)));
-        let Some((id, Annotation { excluded, .. })) = found else { return Ok(first) };
+        let Some((id, Annotation { excluded, roles, .. })) = found else { return Ok(first) };
         self.note_gaps(id);
         let rest = load_sample(self.store, id).await;
         let Some(rest) = self.accept(rest, "The sample of rare lines") else { return Ok(first) };
-        let merged = self.store.compute(move || replace_rest(first, &excluded, rest));
+        let merged = self.store.compute(move || {
+            // The second sample may have an exception without its error.
+            let [first, rest] = Sample::drop_fragments([first, rest], &roles);
+            replace_rest(first, &excluded, rest)
+        });
         merged.await.map_err(|error| Status::Failed(error.to_string()))
     }
 
