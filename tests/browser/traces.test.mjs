@@ -44,7 +44,7 @@ test("the first rows show callers waiting for pricing, and the voucher check's o
 test("a trace is cited, checked, calculated on and drawn", async () => {
   const { coverage, tables, warnings } = await agent.call("analyze_trace", { trace: "0b2a9123f0c731379f523ec923390099" });
   assert.equal(readRows(tables[0])[0].part, "Waiting for pricing");
-  assert.match(String(warnings), /Clock skew: catalog is about 30 ms behind/);
+  assert.match(String(warnings), /Clock skew: catalog is at least 15 ms behind/);
   const [citation] = coverage.match(/E-\d+:\d+/);
   const { numbers } = await script.call("/findings", { stream, text: `The page took 4,024 ms (${citation}).`, evidence: [single] });
   assert.deepEqual(numbers.map(({ status }) => status), ["found"]);

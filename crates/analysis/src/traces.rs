@@ -13,7 +13,7 @@ mod waterfall;
 
 pub(crate) use dataset::read_traces;
 pub(crate) use scan::list_scans;
-pub(crate) use tables::{SPAN_COLUMNS, list_span_rows};
+pub(crate) use tables::{SPAN_COLUMNS, list_span_rows, list_span_times};
 pub(crate) use view::TracesView;
 
 use crate::changes::ScanRequest;
@@ -146,9 +146,9 @@ impl Analysis for TraceAnalysis {
         }
         let (store, unfold) = (context.evidence(), !params.get("unfold").is_empty());
         let chosen = parse_evidence_id(&params.get("evidence"), TRACE_NAME)?;
-        let recent = list_choices(context).await.into_iter().map(|choice| choice.id);
         // A row means something only in its own evidence.
-        let others = recent.filter(|id| search.trace.is_some() && Some(*id) != chosen);
+        let recent = if search.trace.is_some() { list_choices(context).await } else { Vec::new() };
+        let others = recent.into_iter().map(|choice| choice.id).filter(|id| Some(*id) != chosen);
         let candidates: Vec<_> = chosen.into_iter().chain(others).take(MAX_SEARCHED).collect();
         for id in candidates {
             let record = store.state().evidence.get(&id).ok_or(ApiError::Missing)?;

@@ -7,8 +7,9 @@ use super::timing::{Call, list_calls, to_ms};
 use crate::fields::{Condition, Document, find_differences};
 use crate::significance::{SIGNIFICANT, compare_ranks, compare_shares};
 use api::traces::{Change, Example, Operation, Timing};
+use evidence::display::shorten;
 use evidence::statistics::{median, percentile};
-use evidence::telemetry::normalize_service;
+use evidence::telemetry::{ERROR_KEYS, FieldRole, normalize_service};
 use evidence::traces::{Span, Trace};
 use ledger::id::EvidenceId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,15 +21,14 @@ const MIN_FAILURE_RISE: f64 = 0.02;
 /// How many operations have their attributes compared, and on how many calls of each kind.
 const MAX_EXPLAINED: usize = 5;
 const MAX_DOCUMENTS: usize = 300;
-/// They say that a call failed, and not where.
-const IGNORED_ATTRIBUTES: [&str; 7] = [
+/// Like [`ERROR_KEYS`], they say that a call failed, and not where.
+const IGNORED_ATTRIBUTES: [&str; 6] = [
     "error",
     "event",
     "exception.escaped",
-    "exception.message",
     "exception.stacktrace",
+    "exception.type",
     "otel.status_code",
-    "otel.status_description",
 ];
 
 /// The traces of the baseline or of the window.
@@ -95,8 +95,8 @@ pub(super) fn compare(sides: &[Side<'_>; 2]) -> Vec<Operation> {
     rows.sort_by(|(a, _), (b, _)| rank(a).cmp(&rank(b)).then(b.ratio.total_cmp(&a.ratio)));
     let complete = |(index, (mut row, calls)): (usize, (Operation, Calls<'_, '_>))| {
         row.examples = calls.pick_examples(sides);
-        if index < MAX_EXPLAINED && row.change.is_some() {
-            row.differences = calls.describe_differences();
+        if let Some(change) = row.change.filter(|_| index < MAX_EXPLAINED) {
+            row.differences = calls.describe_differences(change.is_lead());
         }
         row
     };
@@ -237,8 +237,9 @@ impl<'t, 'a> Calls<'t, 'a> {
         examples.collect()
     }
 
-    /// Compares the window's slow or failed calls with its other calls, and with the baseline.
-    fn describe_differences(&self) -> Vec<String> {
+    /// Compares the window's slow or failed calls with its other calls, and for a lead also with
+    /// the baseline. A new version of a service that only waits for another one would mislead.
+    fn describe_differences(&self, is_lead: bool) -> Vec<String> {
         let [baseline, window] =
             self.0.each_ref().map(|it| it.iter().map(|(_, call)| call).collect::<Vec<_>>());
         let mut usual: Vec<f64> = baseline.iter().filter_map(|call| TOTAL(call)).collect();
@@ -247,18 +248,27 @@ impl<'t, 'a> Calls<'t, 'a> {
             |call: &&Call<'_, '_>| has_failed(call) || TOTAL(call).is_some_and(|it| it > limit);
         let (bad, good): (Vec<_>, Vec<_>) = window.into_iter().partition(is_bad);
         let bad = to_documents(&bad);
-        let mut found = Vec::new();
-        for (others, label) in [(good, "the others"), (baseline, "the baseline")] {
-            let differences = find_differences(&bad, &to_documents(&others), &IGNORED_ATTRIBUTES);
-            found.extend(differences.into_iter().filter_map(|difference| {
-                let it = difference.value;
-                let Condition::Equals(value) = it.condition else { return None };
-                let [own, other] = [it.selection_share, it.baseline_share].map(|it| it * 100.0);
-                let field = it.field;
-                Some(format!("{field} = {value}: {own:.0}% of slow or failed calls, {other:.0}% of {label}"))
-            }).take(1));
-        }
-        found
+        let ignored = [&IGNORED_ATTRIBUTES[..], &ERROR_KEYS[..]].concat();
+        let describe = |others: &[&Call<'_, '_>], label: &str| {
+            let differences = find_differences(&bad, &to_documents(others), &ignored);
+            let first = differences
+                .into_iter()
+                .find(|it| matches!(it.value.condition, Condition::Equals(_)))?;
+            // A release also changes the pods, but its version says more.
+            let version = first
+                .equivalent
+                .into_iter()
+                .find(|it| FieldRole::Version.rank(&it.field).is_some());
+            let it = version.unwrap_or(first.value);
+            let Condition::Equals(value) = it.condition else { return None };
+            let [own, other] = [it.selection_share, it.baseline_share].map(|share| share * 100.0);
+            let (field, value) = (it.field, shorten(&value, 100));
+            Some(format!(
+                "{field} = {value}: {own:.0}% of slow or failed calls, {other:.0}% of {label}"
+            ))
+        };
+        let earlier = is_lead.then(|| describe(&baseline, "the baseline")).flatten();
+        describe(&good, "the others").into_iter().chain(earlier).collect()
     }
 }
 

@@ -6,9 +6,10 @@ use crate::report::{build_table, row};
 use api::analyses::ResultTable;
 use api::traces::{Change, Operation};
 use evidence::display::shorten;
-use evidence::reading::{Cell, Table};
+use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::telemetry::{ERROR_KEYS, FieldRole};
 use evidence::traces::{Span, Trace, Traces};
+use std::collections::HashMap;
 
 /// These keep an agent's answer under 8 kB.
 const MAX_ROWS: usize = 10;
@@ -109,19 +110,50 @@ pub(crate) const SPAN_COLUMNS: [&str; 14] = [
     "version",
 ];
 
+/// The ranks of an attribute's name as the pod and as the version. Names repeat, and ranking is slow.
+type Ranks<'a> = HashMap<&'a str, [Option<usize>; 2]>;
+
 pub(crate) fn list_span_rows(traces: &Traces) -> impl Iterator<Item = [Cell; 14]> {
-    traces.iter().flat_map(|trace| {
-        let rows: Vec<_> = trace.spans.iter().map(|span| to_row(&trace, span)).collect();
-        rows
+    let mut ranks = Ranks::new();
+    traces.iter().flat_map(move |trace| {
+        trace.spans.iter().map(|span| to_row(&trace, span, &mut ranks)).collect::<Vec<_>>()
     })
 }
 
-fn to_row<'a>(trace: &Trace<'a>, span: &Span<'a>) -> [Cell; 14] {
+/// The numbers that a claim may quote: the columns, and each row with its number.
+pub(crate) fn list_span_times(
+    traces: &Traces,
+) -> (Vec<Column>, impl Iterator<Item = ([Cell; 6], u32)>) {
+    let keys = ["line", "service", "operation"].map(|name| Column::new(name, ColumnRole::Key));
+    let values =
+        ["duration_ms", "own_ms", "waiting_ms"].map(|name| Column::new(name, ColumnRole::Value));
+    let rows = traces.iter().flat_map(|trace| {
+        let rows = trace.spans.iter().map(|span| {
+            let [duration, own, waiting] = measure(&trace, span);
+            (row![span.position, span.service, span.name, duration, own, waiting], span.position)
+        });
+        rows.collect::<Vec<_>>()
+    });
+    ([keys, values].concat(), rows)
+}
+
+/// The duration, own time and waiting, in milliseconds.
+fn measure(trace: &Trace<'_>, span: &Span<'_>) -> [Option<f64>; 3] {
+    let own = is_entry(trace, span).then(|| measure_own_time(trace, span));
+    [Some(span.micros()), own, measure_waiting(trace, span)].map(|micros| micros.map(to_ms))
+}
+
+fn to_row<'a>(trace: &Trace<'a>, span: &Span<'a>, ranks: &mut Ranks<'a>) -> [Cell; 14] {
     let format_id = |span: &Span<'_>| format!("{:016x}", span.id);
-    let find = |role: FieldRole| {
-        let ranked = span.list_attributes().filter_map(|(key, it)| Some((role.rank(key)?, it)));
-        ranked.min().map(|(_, value)| value)
-    };
+    let mut best: [Option<(usize, &str)>; 2] = [None; 2];
+    for (key, value) in span.list_attributes() {
+        let rank = || [FieldRole::Pod, FieldRole::Version].map(|role| role.rank(key));
+        for (best, rank) in best.iter_mut().zip(*ranks.entry(key).or_insert_with(rank)) {
+            *best = (*best).into_iter().chain(rank.map(|rank| (rank, value))).min();
+        }
+    }
+    let [pod, version] = best.map(|best| best.map(|(_, value)| value));
+    let [duration, own, waiting] = measure(trace, span);
     row![
         span.position,
         span.start,
@@ -131,11 +163,11 @@ fn to_row<'a>(trace: &Trace<'a>, span: &Span<'a>) -> [Cell; 14] {
         span.service,
         span.name,
         span.kind.as_str(),
-        to_ms(span.micros()),
-        is_entry(trace, span).then(|| to_ms(measure_own_time(trace, span))),
-        measure_waiting(trace, span).map(to_ms),
+        duration,
+        own,
+        waiting,
         u32::from(span.is_failed),
-        find(FieldRole::Pod),
-        find(FieldRole::Version),
+        pod,
+        version,
     ]
 }

@@ -226,5 +226,5 @@ fn list_flags(span: &Span<'_>) -> Vec<String> {
 
 fn describe_skew(micros: i64) -> String {
     let direction = if micros > 0 { "ahead of" } else { "behind" };
-    format!("about {} {direction} its caller", format_latency(to_ms(micros.abs())))
+    format!("at least {} {direction} its caller", format_latency(to_ms(micros.abs())))
 }

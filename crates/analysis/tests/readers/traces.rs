@@ -109,7 +109,7 @@ fn skew_is_flagged_without_moving_the_span() {
     let text = write_zipkin(&[(1, 0, "CLIENT", "web", 0, 10), (2, 1, "SERVER", "api", 42, 6)]);
     let traces = Traces::parse(&text);
     let spans = traces.find(0xa1).expect("the trace").spans;
-    assert_eq!((spans[1].skew_micros, spans[1].start.0 - spans[0].start.0), (Some(40_000), 42_000));
+    assert_eq!((spans[1].skew_micros, spans[1].start.0 - spans[0].start.0), (Some(38_000), 42_000));
 }
 
 #[test]

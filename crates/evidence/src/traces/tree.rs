@@ -36,7 +36,7 @@ pub struct Span<'a> {
     pub is_orphan: bool,
     /// Whether its parent did not wait for it.
     pub is_async: bool,
-    /// How far its clock is ahead of its caller's, if it lies outside a call that it answered.
+    /// If it lies outside a call that it answered: how far, at least, its clock is ahead of the caller's.
     pub skew_micros: Option<i64>,
     traces: &'a Traces,
     attributes: [Extent; 2],
@@ -92,7 +92,7 @@ impl<'a> Trace<'a> {
             let is_remote = span.kind == SpanKind::Server || span.service != above.service;
             let should_fit = !span.is_async && !above.is_failed && span.micros() <= above.micros();
             if is_remote && (early > TOLERANCE_MICROS || (should_fit && late > TOLERANCE_MICROS)) {
-                span.skew_micros = Some(if should_fit { (late - early) / 2 } else { -early });
+                span.skew_micros = Some(if early > TOLERANCE_MICROS { -early } else { late });
             }
         }
         self.spans.push(span);

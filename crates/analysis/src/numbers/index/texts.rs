@@ -8,17 +8,13 @@ use crate::numbers::place::Place;
 use crate::numbers::subject::Subject;
 use crate::numbers::tokens::{Quantity, Token, tokenize};
 use crate::numbers::unit::Unit;
-use crate::report::build_table;
-use crate::traces::{SPAN_COLUMNS, list_span_rows, read_traces};
+use crate::traces::{list_span_times, read_traces};
 use crate::{Analysis, Options, SectionContent};
 use ledger::id::EvidenceId;
 use std::io::{self, Read};
 
 /// Seconds since 1970 from 2001 to 2033. A field named `time` can be either this or a duration.
 const UNIX_TIMES: std::ops::Range<f64> = 1e9..2e9;
-
-/// More would not fit an index.
-const MAX_SPANS: usize = 100_000;
 
 impl Index {
     /// Indexes a file's lines, and the summary and tables of its `analysis`.
@@ -43,8 +39,8 @@ impl Index {
         builder.add_analysis(analysis);
         if analysis.reader.name == api::traces::NAME {
             let traces = read_traces(&mut input)?;
-            let spans = build_table(SPAN_COLUMNS, list_span_rows(&traces).take(MAX_SPANS));
-            builder.add_table("Spans", &spans);
+            let (columns, rows) = list_span_times(&traces);
+            builder.add_rows("Spans", &columns, rows);
             return Ok(builder.finish(evidence, ""));
         }
         let mut numbering = None;

@@ -59,6 +59,9 @@ pub(super) async fn describe_attachment(
             attachment.analysis = Some(shorten(report, pager.max_bytes / 4 * 3));
             pager.limit = pager.limit.or(Some(TOP_ROWS));
         }
+        if let Some(view) = context.state.find_file_view(id) {
+            result.hints.push(format!("Cite the rows that analyze_{view} gives, not these lines."));
+        }
         let pager = pager.reserve(&attachment).reserve(&result);
         result.add_page(read_lines(context, id, filter.unwrap_or_default(), pager).await?);
     }
