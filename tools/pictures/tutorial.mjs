@@ -26,7 +26,7 @@ export const TUTORIAL = {
   },
 
   async "Record a finding"(you) {
-    await you.click("Open query", await findLead(you, "Strongest series", "Pg backends count"));
+    await findLeads(you, "Services").getByRole("link", { name: /^Pg backends count.*idle in transaction/ }).click();
     await you.main.locator(".headline", { hasText: "from 0 to 16" }).waitFor();
     await you.fill(FINDING, "Checkout holds 61 connections that are idle in a transaction.");
     await you.see("61 is not in the cited evidence");
