@@ -21,6 +21,8 @@ pub const BORDERS: [char; 3] = ['\u{2502}', '\u{2503}', '\u{2551}'];
 const JSON_SAMPLE_LINES: usize = 200;
 /// A collector's prefix has at most a namespace, a pod and a container.
 const MAX_ORIGIN_WORDS: usize = 3;
+/// How many lines may reveal the UTC offset of a prefix.
+const OFFSET_SAMPLE_LINES: usize = 200;
 /// UTC offsets are multiples of this.
 const OFFSET_STEP_SECS: i64 = 900;
 /// The longest time between a program's clock and that of its collector.
@@ -128,7 +130,7 @@ fn find_stated_year(sample: &str, parser: TimestampParser) -> Option<Micros> {
 /// Returns the UTC offset of the local times that a viewer or a journal has put before the lines, if
 /// the lines that state a zone agree on it.
 fn find_prefix_offset(sample: &str, parser: TimestampParser) -> Option<i64> {
-    let mut offsets = sample.lines().filter_map(|line| {
+    let mut offsets = sample.lines().take(OFFSET_SAMPLE_LINES).filter_map(|line| {
         let outer = LogLine::find_first(line, parser).filter(|outer| !outer.timestamp.zoned)?;
         let own = outer.find_own(parser)?.timestamp;
         let gap = outer.timestamp.at.secs() - own.at.secs();

@@ -84,7 +84,11 @@ impl Level {
 
     /// The level of a line that is not a record.
     pub(crate) fn of_text(line: &Line<'_>) -> Option<Self> {
-        Self::find(line.text).or_else(|| Self::of_start(line.content()))
+        Self::find(line.text).or_else(|| match line.text.as_bytes() {
+            // An access log starts with an address, which is no collector's prefix.
+            [b'0'..=b'9', rest @ ..] if rest.get(3) != Some(&b'-') => None,
+            _ => Self::of_start(line.content()),
+        })
     }
 
     /// The level of a line whose first words show that it starts an entry.
