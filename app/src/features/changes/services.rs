@@ -133,7 +133,7 @@ fn render_service(
         list.push(render_event(leads, opened, event, axis));
     }
     let mut patterns = leads.view.read().patterns.clone();
-    patterns.retain(|it| service.patterns.contains(&it.key));
+    patterns.retain(|it| is_changed && service.patterns.contains(&it.key));
     for (index, lead) in patterns.iter().enumerate() {
         let list = if index == 0 { &mut first } else { &mut details };
         list.extend(render_pattern(leads, lead, axis));
