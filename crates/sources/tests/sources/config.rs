@@ -81,7 +81,8 @@ fn an_unknown_key_error_has_the_line_and_valid_keys() {
 fn an_unknown_kind_error_lists_valid_kinds() {
     let error = error_of("[[source]]\nname = \"x\"\nkind = \"graphite\"\n");
     assert!(
-        error.contains("line 3") && error.contains("`prometheus`, `search`, `git`, `recording`"),
+        error.contains("line 3")
+            && error.contains("`prometheus`, `search`, `git`, `jaeger`, `recording`"),
         "{error}"
     );
 }
