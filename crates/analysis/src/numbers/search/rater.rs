@@ -12,6 +12,7 @@ use crate::numbers::unit::{Dimension, Unit};
 use crate::numbers::wording::Role;
 use crate::numbers::words::MEAN;
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What each sign adds to the relevance of a value.
@@ -54,6 +55,16 @@ pub(super) struct Rater<'s, 'a> {
     has_role: bool,
     /// Whether its name says that they have another.
     has_other_role: bool,
+    /// Values that follow each other often share their row, as all those of a series do.
+    last_row: Cell<Option<RatedRow>>,
+}
+
+#[derive(Clone, Copy)]
+struct RatedRow {
+    /// Its name and mask.
+    key: (NameId, u64),
+    is_other_named: bool,
+    is_about_other: bool,
 }
 
 impl<'s, 'a> Rater<'s, 'a> {
@@ -116,7 +127,20 @@ impl<'s, 'a> Rater<'s, 'a> {
             has_own_time,
             has_role,
             has_other_role,
+            last_row: Cell::new(None),
         }
+    }
+
+    fn rate_row(&self, value: Value, row: u64) -> RatedRow {
+        let key = (value.row, row);
+        let rated =
+            self.last_row.get().filter(|last| last.key == key).unwrap_or_else(|| RatedRow {
+                key,
+                is_other_named: self.is_other_named(value, row),
+                is_about_other: self.scope.is_about_other(value.row, self.column.name),
+            });
+        self.last_row.set(Some(rated));
+        rated
     }
 
     /// Rates by names and units. `row` is the mask of the value's row.
@@ -124,10 +148,9 @@ impl<'s, 'a> Rater<'s, 'a> {
         let (Scope { index, own, subject, .. }, column) = (self.scope, self.column);
         let mask = row | self.scope.mask(column.name) | subject;
         let count = |mask: u64| mask.count_ones().cast_signed();
-        let is_other_named = self.is_other_named(value, row);
+        let RatedRow { is_other_named, is_about_other, .. } = self.rate_row(value, row);
+        // A value of another subject may still support a bound, so that misreading one causes no warning.
         let is_unrelated = is_other_named || !self.is_unit_likely;
-        // It may still support a bound, so that a misread subject causes no warning.
-        let is_about_other = self.scope.is_about_other(value.row, column.name);
         let is_cited = self.is_cited(value);
         let is_unit_same = match self.scope.wanted.quantity.unit.dimension {
             Dimension::Plain => {
