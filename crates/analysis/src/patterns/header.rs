@@ -6,7 +6,7 @@
 use super::bytes::{
     self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, NON_ASCII, QUOTE, SEPARATOR,
 };
-use super::words::{has_method, is_status};
+use super::words::{has_method, is_method, is_status};
 use crate::readers::log::Level;
 use evidence::time::is_zone_name;
 
@@ -37,8 +37,8 @@ impl Header {
             next = field.next;
             since_time += 1;
             // An access log may have bars around its status, like those around the parts of a header.
-            let is_request =
-                field.precedes_bar && is_status(field.text.as_bytes()) && has_method(line);
+            let is_request = is_method(field.text.as_bytes())
+                || field.precedes_bar && is_status(field.text.as_bytes()) && has_method(line);
             if is_request || field.text.starts_with('{') {
                 break;
             }

@@ -110,6 +110,8 @@ impl Words {
                 access.iter_mut().for_each(|access| access.has_route = true);
             } else if matches!(previous, Previous::BeforeStatus | Previous::Protocol)
                 && matches!(token, [b'1'..=b'5', b'0'..=b'9', b'0'..=b'9'])
+                // IIS writes the port after the route.
+                && token != b"443"
             {
                 self.push(token, start, Kind::Status);
                 access = None;
@@ -217,7 +219,7 @@ impl Words {
     }
 }
 
-fn is_method(word: &[u8]) -> bool {
+pub(super) fn is_method(word: &[u8]) -> bool {
     matches!(word, b"GET" | b"HEAD" | b"POST" | b"PUT" | b"PATCH" | b"DELETE" | b"OPTIONS")
 }
 

@@ -15,7 +15,9 @@ const TRACE_ID_DIGITS: usize = 32;
 /// holds it.
 pub(crate) fn read_text(text: &str, level: Option<Level>) -> (String, Vec<(String, String)>) {
     let header = Header::parse(text);
-    let mut message = text.get(header.length..).unwrap_or(text).to_owned();
+    // A runtime's last words have no header, although they may start with a level.
+    let start = if text.starts_with("FATAL ERROR") { 0 } else { header.length };
+    let mut message = text.get(start..).unwrap_or(text).to_owned();
     let mut fields = Vec::from_iter(level.or(header.level).map(to_level_field));
     for (name, value) in list_pairs(text).take(MAX_PAIRS) {
         if header.length == 0 && MESSAGE_KEYS.contains(&name) {
