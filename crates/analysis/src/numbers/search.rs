@@ -54,8 +54,8 @@ impl<'a> Search<'a> {
             return Verdict::Missing { nearest: self.find_nearest(), elsewhere: Vec::new() };
         }
         let offer = |place: &Candidate<'a>| {
-            let is_distinct =
-                self.has_few_rivals(&self.scopes, true, |it| place.has_same_citation(it));
+            let is_distinct = self
+                .has_few_rivals(&self.scopes, Some(place), true, |it| place.has_same_citation(it));
             place.offer(self.wanted, is_distinct)
         };
         Verdict::Ambiguous(places.iter().map(offer).collect())
@@ -113,19 +113,20 @@ impl<'a> Search<'a> {
     fn is_convincing(&self, best: &Candidate<'_>, scopes: &[Scope<'a>]) -> bool {
         let is_rival =
             |it: &Candidate<'_>| it.doubt == Doubt::None && it.relevance >= best.relevance;
-        best.doubt == Doubt::None && self.has_few_rivals(scopes, best.is_cited, is_rival)
+        best.doubt == Doubt::None && self.has_few_rivals(scopes, None, best.is_cited, is_rival)
     }
 
     fn has_few_rivals(
         &self,
         scopes: &[Scope<'a>],
+        place: Option<&Candidate<'_>>,
         is_cited: bool,
         is_rival: impl Fn(&Candidate<'a>) -> bool,
     ) -> bool {
         let mut rivals = Rivals::new(self.wanted, is_cited);
         let range = rivals.range.clone();
         for scope in scopes {
-            scope.visit(&range, &mut |other| {
+            scope.visit_beside(place, &range, &mut |other| {
                 if is_rival(&other) {
                     rivals.add(other.converted());
                 }

@@ -11,7 +11,7 @@ use crate::numbers::subject::Mention;
 use crate::numbers::tokens::SECS_PER_DAY;
 use crate::numbers::unit::{Dimension, Unit};
 use ledger::id::EvidenceId;
-use std::cell::LazyCell;
+use std::cell::{LazyCell, OnceCell};
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
@@ -39,6 +39,8 @@ pub(super) struct Scope<'a> {
     pub pins: Vec<&'a Pin>,
     /// The subjects that the sentence names, from all of the cited evidence.
     mentions: Rc<Vec<Mention>>,
+    /// For each column.
+    conversions: OnceCell<Vec<Conversion>>,
 }
 
 impl<'a> Scope<'a> {
@@ -65,6 +67,7 @@ impl<'a> Scope<'a> {
             lines: lines.map(|(_, line)| *line).collect(),
             pins: pins.iter().filter(|pin| pin.evidence == index.evidence).collect(),
             mentions,
+            conversions: OnceCell::new(),
         };
         let series = index.columns.iter().filter(|column| column.kind == Kind::Samples);
         scope.series = scope.list_own_masks(series.map(|column| column.name));
@@ -110,17 +113,33 @@ impl<'a> Scope<'a> {
 
     /// Visits the values and statistics whose magnitude, in the measurement's unit, is in `range`.
     pub fn visit(&self, range: &Range<f64>, visit: &mut dyn FnMut(Candidate<'a>)) {
-        for column in self.index.columns.iter().filter(|column| self.may_state(column.kind)) {
-            let conversion = Conversion::find(self, column);
-            if conversion.factors.is_empty() {
+        self.visit_beside(None, range, visit);
+    }
+
+    /// Like [`Self::visit`], but skips most of what a citation of `place` would not cover.
+    pub fn visit_beside(
+        &self,
+        place: Option<&Candidate<'_>>,
+        range: &Range<f64>,
+        visit: &mut dyn FnMut(Candidate<'a>),
+    ) {
+        let columns = &self.index.columns;
+        let convert = || columns.iter().map(|column| Conversion::find(self, column)).collect();
+        for (column, conversion) in columns.iter().zip(self.conversions.get_or_init(convert)) {
+            let is_apart =
+                place.is_some_and(|it| it.value.line == 0 && !std::ptr::eq(it.column, column));
+            if is_apart || conversion.factors.is_empty() || !self.may_state(column.kind) {
                 continue;
             }
-            let rater = LazyCell::new(|| Rater::new(self, column, &conversion));
+            let rater = LazyCell::new(|| Rater::new(self, column, conversion));
             let derived = statistics::list(self, column);
             for &factor in &conversion.factors {
                 let is_in_range = |value: f64| range.contains(&(value * factor).abs());
                 if column.lowest * factor < range.end && column.highest * factor >= range.start {
-                    let values = column.values.iter().filter(|it| is_in_range(it.value));
+                    let values = column.values.iter().filter(|it| {
+                        is_in_range(it.value)
+                            && place.is_none_or(|place| place.value.line == it.line)
+                    });
                     values.for_each(|value| visit(rater.rate_value(*value, factor)));
                 }
                 for derived in derived.iter().filter(|it| is_in_range(it.value.value)) {
