@@ -287,7 +287,7 @@ mod tests {
     fn nothing_is_before_or_after_impact_within_its_uncertainty() {
         let axis = Axis { onset: Some(Micros::from_secs(500)), ..axis(500) };
         let texts = [470, 490, 515].map(|secs| axis.relate(Micros::from_secs(secs), 20));
-        assert_eq!(texts, ["30 s before impact", "around impact", "around impact"]);
+        assert_eq!(texts, ["30\u{a0}s before impact", "around impact", "around impact"]);
     }
 
     #[test]
