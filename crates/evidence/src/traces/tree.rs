@@ -83,8 +83,9 @@ impl<'a> Trace<'a> {
             (span.parent, span.depth) = (parent, above.depth + 1);
             let (early, late) = (above.start.0 - span.start.0, span.end.0 - above.end.0);
             let is_call = above.kind == SpanKind::Client;
-            // A caller that gave up was waiting, although the work outlasted it.
-            let outlasts = late > TOLERANCE_MICROS.max(span.micros() / 20);
+            // A handler may end a little after its response. A caller that gave up was waiting,
+            // although the work outlasted it.
+            let outlasts = late > TOLERANCE_MICROS.max(span.micros() / 2);
             span.is_async = record.follows
                 || span.kind == SpanKind::Consumer
                 || above.kind == SpanKind::Producer
