@@ -125,9 +125,10 @@ impl<'a> Scored<'a> {
     /// limit. `None` if the change was already there when the lead-in starts.
     pub fn find_onset(&self, grid: Grid, slots: &Slots) -> Option<i64> {
         let shift = self.shift.filter(|shift| shift.doublings >= MOVED)?;
-        let samples = Scale::new(self.track, grid).list_samples(self.values(), &slots.lead_in);
+        let scale = Scale::new(self.track, grid);
+        let samples = scale.list_samples(self.values(), &slots.lead_in);
         let progress = |sample: &Sample| (sample.value - shift.limit) / (shift.after - shift.limit);
-        let (mut start, mut balance, mut best) = (0, 0, None);
+        let (mut start, mut balance, mut best) = (0_usize, 0, None::<(usize, i32)>);
         for (index, sample) in samples.iter().enumerate() {
             if balance <= 0 {
                 (start, balance) = (index, 0);
@@ -137,7 +138,15 @@ impl<'a> Scored<'a> {
                 best = Some((start, balance));
             }
         }
-        let earlier = samples.get(..best?.0)?;
+        let mut start = best?.0;
+        // Failures come in bursts, and begin with the first that the baseline has no equal of.
+        if matches!(scale.kind, SignalKind::Errors | SignalKind::Restarts | SignalKind::Down) {
+            let usual = scale.list_samples(self.values(), &slots.baseline);
+            let highest = usual.iter().map(|it| it.value).fold(0.0, f64::max);
+            let burst = samples.iter().position(|it| it.value > highest && progress(it) > 0.1);
+            start = burst.map_or(start, |index| index.min(start));
+        }
+        let earlier = samples.get(..start)?;
         let first = earlier.iter().rposition(|it| progress(it) <= 0.01).map_or(0, |it| it + 1);
         grid.times().nth(samples.get(first).filter(|_| first > 0 || !grid.has_gap())?.slot)
     }

@@ -38,11 +38,15 @@ impl Rows {
         service.score = service.score.max(score);
     }
 
-    /// The first signal for a column keeps it.
+    /// The first signal for a column keeps it, unless only a caller sees trouble: a service that is
+    /// down counts no errors.
     fn add_total(&mut self, name: &str, signal: &Signal) {
         let columns = SignalKind::OVERALL.into_iter().zip(&mut self.get(name).overall);
         for (_, slot) in columns.filter(|(kind, _)| *kind == signal.kind) {
-            slot.get_or_insert_with(|| signal.clone());
+            let is_seen = signal.service != name && signal.kind.is_symptom() && signal.stands_out();
+            if slot.as_ref().is_none_or(|kept| is_seen && !kept.stands_out()) {
+                *slot = Some(signal.clone());
+            }
         }
     }
 }
