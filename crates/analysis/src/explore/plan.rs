@@ -11,7 +11,7 @@ use super::windows::choose_windows;
 use crate::record;
 use crate::registry::{EvidenceStore, refuse};
 use api::error::ApiError;
-use api::explore::{Baseline, Language, LineRef, LogLine, LogSearch, Selection, Task};
+use api::explore::{Baseline, Language, LineRef, LogLine, LogSearch, Selection, Severity, Task};
 use evidence::explore::ANNOTATION_KEY;
 use evidence::query::{Ask, Query};
 use evidence::search::series::{self, Grouping};
@@ -30,6 +30,8 @@ const MAX_DURATION_FIELDS: usize = 150;
 /// How far to look, in each direction, for the lines around a line and for those of its trace.
 const CONTEXT_SECS: i64 = 900;
 pub(super) const SURROUNDING_LINES: u32 = 50;
+/// After an error in plain text, whose stack trace may follow as one document for each line.
+const STACK_LINES: u32 = 300;
 pub(super) const TRACE_LINES: u32 = 200;
 pub(super) const MAX_VALUES: u32 = 10;
 /// The lines of each slice in a sample that was too large at first.
@@ -274,10 +276,13 @@ impl Planner<'_> {
         }
         let origin = find(FieldRole::Origin).or_else(|| find(FieldRole::Service));
         let origin = origin.and_then(|(name, _)| record::match_field(line, name));
+        let level = find(FieldRole::Level).and_then(|(name, _)| record::find_carrier(line, name));
+        let is_plain_error = level.is_some() && line.severity == Severity::Error;
         let [before, after] = [false, true].map(|is_ascending| {
+            let size = if is_ascending && is_plain_error { STACK_LINES } else { SURROUNDING_LINES };
             let mut body = json!({
                 "query": match_filters(origin.as_slice(), self.schema),
-                "size": SURROUNDING_LINES, "sort": self.sort_by_time(is_ascending),
+                "size": size, "sort": self.sort_by_time(is_ascending),
             });
             // The earlier lines begin with the line itself.
             if let Some((body, [time, number])) = body.as_object_mut().zip(position) {
