@@ -113,10 +113,13 @@ fn choose_signals<'a, 'b>(all: &[&'a Scored<'b>]) -> Vec<&'a Scored<'b>> {
     totals.retain(|it| it.track.key.callee.is_some() || !it.track.key.metric.contains("client"));
     totals.sort_by_key(|it| {
         let key = &it.track.key;
+        let is_idle = key.kind == SignalKind::Traffic
+            && it.shift.is_some_and(|shift| shift.before.max(shift.after) == 0.0);
         let is_timed =
             Quantity::of(key.metric) == Quantity::Latency && key.measure != Measure::Level;
         (
             key.callee.is_some(),
+            is_idle,
             !is_timed,
             !key.metric.contains("server"),
             !key.metric.contains("http"),
