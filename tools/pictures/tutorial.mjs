@@ -26,6 +26,7 @@ export const TUTORIAL = {
   },
 
   async "Record a finding"(you) {
+    for (const text of ["checkout", "Pg backends count"]) await you.see(text, findLeads(you, "Services"));
     await findLeads(you, "Services").getByRole("link", { name: /^Pg backends count.*idle in transaction/ }).click();
     await you.main.locator(".headline", { hasText: "from 0 to 16" }).waitFor();
     await you.fill(FINDING, "Checkout holds 61 connections that are idle in a transaction.");
