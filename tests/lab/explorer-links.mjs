@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createToken, restClient } from "../browser/agents.mjs";
+import { until } from "../browser/desk.mjs";
 
 const toTime = (micros) => new Date(micros / 1000).toISOString();
 
@@ -12,8 +13,10 @@ export async function openExplorer(room, stream, onset) {
   async function explore(task, { filters = [], ...fields }) {
     const started = await room.ada.send("explore", { slug, stream, task: JSON.stringify(task), filters: JSON.stringify(filters), ...fields });
     assert.equal(started.is, "in_line", JSON.stringify(started));
-    await room.ada.answered(slug, started.evidence);
-    const result = await (await room.ada.get(`/rpc/exploration?slug=${slug}&evidence=${started.evidence}`)).json();
+    const result = await until(started.evidence, async () => {
+      const result = await (await room.ada.get(`/rpc/exploration?slug=${slug}&evidence=${started.evidence}`)).json();
+      return result.status !== "pending" && result;
+    });
     assert.equal(result.status, "complete", JSON.stringify(result.status));
     return result;
   }
@@ -32,9 +35,9 @@ export async function followLinks({ explore, summarize }, { from, to }, baseline
   for (const [position, { template, filters, current, baseline: before }] of patterns.entries()) {
     if (filters.length === 0) continue;
     const [range, stated] = current.count > 0 ? [ranges[0], current] : [ranges[1], before];
-    for (const link of [{ filters }, { text: listed[position].query }]) {
-      assert.equal(await count({ ...range, ...link }), stated.count, `${template}: ${JSON.stringify(link)}`);
-    }
+    const { query: text } = listed[position];
+    const counts = await Promise.all([{ filters }, { text }].map((link) => count({ ...range, ...link })));
+    assert.deepEqual(counts, [stated.count, stated.count], `${template}: ${text}`);
   }
 
   const { differences, selection } = (await explore({ fields: { selection: { window: compared } } }, { from, to })).content.fields;

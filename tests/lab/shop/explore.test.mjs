@@ -140,7 +140,7 @@ test("the leak's error is the first new pattern, within the request limit", asyn
   assert.equal(requests, sent, "neither reading nor repeating sends anything");
 
   const opened = await explore("lines", { ...incident, filters: JSON.stringify(patterns[0].filters) });
-  const timeouts = matching.filter(({ message }) => message === patterns[0].example);
+  const timeouts = matching.filter(({ message, error }) => message === patterns[0].example && error.stack_trace.includes(patterns[0].frame));
   assert.equal(opened.content.lines.total.of, timeouts.length);
 
   const isListed = async () => JSON.stringify((await get(`/rpc/workspace?slug=${slug}&stream=${STREAM}`)).view).includes(`"${evidence}"`);
