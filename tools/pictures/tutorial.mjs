@@ -40,6 +40,7 @@ export const TUTORIAL = {
 
   async "Read the logs"(you) {
     await you.click("What changed", you.sidebar);
+    await you.see("checkout", findLeads(you, "Services"));
     await you.click("Open query", await findLead(you, "Services", "request failed: timeout exceeded"));
     await you.main.getByRole("button", { name: /^Details of E-\d+:1$/ }).click();
     await you.takePicture("logs", you.main, you.main.getByRole("article"));
