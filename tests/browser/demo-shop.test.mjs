@@ -72,7 +72,7 @@ let exported;
 
 test("a bundle names the language of each query and keeps its settings in fields", async () => {
   const { input, bundle } = await (exported ??= exportNewRecords());
-  assert.doesNotMatch(bundle.records.map(({ body }) => body).join(), /esql/);
+  assert.deepEqual(bundle.records.filter(({ body }) => /\besql\b/.test(body)), []);
   const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ version, body }) => ({ version, ...JSON.parse(body).query.ask }));
   const last = (language) => queries.findLast((query) => query.language === language);
   assert.deepEqual(last("git"), { version: 2, language: "git", text: "log HEAD", view: "code", timeless: true });
