@@ -3,6 +3,7 @@
 
 use super::checks::{Counts, exists, ignored, without};
 use super::condition::{Condition, Operator, escape, query_leniently};
+use super::faults::has_unindexed;
 use super::filter::{Leaf, rename_field};
 use crate::diagnosis::Cause;
 use evidence::telemetry::{FieldRole, MESSAGE_FIELDS};
@@ -43,7 +44,11 @@ pub(super) fn list(leaf: &Leaf, counts: &Counts) -> Vec<Alternative> {
         alternatives.extend(treat_as_text(leaf));
         alternatives.extend(vary_case(condition));
         alternatives.extend(search_parent(condition));
-        alternatives.extend(search_other_messages(condition));
+        // A wildcard on a subfield that omits values is never said to have no fault.
+        let is_wildcard = condition.operator == Operator::Pattern;
+        if !(is_wildcard && condition.parent_field().is_some() && has_unindexed(leaf, counts)) {
+            alternatives.extend(search_other_messages(condition));
+        }
     }
     alternatives
 }

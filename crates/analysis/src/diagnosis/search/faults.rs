@@ -66,7 +66,7 @@ fn list_unindexed(leaf: &Leaf) -> Vec<Value> {
     [ignored(field)].into_iter().chain(only_in_parent).collect()
 }
 
-fn has_unindexed(leaf: &Leaf, counts: &Counts) -> bool {
+pub(super) fn has_unindexed(leaf: &Leaf, counts: &Counts) -> bool {
     list_unindexed(leaf).iter().any(|clause| counts.has(clause))
 }
 
