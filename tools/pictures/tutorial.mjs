@@ -17,6 +17,7 @@ export const TUTORIAL = {
   async "See what changed"(you) {
     await you.click("What changed", you.sidebar);
     await you.click("Compare");
+    await you.main.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
     for (const list of ["Strongest series", "Services"]) await findLeads(you, list).getByRole("link", { name: /^Record finding/ }).first().waitFor();
     await you.see("payments deployed");
     const deploy = await findLead(you, "Services", "checkout deployed");

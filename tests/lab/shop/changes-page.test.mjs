@@ -33,6 +33,7 @@ const findDeploy = () => faultyRow().getByRole("listitem").filter({ hasText: /de
 step("a new incident has its first leads after two clicks", async () => {
   await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "What changed" }).click();
   await page.getByRole("button", { name: "Work solo and compare" }).click();
+  await page.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
   await faultyRow().getByRole("link", { name: `Record finding: ${leak.cause_service}`, exact: true }).waitFor();
   assert.ok((await list("Services").getByRole("heading").allInnerTexts()).slice(0, 3).includes(leak.cause_service));
   await findDeploy().waitFor();
@@ -90,5 +91,6 @@ step("a coordinator asks with one click, and sees what an agent finds", async ()
   await page.getByText("was asked for a comparison").first().waitFor();
   assert.match(JSON.stringify(await agent.call("/items/Q-1")), /What changed\?/);
   await agent.call("/analyses/queries", { analysis: "changes" });
+  await page.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
   await metricRows().first().waitFor();
 });

@@ -39,6 +39,7 @@ async function visit(path) {
 
 step("five actions lead from the deploy to a finding that cites the guilty lines", async () => {
   await page.getByRole("button", { name: "Compare", exact: true }).first().click();
+  await page.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
   const deploy = page.getByRole("list", { name: "Services" }).getByRole("listitem").getByRole("listitem").filter({ hasText: /checkout.*1\.2\.0.*1\.3\.0/s }).first();
 
   await deploy.getByRole("link", { name: "Commits" }).click();
