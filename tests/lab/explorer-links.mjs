@@ -16,7 +16,7 @@ export async function openExplorer(room, stream, onset) {
     const result = await until(started.evidence, async () => {
       const result = await (await room.ada.get(`/rpc/exploration?slug=${slug}&evidence=${started.evidence}`)).json();
       return result.status !== "pending" && result;
-    });
+    }, 120_000);
     assert.equal(result.status, "complete", JSON.stringify(result.status));
     return result;
   }

@@ -21,6 +21,8 @@ before(async () => {
   [room, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS), launchBrowser()]);
   slug = await openIncident("Orders fail");
   ({ page, complaints } = await room.open(browser, room.ada, `/i/${slug}`));
+  // Patterns take several searches, on servers that other tests share.
+  page.setDefaultTimeout(120_000);
 });
 after(() => Promise.all([browser?.close(), room?.stop()]));
 

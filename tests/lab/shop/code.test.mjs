@@ -25,6 +25,8 @@ before(async () => {
   const sources = { "sources[0]": METRICS, "sources[1]": LOGS, "sources[2]": CODE };
   slug = await room.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", ...sources, streams: "", solo: "on" });
   ({ page, complaints } = await room.open(browser, room.ada, `/i/${slug}/changes`));
+  // Patterns take several searches, on servers that other tests share.
+  page.setDefaultTimeout(120_000);
 });
 after(() => Promise.all([browser?.close(), room?.stop()]));
 

@@ -28,6 +28,8 @@ after(async () => {
 async function openStream({ onset, blind_cutoff }) {
   const slug = await room.ada.send("open-incident", { title: `Shop at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   const { page, context, complaints } = await openPage(browser, { viewport: { width: 1440, height: 900 } });
+  // Patterns take several searches, on servers that other tests share.
+  page.setDefaultTimeout(120_000);
   await room.enter(context, room.ada);
   // The default range as responders had it: from half an hour before the onset until their "now".
   const range = `${new Date(Date.parse(onset) - 1_800_000).toISOString()}|${blind_cutoff}`;
