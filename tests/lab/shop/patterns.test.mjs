@@ -85,7 +85,8 @@ test("the leak's error is the top pattern within three actions, and becomes a fi
   await chooseFromMenu(page, "Baseline", "No comparison");
   await page.locator(".patterns:not(.compared) li.pattern code", { hasText: TIMEOUT }).first().click();
   const documents = gunzipSync(await sample("shop/logs.ndjson.gz")).toString().split("\n").filter((line) => new RegExp(leak.cause_logs[0].regex).test(line));
-  const { length } = documents.filter((line) => Date.parse(JSON.parse(line)["@timestamp"]) < Date.parse(leak.blind_cutoff));
+  // The same message from recentOrders is another pattern.
+  const { length } = documents.filter((line) => line.includes("saveOrder") && Date.parse(JSON.parse(line)["@timestamp"]) < Date.parse(leak.blind_cutoff));
   await page.locator(".log-summary").getByText(String(length), { exact: true }).first().waitFor();
   assert.deepEqual(stream.complaints, []);
 });
