@@ -53,7 +53,7 @@ const COORDINATOR_CALLS = [
 ];
 const READER_CALLS = [
   ...["get_instructions", "get_briefing", "list_traps"].map((name) => [name, {}]),
-  ...["changes", "leadership", "request_path", "consumer_groups", "playbooks"].map((name) => [`analyze_${name}`, {}]),
+  ...["changes", "leadership", "request_path", "consumer_groups", "playbooks", "traces", "trace"].map((name) => [`analyze_${name}`, {}]),
   ["wait_for_questions", { wait_secs: 0 }],
   ["get_evidence", { id: "E-1" }],
   ["get_evidence", { id: "E-3" }],
