@@ -52,6 +52,7 @@ struct ExploreLogs {
     /// The template for `pattern_values`. Set `query` to the pattern's query.
     pattern: Option<String>,
     /// Which `<*>` of `pattern`. Default: 1, the first.
+    #[schema(minimum = 1)]
     wildcard: Option<u32>,
     /// An uploaded log, such as E-3, to read instead of a source.
     #[schema(value_type = Option<String>)]
@@ -105,7 +106,7 @@ impl ExploreLogs {
                 over_time: self.over_time.take().unwrap_or_default(),
             },
         };
-        // Models that must fill in every field send an empty list and false.
+        // Models that must fill in every field send an empty list, false or the default.
         let unused = [
             ("baseline_from", self.baseline_from.is_some()),
             ("baseline_to", self.baseline_to.is_some()),
@@ -113,7 +114,7 @@ impl ExploreLogs {
             ("over_time", self.over_time == Some(true)),
             ("field", self.field.is_some()),
             ("pattern", self.pattern.is_some()),
-            ("wildcard", self.wildcard.is_some()),
+            ("wildcard", self.wildcard.is_some_and(|wildcard| wildcard > 1)),
         ];
         match unused.into_iter().find(|(_, is_unused)| *is_unused) {
             Some((name, _)) => {
