@@ -193,12 +193,13 @@ pub(crate) fn list_loki_files() -> Vec<String> {
             r#"{{"line":{text},"timestamp":"{millis}000000","date":"{time}","fields":{labels}}}"#
         )
     });
-    let rows = print(&|millis, time, app, text| {
-        format!(
-            "{time},{millis},\"{}\",{millis}000000,a1,{app},north\r\n",
-            text.replace('"', "\"\"")
-        )
-    });
+    let rows = |separator: char| {
+        print(&|millis, time, app, text| {
+            let (millis, nanos) = (millis.to_string(), format!("{millis}000000"));
+            let text = format!("\"{}\"", text.replace('"', "\"\""));
+            [time, &millis, &text, &nanos, "a1", app, "north\r\n"].join(&separator.to_string())
+        })
+    };
     let streams = ["gate", "fares", "desk"].map(|app| {
         let own = lines.iter().filter(|line| line.2 == app);
         let values: Vec<_> = own.map(|line| json!([format!("{}000000", line.0), line.3])).collect();
@@ -213,10 +214,16 @@ pub(crate) fn list_loki_files() -> Vec<String> {
         format!("[{}]", items.join(",")),
         format!(
             "\u{feff}\"Date\",\"Time\",\"Line\",\"tsNs\",\"id\",\"app\",\"zone\"\r\n{}",
-            rows.concat()
+            rows(',').concat()
         ),
         respond(json!(streams).to_string()),
         respond(format!("{:#}", json!(streams))),
+        respond(json!(streams).to_string()).replace(r#""data""#, r#""warnings":["slow"],"data""#),
+        format!(
+            r#"{{"data":{{"result":{},"resultType":"streams"}},"status":"success"}}"#,
+            json!(streams)
+        ),
+        format!("sep=;\nDate;Time;Line;tsNs;id;app;zone\n{}", rows(';').concat()),
     ]
 }
 

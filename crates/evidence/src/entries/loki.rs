@@ -2,6 +2,7 @@
 
 use super::messages::visit_children;
 use super::record::{find_member, to_text};
+use super::table::MAX_TITLE_LINES;
 use super::timestamp::{Timestamp, TimestampParser};
 use serde_json::{Map, Value, json};
 
@@ -90,16 +91,18 @@ impl LokiExport {
     /// Decides by the start of a file.
     pub fn detect(text: &str) -> Option<Self> {
         let head = text.get(..text.floor_char_boundary(HEAD_BYTES))?;
-        let compact: String = head.split_whitespace().take(20).collect();
-        let header = head.lines().next()?;
-        let has_column = |name: &&str| header.split(',').any(|it| it.trim_matches('"') == *name);
-        let columns: [&[&str]; 2] = [&["Line", "tsNs"], &["Date", "timestamp", "body", "id"]];
-        if compact.starts_with(r#"{"status":"success","data":{"resultType":"streams""#) {
+        let compact: String = head.split_whitespace().collect();
+        let starts_like_response = [r#"{"status":"success","#, r#"{"data":{"#];
+        // Warnings may precede the data, and a tool may have sorted the keys.
+        let streams = [r#""resultType":"streams""#, r#""result":[{"stream":{"#];
+        if starts_like_response.iter().any(|it| compact.starts_with(it))
+            && streams.iter().any(|it| compact.contains(it))
+        {
             Some(Self::ApiResponse)
         } else if compact.starts_with(r#"[{"line":""#) {
             Some(Self::GrafanaJson)
         } else {
-            columns.iter().any(|names| names.iter().all(has_column)).then_some(Self::GrafanaCsv)
+            find_table(head).map(|_| Self::GrafanaCsv)
         }
     }
 
@@ -148,8 +151,28 @@ fn convert_stream(stream: &str, out: &mut String) -> Option<()> {
     is_valid.then_some(())
 }
 
+/// Returns the separator, and the text from the header on. A spreadsheet may have changed the
+/// separator or added lines above the header.
+fn find_table(text: &str) -> Option<(u8, &str)> {
+    let columns: [&[&str]; 2] = [&["Line", "tsNs"], &["Date", "timestamp", "body", "id"]];
+    let mut rest = text;
+    for line in text.split_inclusive('\n').take(MAX_TITLE_LINES) {
+        for separator in *b",;\t" {
+            let cells = || line.split(char::from(separator)).map(|it| it.trim().trim_matches('"'));
+            if columns.iter().any(|names| names.iter().all(|name| cells().any(|it| it == *name))) {
+                return Some((separator, rest));
+            }
+        }
+        rest = rest.get(line.len()..)?;
+    }
+    None
+}
+
 fn convert_rows(text: &str, out: &mut String) -> Option<()> {
-    let mut reader = csv::ReaderBuilder::new().flexible(true).from_reader(text.as_bytes());
+    let (separator, table) = find_table(text)?;
+    let mut builder = csv::ReaderBuilder::new();
+    builder.delimiter(separator).flexible(true).trim(csv::Trim::Headers);
+    let mut reader = builder.from_reader(table.as_bytes());
     let names = reader.headers().ok().filter(|it| it.as_slice().len() <= MAX_LABEL_BYTES)?.clone();
     for row in reader.records() {
         let row = row.ok().filter(|_| out.len() < MAX_CONVERTED_BYTES)?;

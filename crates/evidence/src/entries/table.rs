@@ -9,7 +9,7 @@ use csv::{Reader, ReaderBuilder, StringRecord};
 /// A longer line, such as compact JSON, would become millions of column names.
 const MAX_HEADER_BYTES: usize = 64 * 1024;
 /// How far down the header may be, below titles and notes.
-const MAX_TITLE_LINES: usize = 20;
+pub(super) const MAX_TITLE_LINES: usize = 20;
 
 /// Column names as [`split_header`] normalizes them, in order of preference.
 const TIMES: &[&str] = &[
