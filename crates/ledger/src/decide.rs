@@ -7,7 +7,7 @@
 //! lost, such as evidence and late query results, and corrections, such as retractions and
 //! amendments.
 
-use crate::actor::AuthMethod;
+use crate::actor::{ActorKind, AuthMethod};
 use crate::command::{ActionCommand, Command, CommandResult, SystemCommand};
 use crate::event::{Cite, Event};
 use crate::id::AnyId;
@@ -131,6 +131,7 @@ pub fn decide(
     source_mode::lift_when_incident_ends(state, &mut decision.events);
     let actor = permit.actor();
     let needs_joining = !opens
+        && actor.nature != ActorKind::System
         && !matches!(command, Command::Join { .. })
         && !matches!(actor.via, AuthMethod::Upload { .. });
     if needs_joining && !decision.events.is_empty() && !state.members.contains_key(&actor.id) {

@@ -35,7 +35,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                     (reopened.closed, reopened.seen, reopened.taken) = (None, None, None);
                 }
             }
-            if attribute.is_internal() {
+            if attribute.is_internal() && item.is_some() {
                 return Ok(Touched::EVIDENCE);
             }
         }

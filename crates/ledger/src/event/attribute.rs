@@ -55,6 +55,8 @@ pub enum Attribute {
     AnalysisRun,
     /// The view whose rows a citation of a file refers to, instead of its lines.
     FileView,
+    /// An [`Alert`](crate::alert::Alert).
+    Alert,
 }
 
 impl Attribute {
@@ -99,6 +101,7 @@ impl Attribute {
             Self::AnalysisRequest => "request for an analysis",
             Self::AnalysisRun => "run of an analysis",
             Self::FileView => "view of a file",
+            Self::Alert => "alert",
         }
     }
 
@@ -107,6 +110,7 @@ impl Attribute {
         match self {
             Self::NextStep
             | Self::DismissedStreams
+            | Self::Alert
             | Self::CallLink
             | Self::KafkaViews
             | Self::KeyFigures
@@ -139,9 +143,9 @@ impl Attribute {
         self.is_internal() || self == Self::AnalysisRequest
     }
 
-    /// Whether only the server sets it, on evidence. Such a value is structured.
+    /// Whether only the server sets it. Such a value is structured.
     pub(crate) fn is_internal(self) -> bool {
-        matches!(self, Self::AnalysisRun | Self::FileView)
+        matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert)
     }
 
     /// Whether the value is Markdown that can cite items.

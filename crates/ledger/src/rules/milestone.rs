@@ -1,6 +1,6 @@
 //! Computes the times of incident milestones.
 
-use crate::event::{IncidentState, Milestone};
+use crate::event::{IncidentState, Milestone, MomentKind};
 use crate::id::MomentId;
 use crate::state::{LifecycleChange, State};
 use evidence::time::Micros;
@@ -75,8 +75,15 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
 }
 
 /// When the incident reached a milestone, unless its status has since gone back. The response began
-/// with the opening, or with an earlier action.
+/// with the opening, or with an earlier action. It was detected by its first alert since the onset.
 fn automatic_time(state: &State, milestone: Milestone, onset: Option<Micros>) -> Option<Micros> {
+    if milestone == Milestone::Detected {
+        let alerts = state.moments.values().filter(|entry| {
+            entry.kind == MomentKind::Alert && !state.fallen.contains_key(&entry.id.into())
+        });
+        let times = alerts.map(|entry| entry.occurred.at).chain(state.alert().map(|it| it.started));
+        return times.filter(|at| onset.is_some_and(|onset| onset <= *at)).min();
+    }
     let reached =
         state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {
             _ if entry.milestone() == Some(milestone) => reached.or(Some(entry.at)),
