@@ -1,4 +1,4 @@
-// Fills dist/: the bundles, the style sheet, and a compressed copy of every file worth compressing.
+// Fills dist/ with the bundles and the style sheet, then replaces every file there with its Brotli form, which the server embeds.
 //
 //   node build.mjs [--quick]
 //
@@ -9,13 +9,12 @@ import { existsSync } from "node:fs";
 import { copyFile, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { brotliCompress, constants, gzip } from "node:zlib";
+import { brotliCompress, constants } from "node:zlib";
 import { build } from "esbuild";
 
 const quick = process.argv.includes("--quick");
 const folder = import.meta.dirname ?? new URL(".", import.meta.url).pathname;
 const dist = join(folder, "dist");
-const smallest_bytes = 1000; // Below this a compressed copy saves no packet.
 
 const bindings = join(folder, ".bindgen", "inquest.js");
 const entries = {
@@ -72,13 +71,12 @@ async function bundle(entryPoints) {
 async function compress(name) {
   const path = join(dist, name);
   const bytes = await readFile(path);
-  if (bytes.length < smallest_bytes) return { name, raw: bytes.length };
   const brotli = await promisify(brotliCompress)(bytes, {
     params: { [constants.BROTLI_PARAM_QUALITY]: quick ? 1 : 11, [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length },
   });
-  const gzipped = await promisify(gzip)(bytes, { level: quick ? 1 : 9 });
-  await Promise.all([writeFile(`${path}.br`, brotli), writeFile(`${path}.gz`, gzipped)]);
-  return { name, raw: bytes.length, brotli: brotli.length, gzip: gzipped.length };
+  await writeFile(`${path}.br`, brotli);
+  await rm(path);
+  return { name, raw: bytes.length, brotli: brotli.length };
 }
 
 await bundle(entries);
@@ -88,10 +86,8 @@ for (const name of ["swagger-ui-bundle.js", "swagger-ui-bundle.js.LICENSE.txt", 
 await bundleDrawing();
 if (existsSync(bindings)) await bundle({ inquest: bindings });
 
-const names = (await readdir(dist)).filter((name) => !name.startsWith("."));
-await Promise.all(names.filter((name) => /\.(br|gz)$/.test(name)).map((name) => rm(join(dist, name))));
-const assets = names.filter((name) => name !== drawing && !/\.(br|gz)$/.test(name)).sort();
-for (const size of await Promise.all(assets.map(compress))) {
-  const columns = [size.raw, size.brotli, size.gzip].map((bytes) => (bytes === undefined ? "-" : (bytes / 1000).toFixed(1)).padStart(8));
-  console.log(`   ${size.name.padEnd(18)}${columns[0]} kB${columns[1]} kB brotli${columns[2]} kB gzip`);
+const names = (await readdir(dist)).filter((name) => !name.startsWith(".") && !name.endsWith(".br")).sort();
+for (const size of await Promise.all(names.map(compress))) {
+  const columns = [size.raw, size.brotli].map((bytes) => (bytes / 1000).toFixed(1).padStart(8));
+  console.log(`   ${size.name.padEnd(18)}${columns[0]} kB${columns[1]} kB brotli`);
 }

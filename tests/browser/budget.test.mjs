@@ -1,7 +1,9 @@
 // What a page costs to load.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
+import { brotliDecompressSync } from "node:zlib";
 import { hydrated } from "./demo.mjs";
 import { listDownloads, measureOpeningData, runQueries, startQueryRoom } from "./load.mjs";
 import { browser, demo } from "./on-demo.mjs";
@@ -15,6 +17,17 @@ test("the overview opens with one script and one wasm module, within its budget"
   assert.deepEqual(first.map(({ name, encoding }) => [name, encoding]).sort(), [["inquest.js", "br"], ["inquest_bg.wasm", "br"]]);
   const bytes = code.reduce((sum, { wireBytes }) => sum + wireBytes, 0);
   assert.ok(bytes <= 500_000, `${bytes} bytes`);
+});
+
+test("a client without Brotli gets the same file, and gzip costs it less than a third more", async () => {
+  const stored = await readFile(new URL("../../app/web/dist/inquest.css.br", import.meta.url));
+  const expected = brotliDecompressSync(stored);
+  for (const [accepted, encoding] of [["gzip, deflate", "gzip"], ["gzip, br", "br"], ["identity", null], ["gzip", "gzip"]]) {
+    const response = await fetch(`${demo.address}/pkg/any/inquest.css`, { headers: { "accept-encoding": accepted } });
+    assert.equal(response.headers.get("content-encoding"), encoding);
+    assert.ok(expected.equals(Buffer.from(await response.arrayBuffer())), accepted);
+    if (encoding) assert.ok(Number(response.headers.get("content-length")) < (stored.length * 4) / 3, accepted);
+  }
 });
 
 test("more queries add nothing to the data that opens an incident, and its page still follows them", async (t) => {

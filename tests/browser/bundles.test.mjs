@@ -83,7 +83,10 @@ before(async () => {
     else if (request.url.startsWith("/help/") && !source_answers) response.writeHead(204).end();
     else if (json) response.setHeader("content-type", "application/json").end(JSON.stringify(json));
     else if (/^\w+\.(js|css)$/.test(name))
-      response.setHeader("content-type", types[name.split(".").pop()]).end(await readFile(new URL(name, dist)));
+      response
+        .setHeader("content-type", types[name.split(".").pop()])
+        .setHeader("content-encoding", "br")
+        .end(await readFile(new URL(`${name}.br`, dist)));
     else if (request.url === "/favicon.ico" || name.startsWith("sent")) response.writeHead(204).end();
     else response.writeHead(404).end();
   });

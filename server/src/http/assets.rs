@@ -12,14 +12,13 @@ use std::sync::Arc;
 
 /// A digest of the names and contents of all assets, as 16 hex digits.
 pub fn build_id() -> String {
-    let mut names: Vec<_> =
-        Site::iter().filter(|name| !name.ends_with(".br") && !name.ends_with(".gz")).collect();
+    let mut names: Vec<_> = Site::iter().collect();
     names.sort();
     let mut digest = Sha256::new();
     for name in names {
         digest.update(name.as_bytes());
-        if let Some(file) = Site::get(&name) {
-            digest.update(&file.data);
+        if let Some(file) = Site::get(&format!("{name}.br")) {
+            digest.update(file.metadata.sha256_hash());
         }
     }
     digest.finalize().iter().take(8).map(|byte| format!("{byte:02x}")).collect()
@@ -60,17 +59,17 @@ pub async fn asset(
             .split(',')
             .any(|one| one.split(';').next().is_some_and(|name| name.trim() == coding))
     };
-    for (coding, suffix) in [("br", ".br"), ("gzip", ".gz")] {
-        if is_accepted(coding)
-            && let Some(found) = Site::get(&format!("{file}{suffix}"))
-        {
-            return serve(&file, found, Some(coding));
-        }
+    let (coding, name) = if is_accepted("br") {
+        (Some("br"), format!("{file}.br"))
+    } else if is_accepted("gzip") {
+        (Some("gzip"), format!("{file}.gz"))
+    } else {
+        (None, file.clone())
+    };
+    match tokio::task::spawn_blocking(move || Site::get(&name)).await {
+        Ok(Some(found)) => serve(&file, found, coding),
+        _ => (StatusCode::NOT_FOUND, "There is no such file in this build.\n").into_response(),
     }
-    Site::get(&file).map_or_else(
-        || (StatusCode::NOT_FOUND, "There is no such file in this build.\n").into_response(),
-        |found| serve(&file, found, None),
-    )
 }
 
 fn serve(name: &str, file: EmbeddedFile, coding: Option<&'static str>) -> Response {

@@ -152,7 +152,7 @@ pub(super) async fn announce(engine: &Engine, address: SocketAddr, location: &Lo
             tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`")
         }
     }
-    if assets::chart_script().is_none() {
+    if assets::Site::iter().next().is_none() {
         tracing::warn!(
             "this build has no web assets, so pages have no styles or charts; run `cargo xtask site`"
         );

@@ -52,10 +52,10 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     // The stamp is written last, so an interrupted build is repeated.
     let stamp_file = staging.join("stamp");
     let stamp = format!(
-        "{PASSES:?} {compiled:?} {:?}",
+        "{compiled:?} {PASSES:?} {:?}",
         [&compiled, &linker].map(|file| fs::metadata(file).and_then(|file| file.modified()))
     );
-    if dist.join(MAIN_MODULE).exists()
+    if dist.join(format!("{MAIN_MODULE}.br")).exists()
         && fs::read_to_string(&stamp_file).is_ok_and(|previous| previous == stamp)
     {
         return Ok(());
