@@ -6,11 +6,14 @@
 )]
 
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Set by `cargo xtask build`, which builds the assets itself and shows the progress.
 const ASSETS_BUILT: &str = "INQUEST_ASSETS_BUILT";
+
+/// Written by `cargo xtask dist` into the source archive, which includes the built assets.
+const PREBUILT_MARKER: &str = "PREBUILT";
 
 /// The workspace, relative to this package.
 const ROOT: &str = "../..";
@@ -41,7 +44,7 @@ fn main() {
         std::process::exit(1);
     }
     println!("cargo::rerun-if-env-changed={ASSETS_BUILT}");
-    if env::var_os(ASSETS_BUILT).is_some() {
+    if env::var_os(ASSETS_BUILT).is_some() || Path::new(PREBUILT_MARKER).exists() {
         println!("cargo::rerun-if-changed=../web/dist");
         return;
     }

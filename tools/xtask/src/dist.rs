@@ -1,4 +1,4 @@
-//! `cargo xtask dist`: packs the release binary as a tarball and as a Debian package.
+//! `cargo xtask dist`: packs the release binary and the source, with checksums.
 
 use std::fs;
 use std::path::Path;
@@ -25,7 +25,14 @@ const COMPLETIONS: [(&str, &str); 3] = [
     ("fish", "usr/share/fish/vendor_completions.d/inquest.fish"),
 ];
 
-/// Packs `binary`, or a fresh release build, into `TARGET/dist`.
+/// Tells `app/assets/build.rs` to embed the assets as they are.
+const PREBUILT: (&str, &str) = (
+    "app/assets/PREBUILT",
+    "The web assets in app/web/dist are already built. After changing the source, build with \
+     `cargo xtask build`.\n",
+);
+
+/// Packs `binary`, or a fresh release build and its source, into `TARGET/dist`.
 pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failure> {
     if binary.is_none() {
         crate::build(steps)?;
@@ -38,14 +45,14 @@ pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failur
     steps.run("tarball", || {
         step::run(Command::new("rm").arg("-rf").arg(&output), "check who owns the folder")?;
         stage(&workspace.root, binary.unwrap_or(&release), &tree)?;
-        step::run(
-            Command::new("tar")
-                .args(["czf", &format!("{name}.tar.gz"), &name])
-                .current_dir(&output),
-            "install tar",
-        )
+        archive(&output, &name)
     })?;
+    // The web assets of another binary are unknown.
+    if binary.is_none() {
+        steps.run("source archive", || pack_source(&workspace.root, &output))?;
+    }
     steps.run("Debian package", || pack_debian(&workspace.root, &tree, &output))?;
+    steps.run("checksums", || write_checksums(&output))?;
     println!("\nThe packages are in {}", output.display());
     Ok(())
 }
@@ -65,6 +72,35 @@ fn stage(root: &Path, binary: &Path, tree: &Path) -> Result<(), Failure> {
         write(&tree.join(destination), &script)?;
     }
     Ok(())
+}
+
+/// Packs the tracked files and the built web assets, which then install without Node.js.
+fn pack_source(root: &Path, output: &Path) -> Result<(), Failure> {
+    let name = format!("inquest-{VERSION}-source");
+    let tree = output.join(&name);
+    let tracked = step::read(
+        Command::new("git").args(["ls-files", "-z"]).current_dir(root),
+        "run it in a git checkout",
+    )?;
+    for file in tracked.split_terminator('\0') {
+        copy(&root.join(file), &tree.join(file))?;
+    }
+    copy(&root.join("app/web/dist/."), &tree.join("app/web/dist"))?;
+    write(&tree.join(PREBUILT.0), PREBUILT.1)?;
+    archive(output, &name)
+}
+
+/// Packs the folder `name` of `output` as `name.tar.gz`.
+fn archive(output: &Path, name: &str) -> Result<(), Failure> {
+    let mut tar = Command::new("tar");
+    tar.args(["--owner=0", "--group=0", "-czf", &format!("{name}.tar.gz"), name]);
+    step::run(tar.current_dir(output), "install tar")
+}
+
+/// Writes `FILE.sha256` beside each package, so that several machines can add to one release.
+fn write_checksums(output: &Path) -> Result<(), Failure> {
+    let script = r#"for file in *.tar.gz *.deb; do sha256sum "$file" > "$file.sha256"; done"#;
+    step::run(Command::new("sh").args(["-ec", script]).current_dir(output), "install sha256sum")
 }
 
 fn pack_debian(root: &Path, tree: &Path, output: &Path) -> Result<(), Failure> {
@@ -118,4 +154,39 @@ fn write_failure(file: &Path, reason: &std::io::Error) -> Failure {
         reason,
         "check the free space and who owns the folder",
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_source_archive_has_tracked_files_and_built_assets_and_a_checksum() {
+        let root = std::env::temp_dir().join(format!("xtask-dist-{}", std::process::id()));
+        let shell = |script: &str| {
+            step::read(Command::new("sh").args(["-ec", script]).current_dir(&root), "").unwrap()
+        };
+        for file in [".cargo/config.toml", "app/web/dist/.gitkeep"] {
+            write(&root.join(file), "").unwrap();
+        }
+        shell("git init -q; git add .; touch secrets.env app/web/dist/inquest.js.br");
+
+        pack_source(&root, &root.join("out")).unwrap();
+        shell("touch out/inquest.deb");
+        write_checksums(&root.join("out")).unwrap();
+
+        let files = shell("tar -tf out/*.tar.gz | grep -v '/$' | cut -d/ -f2- | LC_ALL=C sort");
+        let checked = shell("cd out; LC_ALL=C sha256sum --check *.sha256");
+        fs::remove_dir_all(&root).unwrap();
+        assert_eq!(
+            files.lines().collect::<Vec<_>>(),
+            [
+                ".cargo/config.toml",
+                "app/assets/PREBUILT",
+                "app/web/dist/.gitkeep",
+                "app/web/dist/inquest.js.br"
+            ]
+        );
+        assert_eq!(checked.matches(": OK").count(), 2, "{checked}");
+    }
 }

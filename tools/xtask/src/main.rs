@@ -37,7 +37,9 @@ usage: cargo xtask COMMAND
                         groups: fmt js site unit integration browser postgres lab clippy doc pure
   unit [NAME]           run the Rust tests whose name contains NAME
   site [--release]      rebuild only the web assets
-  dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
+  dist                  pack a release build as a tarball and a Debian package, and the source with
+                        its built web assets as an archive
+  dist BINARY           pack only BINARY
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab shop|tickets      start the same servers with the recording of a web shop or a ticket shop
   lab record            run the demo's queries against the lab and save the responses in server/demo/recording
@@ -192,8 +194,7 @@ fn rebuild_site(steps: &mut Steps, profile: Profile) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Builds what the browser loads: the wasm with its bindings, then the bundles, the style sheet and
-/// the compressed copies.
+/// Builds and compresses what the browser loads: the wasm, the bundles and the style sheet.
 fn site(steps: &mut Steps, workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     steps.run("wasm", || wasm::build(workspace, profile))?;
     steps.run("web", || web::build(workspace, profile))
