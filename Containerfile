@@ -11,7 +11,7 @@ RUN cargo xtask build
 
 FROM debian:bookworm-slim
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends ca-certificates \
+    && apt-get install --yes --no-install-recommends ca-certificates git openssh-client \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --home-dir /var/lib/inquest inquest \
     && install -d -o inquest -g inquest -m 700 /var/lib/inquest
