@@ -66,3 +66,16 @@ for (const [door, fields, forms] of [["page", PAGE_FIELDS, [...FORMS, local]], [
     });
   }
 }
+
+test("a time of day is on the day of a past incident, in every field", async () => {
+  const day = iso(start - 3 * 24 * 60 * MINUTE).slice(0, 10);
+  await PAGE_FIELDS.onset(`${day} 08:00`);
+  await page("resolve-incident", { summary: "It ended." });
+  const { entry, action, paste, question } = PAGE_FIELDS;
+  for (const [index, send] of [entry, action, paste, question, REST_FIELDS.entry, REST_FIELDS.action].entries()) {
+    const time = `09:${10 + index}:07`;
+    await send(time);
+    const state = await (await room.ada.get(`/i/${room.slug}/state`)).text();
+    assert.ok(state.includes(`${Date.parse(`${day}T${time}Z`)}000`) || state.includes(`(taken ${day}T${time}Z)`), String(send));
+  }
+});

@@ -18,7 +18,8 @@ use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use super::request::{
-    execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context,
+    execute, incident_times, invalid, non_blank, parse_direction, parse_event_time, parse_id,
+    request_context,
 };
 #[cfg(feature = "ssr")]
 use api::{actions::MeasurementSteps, batch::Batch, records::EffectForm};
@@ -74,7 +75,8 @@ pub async fn correct_action(
     at: String,
 ) -> Result<CommandResult, ApiError> {
     let missing_time = || invalid("correct the time", "no time was given");
-    let at = parse_event_time("at", &at, now()?)?.ok_or_else(missing_time)?;
+    let at =
+        parse_event_time("at", &at, &incident_times(&slug).await?)?.ok_or_else(missing_time)?;
     let (backend, session) = request_context().await?;
     let command = Command::Action(ActionCommand::Correct { action, at });
     let mut saved = backend.execute_command(&session, &slug, command_id.clone(), command).await?;
@@ -128,7 +130,7 @@ pub async fn record_action(
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let (command, existing, at) = parse_done(&action, text, by, &at, how)?;
+    let (command, existing, at) = parse_done(&slug, &action, text, by, &at, how).await?;
     let minutes = [before_mins, settle_mins, after_mins];
     let effect = match non_blank(metric) {
         Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
@@ -198,15 +200,16 @@ pub async fn measure_action(
 
 /// Returns the command that completes an action, the action if it exists, and when it was done.
 #[cfg(feature = "ssr")]
-pub(crate) fn parse_done(
+pub(crate) async fn parse_done(
+    slug: &Slug,
     action: &str,
     text: String,
     by: String,
     at: &str,
     how: String,
 ) -> Result<(Command, Option<AnyId>, Micros), ApiError> {
-    let (now, action) = (now()?, parse_id::<ActionId>(action)?);
-    let at = parse_event_time("at", at, now)?.unwrap_or(now);
+    let (times, action) = (incident_times(slug).await?, parse_id::<ActionId>(action)?);
+    let at = parse_event_time("at", at, &times)?.unwrap_or(times.now());
     let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
     Ok((command, action.map(Into::into), at))
 }

@@ -18,7 +18,7 @@ use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use {
-    super::request::{execute, invalid, now, parse_optional_window, request_context},
+    super::request::{execute, incident_times, invalid, parse_optional_window, request_context},
     api::analyses::{Params, QueryRequest},
     api::batch::Batch,
     api::records::RunStarted,
@@ -159,7 +159,7 @@ pub async fn find_changes(
     let baseline = ["healthy_from", "healthy_to"].map(|name| request.options.get(name));
     for [from, to] in [[request.from.clone(), request.to.clone()], baseline] {
         if !from.trim().is_empty() {
-            parse_optional_window(&from, &to, now()?)?;
+            parse_optional_window(&from, &to, &incident_times(&slug).await?)?;
         }
     }
     let saved = (!commands.is_empty()).then_some(saved);
@@ -247,7 +247,7 @@ async fn ask_for_scans(
     command_id: CommandId,
     form: QueryRequest,
 ) -> Result<(), ApiError> {
-    let window = parse_optional_window(&form.from, &form.to, now()?)?;
+    let window = parse_optional_window(&form.from, &form.to, &incident_times(slug).await?)?;
     let mut settings = form.options.0;
     settings.insert("matchers".to_owned(), form.matchers);
     settings.retain(|_, value| !value.is_empty());

@@ -20,7 +20,8 @@ use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use super::request::{
-    execute, invalid, parse_any_ids, parse_evidence_ids, parse_id, parse_refuters, request_context,
+    execute, incident_times, invalid, parse_any_ids, parse_evidence_ids, parse_id, parse_refuters,
+    request_context,
 };
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
@@ -52,7 +53,8 @@ pub async fn propose_hypothesis(
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
     // The ledger rejects an empty list with an explanation.
-    let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to))?;
+    let times = incident_times(&slug).await?;
+    let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
     execute(
         slug,
         command_id,
@@ -74,7 +76,8 @@ pub async fn add_refuter(
     #[server(default)] from: String,
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
-    let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to))?;
+    let times = incident_times(&slug).await?;
+    let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to), &times)?;
     execute(slug, command_id, Command::AddRefuters { hypothesis, refuters }).await
 }
 

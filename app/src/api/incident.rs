@@ -6,7 +6,7 @@ use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{execute, now, parse_event_time};
+use crate::api::request::{execute, incident_times, parse_event_time};
 #[cfg(feature = "ssr")]
 use ledger::command::Command;
 #[cfg(feature = "ssr")]
@@ -22,7 +22,7 @@ pub async fn edit_incident(
     #[server(default)] description: String,
     #[server(default)] call_link: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time("onset", &onset, now()?)?;
+    let onset = parse_event_time("onset", &onset, &incident_times(&slug).await?)?;
     execute(slug, command_id, Command::EditIncident { title, onset, description, call_link }).await
 }
 
@@ -34,7 +34,7 @@ pub async fn resolve_incident(
     summary: String,
     #[server(default)] at: String,
 ) -> Result<CommandResult, ApiError> {
-    let at = parse_event_time("at", &at, now()?)?;
+    let at = parse_event_time("at", &at, &incident_times(&slug).await?)?;
     execute(slug, command_id, Command::Resolve { summary, at }).await
 }
 

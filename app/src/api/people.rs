@@ -6,6 +6,7 @@ use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::{
     execute, invalid, non_blank, parse_event_time, parse_labels, request_context, stream_name,
+    time_context,
 };
 use api::error::ApiError;
 #[cfg(feature = "ssr")]
@@ -72,7 +73,7 @@ pub async fn create_incident(
     let free =
         usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
     let streams = from_sources.chain(free).collect();
-    let onset = parse_event_time("onset", &onset, backend.now())?;
+    let onset = parse_event_time("onset", &onset, &time_context(backend.now()))?;
     let open = if private { Command::OpenPrivateIncident } else { Command::OpenIncident };
     let command = open(NewIncident {
         title,

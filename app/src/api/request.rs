@@ -71,13 +71,18 @@ pub(super) fn time_context(now: Micros) -> TimeContext {
     TimeContext::new(now).with_zone(find_zone())
 }
 
-/// Parses an optional event time. A time of day means its most recent occurrence.
+/// The context of the times that are typed into an incident's forms.
+pub(crate) async fn incident_times(slug: &Slug) -> Result<TimeContext, ApiError> {
+    Ok(super::load_snapshot(slug, None).await?.state.anchor_times(time_context(now()?)))
+}
+
+/// Parses an optional event time.
 pub(crate) fn parse_event_time(
     field: &'static str,
     text: &str,
-    now: Micros,
+    times: &TimeContext,
 ) -> Result<Option<Micros>, ApiError> {
-    let at = time_context(now).parse_optional(field, text)?;
+    let (at, now) = (times.parse_optional(field, text)?, times.now());
     Ok(at.map(|at| if at <= now.plus_secs(UNCORRECTED_SKEW_SECS) { at.min(now) } else { at }))
 }
 
@@ -97,12 +102,12 @@ pub(crate) fn parse_timeline_entry(
     precision: Precision,
     text: String,
     evidence: &str,
+    times: &TimeContext,
 ) -> Result<NewMoment, ApiError> {
-    let clock = now()?;
     let open = until.trim().eq_ignore_ascii_case("open");
-    let at = parse_event_time("at", at, clock)?.unwrap_or(clock);
+    let at = parse_event_time("at", at, times)?.unwrap_or(times.now());
     let has_end = !open && !until.trim().is_empty();
-    let until = has_end.then(|| time_context(clock).parse_end("until", until, at)).transpose()?;
+    let until = has_end.then(|| times.parse_end("until", until, at)).transpose()?;
     let occurred = Occurred { at, until, open, precision };
     Ok(NewMoment { evidence: parse_evidence_lines(evidence)?, ..NewMoment::at(occurred, text) })
 }
@@ -122,13 +127,13 @@ pub(crate) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (
 pub(super) fn parse_optional_window(
     from: &str,
     to: &str,
-    now: Micros,
+    times: &TimeContext,
 ) -> Result<Option<Window>, ApiError> {
     if from.trim().is_empty() && to.trim().is_empty() {
         return Ok(None);
     }
     let to = if to.trim().is_empty() { "now" } else { to };
-    Ok(Some(time_context(now).parse_window(from, to)?))
+    Ok(Some(times.parse_window(from, to)?))
 }
 
 /// Returns `None` for a blank field.
@@ -218,9 +223,10 @@ pub(super) fn parse_refuters(
     stream: StreamKey,
     component: String,
     (from, to): (&str, &str),
+    times: &TimeContext,
 ) -> Result<Vec<NewRefuter>, ApiError> {
     let asked = parse_id(asked)?.map(NewRefuter::Asked);
-    let window = parse_optional_window(from, to, now()?)?;
+    let window = parse_optional_window(from, to, times)?;
     let new = non_blank(observation).map(|observation| NewRefuter::Ask {
         observation,
         stream,
@@ -375,23 +381,24 @@ mod tests {
     #[test]
     fn a_corrected_time_keeps_the_recorded_date() {
         let at = |text| parse_timestamp(text, Micros(0)).unwrap();
-        let now = at("2026-12-17T12:00:00Z");
+        let times = TimeContext::new(at("2026-12-17T12:00:00Z"));
         let recorded = Occurred {
             until: Some(at("2026-09-12T15:49:00Z")),
             ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute)
         };
         let (from, to) = add_recorded_dates(recorded, "18:25", "15:55");
-        assert_eq!(parse_event_time("at", &from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
-        assert_eq!(parse_event_time("at", &to, now), Ok(Some(at("2026-09-12T15:55:00Z"))));
+        assert_eq!(parse_event_time("at", &from, &times), Ok(Some(at("2026-09-10T18:25:00Z"))));
+        assert_eq!(parse_event_time("at", &to, &times), Ok(Some(at("2026-09-12T15:55:00Z"))));
         // At 18:20 UTC it is the next day there.
         let (from, _) = add_recorded_dates(recorded, "03:25 +09:00", "");
-        assert_eq!(parse_event_time("at", &from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
+        assert_eq!(parse_event_time("at", &from, &times), Ok(Some(at("2026-09-10T18:25:00Z"))));
     }
 
     #[test]
     fn a_small_clock_skew_is_clamped_to_now() {
         let now = parse_timestamp("2026-09-10T13:20:00Z", Micros(0)).unwrap();
-        assert_eq!(parse_event_time("at", "2026-09-10T13:20:04Z", now), Ok(Some(now)));
+        let times = TimeContext::new(now);
+        assert_eq!(parse_event_time("at", "2026-09-10T13:20:04Z", &times), Ok(Some(now)));
     }
 
     #[test]

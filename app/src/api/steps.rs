@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, now, parse_id, request_context, time_context};
+use super::request::{execute, incident_times, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::charts::ProofSize;
 #[cfg(feature = "ssr")]
@@ -57,9 +57,7 @@ pub async fn write_steps(
     forms.retain(|(form, _)| !(form.text.trim().is_empty() && form.finding.is_empty()));
     // A step that was moved to an occupied position takes it, whichever way it moved.
     forms.sort_by_key(|(form, row)| (form.position, form.position.cmp(row)));
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
-    let times = snapshot.state.anchor_times(time_context(now()?));
+    let times = incident_times(&slug).await?;
     let mut steps = Vec::new();
     for (StepForm { role, at, text, finding, .. }, _) in forms {
         let at = times.parse_optional("at", &at)?;

@@ -19,8 +19,8 @@ use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use super::request::{
-    add_recorded_dates, execute, non_blank, parse_evidence_lines, parse_pasted_entries,
-    parse_timeline_entry, request_context,
+    add_recorded_dates, execute, incident_times, non_blank, parse_evidence_lines,
+    parse_pasted_entries, parse_timeline_entry, request_context,
 };
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
@@ -185,8 +185,8 @@ pub async fn save_entry(
         Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
         None => (at, until),
     };
-    let parsed =
-        parse_timeline_entry(&at, &until, precision.unwrap_or(Precision::Minute), text, &evidence)?;
+    let (precision, times) = (precision.unwrap_or(Precision::Minute), incident_times(&slug).await?);
+    let parsed = parse_timeline_entry(&at, &until, precision, text, &evidence, &times)?;
     let moment = NewMoment {
         occurred: existing.map_or(parsed.occurred, |existing| {
             keep_exact_times(parsed.occurred, existing.occurred)

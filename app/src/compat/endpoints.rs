@@ -23,8 +23,8 @@ use server_fn::codec::GetUrl;
 use {
     crate::api::actions::{parse_done, parse_effect},
     crate::api::request::{
-        add_recorded_dates, execute, non_blank, now, parse_due_time, parse_event_time,
-        parse_timeline_entry, request_context,
+        add_recorded_dates, execute, incident_times, non_blank, now, parse_due_time,
+        parse_event_time, parse_timeline_entry, request_context,
     },
     crate::api::{people::create_incident, streams::explain_with_evidence, write::add_dated_paste},
     api::batch::Batch,
@@ -68,7 +68,8 @@ pub async fn action_done(
     #[server(default)] at: String,
     #[server(default)] how: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, parse_done(&action, text, by, &at, how)?.0).await
+    let (command, ..) = parse_done(&slug, &action, text, by, &at, how).await?;
+    execute(slug, command_id, command).await
 }
 
 #[server(prefix = "/rpc", endpoint = "log-action")]
@@ -82,7 +83,7 @@ pub async fn log_action(
     #[server(default)] how: String,
     #[server(default)] outcome: String,
 ) -> Result<CommandResult, ApiError> {
-    let (command, existing, _) = parse_done(&action, text, by, &at, how)?;
+    let (command, existing, _) = parse_done(&slug, &action, text, by, &at, how).await?;
     let values = vec![(Attribute::Outcome, outcome)];
     execute(slug, command_id, Batch::with_attributes(command, existing, values)).await
 }
@@ -252,7 +253,14 @@ pub async fn correct_moment(
     let corrected = NewMoment {
         kind,
         stream: non_blank(stream).map(StreamKey),
-        ..parse_timeline_entry(&at, &until, precision, text, &evidence)?
+        ..parse_timeline_entry(
+            &at,
+            &until,
+            precision,
+            text,
+            &evidence,
+            &incident_times(&slug).await?,
+        )?
     };
     backend
         .execute_command(
@@ -314,7 +322,7 @@ pub async fn describe_incident(
     onset: String,
     description: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = parse_event_time("onset", &onset, now()?)?;
+    let onset = parse_event_time("onset", &onset, &incident_times(&slug).await?)?;
     execute(
         slug,
         command_id,

@@ -172,7 +172,7 @@ impl Context {
 
     /// API callers have no local time zone.
     pub fn times(&self) -> TimeContext {
-        TimeContext::new(self.engine().now())
+        self.state.anchor_times(TimeContext::new(self.engine().now()))
     }
 
     pub fn parse_time(

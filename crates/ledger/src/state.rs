@@ -338,10 +338,10 @@ impl State {
         is_over.then(|| incident.onset.unwrap_or(incident.opened.at))
     }
 
-    /// Makes the times of day in queries and analyses refer to this incident.
+    /// Makes the times of day that are typed into any field refer to this incident.
     pub fn anchor_times(&self, times: TimeContext) -> TimeContext {
-        let onset = self.incident.as_ref().and_then(|incident| incident.onset);
-        times.with_incident_day(self.past_onset()).with_onset(onset)
+        let onset = crate::rules::incident_start(self);
+        times.with_incident_day(self.past_onset()).with_onset(Some(onset))
     }
 
     /// The number of the current pass; 0 before the first.

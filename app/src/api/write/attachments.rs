@@ -6,7 +6,9 @@ use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{execute, now, parse_event_time, parse_id, parse_lines, request_context};
+use crate::api::request::{
+    execute, incident_times, parse_event_time, parse_id, parse_lines, request_context,
+};
 #[cfg(feature = "ssr")]
 use ledger::command::Command;
 #[cfg(feature = "ssr")]
@@ -30,12 +32,12 @@ pub async fn add_material(
     #[server(default)] first_hand: Option<String>,
     #[server(default)] question: String,
 ) -> Result<CommandResult, ApiError> {
-    let clock = now()?;
+    let times = incident_times(&slug).await?;
     let material = match is.as_str() {
         "code" => Material::Code { repository, commit, path, lines: parse_lines(&lines)? },
         "statement" => Material::Statement {
             who,
-            said_at: parse_event_time("said_at", &said_at, clock)?.unwrap_or(clock),
+            said_at: parse_event_time("said_at", &said_at, &times)?.unwrap_or(times.now()),
             first_hand: first_hand.is_some(),
         },
         _ => Material::Link { url, why: "not asked here".to_owned() },
@@ -59,8 +61,8 @@ pub async fn add_dated_paste(
     #[server(default)] question: String,
     #[server(default)] taken_at: String,
 ) -> Result<CommandResult, ApiError> {
-    let title =
-        evidence::capture_time::append(title, parse_event_time("taken_at", &taken_at, now()?)?);
+    let taken_at = parse_event_time("taken_at", &taken_at, &incident_times(&slug).await?)?;
+    let title = evidence::capture_time::append(title, taken_at);
     let (backend, session) = request_context().await?;
     let command = Command::AddEvidence {
         stream,

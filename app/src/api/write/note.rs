@@ -7,7 +7,9 @@ use ledger::id::{CommandId, ParagraphId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{execute, non_blank, now, parse_due_time, parse_timeline_entry};
+use crate::api::request::{
+    execute, incident_times, non_blank, now, parse_due_time, parse_timeline_entry,
+};
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, NewMoment};
 #[cfg(feature = "ssr")]
@@ -93,7 +95,14 @@ pub async fn add_moment(
     #[server(default)] series: String,
 ) -> Result<CommandResult, ApiError> {
     let (moment, stream) = (
-        parse_timeline_entry(&at, &until, precision, text, &evidence)?,
+        parse_timeline_entry(
+            &at,
+            &until,
+            precision,
+            text,
+            &evidence,
+            &incident_times(&slug).await?,
+        )?,
         non_blank(stream).map(StreamKey),
     );
     let moments = vec![NewMoment {

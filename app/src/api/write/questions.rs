@@ -7,7 +7,9 @@ use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use crate::api::request::{execute, non_blank, now, parse_evidence_ids, parse_optional_window};
+use crate::api::request::{
+    execute, incident_times, non_blank, parse_evidence_ids, parse_optional_window,
+};
 #[cfg(feature = "ssr")]
 use ledger::command::Command;
 
@@ -23,7 +25,7 @@ pub async fn ask_question(
     #[server(default)] component: String,
     #[server(default)] metric: String,
 ) -> Result<CommandResult, ApiError> {
-    let window = parse_optional_window(&from, &to, now()?)?;
+    let window = parse_optional_window(&from, &to, &incident_times(&slug).await?)?;
     execute(
         slug,
         command_id,

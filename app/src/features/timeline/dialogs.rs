@@ -40,6 +40,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         }
         "merge-entry" => merge(state, state.moments.get(&request.parse::<MomentId>("item")?)?),
         "milestone" => set_milestone(request.parse("item")?),
+        "milestone-time" => set_time(state, request.param("milestone")?)?,
         "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }),
         "import-file" => import_file(page),
         "import-entries" => {
@@ -62,7 +63,6 @@ struct Draft {
     until: String,
     precision: Option<Precision>,
     entry_type: &'static str,
-    milestone: &'static str,
     /// Whether an alert would be the first entry to mark the detection.
     lacks_detection: bool,
     stream: String,
@@ -70,20 +70,11 @@ struct Draft {
 }
 
 impl Draft {
-    /// The time is the milestone's current one, or else when the dialog opened, because typing the
-    /// text takes a while.
+    /// The time is when the dialog opened, because typing the text takes a while.
     fn new(request: &DialogRequest<'_>) -> Self {
-        let milestone = Milestone::ALL
-            .into_iter()
-            .find(|milestone| request.param("milestone") == Some(milestone.as_str()));
-        let times = milestone_times(request.state);
-        let find_time = |wanted| times.iter().find(|time| time.milestone == wanted)?.at;
-        let now = use_wall_clock().get_untracked();
         Self {
-            text: milestone.map_or("", Milestone::label).to_owned(),
-            at: milestone.and_then(find_time).unwrap_or(now).day_time(),
+            at: use_wall_clock().get_untracked().day_time(),
             lacks_detection: !request.state.milestones.contains_key(&Milestone::Detected),
-            milestone: milestone.map_or("", Milestone::as_str),
             evidence: request.param("evidence").unwrap_or_default().to_owned(),
             ..Self::default()
         }
@@ -113,7 +104,6 @@ impl Draft {
                 Category::Typed(entry_type) => entry_type.as_str(),
                 Category::Event | Category::Retraction => "",
             },
-            milestone: "",
             lacks_detection: false,
             stream: entry.stream.as_ref().map(|stream| stream.0.clone()).unwrap_or_default(),
             evidence: cited.collect::<Vec<_>>().join(", "),
@@ -130,19 +120,18 @@ fn render_form(page: PageContext, draft: Draft) -> AnyView {
         until,
         precision,
         entry_type,
-        milestone,
         lacks_detection,
         stream,
         evidence,
     } = draft;
     let (name, submit) = match id {
         Some(id) => (format!("edit-{id}"), "Save"),
-        None => (format!("entry{milestone}"), "Add entry"),
+        None => ("entry".to_owned(), "Add entry"),
     };
     let hint = local_zone_name().map(|zone| format!("Add “local” for {zone}."));
     // Marks a default that changes each time, so that a saved draft still applies.
     let stamped = id.is_none().then(|| at.clone());
-    let chosen = RwSignal::new(milestone.to_owned());
+    let chosen = RwSignal::new(String::new());
     let offer_detection = move |event| {
         let is_alert = event_target_value(&event) == EntryType::Alert.as_str();
         if is_alert && lacks_detection && chosen.read_untracked().is_empty() {
@@ -227,6 +216,28 @@ fn set_milestone(id: MomentId) -> Dialog {
         </DialogForm>
     };
     Dialog::new(format!("Set {id} as a milestone"), form)
+}
+
+/// Adds the entry of a milestone that has none.
+fn set_time(state: &State, name: &str) -> Option<Dialog> {
+    let time = milestone_times(state).into_iter().find(|time| time.milestone.as_str() == name)?;
+    let (label, name) = (time.milestone.label(), time.milestone.as_str());
+    let entry_type = match time.milestone {
+        Milestone::Onset => EntryType::Impact,
+        Milestone::Detected => EntryType::Alert,
+        Milestone::Responding => EntryType::Investigation,
+        Milestone::Mitigated => EntryType::Mitigation,
+        Milestone::Resolved => EntryType::Recovery,
+    };
+    let value = time.at.map(Micros::day_time).unwrap_or_default();
+    let form = view! {
+        <DialogForm action={Submission::to::<SaveEntry>()} name=format!("time-{name}") submit="Save">
+            {hidden("text", label)} {hidden("milestone", name)}
+            {hidden("entry_type", entry_type.as_str())}
+            <TextField name="at" label="Time (UTC)" placeholder="Now" value/>
+        </DialogForm>
+    };
+    Some(Dialog::new(label, form))
 }
 
 /// Offers the entries that are closest in time, with a likely duplicate selected.

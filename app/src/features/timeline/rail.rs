@@ -41,7 +41,7 @@ fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
     });
     let (dialog, key, value) = match time.moment {
         Some(id) => ("edit-entry", "item", id.to_string()),
-        None => ("new-entry", "milestone", time.milestone.as_str().to_owned()),
+        None => ("milestone-time", "milestone", time.milestone.as_str().to_owned()),
     };
     let control = match (can_write, time.at) {
         (true, Some(_)) => {

@@ -40,6 +40,10 @@ impl TimeContext {
         Self { now, latest: None, end_of_incident_day: None, onset: None, zone: None }
     }
 
+    pub fn now(&self) -> Micros {
+        self.now
+    }
+
     /// Sets the zone that `local` stands for.
     #[must_use]
     pub fn with_zone(self, zone: Option<Zone>) -> Self {
