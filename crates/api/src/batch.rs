@@ -51,6 +51,19 @@ impl Batch {
         }
     }
 
+    /// Adds `command`, and a last one that `build` makes from the IDs of all the created items.
+    pub(crate) fn and(
+        self,
+        command: Option<Command>,
+        build: impl Fn(&[AnyId]) -> Option<Command> + Send + Sync + 'static,
+    ) -> Self {
+        let commands = self.commands.iter().cloned().chain(command).collect();
+        let build = move |created: &[AnyId]| {
+            self.build_dependent(created).into_iter().chain(build(created)).collect::<Vec<_>>()
+        };
+        Self { commands, for_created: Some(Box::new(build)) }
+    }
+
     /// The commands that need no ID from this batch.
     pub fn commands(&self) -> &[Command] {
         &self.commands

@@ -19,6 +19,8 @@ pub mod consumer_groups;
 pub mod error;
 pub mod explore;
 pub mod files;
+#[cfg(feature = "backend")]
+pub mod meaning;
 pub mod metrics;
 pub mod numbers;
 pub mod plan;

@@ -25,6 +25,7 @@ mod document;
 mod edit;
 mod hypothesis;
 mod incident;
+mod meaning;
 mod member;
 mod merge;
 mod note;

@@ -21,6 +21,7 @@ mod effect_windows;
 mod feed;
 mod kafka;
 mod leading;
+mod meaning;
 mod milestone;
 mod prediction;
 mod relevance;
@@ -47,6 +48,9 @@ pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,
 };
+pub use meaning::{
+    backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
+};
 pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
 pub(crate) use relevance::{RelatedEntry, are_alike, incident_start, is_change, related_entries};
@@ -69,7 +73,7 @@ pub enum HypothesisState {
     /// Has no refuter yet.
     Hunch,
     Untested,
-    /// Survived this many refutation attempts.
+    /// Survived this many refutation attempts. With none, only findings support it.
     Surviving(u32),
     /// Tested without a conclusive result.
     Inconclusive,
@@ -104,9 +108,9 @@ pub enum TestOutcome {
 /// | retracted | `Retracted` |
 /// | no refuter | `Hunch` |
 /// | demoted by a person | `Demoted` |
-/// | a test made the refuting observation | `Refuted` |
+/// | a test made the refuting observation, or a finding rules it out | `Refuted` |
 /// | missed prediction or unexplained contradiction | `Contradicted` |
-/// | n tests could have refuted it and did not | `Surviving(n)` |
+/// | n tests could have refuted it and did not, or a finding supports it | `Surviving(n)` |
 /// | any other test | `Inconclusive` |
 /// | no test | `Untested` |
 pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
@@ -123,11 +127,13 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
         HypothesisState::Hunch
     } else if hypothesis.demoted.is_some() {
         HypothesisState::Demoted
-    } else if outcomes.contains(&TestOutcome::Seen) {
+    } else if outcomes.contains(&TestOutcome::Seen)
+        || !ruling_findings(state, hypothesis.id).is_empty()
+    {
         HypothesisState::Refuted
     } else if is_contradicted(state, hypothesis.id) {
         HypothesisState::Contradicted
-    } else if survived > 0 {
+    } else if survived > 0 || !backing_findings(state, hypothesis.id).is_empty() {
         HypothesisState::Surviving(u32::try_from(survived).unwrap_or(u32::MAX))
     } else if outcomes.iter().any(|outcome| *outcome != TestOutcome::Fallen) {
         HypothesisState::Inconclusive
@@ -206,10 +212,11 @@ pub fn needs_second_review(state: &State, finding: &Finding) -> bool {
     alone && asked && gathered && !reviewed
 }
 
-/// Whether any refuter was tested conclusively.
+/// Whether any refuter was tested conclusively, or a finding rules the hypothesis out.
 pub fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
     let mut tests = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
     tests.any(|test| matches!(evaluate_test(state, test), TestOutcome::Seen | TestOutcome::NotSeen))
+        || !ruling_findings(state, hypothesis.id).is_empty()
 }
 
 /// The claims that depend on a retracted claim, directly or not, and were not reaffirmed.

@@ -1,4 +1,4 @@
-//! "How it happened": the ordered steps of a hypothesis.
+//! The ordered steps of a hypothesis.
 
 use crate::command::Command;
 use crate::event::Attribute;
@@ -8,6 +8,7 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 pub const MAX_STEPS: usize = 7;
+pub(crate) const MAX_STEP_CHARS: usize = 300;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -59,13 +60,22 @@ pub struct Step {
     pub role: StepRole,
     pub at: Option<Micros>,
     pub finding: Option<FindingId>,
-    /// One line of Markdown. If it is empty, the finding's headline stands in.
+    /// One line of Markdown. If it is empty, the finding stands in.
     pub text: String,
+    /// Whether it was concluded rather than observed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_inferred: bool,
 }
 
 impl Step {
     pub fn new(role: StepRole, at: Option<Micros>, finding: Option<FindingId>, text: &str) -> Self {
-        Self { role, at, finding, text: text.split_whitespace().collect::<Vec<_>>().join(" ") }
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        Self { role, at, finding, text, is_inferred: false }
+    }
+
+    #[must_use]
+    pub fn inferred(self, is_inferred: bool) -> Self {
+        Self { is_inferred, ..self }
     }
 }
 
@@ -73,6 +83,11 @@ impl Command {
     /// Replaces the steps of a hypothesis. An empty list removes them.
     pub fn write_steps(hypothesis: HypothesisId, steps: &[Step]) -> Self {
         Self::set_attribute(Some(hypothesis.into()), Attribute::Steps, Step::write_all(steps))
+    }
+
+    /// Adds a step that has a finding, in the order of the roles.
+    pub fn add_step(hypothesis: HypothesisId, step: Step) -> Self {
+        Self::set_attribute(Some(hypothesis.into()), Attribute::AddedStep, Step::write_all(&[step]))
     }
 }
 

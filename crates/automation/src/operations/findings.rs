@@ -7,6 +7,7 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use api::batch::Batch;
+use api::meaning::Meaning;
 use ledger::command::Command;
 use ledger::event::Attribute;
 use ledger::id::{AnyId, EvidenceId, QuestionId};
@@ -24,8 +25,8 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .describe(
             "Record one measured fact with its evidence, and optionally answer a question \
-                 with it. Give the raw number and the UTC time. A cause belongs in \
-                 propose_hypothesis.",
+                 with it. Give the raw number and the UTC time. `meaning` makes it a step \
+                 of an explanation, or a reason for or against a hypothesis.",
         ),
         Operation::new(
             "retract_claim",
@@ -54,6 +55,12 @@ struct RecordFinding {
     /// The question that this answers, such as Q-1.
     #[schema(value_type = Option<String>)]
     question: Option<QuestionId>,
+    /// trigger, cause, effect, impact, supports or rules_out. Support is not a passed test.
+    meaning: Option<String>,
+    /// An ID, or the text of a new one. A step defaults to the leading one.
+    hypothesis: Option<String>,
+    /// The time of a step.
+    at: Option<String>,
     /// How the evidence supports the finding.
     reasoning: Option<String>,
     /// What the evidence leaves open.
@@ -65,6 +72,8 @@ struct RecordFinding {
 #[derive(Serialize, ToSchema)]
 struct FindingReceipt {
     id: Option<String>,
+    /// The hypothesis that `meaning` created.
+    new_hypothesis: Option<String>,
     /// The questions that the finding answered. Empty unless `question` was set.
     answered_questions: Vec<String>,
     /// Advice that did not block the write.
@@ -73,14 +82,30 @@ struct FindingReceipt {
 }
 
 async fn record_finding(context: Context, input: RecordFinding) -> Result<FindingReceipt, Problem> {
-    let RecordFinding { text, title, evidence, question, reasoning, could_not_check, stream } =
-        input;
+    let RecordFinding {
+        text,
+        title,
+        evidence,
+        question,
+        reasoning,
+        could_not_check,
+        stream,
+        meaning,
+        hypothesis,
+        at,
+    } = input;
     if let Some(question) = question {
         check_not_a_test(&context, question)?;
     }
     let stream = context.find_stream_key(stream)?;
-    let command =
-        Command::RecordFinding { stream, text, evidence, question, severity: None, observed: None };
+    let command = Command::RecordFinding {
+        stream,
+        text: text.clone(),
+        evidence,
+        question,
+        severity: None,
+        observed: None,
+    };
     let [reasoning, could_not_check] =
         [reasoning, could_not_check].map(|text| text.filter(|text| !text.trim().is_empty()));
     let batch = Batch::creating(command, move |item| {
@@ -93,7 +118,11 @@ async fn record_finding(context: Context, input: RecordFinding) -> Result<Findin
             title.as_deref().map(|text| Command::set_attribute(Some(item), Attribute::Title, text));
         has_details.then_some(details).into_iter().chain(title).collect()
     });
+    let [meaning, hypothesis, at] = [meaning, hypothesis, at].map(Option::unwrap_or_default);
+    let meaning = Meaning::new(&meaning, &hypothesis, &at);
+    let batch = meaning.add_to(batch, (None, text.as_str()), &context.state, &context.times())?;
     let result = context.execute(batch).await?;
+    let new_hypothesis = result.ids.get(1).copied().map(String::from);
     let created = result.ids.first().copied();
     let receipt = Receipt::from(result);
     let answered_questions = question.into_iter().map(String::from).collect();
@@ -101,7 +130,13 @@ async fn record_finding(context: Context, input: RecordFinding) -> Result<Findin
         Some(id) => check_item(&context, id).await,
         None => None,
     };
-    Ok(FindingReceipt { id: receipt.id, answered_questions, warnings: receipt.warnings, numbers })
+    Ok(FindingReceipt {
+        id: receipt.id,
+        new_hypothesis,
+        answered_questions,
+        warnings: receipt.warnings,
+        numbers,
+    })
 }
 
 #[derive(Deserialize, ToSchema)]

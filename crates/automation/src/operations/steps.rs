@@ -1,4 +1,4 @@
-//! "How it happened": the steps of a hypothesis.
+//! The steps of a hypothesis.
 
 use super::numbers::{CheckedReceipt, check};
 use crate::context::Context;
@@ -50,13 +50,16 @@ struct NewStep {
     /// The proof, such as F-3.
     #[schema(value_type = Option<String>)]
     finding: Option<FindingId>,
+    /// Concluded rather than observed.
+    #[serde(default)]
+    inferred: bool,
 }
 
 async fn write_steps(context: Context, input: WriteSteps) -> Result<CheckedReceipt, Problem> {
     let mut steps = Vec::new();
-    for NewStep { role, text, at, finding } in input.steps {
+    for NewStep { role, text, at, finding, inferred } in input.steps {
         let at = context.parse_time("at", at.as_deref())?;
-        steps.push(Step::new(role, at, finding, &text.unwrap_or_default()));
+        steps.push(Step::new(role, at, finding, &text.unwrap_or_default()).inferred(inferred));
     }
     let receipt = context.execute(Command::write_steps(input.id, &steps)).await?.into();
     let to_claim = |step: Step| Claim {
@@ -73,6 +76,7 @@ pub(super) struct WrittenStep {
     text: String,
     at: Option<String>,
     finding: Option<String>,
+    inferred: Option<bool>,
     /// Why this step should not be relied on.
     warning: Option<&'static str>,
 }
@@ -86,7 +90,8 @@ pub(super) fn describe_steps(state: &State, id: HypothesisId) -> Option<Vec<Writ
         text: row.text.0,
         at: step.at.map(|at| at.rfc3339()),
         finding: step.finding.map(String::from),
-        warning: match (row.is_flagged, row.evidence.is_empty()) {
+        inferred: step.is_inferred.then_some(true),
+        warning: match (row.is_flagged, row.evidence.is_empty() && !step.is_inferred) {
             (true, _) => Some("Depends on a retracted claim."),
             (false, true) => Some("No evidence yet."),
             (false, false) => None,

@@ -6,6 +6,7 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::batch::Batch;
+use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::command::{Command, MomentCommand, NewMoment};
 use ledger::event::{Amendment, Attribute, Milestone, Occurred, Pin};
@@ -38,6 +39,9 @@ struct UpdateItem {
     title: Option<String>,
     /// The whole new text of a finding, hypothesis or timeline entry. IDs in it are cited.
     text: Option<String>,
+    /// For a finding, with `hypothesis` and `at`: as in record_finding. `none` unlinks it.
+    meaning: Option<String>,
+    hypothesis: Option<String>,
     /// For a test such as Q-2: why its result is wrong or weak. Reopens the test.
     dispute: Option<String>,
     /// For a hypothesis: how it contributed without being the cause.
@@ -78,16 +82,25 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
     let values: Vec<_> =
         values.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
     let mut warnings = Vec::new();
-    let times = (input.at.as_deref(), input.until.as_deref());
+    let times = (input.at.as_deref().filter(|_| input.meaning.is_none()), input.until.as_deref());
     let correction = build_correction(&context, id, input.text, times, &mut warnings)?;
     let attributes =
         (!values.is_empty()).then_some(Command::SetAttributes { item: Some(id), values });
     let commands = [correction, build_pin(id, input.pinned)?, attributes];
     let commands: Vec<Command> = commands.into_iter().flatten().collect();
-    if commands.is_empty() {
+    if commands.is_empty() && input.meaning.is_none() {
         return Err(Problem::invalid("give at least one field besides `id`"));
     }
-    warnings.extend(context.execute(commands).await?.hint);
+    let mut batch = Batch::from(commands);
+    if let Some(meaning) = input.meaning {
+        let finding = context.state.findings.values().find(|found| AnyId::from(found.id) == id);
+        let finding = finding.ok_or_else(|| Problem::invalid("only a finding has a `meaning`"))?;
+        let [hypothesis, at] = [input.hypothesis, input.at].map(Option::unwrap_or_default);
+        let subject = (Some(finding.id), finding.text.as_str());
+        let meaning = Meaning::new(&meaning, &hypothesis, &at);
+        batch = meaning.add_to(batch, subject, &context.state, &context.times())?;
+    }
+    warnings.extend(context.execute(batch).await?.hint);
     context.refresh().await?;
     let item = describe_item(&context, id).ok_or_else(|| Problem::missing_item(id))?;
     Ok(UpdateReceipt { item, warnings, numbers: check_item(&context, id).await })

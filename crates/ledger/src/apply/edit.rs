@@ -21,9 +21,11 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 Attribute::DismissedLead | Attribute::RestoredLead => {
                     *name != Attribute::DismissedLead || old.text != *value
                 }
+                _ if attribute.links_finding() => !name.links_finding() || old.text != *value,
                 _ => name != attribute,
             });
-            if !value.is_empty() && *attribute != Attribute::RestoredLead {
+            let removes = matches!(attribute, Attribute::RestoredLead | Attribute::UnlinkedFinding);
+            if !value.is_empty() && !removes {
                 let value = AuthoredText {
                     stamp: stamp.clone(),
                     text: value.clone(),

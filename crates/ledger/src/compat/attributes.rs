@@ -13,6 +13,8 @@ use evidence::time::{Micros, parse_timestamp};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+/// Precedes the role of an inferred step.
+const INFERRED: &str = "inferred ";
 /// How 0.2.0 started a question that asks for a scan. Never reword it.
 const OLD_REQUEST: &str =
     "What changed? Compare the incident with a baseline on the What changed page";
@@ -56,12 +58,14 @@ fn to_text(attribute: Attribute, stored: &Value) -> serde_json::Result<String> {
 impl Step {
     pub(crate) fn parse(line: &str) -> Option<Self> {
         let mut fields = line.splitn(4, '|').map(str::trim);
-        let role = StepRole::parse(fields.next()?)?;
+        let name = fields.next()?;
+        let inferred = name.strip_prefix(INFERRED);
+        let role = StepRole::parse(inferred.unwrap_or(name))?;
         let mut optional =
             || fields.next().map(|field| Some(field).filter(|text| !text.is_empty()));
         let at = optional()?.map(|text| parse_timestamp(text, Micros(0))).transpose().ok()?;
         let finding = optional()?.map(str::parse).transpose().ok()?;
-        Some(Self::new(role, at, finding, fields.next()?))
+        Some(Self::new(role, at, finding, fields.next()?).inferred(inferred.is_some()))
     }
 
     /// A line that cannot be read, as after a redaction in version 1, is shown as it is.
@@ -75,7 +79,8 @@ impl Step {
             let at = step.at.map(Micros::rfc3339).unwrap_or_default();
             let finding = step.finding.map(String::from).unwrap_or_default();
             let text = step.text.replace('\n', " ");
-            format!("{} | {at} | {finding} | {text}", step.role.as_str())
+            let mark = if step.is_inferred { INFERRED } else { "" };
+            format!("{mark}{} | {at} | {finding} | {text}", step.role.as_str())
         };
         steps.iter().map(to_line).collect::<Vec<_>>().join("\n").trim_end().to_owned()
     }

@@ -1,7 +1,7 @@
 //! Decides changes to optional fields, texts and overview pins.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, incident, merge, revision, steps};
+use super::{Context, Decision, incident, meaning, merge, revision, steps};
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::id::AnyId;
@@ -24,7 +24,17 @@ pub(super) fn set_attributes(
     }
     let mut decision = Decision::default();
     for (attribute, value) in values {
+        let mut keep_hint = |Decision { events, hint }| {
+            decision.hint = hint;
+            events
+        };
         let events = match (*attribute, item) {
+            (Attribute::AddedStep, Some(AnyId::HypothesisId(id))) => {
+                keep_hint(meaning::add_step(context, id, value)?)
+            }
+            (attribute, Some(AnyId::HypothesisId(id))) if attribute.links_finding() => {
+                keep_hint(meaning::link(context, id, attribute, value)?)
+            }
             (Attribute::Dispute, Some(AnyId::QuestionId(test))) => {
                 vec![revision::dispute(context, test, value)?]
             }
@@ -36,7 +46,10 @@ pub(super) fn set_attributes(
             }
             (Attribute::MergedInto, Some(AnyId::MomentId(id))) => merge::merge(context, id, value)?,
             (Attribute::DismissedStreams, None) => vec![incident::dismiss(context, value)?],
-            (Attribute::Steps, Some(AnyId::HypothesisId(id))) => steps::write(context, id, value)?,
+            (Attribute::Steps, Some(AnyId::HypothesisId(id))) => {
+                context.active_hypothesis(id)?;
+                steps::write(context, id, value)?
+            }
             _ => Vec::from_iter(set_attribute(context, item, *attribute, value)?),
         };
         decision.events.extend(events);

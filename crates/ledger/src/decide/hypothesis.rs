@@ -192,8 +192,8 @@ pub(super) fn test_hint(
     }
     predates(state, evidence, state.hypotheses.get(&hypothesis)?).then(|| {
         format!(
-            "This counts as consistent with earlier evidence, because the evidence is older than \
-             {hypothesis}. A pass needs evidence collected for the test."
+            "Saved as support, not as a passed test: the evidence is older than {hypothesis}. To \
+             pass the test, run a new query."
         )
     })
 }
@@ -265,7 +265,7 @@ pub(super) fn propose_cause(
         ));
     }
     if !matches!(state_of(context.state, existing), HypothesisState::Surviving(_)) {
-        let next_step = "Test one of its refuters and record the result.";
+        let next_step = "Give it a supporting finding, or record the result of one of its tests.";
         return Err(context.refuse(
             RefusalKind::Invalid,
             format!("no failed attempt to refute {hypothesis} is on record"),
@@ -273,7 +273,7 @@ pub(super) fn propose_cause(
         ));
     }
     if !was_tested(context.state, other) {
-        let next_step = "Test one of the rival's refuters first.";
+        let next_step = "Test the rival, or rule it out with a finding.";
         return Err(context.refuse(
             RefusalKind::Invalid,
             format!("no attempt to refute the rival {rival} is on record"),
@@ -296,7 +296,9 @@ pub(super) fn propose_cause(
     let mut events = revision::clear_roles(context, hypothesis)?;
     events.extend([written, Event::CauseProposed { hypothesis, rival, paragraph }]);
     let hint = (passed_tests(context.state, existing) == 0).then(|| {
-        format!("{hypothesis} has been tested only against evidence that is older than it.")
+        format!(
+            "{hypothesis} is marked as the root cause. It has not passed a test with new evidence."
+        )
     });
     Ok(Decision { events, hint })
 }

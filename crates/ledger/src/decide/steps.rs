@@ -5,9 +5,7 @@ use super::edit::set_attribute;
 use crate::event::{Attribute, Event};
 use crate::id::HypothesisId;
 use crate::refusal::{Refusal, RefusalKind};
-use crate::steps::{MAX_STEPS, Step};
-
-const MAX_STEP_CHARS: usize = 300;
+use crate::steps::{MAX_STEP_CHARS, MAX_STEPS, Step};
 
 /// A step may keep a retracted finding, so that the others stay editable. Views flag it.
 pub(super) fn write(
@@ -15,7 +13,6 @@ pub(super) fn write(
     id: HypothesisId,
     lines: &str,
 ) -> Result<Vec<Event>, Refusal> {
-    context.active_hypothesis(id)?;
     super::revision::check_may_revise(context, id)?;
     let steps =
         lines.trim().lines().zip(1..).map(|(line, number)| check_step(context, line, number));

@@ -45,6 +45,14 @@ pub enum Attribute {
     Unit,
     /// How a hypothesis explains the incident. See [`steps`](crate::steps).
     Steps,
+    /// The ID of a finding that supports a hypothesis. Each value adds to the earlier ones.
+    SupportedBy,
+    /// Like [`Self::SupportedBy`], for a finding that rules it out.
+    RuledOutBy,
+    /// Removes a finding from those two, and from the steps.
+    UnlinkedFinding,
+    /// One step to add to [`Self::Steps`], which is what gets stored.
+    AddedStep,
     /// The key of a lead that "What changed" hides. Each value adds to the earlier ones.
     DismissedLead,
     /// Removes a key from [`Self::DismissedLead`].
@@ -96,6 +104,10 @@ impl Attribute {
             Self::TimeZone => "time zone",
             Self::Unit => "unit",
             Self::Steps => "list of steps",
+            Self::SupportedBy => "supporting finding",
+            Self::RuledOutBy => "refuting finding",
+            Self::UnlinkedFinding => "unlinked finding",
+            Self::AddedStep => "step",
             Self::DismissedLead => "dismissed lead",
             Self::RestoredLead => "restored lead",
             Self::AnalysisRequest => "request for an analysis",
@@ -121,7 +133,13 @@ impl Attribute {
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
             Self::Dispute | Self::AnalysisRequest => matches!(item, Some(AnyId::QuestionId(_))),
-            Self::ContributingFactor | Self::SupersededBy | Self::Steps => {
+            Self::ContributingFactor
+            | Self::SupersededBy
+            | Self::Steps
+            | Self::AddedStep
+            | Self::SupportedBy
+            | Self::RuledOutBy
+            | Self::UnlinkedFinding => {
                 matches!(item, Some(AnyId::HypothesisId(_)))
             }
             Self::EntryType | Self::MergedInto => matches!(item, Some(AnyId::MomentId(_))),
@@ -136,6 +154,11 @@ impl Attribute {
                 matches!(item, Some(AnyId::EvidenceId(_)))
             }
         }
+    }
+
+    /// Whether it sets what one finding means for a hypothesis.
+    pub(crate) fn links_finding(self) -> bool {
+        matches!(self, Self::SupportedBy | Self::RuledOutBy | Self::UnlinkedFinding)
     }
 
     /// Whether the value is a JSON object, which people never see.

@@ -33,17 +33,17 @@ pub fn causal_role(state: &State, id: HypothesisId) -> Option<CausalRole> {
     is_viable(state, state.hypotheses.get(&id)?).then_some(role)
 }
 
-/// The candidate with the most passed tests, then the most tests that are consistent with earlier
-/// evidence. It needs at least one of either. A tie goes to the one marked as a cause, then to an
+/// The candidate with the most passed tests, then the most other support.
+/// It needs at least one of either. A tie goes to the one marked as a cause, then to an
 /// uncontradicted one, then to the oldest.
 pub fn leading_hypothesis(state: &State) -> Option<&Hypothesis> {
     candidates(state)
         .map(|hypothesis| (hypothesis, count_tests(state, hypothesis)))
-        .filter(|(_, tests)| tests.passed + tests.consistent > 0)
+        .filter(|(_, tests)| tests.passed + tests.consistent + tests.findings > 0)
         .max_by_key(|(hypothesis, tests)| {
             (
                 tests.passed,
-                tests.consistent,
+                tests.consistent + tests.findings,
                 marked_seq(hypothesis),
                 state_of(state, hypothesis) != HypothesisState::Contradicted,
                 Reverse(hypothesis.id),

@@ -1,6 +1,9 @@
 //! Finds the evidence that shows the symptom, and the evidence that supports its explanation.
 
-use super::{TestOutcome, evaluate_test, is_candidate, leading_hypothesis, root_causes};
+use super::{
+    TestOutcome, backing_findings, evaluate_test, is_candidate, leading_hypothesis, root_causes,
+    ruling_findings,
+};
 use crate::event::{Attribute, CitationKind, Cite, EntryType, Milestone};
 use crate::id::{AnyId, EvidenceId};
 use crate::state::{Finding, Hypothesis, State};
@@ -32,7 +35,7 @@ pub(crate) fn evidence_behind(state: &State, cites: &[Cite]) -> Vec<EvidenceId> 
     found
 }
 
-/// What a hypothesis cites, then the evidence of the tests that it survived and of its steps.
+/// What a hypothesis cites, then the evidence of the tests that it survived, its steps and findings.
 pub(crate) fn supporting_evidence(state: &State, hypothesis: &Hypothesis) -> Vec<EvidenceId> {
     let mut found = evidence_behind(state, &hypothesis.cites);
     for test in hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks) {
@@ -42,6 +45,9 @@ pub(crate) fn supporting_evidence(state: &State, hypothesis: &Hypothesis) -> Vec
     }
     if let Some(steps) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps) {
         found.extend(evidence_behind(state, &steps.cites));
+    }
+    for finding in backing_findings(state, hypothesis.id) {
+        found.extend(evidence_behind(state, &finding.cites));
     }
     found
 }
@@ -116,6 +122,9 @@ pub fn other_results(state: &State) -> Vec<EvidenceId> {
 fn list_dead_ends(state: &State) -> Vec<EvidenceId> {
     let mut found = Vec::new();
     for hypothesis in state.hypotheses.values().filter(|other| !is_candidate(state, other)) {
+        for finding in ruling_findings(state, hypothesis.id) {
+            found.extend(evidence_behind(state, &finding.cites));
+        }
         for test in &hypothesis.refuters {
             let collected = state.evidence.values().filter(|record| {
                 record.recorded.seq > hypothesis.noted.seq

@@ -1,6 +1,6 @@
 //! Says what a test's result is worth, given disputes and the age of its evidence.
 
-use super::{TestOutcome, could_detect, evaluate_test};
+use super::{TestOutcome, backing_findings, could_detect, evaluate_test};
 use crate::id::{AnyId, EvidenceId, QuestionId};
 use crate::state::{Hypothesis, Refuter, RefuterTest, State};
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ pub enum TestResult {
 impl TestResult {
     pub fn label(self) -> &'static str {
         match self {
-            Self::Failed => "Test failed",
+            Self::Failed => "Observed, so it is ruled out",
             Self::Passed => "Test passed",
             Self::Consistent => "Consistent with earlier evidence",
             Self::NeedsControl => "Inconclusive, no control query",
@@ -44,11 +44,18 @@ pub struct TestCount {
     /// Consistent with earlier evidence.
     pub consistent: usize,
     pub total: usize,
+    /// The supporting findings, which are not tests.
+    pub findings: usize,
 }
 
 impl fmt::Display for TestCount {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { passed, consistent, total } = *self;
+        let Self { passed, consistent, total, findings } = *self;
+        if passed == 0 && consistent + findings > 0 {
+            return formatter.write_str("Fits the evidence, but has not passed a test");
+        } else if total == 0 {
+            return formatter.write_str("No tests");
+        }
         let tests = if total == 1 { "test" } else { "tests" };
         write!(formatter, "{passed} of {total} {tests} passed")?;
         if consistent > 0 {
@@ -76,7 +83,9 @@ pub fn count_tests(state: &State, hypothesis: &Hypothesis) -> TestCount {
     let has = |refuter: &Refuter, result| {
         refuter.looks.iter().any(|test| test_result(state, hypothesis, test) == result)
     };
-    let mut count = TestCount { total: hypothesis.refuters.len(), ..TestCount::default() };
+    let findings = backing_findings(state, hypothesis.id).len();
+    let mut count =
+        TestCount { total: hypothesis.refuters.len(), findings, ..TestCount::default() };
     for refuter in &hypothesis.refuters {
         if has(refuter, TestResult::Passed) {
             count.passed += 1;

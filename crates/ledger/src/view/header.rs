@@ -181,7 +181,11 @@ fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
         state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(context.viewer))
     };
     let unseen = state.questions.values().filter(|question| {
-        question.seen.is_none() && state.is_open(question) && is_mine(&question.stream)
+        let sender = state.dispute(question.id).map_or(&question.asked, |dispute| &dispute.stamp);
+        sender.by != *context.viewer
+            && question.seen.is_none()
+            && state.is_open(question)
+            && is_mine(&question.stream)
     });
     let is_author = |id: &AnyId| {
         let by = match id {

@@ -1,9 +1,9 @@
 //! What disputes, roles and the age of evidence add to a hypothesis's card.
 
 use crate::event::Attribute;
-use crate::id::{HypothesisId, QuestionId};
+use crate::id::{FindingId, HypothesisId, QuestionId};
 use crate::rules::{self, CausalRole, TestResult};
-use crate::state::{Hypothesis, Refuter, State};
+use crate::state::{Finding, Hypothesis, Refuter, State};
 use crate::text::Prose;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -16,9 +16,22 @@ pub struct HypothesisReview {
     pub role: Option<CausalRole>,
     /// How a contributing factor contributed.
     pub contribution: Option<Prose>,
-    /// The count of tests, if some are only consistent with earlier evidence.
+    /// The count of tests, if some of the support is not a passed test.
     pub caveat: Option<String>,
     pub tests: BTreeMap<QuestionId, TestReview>,
+    /// Without those that are shown as steps.
+    #[serde(default)]
+    pub findings: Vec<LinkedFinding>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LinkedFinding {
+    pub id: FindingId,
+    pub text: Prose,
+    pub rules_out: bool,
+    /// Why it does not count.
+    pub flaw: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,10 +55,22 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
     let role = rules::causal_role(state, hypothesis.id);
     let contribution = state.attribute(Some(hypothesis.id.into()), Attribute::ContributingFactor);
     let count = rules::count_tests(state, hypothesis);
+    let steps = state.steps(hypothesis.id);
+    let linked = rules::linked_findings(state, hypothesis.id).filter(|(finding, rules_out)| {
+        *rules_out || steps.iter().all(|step| step.finding != Some(finding.id))
+    });
+    let describe = |(finding, rules_out): (&Finding, bool)| LinkedFinding {
+        id: finding.id,
+        text: Prose(finding.text.clone()),
+        rules_out,
+        flaw: rules::find_flaw(state, finding).map(str::to_owned),
+    };
+    let has_caveat = count.consistent > 0 || count.passed == 0 && count.findings > 0;
     HypothesisReview {
+        findings: linked.map(describe).collect(),
         role,
         contribution: role.and(contribution).map(|text| Prose(text.to_owned())),
-        caveat: (count.consistent > 0).then(|| count.to_string()),
+        caveat: (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.to_string()),
         tests: hypothesis.refuters.iter().map(review_test).collect(),
     }
 }

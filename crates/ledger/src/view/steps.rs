@@ -1,17 +1,17 @@
-//! "How it happened": the steps of a hypothesis with their evidence.
+//! The steps of a hypothesis with their evidence.
 
 use crate::event::{Attribute, Cite, MomentKind, Occurred, Precision};
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
-    RelatedEntry, evidence_behind, explanations, findings_of, incident_start, is_change,
-    related_entries,
+    RelatedEntry, evidence_behind, explanations, findings_of, incident_start, is_candidate,
+    is_change, related_entries,
 };
 use crate::state::{Hypothesis, State};
-use crate::steps::{MAX_STEPS, Step, StepRole};
-use crate::text::{Prose, citations, cited_lines, escape_markdown};
+use crate::steps::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
+use crate::text::{Prose, citations, cited_lines, escape_markdown, headline};
 use crate::view::chip::{Chips, chip_of};
-use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries, short_title};
+use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -37,6 +37,9 @@ pub struct StepRow {
     pub source: Option<AnyId>,
     /// Whether it depends on a retracted claim.
     pub is_flagged: bool,
+    /// Whether it was concluded rather than observed.
+    #[serde(default)]
+    pub is_inferred: bool,
     /// The unretracted evidence, most specific first, with the cited lines of each.
     #[serde(skip)]
     pub evidence: Vec<(EvidenceId, Vec<u32>)>,
@@ -48,6 +51,14 @@ pub struct StepRow {
 pub fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
     let mut ids = explanations(state).into_iter().map(|hypothesis| hypothesis.id);
     ids.find(|id| state.attribute(Some((*id).into()), Attribute::Steps).is_some())
+}
+
+/// The first explanation, or else the newest candidate with steps. New steps join it by default.
+pub fn main_hypothesis(state: &State) -> Option<HypothesisId> {
+    let mut all = state.hypotheses.values().map(AsRef::as_ref);
+    let has_steps =
+        |found: &&Hypothesis| is_candidate(state, found) && !state.steps(found.id).is_empty();
+    explanations(state).first().copied().or_else(|| all.rfind(has_steps)).map(|found| found.id)
 }
 
 pub fn steps_view(state: &State, id: HypothesisId) -> Option<StepsView> {
@@ -100,6 +111,7 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
             text: Prose(entry.text.clone()),
             finding: finding.map(|finding| finding.id),
             is_flagged: impact.for_item(entry.id.into()).is_some(),
+            is_inferred: false,
             evidence,
             source: Some(entry.id.into()),
             proof: String::new(),
@@ -141,7 +153,10 @@ fn describe_step(
     let cites: Vec<Cite> = cited.into_iter().filter_map(find).copied().collect();
     let evidence = list_evidence(state, &step.text, &cites);
     let text = match finding.filter(|_| step.text.is_empty()) {
-        Some(finding) => escape_markdown(&short_title(state, finding.id.into(), &finding.text)),
+        Some(finding) => escape_markdown(&headline(
+            state.title(finding.id).unwrap_or(&finding.text),
+            MAX_STEP_CHARS,
+        )),
         None => step.text,
     };
     StepRow {
@@ -151,6 +166,7 @@ fn describe_step(
         finding: step.finding,
         is_flagged: step.finding.is_some_and(|id| state.retraction_of(id).is_some())
             || impact.for_citations(state, &cites).is_some(),
+        is_inferred: step.is_inferred,
         evidence,
         source: step.finding.map(AnyId::from),
         proof: String::new(),

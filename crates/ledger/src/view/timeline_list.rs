@@ -1,7 +1,7 @@
 //! The timeline as a list, including automatic entries, and its summary for the overview.
 
 use crate::actor::Names;
-use crate::event::{EntryType, IncidentState, Milestone, Occurred, Precision};
+use crate::event::{Attribute, EntryType, IncidentState, Milestone, Occurred, Precision};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
@@ -12,6 +12,7 @@ use crate::state::{LifecycleChange, LifecycleEntry, State};
 use crate::text::{Prose, citations, escape_markdown, headline};
 use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, items};
 use crate::view::chip::chip_of;
+use crate::view::steps::list_steps;
 use crate::view::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -128,6 +129,7 @@ pub fn timeline_view(
     let time_of = |entry: &EntryRow| entry.time(params.axis).at;
     let recorded = items.iter().rev().filter(|item| is_in_range(item.on(params.axis)));
     let mut automatic = automatic_entries(state, names);
+    automatic.extend(step_entries(state));
     automatic.retain(|entry| is_in_range((time_of(entry), time_of(entry))));
     let total = recorded.clone().count() + automatic.len();
 
@@ -258,6 +260,33 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
         }
     });
     onset.into_iter().chain(changes).collect()
+}
+
+/// The timed steps of the explanations, except those that a recorded entry already tells.
+pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
+    let mut entries = Vec::new();
+    for hypothesis in explanations(state) {
+        let Some(written) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps)
+        else {
+            continue;
+        };
+        for (step, row) in state.steps(hypothesis.id).iter().zip(list_steps(state, hypothesis)) {
+            let Some(at) = step.at.filter(|_| !row.is_flagged) else { continue };
+            let is_told = state.timeline_entries().any(|entry| {
+                entry.occurred.at.secs() == at.secs()
+                    && state.retraction_of(entry.id).is_none()
+                    && are_alike(&entry.text, &row.text.0)
+            });
+            let note = if step.is_inferred { " (inferred)" } else { "" };
+            entries.extend((!is_told).then(|| EntryRow {
+                text: Prose(format!("{}{note}: {}", row.label, row.text.0)),
+                evidence: Vec::from_iter(row.source),
+                category: Category::Event,
+                ..EntryRow::automatic(at, written.stamp.at, EntryType::Impact, "")
+            }));
+        }
+    }
+    entries
 }
 
 fn type_of(entry: &LifecycleEntry) -> EntryType {

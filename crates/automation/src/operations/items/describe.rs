@@ -94,6 +94,9 @@ pub(crate) struct Item {
     steps: Option<Vec<WrittenStep>>,
     /// How many tests a hypothesis passed, and how many only had evidence older than it.
     test_summary: Option<String>,
+    /// The findings that count for a hypothesis.
+    supported_by: Option<Vec<String>>,
+    ruled_out_by: Option<Vec<String>>,
     superseded_by: Option<String>,
     merged_into: Option<String>,
     /// The claim that a retraction withdraws.
@@ -264,12 +267,20 @@ fn describe_finding(context: &Context, finding: &state::Finding) -> Item {
 fn describe_hypothesis(context: &Context, hypothesis: &state::Hypothesis) -> Item {
     let (state, id) = (&context.state, hypothesis.id);
     let tests = hypothesis.refuters.iter().filter_map(|test| Test::new(state, hypothesis, test));
+    let [supported_by, ruled_out_by] =
+        [rules::backing_findings, rules::ruling_findings].map(|list| {
+            let ids: Vec<String> =
+                list(state, id).iter().map(|finding| finding.id.into()).collect();
+            (!ids.is_empty()).then_some(ids)
+        });
     Item {
         status: find_status(state, hypothesis),
         rank: find_rank(state, hypothesis),
         details: state.attribute(Some(id.into()), Attribute::ContributingFactor).map(str::to_owned),
         superseded_by: state.superseded_by(id).map(String::from),
         cites: list_citations(&hypothesis.cites),
+        supported_by,
+        ruled_out_by,
         tests: Some(tests.collect()),
         test_summary: Some(rules::count_tests(state, hypothesis).to_string()),
         steps: describe_steps(&context.state, hypothesis.id),

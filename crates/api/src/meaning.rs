@@ -1,0 +1,114 @@
+//! What a finding means: a step of an explanation, or a reason for or against a hypothesis.
+
+use crate::batch::Batch;
+use crate::error::ApiError;
+use evidence::time::{Micros, TimeContext};
+use ledger::command::Command;
+use ledger::event::Attribute;
+use ledger::id::{AnyId, FindingId, HypothesisId};
+use ledger::refusal::{Refusal, RefusalKind};
+use ledger::state::State;
+use ledger::steps::{Step, StepRole};
+use ledger::view::steps::main_hypothesis;
+
+/// A meaning as a client enters it. Every part may be blank.
+#[derive(Clone, Copy, Debug)]
+pub struct Meaning<'a> {
+    kind: &'a str,
+    hypothesis: &'a str,
+    at: &'a str,
+}
+
+impl<'a> Meaning<'a> {
+    /// `kind` is a [`StepRole`], `supports`, `rules_out` or `none`. `hypothesis` is the ID or text
+    /// of an existing one, or the text of a new one. `at` is the time of a step.
+    pub fn new(kind: &'a str, hypothesis: &'a str, at: &'a str) -> Self {
+        Self { kind, hypothesis: hypothesis.trim(), at }
+    }
+
+    /// Extends `batch` to give this meaning to `finding`, or else to the finding that the batch
+    /// records. `text` is that of the finding.
+    pub fn add_to(
+        self,
+        batch: Batch,
+        (finding, text): (Option<FindingId>, &str),
+        state: &State,
+        times: &TimeContext,
+    ) -> Result<Batch, ApiError> {
+        let role = StepRole::parse(self.kind);
+        let attribute = match self.kind {
+            "" if self.hypothesis.is_empty() => return Ok(batch),
+            "" => return Err(refuse("only a hypothesis is given", "Also give the meaning.")),
+            "supports" => Attribute::SupportedBy,
+            "rules_out" => Attribute::RuledOutBy,
+            "none" => Attribute::UnlinkedFinding,
+            _ if role.is_some() => Attribute::AddedStep,
+            other => {
+                let next_step = "Use trigger, cause, effect, impact, supports, rules_out or none.";
+                return Err(refuse(&format!("\"{other}\" is not a meaning"), next_step));
+            }
+        };
+        let existing = match self.hypothesis {
+            "" if role.is_some() => main_hypothesis(state),
+            "" => return Err(refuse("no hypothesis is named", "Choose one, or type a new one.")),
+            name => find_hypothesis(state, name),
+        };
+        if existing.is_none() && attribute == Attribute::UnlinkedFinding {
+            return Err(refuse("there is no such hypothesis", "Give its ID, such as H-1."));
+        }
+        let entered = if role.is_some() { times.parse_optional("at", self.at)? } else { None };
+        let at = entered.or_else(|| find_time(text, times).filter(|at| *at <= state.at));
+        let name = if self.hypothesis.is_empty() { text } else { self.hypothesis };
+        let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
+        Ok(batch.and(propose, move |created| {
+            let (mut finding, mut hypothesis) = (finding, existing);
+            for id in created {
+                match *id {
+                    AnyId::FindingId(id) => finding = Some(id),
+                    AnyId::HypothesisId(id) => hypothesis = Some(id),
+                    _ => {}
+                }
+            }
+            let (finding, hypothesis) = finding.zip(hypothesis)?;
+            Some(match role {
+                Some(role) => Command::add_step(hypothesis, Step::new(role, at, Some(finding), "")),
+                None => Command::set_attribute(Some(hypothesis.into()), attribute, finding),
+            })
+        }))
+    }
+}
+
+fn find_hypothesis(state: &State, name: &str) -> Option<HypothesisId> {
+    let simplify = |text: &str| text.trim_end_matches('.').to_lowercase();
+    // The form suggests `H-1: its title`.
+    let id = name.split_once(": ").map_or(name, |(id, _)| id).parse().ok();
+    let mut current =
+        state.hypotheses.values().filter(|found| state.retraction_of(found.id).is_none());
+    id.or_else(|| Some(current.find(|found| simplify(&found.text) == simplify(name))?.id))
+}
+
+/// The time that a text mentions, if it has exactly one and names no zone other than UTC.
+fn find_time(text: &str, times: &TimeContext) -> Option<Micros> {
+    let words = text.split_whitespace().flat_map(|word| word.split('–'));
+    let words: Vec<_> =
+        words.map(|word| word.trim_matches(|c: char| !c.is_alphanumeric())).collect();
+    let is_time = |word: &str| {
+        word.starts_with(|c: char| c.is_ascii_digit()) && matches!(word.find(':'), Some(2 | 13))
+    };
+    let index = words.iter().position(|word| is_time(word))?;
+    let (before, [word, after @ ..]) = words.split_at(index) else { return None };
+    let is_local = after.first().is_some_and(|next| {
+        ["am", "pm", "local"].contains(&next.to_lowercase().as_str())
+            || next.len() <= 4 && next.ends_with('T')
+    });
+    if is_local || after.iter().any(|other| is_time(other)) {
+        return None;
+    }
+    let dated = before.last().and_then(|day| times.parse("at", &format!("{day}T{word}Z")).ok());
+    dated.or_else(|| times.parse("at", word).ok())
+}
+
+fn refuse(why: &str, next_step: &str) -> ApiError {
+    Refusal::new(RefusalKind::Invalid, "could not give the finding a meaning", why, next_step)
+        .into()
+}

@@ -1,0 +1,112 @@
+//! Decides what a finding means for a hypothesis.
+
+use super::{Context, Decision, revision, steps};
+use crate::event::{Attribute, Event};
+use crate::id::{FindingId, HypothesisId};
+use crate::refusal::{Refusal, RefusalKind};
+use crate::rules::{find_flaw, linked_findings, underlying_evidence};
+use crate::steps::{Step, StepRole};
+
+/// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
+pub(super) fn link(
+    context: &Context<'_>,
+    id: HypothesisId,
+    attribute: Attribute,
+    value: &str,
+) -> Result<Decision, Refusal> {
+    let finding: FindingId = context.parse_id(value, "a finding")?;
+    let mut decision = Decision::default();
+    if attribute == Attribute::UnlinkedFinding {
+        context.finding(finding)?;
+        revision::check_may_revise(context, id)?;
+    } else {
+        decision = check_finding(context, id, finding)?;
+    }
+    let mut kept = context.state.steps(id);
+    let count = kept.len();
+    kept.retain(|step| attribute == Attribute::SupportedBy || step.finding != Some(finding));
+    if kept.len() < count {
+        decision.events.extend(steps::write(context, id, &Step::write_all(&kept))?);
+    }
+    decision.events.push(set_link(id, attribute, finding));
+    Ok(decision)
+}
+
+/// Puts a step after those of its own and earlier roles, in place of one with the same finding.
+pub(super) fn add_step(
+    context: &Context<'_>,
+    id: HypothesisId,
+    line: &str,
+) -> Result<Decision, Refusal> {
+    let parsed = Step::parse(line).and_then(|step| Some((step.finding?, step)));
+    let (finding, mut step) = parsed.ok_or_else(|| {
+        let next_step = "Write it as: role | time | finding | text.";
+        context.refuse(RefusalKind::Invalid, "the step has no role or no finding", next_step)
+    })?;
+    let (state, role) = (context.state, step.role);
+    let mut decision = check_finding(context, id, finding)?;
+    let mut all = state.steps(id);
+    decision.events.extend(rename_after_cause(context, id, &all, &step)?);
+    if let Some(index) = all.iter().position(|other| other.finding == Some(finding)) {
+        let old = all.remove(index);
+        step = Step { role, at: step.at.or(old.at), ..old };
+    }
+    let rank = |role| StepRole::ALL.iter().position(|other| *other == role);
+    let before = all.iter().rposition(|other| rank(other.role) <= rank(role));
+    all.insert(before.map_or(0, |index| index + 1), step);
+    decision.events.extend(steps::write(context, id, &Step::write_all(&all))?);
+    // A symptom fits any explanation, so it supports none.
+    let is_symptom = matches!(role, StepRole::Effect | StepRole::Impact);
+    let attribute = if is_symptom { Attribute::UnlinkedFinding } else { Attribute::SupportedBy };
+    let was_linked = linked_findings(state, id).any(|(found, _)| found.id == finding);
+    decision.events.extend((was_linked || !is_symptom).then(|| set_link(id, attribute, finding)));
+    Ok(decision)
+}
+
+/// A hypothesis that took its text from its first step takes that of its first cause instead.
+fn rename_after_cause(
+    context: &Context<'_>,
+    id: HypothesisId,
+    earlier: &[Step],
+    step: &Step,
+) -> Result<Option<Event>, Refusal> {
+    let hypothesis = context.hypothesis(id)?;
+    let text_of = |step: &Step| Some(&context.state.findings.get(&step.finding?)?.text);
+    let is_renamed = step.role == StepRole::Cause
+        && hypothesis.cause.is_none()
+        && earlier.iter().all(|other| other.role != StepRole::Cause)
+        && earlier.iter().any(|other| text_of(other) == Some(&hypothesis.text));
+    let Some(text) = text_of(step).filter(|text| is_renamed && **text != hypothesis.text) else {
+        return Ok(None);
+    };
+    Ok(super::edit::edit_text(context, id.into(), text)?.events.pop())
+}
+
+fn check_finding(
+    context: &Context<'_>,
+    id: HypothesisId,
+    finding: FindingId,
+) -> Result<Decision, Refusal> {
+    let state = context.state;
+    if state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
+        let next_step = "Reopen the incident first.";
+        return Err(context.refuse(RefusalKind::Conflict, "the incident is closed", next_step));
+    }
+    let (hypothesis, found) = (context.hypothesis(id)?, context.active_finding(finding)?);
+    context.require_active(id)?;
+    let evidence = underlying_evidence(state, finding, None);
+    context.require_successful_evidence(&evidence, "Record a finding with current evidence.")?;
+    let proposed = hypothesis.proposed.is_none().then(|| Event::HypothesisProposed {
+        hypothesis: id,
+        text: hypothesis.text.clone(),
+        cites: hypothesis.cites.clone(),
+    });
+    let hint = find_flaw(state, found)
+        .map(|flaw| format!("{finding} is saved, but does not count for or against {id}. {flaw}"));
+    Ok(Decision { events: Vec::from_iter(proposed), hint })
+}
+
+fn set_link(id: HypothesisId, attribute: Attribute, finding: FindingId) -> Event {
+    let value = finding.to_string();
+    Event::AttributeSet { item: Some(id.into()), attribute, value, cites: Vec::new() }
+}

@@ -1,0 +1,67 @@
+//! The findings that support a hypothesis or rule it out without a test.
+
+use super::{TestOutcome, absence_of_finding, evaluate_test, underlying_evidence};
+use crate::event::Attribute;
+use crate::id::{FindingId, HypothesisId};
+use crate::state::{Finding, Hypothesis, State};
+
+/// Every finding that was linked to the hypothesis, oldest link first, with whether it rules it out.
+pub fn linked_findings(state: &State, id: HypothesisId) -> impl Iterator<Item = (&Finding, bool)> {
+    let attributes = state.item_attributes.get(&id.into()).into_iter().flatten();
+    attributes.filter(|(name, _)| name.links_finding()).filter_map(|(name, value)| {
+        let finding = state.findings.get(&value.text.parse::<FindingId>().ok()?)?;
+        Some((finding.as_ref(), *name == Attribute::RuledOutBy))
+    })
+}
+
+/// Why a linked finding does not count, if it does not.
+pub fn find_flaw(state: &State, finding: &Finding) -> Option<&'static str> {
+    let mut cited = finding.cites.iter().filter(|cite| cite.is_evidential());
+    if state.retraction_of(finding.id).is_some() {
+        Some("The finding was retracted.")
+    } else if cited.any(|cite| state.fallen.contains_key(&cite.id))
+        || underlying_evidence(state, finding.id, None).is_empty()
+    {
+        Some("Its evidence was retracted.")
+    } else if absence_of_finding(state, finding).is_some_and(|absence| !absence.holds()) {
+        Some("Its empty result needs a control query.")
+    } else {
+        None
+    }
+}
+
+pub fn ruling_findings(state: &State, id: HypothesisId) -> Vec<&Finding> {
+    list_counted(state, id, true)
+}
+
+/// They are never a passed test, because nobody said beforehand what would refute the hypothesis.
+pub fn backing_findings(state: &State, id: HypothesisId) -> Vec<&Finding> {
+    list_counted(state, id, false)
+}
+
+fn list_counted(state: &State, id: HypothesisId, rules_out: bool) -> Vec<&Finding> {
+    let linked = linked_findings(state, id).filter(|(_, kind)| *kind == rules_out);
+    linked.map(|(finding, _)| finding).filter(|found| find_flaw(state, found).is_none()).collect()
+}
+
+/// Why the hypothesis is ruled out, as Markdown that ends with a citation.
+pub fn explain_ruling_out(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+    let quote = |finding: &Finding| format!("{} ({})", finding.text, finding.id);
+    if let Some(finding) = ruling_findings(state, hypothesis.id).first() {
+        return Some(quote(finding));
+    }
+    hypothesis.refuters.iter().find_map(|test| {
+        let result =
+            test.looks.iter().rfind(|result| evaluate_test(state, result) == TestOutcome::Seen)?;
+        let question = state.questions.get(&test.question)?;
+        let answer = question.answers.iter().rfind(|answer| answer.stamp.seq < result.stamp.seq)?;
+        let finding = answer.finding.filter(|id| state.retraction_of(*id).is_none());
+        Some(match finding.and_then(|id| state.findings.get(&id)) {
+            Some(finding) => quote(finding),
+            None if answer.text.is_empty() => {
+                format!("{} ({})", question.text, result.evidence.first()?)
+            }
+            None => format!("{} ({})", answer.text, result.evidence.first()?),
+        })
+    })
+}
