@@ -6,6 +6,8 @@
 mod code;
 pub(crate) mod logs;
 
+pub use logs::summarize_line;
+
 use crate::changes::Report;
 use crate::registry::{EvidenceStore, RegistrationError};
 use api::error::ApiError;
@@ -67,8 +69,11 @@ pub trait ResultView: Send + 'static {
     }
 
     /// What an export quotes. `cited` is sorted, and empty for a citation of the whole result.
+    /// A row whose `index` is 0 is shown without a number.
     fn quote(&self, cited: &[u32]) -> Vec<Line> {
-        select_rows(self.list_rows(), cited)
+        let mut rows = self.list_rows();
+        rows.retain(|row| cited.is_empty() || cited.binary_search(&row.index).is_ok());
+        rows
     }
 
     /// The table for calculations. A column named `line` holds the number of each row.
@@ -144,9 +149,8 @@ pub(crate) async fn read_stored<T: DeserializeOwned + Send + 'static>(
     parsed.map_err(|error| ApiError::Failed { reference: format!("{rows}: {error}") })
 }
 
-fn select_rows(mut rows: Vec<Line>, cited: &[u32]) -> Vec<Line> {
-    rows.retain(|row| cited.is_empty() || cited.binary_search(&row.index).is_ok());
-    rows
+pub(crate) fn to_line(index: u32, message: String) -> Line {
+    Line { index, at: None, message, fields: Vec::new(), origin: Default::default() }
 }
 
 /// Adds the view of the query language `name`. Call it before the first query.

@@ -7,7 +7,7 @@ use super::timing::to_ms;
 use super::waterfall::{Layout, name_span};
 use crate::registry::EvidenceStore;
 use crate::report::build_table;
-use crate::views::ResultView;
+use crate::views::{ResultView, to_line};
 use api::error::ApiError;
 use api::traces::{Operation, SpanRow};
 use async_trait::async_trait;
@@ -66,7 +66,7 @@ impl ResultView for TracesView {
             let trace = dataset.traces.find_by_position(row)?;
             let span = trace.spans.iter().find(|span| span.position == row)?;
             let drawn = if row == trace.root().position { draw(&trace) } else { Vec::new() };
-            let drawn = drawn.into_iter().map(move |text| to_line(row, text));
+            let drawn = drawn.into_iter().map(|text| to_line(0, text));
             Some([describe(&trace, span)].into_iter().chain(drawn))
         };
         cited.iter().take(MAX_CITED).filter_map(quote).flatten().collect()
@@ -86,10 +86,6 @@ impl ResultView for TracesView {
             json!({ "traces": dataset.traces.count_traces(), "headline": headline, "details": format!("Call {tool} with this evidence.") }),
         )
     }
-}
-
-fn to_line(index: u32, message: String) -> Line {
-    Line { index, at: None, message, fields: Vec::new(), origin: Default::default() }
 }
 
 fn describe(trace: &Trace<'_>, span: &Span<'_>) -> Line {

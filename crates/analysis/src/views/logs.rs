@@ -1,12 +1,13 @@
 //! The log explorer. Its lines are the hits of the response; patterns and fields are stored.
 
-use super::{Numbers, ResultView};
-use crate::explore;
+use super::{Numbers, ResultView, to_line};
 use crate::registry::EvidenceStore;
+use crate::{explore, record};
 use api::error::ApiError;
 use api::explore::{Content, Exploration, FieldValue, PatternRow, Status, Tally};
 use async_trait::async_trait;
 use evidence::reading::Line;
+use evidence::telemetry::{self, FieldRole};
 use ledger::id::EvidenceId;
 use ledger::state::Evidence;
 use serde_json::json;
@@ -37,19 +38,35 @@ impl ResultView for Exploration {
                 .collect(),
             _ => Vec::new(),
         };
-        let to_line = |(index, (message, fields)): (u32, Row)| Line {
-            index,
-            at: None,
-            message,
-            fields,
-            origin: Default::default(),
-        };
-        (1..).zip(rows).map(to_line).collect()
+        let number =
+            |(index, (message, fields)): (u32, Row)| Line { fields, ..to_line(index, message) };
+        (1..).zip(rows).map(number).collect()
     }
 
     fn list_numbers(&self) -> Numbers {
         list_numbers(&self.content)
     }
+}
+
+/// A log record as the explorer lists it: the level, the service and the message. Of its fields, it
+/// keeps those that say what happened and, if it is cited, the IDs.
+pub fn summarize_line(source: &Evidence, line: Line, is_cited: bool) -> Line {
+    let roles = source.run().map(|run| run.query.ask.roles()).unwrap_or_default();
+    let mut line = record::read_line(source.id, line, &roles);
+    let context = [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace];
+    line.fields.retain(|(name, _)| {
+        let is_context = context.iter().any(|role| roles.rank(*role, name).is_some())
+            || name.starts_with("kubernetes.")
+            || matches!(name.as_str(), "stream" | "_p" | "logtag" | "trace_flags")
+            || telemetry::is_shipper_metadata(name)
+            || telemetry::is_message_or_time(name)
+            || telemetry::is_process_id(name);
+        !is_context && (is_cited || !telemetry::is_instance_id(name))
+    });
+    line.fields.sort_by_key(|(name, _)| telemetry::is_instance_id(name));
+    let mut parts = vec![line.level.to_uppercase(), line.service, line.message];
+    parts.retain(|part| !part.is_empty());
+    Line { at: line.at, fields: line.fields, ..to_line(line.id.index, parts.join(" ")) }
 }
 
 fn list_pattern(row: &PatternRow, has_baseline: bool) -> Row {

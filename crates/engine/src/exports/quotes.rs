@@ -8,23 +8,26 @@ use analysis::views::{self, Rows, View};
 use api::charts::ProofSize;
 use api::error::ApiError;
 use evidence::display::shorten;
-use evidence::reading::{Cell, Data, Line, Table, Total};
-use evidence::telemetry::is_shipper_metadata;
+use evidence::query::SCAN;
+use evidence::reading::{Cell, Data, Line, Table};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
-use ledger::post_mortem::{Document, Quote};
+use ledger::post_mortem::{CELL_SEPARATOR, Document, Quote};
 use ledger::state::{Evidence, State};
 use std::collections::{BTreeMap, BTreeSet};
 use store::blobs::BlobStore;
 
-/// The limit on the lines or rows of a result in a document.
-const MAX_RESULT_LINES: usize = 12;
-/// Pasted code needs more, because the relevant part is seldom at the start.
+/// The lines or rows that stand for a whole result.
+const MAX_RESULT_LINES: usize = 5;
+/// The changes that stand for a whole diff.
+const MAX_DIFF_LINES: usize = 24;
+/// The limit on cited lines, and on pasted text, whose relevant part is seldom at the start.
 const MAX_TEXT_LINES: usize = 60;
-const MAX_LINE_CHARS: usize = 300;
-const MAX_CELL_CHARS: usize = 120;
-/// A wider table would wrap on an A4 page.
-const MAX_TABLE_CHARS: usize = 95;
+/// The limit on any excerpt under a step of the Hypotheses page, and on uncited traces.
+const MAX_STEP_LINES: usize = 12;
+const MAX_LINE_CHARS: usize = 240;
+const MAX_CELL_CHARS: usize = 80;
+const MAX_COLUMNS: usize = 8;
 /// A larger response is not parsed a second time for its hits.
 const MAX_REPARSED_BYTES: usize = 1024 * 1024;
 
@@ -37,7 +40,7 @@ pub(super) async fn load_excerpts(
 ) -> BTreeMap<AnyId, String> {
     let mut excerpts = BTreeMap::<AnyId, String>::new();
     for (item, quote) in document.list_quotes(state) {
-        if let Some(excerpt) = load_quote(bodies, ledger, state, quote, ProofSize::Full).await {
+        if let Some(excerpt) = load_quote(bodies, ledger, state, quote, None).await {
             let earlier = excerpts.remove(&item).map(|text| text + "\n").unwrap_or_default();
             excerpts.insert(item, earlier + &excerpt.into_text());
         }
@@ -67,21 +70,26 @@ impl Excerpt {
 }
 
 /// `None` if the evidence has no such lines, or was redacted. If it cannot be read, the excerpt
-/// says so.
+/// says so. `size` is that of a step's proof, and `None` in a document.
 pub(super) async fn load_quote(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     mut quote: Quote,
-    size: ProofSize,
+    size: Option<ProofSize>,
 ) -> Option<Excerpt> {
     let run = state.find_run(quote.evidence);
+    let limit = match View::find(state, quote.evidence) {
+        _ if !quote.lines.is_empty() => MAX_TEXT_LINES,
+        Some(view) if view.name == api::traces::NAME => MAX_STEP_LINES,
+        _ if run.is_none() => MAX_TEXT_LINES,
+        Some(view) if view.is_read_whole => MAX_DIFF_LINES,
+        _ => MAX_RESULT_LINES,
+    };
     let limit = match size {
-        ProofSize::Line => 1,
-        ProofSize::Full if run.is_none() || views::is_read_whole(state, quote.evidence) => {
-            MAX_TEXT_LINES
-        }
-        ProofSize::Full => MAX_RESULT_LINES.max(quote.lines.len().min(MAX_TEXT_LINES)),
+        Some(ProofSize::Line) => 1,
+        Some(ProofSize::Full) => limit.min(MAX_STEP_LINES),
+        None => limit,
     };
     quote.lines.sort_unstable();
     quote.lines.dedup();
@@ -110,13 +118,22 @@ async fn quote_run(
     limit: usize,
 ) -> Result<Excerpt, ApiError> {
     let (StoredEvidence { bodies, ledger, state }, id) = (stored, quote.evidence);
+    let view = View::find(state, id);
+    let is_scan = view.is_some_and(|view| view.name == SCAN);
+    // Most of a scan's leads are unrelated to any one claim.
+    if is_scan && quote.lines.is_empty() {
+        return Err(ApiError::Missing);
+    }
     let payload = views::load_citable(&stored, id).await?;
-    let lines = payload.map(|payload| payload.quote(&quote.lines)).unwrap_or_default();
-    let cited_rows = View::find(state, id).filter(|_| !quote.lines.is_empty()).map(|it| it.rows);
+    let mut lines = payload.map(|payload| payload.quote(&quote.lines)).unwrap_or_default();
+    let cited_rows = view.filter(|_| !quote.lines.is_empty()).map(|view| view.rows);
     // The number of a stored row is no position in the response.
     if !lines.is_empty() || cited_rows == Some(Rows::Stored) {
-        let rows = Data::Lines { total: Total::Unknown, lines };
-        return quote_result(&rows, &quote, limit).ok_or(ApiError::Missing);
+        lines.iter_mut().filter(|_| is_scan).for_each(|line| line.fields.clear());
+        // A single line is a cited one, not its heading.
+        let first = lines.iter().position(|line| line.index > 0);
+        let start = first.filter(|_| limit == 1 && cited_rows.is_some()).unwrap_or(0);
+        return Ok(quote_lines(lines.into_iter().skip(start), limit));
     }
     let is_lost = cited_rows == Some(Rows::Unstored);
     let parsed = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
@@ -156,28 +173,30 @@ async fn quote_text(
 /// A search with aggregations is read as a table, so its hits are read separately, and follow.
 fn quote_response(record: &Evidence, bytes: &[u8], quote: &Quote, limit: usize) -> Option<Excerpt> {
     let (_, reading) = parse_response(record, bytes)?;
-    let excerpt = quote_result(&reading.data, quote, limit);
+    let excerpt = quote_result(record, &reading.data, quote, limit);
     let quote_hits = || {
         let mut response: serde_json::Value = serde_json::from_slice(bytes).ok()?;
         response.as_object_mut()?.remove("aggregations")?;
         let (_, hits) = parse_response(record, response.to_string().as_bytes())?;
-        quote_result(&hits.data, quote, limit)
+        quote_result(record, &hits.data, quote, limit)
     };
     let may_have_hits = matches!(reading.data, Data::Table(_)) && bytes.len() <= MAX_REPARSED_BYTES;
     match (excerpt, may_have_hits.then(quote_hits).flatten()) {
-        (Some(mut table), Some(hits)) => {
-            table.lines.push(if table.is_partial { "…" } else { "" }.to_owned());
+        (Some(mut table), Some(hits)) if quote.lines.is_empty() => {
+            table.lines.extend(table.is_partial.then(|| "…".to_owned()));
             Some(Excerpt { lines: [table.lines, hits.lines].concat(), ..hits })
         }
-        (table, hits) => table.or(hits),
+        (table, hits) => hits.or(table),
     }
 }
 
-fn quote_result(data: &Data, quote: &Quote, limit: usize) -> Option<Excerpt> {
+fn quote_result(record: &Evidence, data: &Data, quote: &Quote, limit: usize) -> Option<Excerpt> {
+    let summarize =
+        |line: &Line| views::summarize_line(record, line.clone(), !quote.lines.is_empty());
     Some(match data {
         Data::Lines { lines, .. } if !quote.lines.is_empty() => {
             let cited = lines.iter().filter(|line| quote.lines.contains(&line.index));
-            quote_lines(cited, limit)
+            quote_lines(cited.map(summarize), limit)
         }
         Data::Lines { lines, .. } => {
             let distance = |line: &Line| Some(line.at?.0.abs_diff(quote.at?.0));
@@ -185,10 +204,10 @@ fn quote_result(data: &Data, quote: &Quote, limit: usize) -> Option<Excerpt> {
                 lines.iter().enumerate().filter_map(|(i, line)| Some((distance(line)?, i)));
             let start = nearest.min().map_or(0, |(_, index)| index.saturating_sub(limit / 2));
             let start = start.min(lines.len().saturating_sub(limit));
-            quote_lines(lines.iter().skip(start), limit)
+            quote_lines(lines.iter().skip(start).map(summarize), limit)
         }
         // A header alone says nothing.
-        Data::Table(table) if limit > 1 => quote_table(table, limit),
+        Data::Table(table) if limit > 1 => quote_table(table, &quote.lines, limit),
         Data::Names { names } => Excerpt::new(names.iter().cloned(), limit),
         Data::Text { text } => Excerpt::new(text.lines().map(str::to_owned), limit),
         Data::Nothing | Data::Series { .. } | Data::Table(_) | Data::Total(_) => return None,
@@ -196,14 +215,14 @@ fn quote_result(data: &Data, quote: &Quote, limit: usize) -> Option<Excerpt> {
 }
 
 /// A field that is the same in all the lines appears only in the first.
-fn quote_lines<'a>(lines: impl Iterator<Item = &'a Line>, limit: usize) -> Excerpt {
-    let lines: Vec<&Line> = lines.take(limit + 1).collect();
+fn quote_lines(lines: impl Iterator<Item = Line>, limit: usize) -> Excerpt {
+    let lines: Vec<Line> = lines.take(limit + 1).collect();
     let fields = lines.iter().map(|line| line.fields.iter().collect::<BTreeSet<_>>());
     let shared = fields.reduce(|shared, fields| &shared & &fields).unwrap_or_default();
     let format = |(index, line): (usize, &Line)| {
         format_line(line, line.fields.iter().filter(|field| index == 0 || !shared.contains(*field)))
     };
-    Excerpt::new(lines.iter().copied().enumerate().map(format), limit)
+    Excerpt::new(lines.iter().enumerate().map(format), limit)
 }
 
 fn format_line<'a>(line: &Line, fields: impl Iterator<Item = &'a (String, String)>) -> String {
@@ -214,36 +233,35 @@ fn format_line<'a>(line: &Line, fields: impl Iterator<Item = &'a (String, String
     let is_time =
         |value: &str| line.at.is_some() && parse_timestamp(value, Micros(0)).ok() == line.at;
     for (name, value) in fields {
-        if !line.message.contains(value) && !is_time(value) && !is_shipper_metadata(name) {
+        if !line.message.contains(value) && !is_time(value) {
             text.push_str(&format!(" {name}={value}"));
         }
     }
     text.replace('\n', " ")
 }
 
-/// The first rows in aligned columns or, if those are too wide, as lists of their values.
-fn quote_table(table: &Table, limit: usize) -> Excerpt {
+/// The cited rows, or else the first, in aligned columns.
+fn quote_table(table: &Table, cited: &[u32], limit: usize) -> Excerpt {
     let header: Vec<String> =
         table.columns.iter().map(|column| name_column(&column.name)).collect();
-    let format_row = |row: &Vec<Cell>| row.iter().map(format_cell).collect();
-    let rows: Vec<Vec<String>> = table.rows.iter().take(limit + 1).map(format_row).collect();
-    let all = || std::iter::once(&header).chain(&rows);
-    let width = |index: usize| {
-        all().filter_map(|row| row.get(index)).map(|cell: &String| cell.chars().count()).max()
-    };
-    let widths: Vec<usize> = (0..header.len()).filter_map(width).collect();
-    if widths.iter().map(|width| width + 2).sum::<usize>() > MAX_TABLE_CHARS {
-        let list = |row: &Vec<String>| {
-            let cells = header.iter().zip(row).filter(|(_, cell)| !cell.is_empty());
-            cells.map(|(name, cell)| format!("{name}: {cell}")).collect::<Vec<_>>().join(", ")
-        };
-        return Excerpt::new(rows.iter().map(list), limit);
+    let wanted =
+        (1_u32..).zip(&table.rows).filter(|(row, _)| cited.is_empty() || cited.contains(row));
+    let mut wanted = wanted.map(|(_, row)| Vec::from_iter(row.iter().map(format_cell)));
+    let mut rows: Vec<Vec<String>> =
+        std::iter::once(header).chain(wanted.by_ref().take(limit)).collect();
+    for row in rows.iter_mut().filter(|row| row.len() > MAX_COLUMNS) {
+        row.truncate(MAX_COLUMNS);
+        row.push("…".to_owned());
     }
-    let align = |row: &Vec<String>| {
-        let padded = row.iter().zip(&widths).map(|(cell, &width)| format!("{cell:width$}"));
-        padded.collect::<Vec<_>>().join("  ").trim_end().to_owned()
+    let pad = |(index, cell): (usize, &String)| {
+        let column = rows.iter().filter_map(|row| row.get(index));
+        let width = column.map(|cell| cell.chars().count()).max().unwrap_or_default();
+        format!("{cell:width$}")
     };
-    Excerpt::new(all().map(align), limit + 1)
+    let align = |row: &Vec<String>| {
+        row.iter().enumerate().map(pad).collect::<Vec<_>>().join(CELL_SEPARATOR)
+    };
+    Excerpt { lines: rows.iter().map(align).collect(), is_partial: wanted.next().is_some() }
 }
 
 /// Drops the parents from the path of a nested aggregation. A percentile needs the nearest one.
@@ -276,9 +294,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quoted_lines_omit_shipper_metadata_and_repeated_fields() {
+    fn quoted_lines_omit_repeated_fields() {
         let line = |index: u32, tenant: &str| {
-            let fields = [("level", "warn"), ("log.file.path", "app.log"), ("tenant", tenant)];
+            let fields = [("level", "warn"), ("tenant", tenant)];
             let fields = fields.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec();
             Line {
                 index,
@@ -290,7 +308,7 @@ mod tests {
         };
         let lines = [line(1, "acme"), line(2, "acme"), line(3, "zeta")];
         assert_eq!(
-            quote_lines(lines.iter(), 3).into_text(),
+            quote_lines(lines.into_iter(), 3).into_text(),
             "1: slow level=warn tenant=acme\n2: slow tenant=acme\n3: slow tenant=zeta"
         );
     }

@@ -6,13 +6,13 @@ use crate::Engine;
 use crate::parsing::{check_reads, track_reads};
 use api::charts::{ProofSize, chart_revision};
 use ledger::id::{HypothesisId, LedgerId};
-use ledger::post_mortem::Quote;
+use ledger::post_mortem::{Quote, render_excerpt};
 use ledger::state::State;
 use ledger::text::escape_html;
 use ledger::view::describe_result;
 use ledger::view::steps::{StepsView, steps_view};
 
-const MAX_PROOFS: usize = 3;
+const MAX_PROOFS: usize = 2;
 
 /// Identifies the markup of a proof, given the ledger and [`chart_revision`].
 pub(crate) type ProofKey = (Quote, ProofSize);
@@ -73,16 +73,13 @@ impl Engine {
         let Some(record) = state.evidence.get(&quote.evidence) else { return Proof::default() };
         let (id, is_line) = (record.id, size == ProofSize::Line);
         let content = if record.summary().is_some_and(|summary| summary.series > 0) {
-            let chart = self.load_chart(ledger, state, id.into(), is_line, None).await.ok();
-            chart.and_then(|chart| match size {
-                ProofSize::Line => chart.draw_sparkline(),
-                ProofSize::Full => chart.summarize().map(|summary| summary.html),
-            })
+            let chart = self.load_chart(ledger, state, id.into(), true, None).await.ok();
+            chart.and_then(|chart| chart.draw_sparkline())
         } else if is_line && record.run().is_none() && quote.lines.is_empty() {
             // The title of a file says more than its first line.
             None
         } else {
-            let excerpt = load_quote(self.bodies.as_ref(), ledger, state, quote, size).await;
+            let excerpt = load_quote(self.bodies.as_ref(), ledger, state, quote, Some(size)).await;
             excerpt.map(|excerpt| render_excerpt(&excerpt.into_text()))
         };
         let headline = describe_result(state, record).headline.rounded().phrase();
@@ -96,19 +93,4 @@ impl Engine {
         );
         Proof { html, has_content }
     }
-}
-
-/// Marks the added and removed lines of a diff. Lines may start with their number.
-fn render_excerpt(text: &str) -> String {
-    let is_diff = text.lines().any(|line| strip_number(line).starts_with("@@ -"));
-    let render = |line: &str| match (is_diff, strip_number(line).chars().next()) {
-        (true, Some('+')) => format!("<ins>{}</ins>", escape_html(line)),
-        (true, Some('-')) => format!("<del>{}</del>", escape_html(line)),
-        _ => escape_html(line),
-    };
-    format!("<pre>{}</pre>", text.lines().map(render).collect::<Vec<_>>().join("\n"))
-}
-
-fn strip_number(line: &str) -> &str {
-    line.trim_start_matches(|char: char| char.is_ascii_digit()).strip_prefix(": ").unwrap_or(line)
 }

@@ -3,7 +3,7 @@
 use super::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
-    OPEN_POINTS, Section, list_row_ids,
+    OPEN_POINTS, Section, list_row_ids, render_excerpt,
 };
 use crate::id::{AnyId, EvidenceId};
 use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, to_html, to_inline_html};
@@ -147,9 +147,7 @@ impl Writer<'_> {
             Block::Table { columns, rows } => self.render_table(&section.heading, columns, rows),
             Block::Drawing { svg, caption } => self.render_figure(svg, caption),
             Block::Chart { of, caption } => match self.article.attachments.excerpts.get(of) {
-                Some(text) => {
-                    self.render_figure(&format!("<pre>{}</pre>", escape_html(text)), caption)
-                }
+                Some(text) => self.render_figure(&render_excerpt(text), caption),
                 None => {
                     self.render_figure(self.article.charts.get(of).map_or("", |svg| svg), caption)
                 }
