@@ -10,6 +10,7 @@ use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
 use evidence::display::query_title;
+use evidence::query::SCAN;
 use evidence::time::Window;
 
 /// Generated queries can fill a page. The findings file and the bundle have them in full.
@@ -79,6 +80,7 @@ pub(super) fn attachment(state: &State, record: &Evidence) -> Option<Block> {
 pub(super) fn title_of(state: &State, record: &Evidence) -> String {
     match (state.title(record.id), &record.what) {
         (Some(title), _) => escape_markdown(title),
+        (None, _) if record.view_name() == Some(SCAN) => "What changed".to_owned(),
         (None, EvidenceKind::Run(run)) => escape_markdown(&query_title(&run.query.ask)),
         (None, EvidenceKind::Material { title, .. }) => escape_markdown(title),
     }
@@ -123,6 +125,16 @@ fn describe_material(material: &Material) -> String {
 
 /// The result of a query as Markdown; empty for other evidence.
 pub(super) fn describe_outcome(state: &State, record: &Evidence) -> String {
+    // The action's verdict compares medians, which a headline about one point could contradict.
+    let measurement = state.actions.values().find_map(|action| {
+        let (_, before, after) = action.measured.as_ref()?;
+        let mut sides = [("Before", before), ("After", after)].into_iter();
+        let (side, _) = sides.find(|(_, side)| side.evidence == record.id)?;
+        Some(format!("{side} {}", action.id))
+    });
+    if let Some(side) = measurement {
+        return side;
+    }
     let result = describe_result(state, record);
     let mut text = match &result.sign {
         ResultKind::Value => result.headline.rounded().phrase(),

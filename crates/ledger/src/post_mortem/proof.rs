@@ -8,7 +8,7 @@ use super::{Block, Document, Section, charts_of};
 use crate::id::{AnyId, EvidenceId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{evidence_behind, explanations, supporting_evidence, supporting_findings};
-use crate::state::{Finding, Hypothesis, State};
+use crate::state::{Evidence, Finding, Hypothesis, State};
 use crate::text::{Prose, cited_lines};
 use crate::view::hypothesis_board::short_title;
 use crate::view::steps::{StepRow, list_steps};
@@ -71,6 +71,10 @@ fn quote_for_steps(id: EvidenceId, steps: &[StepRow]) -> Quote {
     quote
 }
 
+fn name_evidence(state: &State, record: &Evidence) -> String {
+    format!("**{}** ({})", title_of(state, record), record.id)
+}
+
 fn quote_lines(state: &State, finding: &Finding) -> Vec<Quote> {
     let quote = |id: EvidenceId| Quote::new(id, cited_lines(&finding.text, id.into()), None);
     let quotes = evidence_behind(state, &finding.cites).into_iter().map(quote);
@@ -81,18 +85,33 @@ fn quote_lines(state: &State, finding: &Finding) -> Vec<Quote> {
 pub(super) struct Figures<'a> {
     state: &'a State,
     shown: BTreeSet<AnyId>,
+    /// The lines that the blocks of findings have shown.
+    lines: BTreeSet<(EvidenceId, u32)>,
 }
 
 impl<'a> Figures<'a> {
     /// Continues a document that begins with `earlier`.
     pub fn after(state: &'a State, earlier: &[Section]) -> Self {
-        let blocks = earlier.iter().flat_map(|section| &section.blocks);
-        let charts = blocks.filter_map(|block| match block {
-            Block::Chart { of, .. } => Some(*of),
-            _ => None,
-        });
-        let images = super::images_in(earlier).into_iter().map(AnyId::from);
-        Self { state, shown: charts.chain(images).collect() }
+        let shown = super::images_in(earlier).into_iter().map(AnyId::from).collect();
+        let mut figures = Self { state, shown, lines: BTreeSet::new() };
+        for block in earlier.iter().flat_map(|section| &section.blocks) {
+            let Block::Chart { of, .. } = block else { continue };
+            figures.shown.insert(*of);
+            if let AnyId::FindingId(id) = of {
+                let quotes = state.findings.get(id).map(|finding| quote_lines(state, finding));
+                figures.add_lines(&quotes.unwrap_or_default());
+            }
+        }
+        figures
+    }
+
+    /// Returns whether any of them is new.
+    fn add_lines(&mut self, quotes: &[Quote]) -> bool {
+        let count = self.lines.len();
+        for quote in quotes {
+            self.lines.extend(quote.lines.iter().map(|line| (quote.evidence, *line)));
+        }
+        self.lines.len() > count
     }
 
     /// Whether a block repeats a figure.
@@ -104,9 +123,11 @@ impl<'a> Figures<'a> {
     pub fn for_finding(&mut self, finding: &Finding) -> Vec<Block> {
         let quotes = quote_lines(self.state, finding);
         let mut blocks = Vec::new();
-        if !quotes.is_empty() && self.claim(finding.id.into()) {
-            let sources = cite(quotes.iter().map(|quote| quote.evidence));
-            let caption = Prose(format!("**Cited lines**{sources}"));
+        if self.add_lines(&quotes) && self.claim(finding.id.into()) {
+            let records =
+                quotes.iter().filter_map(|quote| self.state.evidence.get(&quote.evidence));
+            let names = records.map(|record| name_evidence(self.state, record));
+            let caption = Prose(names.collect::<Vec<_>>().join("; "));
             blocks.push(Block::Chart { of: finding.id.into(), caption });
         }
         let mut whole = evidence_behind(self.state, &finding.cites);
@@ -118,7 +139,8 @@ impl<'a> Figures<'a> {
 
     fn for_evidence(&mut self, id: EvidenceId) -> Option<Block> {
         let state = self.state;
-        let record = state.evidence.get(&id).filter(|_| self.claim(id.into()))?;
+        let has_lines = self.lines.range((id, 0)..=(id, u32::MAX)).next().is_some();
+        let record = state.evidence.get(&id).filter(|_| !has_lines && self.claim(id.into()))?;
         if record.run().is_some() {
             return Some(plot_evidence(state, record));
         }
@@ -179,41 +201,35 @@ fn describe_step(step: &StepRow) -> String {
     format!("{}{}{remark}", single_line(&step.text.0), cite(source))
 }
 
-/// Each step with its finding and evidence, followed by the rest of the support.
+/// The evidence of each step, followed by the rest of the support. A sentence that the `earlier`
+/// sections have is not repeated.
 pub(super) fn prove_explanations(state: &State, earlier: &[Section]) -> Vec<Block> {
     let impact = RetractionImpact::of(state);
-    let (mut figures, mut quoted, mut blocks) =
-        (Figures::after(state, earlier), Vec::new(), Vec::new());
-    let mut quote = |finding: &Finding| {
-        let is_new = state.retraction_of(finding.id).is_none() && !quoted.contains(&finding.id);
-        quoted.push(finding.id);
-        let flag = impact.for_item(finding.id.into()).map_or("", |_| FLAG);
-        let text = single_line(&finding.text);
-        is_new.then(|| prose(format!("**Finding** ({}): {text}{flag}", finding.id)))
-    };
-    let causes = explanations(state);
+    let (mut figures, mut blocks) = (Figures::after(state, earlier), Vec::new());
+    let is_new =
+        |text: &str| !earlier.iter().flat_map(Section::texts).any(|it| it.0.contains(text));
+    let (causes, mut used) = (explanations(state), BTreeSet::new());
     for cause in &causes {
         for (step, number) in list_steps(state, cause).iter().zip(1_usize..) {
-            let time = step.occurred.map(|occurred| format!(", {}", occurred.short()));
-            let heading = format!("Step {number}: {}{}", step.label, time.unwrap_or_default());
-            blocks.extend([Block::Heading(heading), prose(describe_step(step))]);
-            let finding = step.finding.and_then(|id| state.findings.get(&id));
-            // A step without a text of its own has already said what its finding says.
-            let is_repeated = finding
-                .is_some_and(|finding| single_line(&finding.text) == single_line(&step.text.0));
-            blocks.extend(finding.and_then(|finding| quote(finding)).filter(|_| !is_repeated));
-            blocks.extend(prove_step(&mut figures, step));
+            let mut proof =
+                Vec::from_iter(Some(describe_step(step)).filter(|it| is_new(it)).map(prose));
+            proof.extend(prove_step(&mut figures, step));
+            let heading = format!("Step {number}: {}", step.label);
+            blocks.extend((!proof.is_empty()).then_some(Block::Heading(heading)));
+            blocks.extend(proof);
+            used.extend(step.source);
         }
         let mut rest = Vec::new();
-        for finding in supporting_findings(state, cause) {
-            if let Some(text) = quote(finding) {
-                rest.push(text);
-                rest.extend(figures.for_finding(finding));
-            }
+        let findings = supporting_findings(state, cause).into_iter();
+        let findings = findings.filter(|finding| is_new(&single_line(&finding.text)));
+        for finding in findings.filter(|finding| used.insert(finding.id.into())) {
+            let flag = impact.for_item(finding.id.into()).map_or("", |_| FLAG);
+            rest.push(prose(format!("{} ({}){flag}", single_line(&finding.text), finding.id)));
+            rest.extend(figures.for_finding(finding));
         }
         let evidence = supporting_evidence(state, cause);
         rest.extend(evidence.into_iter().filter_map(|id| figures.for_evidence(id)));
-        let heading = name_cause(state, "Support for the hypothesis", cause, causes.len());
+        let heading = name_cause(state, "Further support", cause, causes.len());
         blocks.extend((!rest.is_empty()).then_some(Block::Heading(heading)));
         blocks.extend(rest);
     }
@@ -222,18 +238,17 @@ pub(super) fn prove_explanations(state: &State, earlier: &[Section]) -> Vec<Bloc
 
 fn prove_step(figures: &mut Figures<'_>, step: &StepRow) -> Vec<Block> {
     let state = figures.state;
-    let finding = step.finding.and_then(|id| state.findings.get(&id));
-    let mut blocks = Vec::new();
-    for (id, lines) in step.evidence.iter().take(MAX_FIGURES_PER_CLAIM) {
-        // The figure of a file or a pinned search is its chart, which does not show lines.
-        if let Some(finding) = finding.filter(|_| !lines.is_empty() && !is_quoted(state, *id)) {
-            blocks.extend(figures.for_finding(finding));
-        } else if figures.shown.contains(&AnyId::from(*id)) {
-            let title = state.evidence.get(id).map(|record| title_of(state, record));
-            blocks.push(prose(format!("Shown above: **{}** ({id})", title.unwrap_or_default())));
-        } else {
-            blocks.extend(figures.for_evidence(*id));
-        }
-    }
+    let own = step.finding.filter(|id| step.source == Some((*id).into()));
+    let finding = own.filter(|id| state.retraction_of(*id).is_none());
+    let finding = finding.and_then(|id| state.findings.get(&id));
+    let mut blocks = finding.map(|finding| figures.for_finding(finding)).unwrap_or_default();
+    let others = step.evidence.iter().filter_map(|(id, _)| figures.for_evidence(*id));
+    let room = MAX_FIGURES_PER_CLAIM.saturating_sub(blocks.len());
+    blocks.extend(others.take(room));
+    let first = step.evidence.first().and_then(|(id, _)| state.evidence.get(id));
+    let first = first.filter(|_| blocks.is_empty());
+    blocks.extend(
+        first.map(|record| prose(format!("Shown above: {}", name_evidence(state, record)))),
+    );
     blocks
 }

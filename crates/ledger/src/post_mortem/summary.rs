@@ -27,11 +27,16 @@ pub(super) fn first_page(state: &State, incident: &Incident, profile: Profile) -
     // An author's own account of the cause needs no stand-in.
     let may_derive = profile == Profile::Internal && written(Part::Hypotheses).is_none();
     cause.extend(proof::list_all_steps(state, may_derive));
-    let (in_vain, others): (Vec<_>, Vec<_>) =
-        completed_actions(state).into_iter().partition(|action| was_in_vain(state, action));
-    let mut resolution =
-        written(Part::Actions).unwrap_or_else(|| describe_resolution(state, &others, &in_vain));
-    resolution.extend(list_pending_actions(state));
+    let done = completed_actions(state);
+    let list_done = |is_wanted: fn(ActionStatus) -> bool| {
+        let wanted = done.iter().filter(|action| is_wanted(action_status(state, action).0));
+        list_actions(state, wanted.copied())
+    };
+    let mut resolution = written(Part::Actions)
+        .unwrap_or_else(|| list_done(|status| status == ActionStatus::Improved));
+    if resolution.is_empty() {
+        resolution.push(prose("No action is known to have helped."));
+    }
     let mut sections = vec![
         section("summary", heading(Part::Summary), summary),
         key_figures(state, &state.key_figures()),
@@ -42,12 +47,17 @@ pub(super) fn first_page(state: &State, incident: &Incident, profile: Profile) -
     sections.extend(
         figures::lead_chart(state).map(|chart| section(LEAD_CHART, "Key chart", vec![chart])),
     );
-    sections.push(section("no-help", "What did not help", list_actions(state, &in_vain)));
+    let unclear = list_done(|status| status != ActionStatus::Improved && !is_in_vain(status));
+    sections.extend([
+        section("no-help", "What did not help", list_done(is_in_vain)),
+        section("unclear", "Actions without a clear effect", unclear),
+        section("pending", "Not done yet", list_actions(state, pending_actions(state))),
+    ]);
     sections
 }
 
 /// The attribute that holds the root cause or the resolution. Text written for the part itself
-/// stands in for it, except in the customer version.
+/// stands in for it, except in the draft for customers.
 pub fn attribute_for(part: Part) -> Option<Attribute> {
     match part {
         Part::Hypotheses => Some(Attribute::RootCause),
@@ -161,35 +171,16 @@ fn completed_actions(state: &State) -> Vec<&Action> {
     done
 }
 
-fn was_in_vain(state: &State, action: &Action) -> bool {
-    matches!(action_status(state, action).0, ActionStatus::NoEffect | ActionStatus::Worse)
+fn is_in_vain(status: ActionStatus) -> bool {
+    matches!(status, ActionStatus::NoEffect | ActionStatus::Worse)
 }
 
-/// What worked, followed by the actions whose effect is unclear.
-fn describe_resolution(state: &State, actions: &[&Action], in_vain: &[&Action]) -> Vec<Block> {
-    let (worked, unclear): (Vec<&Action>, Vec<&Action>) = (actions.iter().copied())
-        .partition(|action| action_status(state, action).0 == ActionStatus::Improved);
-    match (actions, in_vain) {
-        ([], []) => vec![prose("No completed action has been recorded.")],
-        ([], _) => vec![prose("No recorded action has helped.")],
-        _ => list_actions(state, &[worked, unclear].concat()),
-    }
-}
-
-fn list_actions(state: &State, actions: &[&Action]) -> Vec<Block> {
-    let items = actions.iter().map(|action| {
+fn list_actions<'a>(state: &State, actions: impl Iterator<Item = &'a Action>) -> Vec<Block> {
+    let items = actions.map(|action| {
         let time = action.done.as_ref().map(|done| format!("**{}:** ", format_moment(done.at)));
         let (text, outcome) = (single_line(&action.text), describe_status(state, action));
         let text = text.trim_end_matches('.');
         format!("{}{text} ({}). {outcome}.", time.unwrap_or_default(), action.id)
     });
     bullets(items.collect(), MAX_LISTED)
-}
-
-fn list_pending_actions(state: &State) -> Vec<Block> {
-    let mut blocks = list_actions(state, &pending_actions(state).collect::<Vec<_>>());
-    if !blocks.is_empty() {
-        blocks.insert(0, Block::Heading("Not done yet".to_owned()));
-    }
-    blocks
 }
