@@ -16,7 +16,7 @@ const QUERY = "rate(errors_total[1m])";
 
 // During an outage, the counter grows by 9 to 11 a second.
 const samples = [];
-for (let at = now - 4000, total = 0; at <= now + 1200; at += 10) {
+for (let at = now - 9000, total = 0; at <= now + 1200; at += 10) {
   if ((at > ONSET && at <= ROLLBACK) || at > RELAPSE) total += [90, 110, 110, 90, 100, 100, 110][((at - ONSET) / 10) % 7];
   samples.push(`errors_total ${total} ${at}`);
 }
@@ -68,13 +68,13 @@ test("healthy time before the onset does not hide a recovery", async () => {
 
 test("an action that was just taken gets an early reading, which can be repeated", async () => {
   const { slug, call, record, effect, postMortem } = await openIncident("Early", RELAPSE);
-  await record("Restart", now - 40);
+  await record("Restart", now - 90);
   await call("/actions/A-1/measurement", {});
   const { outcome, basis, summary } = await effect("A-1");
-  assert.deepEqual([outcome, basis, summary], ["inconclusive", "early_reading", "Early reading: unchanged so far"]);
+  assert.deepEqual([outcome, basis, summary], ["inconclusive", "early_reading", "Still failing so far"]);
   await room.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
   const document = await postMortem();
-  assert.ok(document.includes("Early reading: unchanged so far (reported: No effect)"));
+  assert.ok(document.includes("Still failing so far (reported: No effect)"));
   assert.doesNotMatch(document, /not measured/);
 });
 
@@ -98,5 +98,30 @@ test("one dialog records and measures an action, whose metric then has one answe
   await page.goto(`${room.address}/i/${slug}/A-2`);
   await page.getByText(change).waitFor();
   assert.equal(await page.locator(".effect-charts figure").count(), 1, "only the sum is another metric");
+  await context.close();
+});
+
+test("a timeline entry becomes a measured action, which can be measured again", async () => {
+  const { slug, call, effect } = await openIncident("Entry", ONSET);
+  await call("/timeline", { text: "Rolled back", at: iso(ROLLBACK), kind: "change" });
+  const { context, page } = await openPage(browser, { javaScriptEnabled: false });
+  await room.enter(context, room.ada);
+  const follow = async (path, hasText) => {
+    await page.goto(`${room.address}/i/${slug}${path}`);
+    await page.goto(await page.locator("a", { hasText }).first().evaluate((link) => link.href));
+  };
+  const measure = () => Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Measure", exact: true }).click()]);
+  await follow("/timeline", "Measure effect");
+  await page.getByLabel("Metric to watch").fill(QUERY);
+  await page.getByLabel("It should").selectOption("down");
+  await measure();
+  assert.equal((await effect("A-1")).outcome, "improved");
+  await page.goto(`${room.address}/i/${slug}/timeline`);
+  assert.equal(await page.locator(".row.entry", { hasText: "Rolled back" }).count(), 1);
+
+  await follow("?tab=actions", "Measure again");
+  await page.getByLabel("Minutes after").fill("5");
+  await measure();
+  assert.deepEqual((await effect("A-1")).after.window, { from: iso(ROLLBACK), to: iso(ROLLBACK + 300) });
   await context.close();
 });

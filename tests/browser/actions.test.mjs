@@ -94,7 +94,6 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   assert.match(typo.hint, /no data in either window/);
   await drawer.getByText("reqests").waitFor();
   await drawer.getByRole("link", { name: "Measure effect" }).click();
-  await form.getByRole("link", { name: "Change metric" }).click();
   await form.getByLabel("Metric to watch").fill("requests");
   await submitDialog(form, "Measure");
   await drawer.getByText("Improved (metric chosen afterwards)", { exact: true }).waitFor();

@@ -297,6 +297,7 @@ const writes = [
   ["choose-metric", { action: addAction, ...effect }, CONTRIBUTORS],
   ["log-action", { text, outcome: "improved" }, CONTRIBUTORS],
   ["record-action", { text, outcome: "improved" }, CONTRIBUTORS],
+  ["measure-change", { text, at: "2026-09-10 13:21", ...effect }, CONTRIBUTORS],
   ["report-outcome", { action: addDoneAction, outcome: "worse" }, CONTRIBUTORS],
   ["edit-item", { item: addHypothesis, text: "Edited." }, CONTRIBUTORS],
   ["annotate-item", { item: addHypothesis, attribute: "contributing_factor", value: text }, CONTRIBUTORS],

@@ -12,7 +12,7 @@ use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Window;
 use ledger::command::CommandResult;
-use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
+use ledger::id::{ActionId, CommandId, EvidenceId, MomentId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -143,6 +143,41 @@ pub async fn record_action(
         if measure || effect.is_some() {
             steps.measure(action, effect, &mut saved).await;
         }
+        steps.update_neighbours(action, at, &mut saved).await;
+    }
+    Ok(saved)
+}
+
+/// Records a change as a completed action and measures it. The action replaces its timeline `entry`.
+#[server(prefix = "/rpc", endpoint = "measure-change")]
+pub async fn measure_change(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] entry: Option<MomentId>,
+    text: String,
+    #[server(default)] by: String,
+    at: String,
+    metric: String,
+    stream: String,
+    #[server(default)] direction: String,
+    #[server(default)] before_mins: String,
+    #[server(default)] settle_mins: String,
+    #[server(default)] after_mins: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let (command, _, at) = parse_done(&slug, "", text, by, &at, String::new()).await?;
+    let minutes = [before_mins, settle_mins, after_mins];
+    let effect = parse_effect(&slug, &stream, metric, &direction, minutes).await?;
+    let batch = Batch::creating(command, move |action| {
+        let merge = |entry: MomentId| {
+            Command::set_attribute(Some(entry.into()), Attribute::MergedInto, action.to_string())
+        };
+        Vec::from_iter(entry.map(merge))
+    });
+    let mut saved = execute(slug.clone(), command_id.clone(), batch).await?;
+    if let Some(&AnyId::ActionId(action)) = saved.ids.first() {
+        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
+        steps.measure(action, Some(effect), &mut saved).await;
         steps.update_neighbours(action, at, &mut saved).await;
     }
     Ok(saved)

@@ -1,6 +1,6 @@
 //! The alert that an incident began with, and what Inquest's first pass made of it.
 
-use crate::event::{Attribute, Event};
+use crate::event::{Attribute, Direction, Event};
 use crate::id::EvidenceId;
 use crate::state::{State, is_web_url};
 use evidence::time::Micros;
@@ -16,6 +16,8 @@ pub struct Alert {
     pub runbook: String,
     /// The run of its expression without the threshold.
     pub chart: Option<EvidenceId>,
+    /// Which way that chart must move for the alert to stop firing.
+    pub recovery: Option<Direction>,
     /// The onset that was estimated from that chart.
     pub onset: Option<Micros>,
     /// Until when the first pass may run; `None` without one.

@@ -1,7 +1,7 @@
 //! Dialogs that propose, log and measure actions.
 
 use crate::api::actions::{
-    ChooseMetric, CorrectAction, DecideAction, MeasureAction, ProposeAction, RecordAction,
+    ChooseMetric, CorrectAction, DecideAction, MeasureChange, ProposeAction, RecordAction,
     ReportOutcome,
 };
 use crate::api::write::RunQuery;
@@ -14,13 +14,14 @@ use crate::ui::submission::Submission;
 use evidence::query::Ask;
 use evidence::time::Micros;
 use ledger::event::{Attribute, Direction, Effect, StatedOutcome};
-use ledger::id::ActionId;
+use ledger::id::{ActionId, MomentId};
 use ledger::state::{Action, EvidenceKind, State};
-use ledger::text::one_line;
+use ledger::text::{escape_markdown, one_line};
 use ledger::view::action::action_page;
 use leptos::prelude::*;
 
 const MAX_SUGGESTED_METRICS: usize = 20;
+const MAX_TEXT_CHARS: usize = 400;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let state = request.state;
@@ -33,12 +34,8 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "decide-action" => decide(item?, request.param("approve").unwrap_or_default()),
         "action-time" => correct_time(item?.id, item?.done.as_ref()?.at),
         "action-outcome" => report_outcome(state, item?.id),
-
-        "choose-metric" => choose_metric(request, item?),
-        "measure-action" => match (&item?.done, &item?.expects) {
-            (Some(_), Some((_, effect))) => measure(item?.id, effect),
-            _ => choose_metric(request, item?),
-        },
+        "choose-metric" | "measure-action" => choose_metric(request, item?),
+        "measure-change" => measure_change(request)?,
         "compare-metric" => compare_metric(request, item?.id)?,
         _ => return None,
     })
@@ -60,7 +57,9 @@ fn log(request: &DialogRequest<'_>, proposal: Option<&Action>) -> Dialog {
     let id = proposal.map(|proposal| proposal.id.to_string()).unwrap_or_default();
     let command = proposal.map(|proposal| proposal.command.clone()).unwrap_or_default();
     let description = match proposal {
-        Some(proposal) => view! { <p class="prose">{one_line(&proposal.text, 400)}</p> }.into_any(),
+        Some(proposal) => {
+            view! { <p class="prose">{one_line(&proposal.text, MAX_TEXT_CHARS)}</p> }.into_any()
+        }
         None => view! {
             <TextField name="text" label="What was done?" required=true/>
             <p class="meta">
@@ -140,8 +139,7 @@ fn choose_metric(request: &DialogRequest<'_>, item: &Action) -> Dialog {
     let Some(fields) =
         metric_fields(request, item.expects.as_ref().map(|(_, effect)| effect), true)
     else {
-        let message = notice(Tone::Info, "Measuring needs a stream with a Prometheus source.");
-        return Dialog::new(title, view! { <div class="card-body">{message}</div> });
+        return explain_no_metrics();
     };
     let submit = if item.done.is_some() { "Measure" } else { "Save" };
     let form = view! {
@@ -152,44 +150,69 @@ fn choose_metric(request: &DialogRequest<'_>, item: &Action) -> Dialog {
     Dialog::new(title, form)
 }
 
-fn measure(id: ActionId, effect: &Effect) -> Dialog {
-    let (action, metric) = (Submission::to::<MeasureAction>(), effect.ask.text().to_owned());
-    let (before, after) = (effect.before_secs / 60, effect.after_secs / 60);
+/// For a detected change, which the link describes, or for a timeline entry.
+fn measure_change(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let entry = request.parse::<MomentId>("item").and_then(|id| request.state.moments.get(&id));
+    let (text, at) = match entry {
+        Some(entry) => {
+            let text = escape_markdown(&one_line(&entry.text, MAX_TEXT_CHARS));
+            (format!("{text} ({})", entry.id), entry.occurred.at.day_time())
+        }
+        None => (request.param("text")?.to_owned(), request.param("time")?.to_owned()),
+    };
+    let Some(fields) = metric_fields(request, None, true) else {
+        return Some(explain_no_metrics());
+    };
+    let (action, entry) = (Submission::to::<MeasureChange>(), entry.map(|entry| entry.id));
     let form = view! {
-        <DialogForm action name=format!("measure-{id}") submit="Measure">
-            {hidden("action", id)} <pre class="code">{metric}</pre>
-            <p>{format!("Compares up to {before} minutes before the action with up to {after} after it.")}</p>
-            <p class="meta">"The windows stop at other actions. Until they end, this gives an early reading."</p>
-            {dialog_button("Change metric", "link", "choose-metric", &[("item", &id.to_string())])}
+        <DialogForm action name="measure-change" submit="Measure">
+            {entry.map(|id| hidden("entry", id))}
+            <TextField name="text" label="What was done?" value=text required=true/>
+            <div class="columns">
+                <TextField name="at" label="Time (UTC)" value=at required=true/>
+                <TextField name="by" label="Done by" placeholder="You"/>
+            </div>
+            {fields}
         </DialogForm>
     };
-    Dialog::new(format!("Measure the effect of {id}"), form)
+    Some(Dialog::new("Measure effect", form))
 }
 
-/// `None` if no stream can run PromQL.
+fn explain_no_metrics() -> Dialog {
+    let message = notice(Tone::Info, "Measuring needs a stream with a Prometheus source.");
+    Dialog::new("Measure effect", view! { <div class="card-body">{message}</div> })
+}
+
+/// `None` if no stream can run PromQL. A required metric starts as the alert's chart.
 fn metric_fields(
     request: &DialogRequest<'_>,
     current: Option<&Effect>,
     required: bool,
 ) -> Option<AnyView> {
     let streams = Some(prometheus_streams(request)).filter(|streams| !streams.is_empty())?;
-    let stream = current.map(|effect| effect.stream.0.clone()).unwrap_or_default();
+    let state = request.state;
+    let of_alert = || {
+        let record = state.evidence.get(&state.find_alert_chart().filter(|_| required)?)?;
+        Some((&record.stream, &record.run()?.query.ask, state.alert()?.recovery))
+    };
+    let chosen = current.map(|it| (&it.stream, &it.ask, Some(it.direction))).or_else(of_alert);
+    let stream = chosen.map(|(stream, ..)| stream.0.clone()).unwrap_or_default();
+    let metric = chosen.map(|(_, ask, _)| ask.text().replace('\n', " "));
     let goals = options(&[("", "Choose…"), ("up", "Increase"), ("down", "Decrease")]);
-    let goal =
-        current.map_or("", |effect| if effect.direction == Direction::Up { "up" } else { "down" });
+    let direction = chosen.and_then(|(.., direction)| direction);
+    let goal = direction.map_or("", |it| if it == Direction::Up { "up" } else { "down" });
     let [before, wait, after] = current
         .map_or([600, 0, 600], |effect| [effect.before_secs, effect.settle_secs, effect.after_secs])
         .map(|secs| (secs / 60).to_string());
-    let suggestions = recent_metrics(request.state)
-        .into_iter()
-        .map(|text| view! { <option value=text></option> });
+    let suggestions =
+        recent_metrics(state).into_iter().map(|text| view! { <option value=text></option> });
     let fields = view! {
         <label class="field">
             <b>"Metric to watch" {(!required).then_some(" (optional)")}</b>
             <input
                 class="input"
                 name="metric"
-                value=current.map(|effect| effect.ask.text().replace('\n', " "))
+                value=metric
                 list="recent-metrics"
                 placeholder="PromQL"
                 autocomplete="off"
@@ -201,7 +224,7 @@ fn metric_fields(
             <SelectField name="direction" label="It should" options=goals value=goal/>
             <SelectField name="stream" label="Stream" options=streams value=stream/>
         </div>
-        <details>
+        <details open=current.is_some()>
             <summary>"Comparison windows"</summary>
             <div class="columns">
                 <TextField name="before_mins" label="Minutes before" kind="number" value=before/>

@@ -32,6 +32,9 @@ pub(crate) fn render_effect(
         Direction::Down => "Decrease",
     };
     let (before, after) = match row.windows {
+        Some((before, after)) if before.secs() < i64::from(effect.before_secs) => {
+            (format!("{}, since the impact began or the last action", before.text()), after.text())
+        }
         Some((before, after)) => (before.text(), after.text()),
         None => (
             format!("{} min", effect.before_secs / 60),

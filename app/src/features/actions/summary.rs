@@ -107,6 +107,9 @@ pub(super) fn next_steps(
 
 pub(super) fn render_menu(action: &ActionSummary, can_decide: bool) -> AnyView {
     let mut steps = next_steps(action, can_decide);
+    if steps.is_empty() {
+        steps.push(("Measure again", "measure-action"));
+    }
     steps.push(("Edit", "edit-action"));
     steps.extend(action.status.is_done().then_some(("Correct the time", "action-time")));
     let items =

@@ -9,6 +9,7 @@ use super::row::{
 };
 use crate::api::timeline::SaveEntry;
 use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_url;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
@@ -45,7 +46,7 @@ pub(super) fn render_section(leads: Leads, opened: OpenLists) -> AnyView {
     };
     let key = |(change, axis, is_running): &(Event, Axis, bool)| {
         let place = (axis.windows.baseline.start, axis.windows.incident.end, axis.onset);
-        (find_key(change), change.cite(), change.entry, *is_running, place)
+        (find_key(change), change.cite(), change.entry, change.action, *is_running, place)
     };
     let render = move |(change, axis, _): (Event, Axis, bool)| {
         untrack(|| render_event(leads, opened, &change, axis))
@@ -125,7 +126,8 @@ pub(super) fn render_event(leads: Leads, opened: OpenLists, change: &Event, axis
     let (link, commits) = render_commits(leads, opened, change).unzip();
     let title = view! {
         <span class="rank">{icon(symbol)}</span> {render_name(&change.title, &change.detail)}
-        {change.entry.map(id_chip)} {link}
+        {change.action.map(id_chip).or(change.entry.map(id_chip))} {link}
+        {render_measure_link(leads, change, axis)}
     };
     let row = Row {
         title: title.into_any(),
@@ -140,15 +142,34 @@ pub(super) fn render_event(leads: Leads, opened: OpenLists, change: &Event, axis
     view! { <li>{row.render(leads, &key)} {commits}</li> }.into_any()
 }
 
-fn render_timeline_button(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
-    if change.entry.is_some() || scan.status != ScanStatus::Complete {
+/// For a timeline entry or an action.
+fn name_event(change: &Event) -> String {
+    let version = (!change.after.is_empty()).then(|| format!(": {}", quote(&change.after)));
+    format!("{}{}", escape_markdown(&change.title), version.unwrap_or_default())
+}
+
+/// A release during the impact is a rollback or a fix.
+fn render_measure_link(leads: Leads, change: &Event, axis: Axis) -> Option<AnyView> {
+    let is_response = matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
+        && change.at > axis.onset.unwrap_or(axis.windows.incident.start);
+    if !is_response || change.action.is_some() || !leads.page.can_write() || leads.is_running() {
         return None;
     }
-    let version = (!change.after.is_empty()).then(|| format!(": {}", quote(&change.after)));
+    let (text, at) = (format!("{} ({})", name_event(change), change.cite()?), change.at.day_time());
+    let item = change.entry.map(String::from).unwrap_or_default();
+    let url = dialog_url("measure-change", &[("item", &item), ("text", &text), ("time", &at)]);
+    let label = format!("Measure effect: {}", change.title);
+    Some(view! { <a class="link measure" href=url aria-label=label>"Measure"</a> }.into_any())
+}
+
+fn render_timeline_button(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
+    if change.entry.is_some() || change.action.is_some() || scan.status != ScanStatus::Complete {
+        return None;
+    }
     let entry_type =
         if change.kind == EventKind::Alert { EntryType::Alert } else { EntryType::Change };
     let fields = StoredValue::new([
-        ("text", format!("{}{}", escape_markdown(&change.title), version.unwrap_or_default())),
+        ("text", name_event(change)),
         ("at", change.at.rfc3339()),
         ("precision", "second".to_owned()),
         ("entry_type", entry_type.as_str().to_owned()),

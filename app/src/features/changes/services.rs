@@ -52,7 +52,8 @@ pub(super) fn render_section(leads: Leads, opened: OpenLists) -> AnyView {
                 .chain(&service.signals)
                 .map(Measured::cite)
                 .collect();
-            let events: Vec<_> = service.events.iter().map(|it| (it.cite(), it.entry)).collect();
+            let events: Vec<_> =
+                service.events.iter().map(|it| (it.cite(), it.entry, it.action)).collect();
             (
                 *rank,
                 service.name.clone(),

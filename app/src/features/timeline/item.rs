@@ -17,7 +17,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
-use ledger::id::MomentId;
+use ledger::id::{AnyId, MomentId};
 use ledger::timeline::{Category, Kind};
 use ledger::view::chip::Chips;
 use ledger::view::moment::{MomentPage, MomentView};
@@ -34,7 +34,7 @@ pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
         live_view(kind.into(), move |live| Some(Category::of(&live.state, id.into(), kind)));
     let menu = (!context.reads_only.get() && entry.fallen.is_none()).then(|| render_menu(&entry));
     let properties = render_properties(&entry);
-    let original = live_view(None, move |live| Some(live.state.merged_into(id)));
+    let original = live_view(None, move |live| Some(live.state.find_original(id)));
     let merged = move || Some(render_merged(id, original.get()?, !context.reads_only.get()));
     view! {
         <div class="cluster">
@@ -53,7 +53,7 @@ pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
     .into_any()
 }
 
-fn render_merged(id: MomentId, original: MomentId, can_write: bool) -> AnyView {
+fn render_merged(id: MomentId, original: AnyId, can_write: bool) -> AnyView {
     let undo = can_write.then(|| {
         let action = Submission::to::<AnnotateItem>();
         view! {
@@ -77,7 +77,7 @@ pub(crate) fn render_menu(entry: &MomentView) -> AnyView {
         Pin::url(),
         &[("id", &entry.id.to_string()), ("pinned", pinned)],
     )];
-    items.extend(edit_items(entry.id, &entry.milestones));
+    items.extend(edit_items(entry.id, Kind::from(entry.kind).into(), &entry.milestones));
     menu(&format!("Actions for {}", entry.id), items)
 }
 

@@ -16,9 +16,9 @@ use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use crate::ui::time::format_local;
 use evidence::time::Zone;
-use ledger::event::{Milestone, Precision};
+use ledger::event::{EntryType, Milestone, Precision};
 use ledger::id::{AnyId, MomentId, Slug};
-use ledger::timeline::{Axis, Revision};
+use ledger::timeline::{Axis, Category, Revision};
 use ledger::view::chip::Chips;
 use ledger::view::timeline_list::EntryRow;
 use leptos::prelude::*;
@@ -123,17 +123,26 @@ fn render_menu(entry: &EntryRow, editable: Option<MomentId>) -> AnyView {
     let url =
         format!("/i/{}?at={}", expect_context::<Slug>(), entry.recorded.plus_secs(1).rfc3339());
     let mut items = vec![MenuItem::link("View incident when recorded", url)];
-    items.extend(editable.into_iter().flat_map(|id| edit_items(id, &entry.milestones)));
+    items.extend(
+        editable.into_iter().flat_map(|id| edit_items(id, entry.category, &entry.milestones)),
+    );
     let name = entry.id.map_or_else(|| entry.occurred.short(), |id| id.to_string());
     menu(&format!("Actions for {name}"), items)
 }
 
-pub(super) fn edit_items(id: MomentId, milestones: &[Milestone]) -> Vec<MenuItem> {
+pub(super) fn edit_items(
+    id: MomentId,
+    category: Category,
+    milestones: &[Milestone],
+) -> Vec<MenuItem> {
     let mut items = vec![
         MenuItem::item_dialog("Edit", "edit-entry", id),
         MenuItem::item_dialog("Set as milestone", "milestone", id),
         MenuItem::item_dialog("Merge into another entry", "merge-entry", id),
     ];
+    if matches!(category, Category::Typed(EntryType::Change | EntryType::Mitigation)) {
+        items.push(MenuItem::item_dialog("Measure effect", "measure-change", id));
+    }
     for milestone in milestones {
         let text = format!("Clear “{}”", milestone.label());
         items.push(MenuItem::command(

@@ -10,8 +10,9 @@ use api::changes::{
     ServicesView, Signal,
 };
 use api::error::ApiError;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 use ledger::event::{EntryType, MomentKind};
+use ledger::id::AnyId;
 use ledger::state::{Evidence, Progress, State};
 use ledger::text::escape_markdown;
 use serde::Serialize;
@@ -155,24 +156,31 @@ async fn add_metric_leads(
     Ok(())
 }
 
-/// An entry that was made from a detected change marks that change instead of repeating it.
+/// An entry or action that was made from a detected change marks that change instead of repeating it.
 fn add_timeline(state: &State, window: Window, changes: &mut Vec<Event>) {
     let times = window.start.plus_secs(-TIMELINE_LOOKBACK_SECS)..=window.end;
+    let is_same = |change: &Event, at: Micros, text: &str| {
+        let titles = [change.title.clone(), escape_markdown(&change.title)];
+        (change.at.secs() - at.secs()).abs() <= 1 && titles.iter().any(|it| text.starts_with(it))
+    };
+    for change in changes.iter_mut() {
+        let mut actions = state.actions.values();
+        let found = actions
+            .find(|it| it.done.as_ref().is_some_and(|done| is_same(change, done.at, &it.text)));
+        change.action = found.map(|action| action.id);
+    }
     let mut entries = Vec::new();
     for entry in state.moments.values().filter(|entry| !state.fallen.contains_key(&entry.id.into()))
     {
-        let at = entry.occurred.at;
-        let is_same = |change: &&mut Event| {
-            (change.at.secs() - at.secs()).abs() <= 1
-                && [&change.title, &escape_markdown(&change.title)]
-                    .iter()
-                    .any(|title| entry.text.starts_with(title.as_str()))
-        };
+        let (at, original) = (entry.occurred.at, state.find_original(entry.id));
         let is_change = (state.entry_type(entry.id))
             .map_or(entry.kind == MomentKind::Change, |entry_type| entry_type == EntryType::Change);
-        if let Some(change) = changes.iter_mut().find(is_same) {
+        if let Some(change) = changes.iter_mut().find(|it| is_same(it, at, &entry.text)) {
             change.entry = Some(entry.id);
-        } else if is_change && times.contains(&at) && state.merged_into(entry.id).is_none() {
+            if let Some(AnyId::ActionId(action)) = original {
+                change.action = Some(action);
+            }
+        } else if is_change && times.contains(&at) && original.is_none() {
             let title =
                 truncate(entry.text.lines().next().unwrap_or_default(), MAX_TITLE_BYTES).to_owned();
             let (kind, entry) = (EventKind::Timeline, Some(entry.id));

@@ -4,7 +4,7 @@ use super::{Change, ChangeKind, ChangesView, LabelChange, MetricShift, ScanStatu
 use evidence::code::{find_revision, name_release};
 use evidence::display::format_count;
 use evidence::time::Micros;
-use ledger::id::{EvidenceId, MomentId, StreamKey};
+use ledger::id::{ActionId, EvidenceId, MomentId, StreamKey};
 use serde::{Deserialize, Serialize};
 
 /// The score at which a signal stands out: three times the worst level of its baseline.
@@ -225,6 +225,8 @@ pub struct Event {
     pub row: Option<usize>,
     pub query: String,
     pub entry: Option<MomentId>,
+    /// The action that was recorded to measure it.
+    pub action: Option<ActionId>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

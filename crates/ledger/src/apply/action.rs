@@ -3,6 +3,7 @@
 use super::links::{link, link_all, unlink};
 use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
+use crate::id::ActionId;
 use crate::state::{Action, Done, Stamp, State};
 use std::sync::Arc;
 
@@ -38,6 +39,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         Event::MetricChosen { action, effect } => {
             get_mut(&mut state.actions, action)?.expects =
                 Some((stamp.clone(), (**effect).clone()));
+            discard_measurement(state, *action)?;
         }
         Event::ActionDecided { action, approved, why } => {
             get_mut(&mut state.actions, action)?.decided =
@@ -73,14 +75,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             corrected.confirmed =
                 (done.by.is_empty() && done.recorded.by == stamp.by).then(|| stamp.clone());
             // Both windows moved, which invalidates the measurement.
-            let (measured, cites) = (corrected.measured.take(), corrected.cites.clone());
-            for id in measured
-                .into_iter()
-                .flat_map(|(_, before, after)| [before.evidence, after.evidence])
-            {
-                unlink(state, id.into(), (*action).into());
-            }
-            link_all(state, (*action).into(), &cites);
+            discard_measurement(state, *action)?;
         }
         Event::ActionConfirmed { action } => {
             get_mut(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
@@ -94,4 +89,15 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         _ => return Ok(Touched::NOTHING),
     }
     Ok(Touched::ACTIONS)
+}
+
+fn discard_measurement(state: &mut State, id: ActionId) -> Result<(), String> {
+    let action = get_mut(&mut state.actions, &id)?;
+    let (measured, cites) = (action.measured.take(), action.cites.clone());
+    if let Some((_, before, after)) = measured {
+        unlink(state, before.evidence.into(), id.into());
+        unlink(state, after.evidence.into(), id.into());
+        link_all(state, id.into(), &cites);
+    }
+    Ok(())
 }

@@ -71,7 +71,8 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
     Ok(expectation_event(context, action, effect)?.into())
 }
 
-/// A measured action keeps its metric, so that an unwelcome result cannot be replaced.
+/// A measured action keeps its metric, so that an unwelcome result cannot be replaced by another's.
+/// Its windows may change, which marks the metric as chosen afterwards.
 fn choose_metric(
     context: &Context<'_>,
     action: ActionId,
@@ -81,11 +82,19 @@ fn choose_metric(
     if existing.done.is_none() {
         return expect(context, action, effect);
     }
-    if existing.measured.is_some() {
+    let metric = |it: &Effect| {
+        (it.source.clone(), it.direction, it.ask.text().split_whitespace().collect::<String>())
+    };
+    let setup = |it: &Effect| (it.stream.clone(), it.before_secs, it.settle_secs, it.after_secs);
+    let same = existing.expects.as_ref().filter(|(_, current)| metric(current) == metric(effect));
+    if same.is_some_and(|(_, current)| setup(current) == setup(effect)) {
+        return Ok(Decision::default());
+    }
+    if existing.measured.is_some() && same.is_none() {
         return Err(context.refuse(
             RefusalKind::Conflict,
             format!("{action} has already been measured"),
-            "Describe any other effect in a finding, with evidence.",
+            "Change only the windows, or select Compare another metric on its page.",
         ));
     }
     check_effect(context, effect)?;

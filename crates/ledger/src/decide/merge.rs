@@ -3,12 +3,12 @@
 use super::Context;
 use super::edit::set_attribute;
 use crate::event::{Attribute, Cite, Event, MomentKind};
-use crate::id::MomentId;
+use crate::id::{ActionId, MomentId};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::Moment;
 
 /// Hides `id` behind `original`, which gains its citations, milestones and place in the
-/// post-mortem. An empty `original` shows the entry again.
+/// post-mortem. An action gains nothing. An empty `original` shows the entry again.
 pub(super) fn merge(
     context: &Context<'_>,
     id: MomentId,
@@ -20,9 +20,13 @@ pub(super) fn merge(
         return Ok(Vec::from_iter(mark("")?));
     }
     let duplicate = active_entry(context, id)?;
+    if let Ok(action) = original.trim().parse::<ActionId>() {
+        context.done(action)?;
+        return Ok(Vec::from_iter(mark(&action.to_string())?));
+    }
     let original = active_entry(context, context.parse_id(original, "a timeline entry")?)?;
     // Requiring a visible original also rules out cycles.
-    if let Some(other) = state.merged_into(original.id) {
+    if let Some(other) = state.find_original(original.id) {
         let why = format!("{} was merged into {other}", original.id);
         return Err(context.refuse(RefusalKind::Conflict, why, "Choose an entry on the timeline."));
     }

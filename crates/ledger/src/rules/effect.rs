@@ -1,6 +1,8 @@
 //! Evaluates the effect of an action.
 
-use super::{MeasurementStage, measurement_stage};
+use super::{
+    MeasurementStage, lookback_secs, measured_windows, measurement_stage, milestone_times,
+};
 use crate::event::{Direction, Measurement};
 use crate::state::{Action, State};
 use evidence::display::{format_rounded, format_significant};
@@ -125,6 +127,41 @@ pub(crate) fn early_verdict(action: &Action) -> Option<Verdict> {
     })
 }
 
+impl Action {
+    /// Whether not even the best sample after the action is better than usual before it, while the
+    /// impact lasted. Unlike a verdict, that needs only a few samples.
+    pub(crate) fn is_still_failing(&self, state: &State) -> bool {
+        let (Some(done), Some((_, effect)), Some((_, before, after)), Some((_, window))) =
+            (&self.done, &self.expects, &self.measured, measured_windows(state, self))
+        else {
+            return false;
+        };
+        let is_no_better = |item: &SeriesChange<'_>| {
+            let (old, new) = (value_range(item.before)?, value_range(item.after)?);
+            let median = parse_finite(&item.before.median)?;
+            // The rise at the start of an outage can stretch the earlier range over any value.
+            let noise = (old.1 - old.0).min(median.abs() / 4.0);
+            let gain = match effect.direction {
+                Direction::Down => median - new.0,
+                Direction::Up => new.1 - median,
+            };
+            Some(gain <= noise && item.before.points.min(item.after.points) > 1)
+        };
+        let (changes, [onset, _, _, mitigated, resolved]) =
+            (compare_series(before, after), milestone_times(state));
+        let could_improve = |item: &SeriesChange<'_>| {
+            effect.direction == Direction::Up || parse_finite(&item.before.median) > Some(0.0)
+        };
+        onset.at.is_none_or(|at| at < done.at)
+            && mitigated.at.or(resolved.at).is_none_or(|at| at >= window.end)
+            // Until then, a range such as `[5m]` still covers time before the action.
+            && done.at.plus_secs(lookback_secs(effect).into()) <= window.end
+            && only_in(before, after).is_empty()
+            && changes.iter().any(could_improve)
+            && changes.iter().all(|item| is_no_better(item) == Some(true))
+    }
+}
+
 /// Like [`verdict_of`], regardless of when the metric was chosen.
 pub(crate) fn measured_verdict(action: &Action) -> Option<Verdict> {
     action.done.as_ref()?;
@@ -226,7 +263,11 @@ impl SeriesChange<'_> {
                 self.sample_size_caveat()
             );
         }
+        let ranges = median_range(self.before).zip(median_range(self.after));
+        let may_be_equal = ranges.is_some_and(|(old, new)| new.0 <= old.1 && old.0 <= new.1);
         let verb = match self.beyond {
+            Some(Direction::Up) if may_be_equal => "probably rose",
+            Some(Direction::Down) if may_be_equal => "probably fell",
             Some(Direction::Up) => "rose",
             Some(Direction::Down) => "fell",
             None if self.has_enough_points() => "did not change beyond its earlier variation,",

@@ -95,10 +95,15 @@ impl State {
         self.attribute(Some(id.into()), Attribute::MergedInto)?.parse().ok()
     }
 
-    /// The timeline entries, without those that were merged into another.
+    /// The entry or action that an entry was merged into.
+    pub fn find_original(&self, id: MomentId) -> Option<AnyId> {
+        self.attribute(Some(id.into()), Attribute::MergedInto)?.parse().ok()
+    }
+
+    /// The timeline entries, without those that were merged.
     pub fn timeline_entries(&self) -> impl Iterator<Item = &Moment> {
         let entries = self.moments.values().map(AsRef::as_ref);
-        entries.filter(|entry: &&Moment| self.merged_into(entry.id).is_none())
+        entries.filter(|entry: &&Moment| self.find_original(entry.id).is_none())
     }
 
     /// Whether the stream's agent was told to stop, and has not been asked anything since.

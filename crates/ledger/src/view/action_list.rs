@@ -182,7 +182,11 @@ pub fn list_doubts(state: &State, action: &Action) -> Vec<String> {
 }
 
 fn describe_inconclusive(state: &State, action: &Action) -> String {
+    let is_unchanged = early_verdict(action).is_none_or(|it| it == Verdict::None)
+        && action.is_still_failing(state);
     match measurement_stage(state, action) {
+        Some(MeasurementStage::Early) if is_unchanged => "Still failing so far".to_owned(),
+        Some(MeasurementStage::Final) if is_unchanged => "Still failing".to_owned(),
         Some(MeasurementStage::Early) => {
             let reading = match early_verdict(action) {
                 Some(Verdict::None) => "unchanged",

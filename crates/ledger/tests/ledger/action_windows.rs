@@ -141,9 +141,14 @@ fn lookback_is_the_longest_range_outside_strings() {
 fn an_early_reading_is_labelled_and_cannot_replace_the_final_one() {
     let mut fixture = with_actions("errors", &[1_000]);
     let [early, whole] = [1_030, 1_600].map(|end| [window(400, 1_000), window(1_000, end)]);
-    for (median, reading) in [("35", "unchanged"), ("5", "improved"), ("50", "worse")] {
+    for (median, reading) in [
+        ("35", "Still failing"),
+        ("21", "Early reading: unchanged"),
+        ("5", "Early reading: improved"),
+        ("50", "Early reading: worse"),
+    ] {
         measure(&mut fixture, early, 3, median).expect("an early reading");
-        assert_eq!(status(&fixture), format!("Early reading: {reading} so far"));
+        assert_eq!(status(&fixture), format!("{reading} so far"));
     }
     measure(&mut fixture, whole, 41, "35").expect("the whole window");
     assert_eq!(status(&fixture), "No effect (metric chosen afterwards)");
@@ -168,7 +173,7 @@ fn a_measured_action_is_never_called_not_measured() {
     measure(&mut fixture, [window(400, 1_000), window(1_000, 1_600)], 3, "35").expect("measured");
     let report = Command::set_attribute(Some(A1.into()), Attribute::Outcome, "no_effect");
     fixture.execute(&person("max"), report);
-    assert_eq!(status(&fixture), "Not enough data (reported: No effect)");
+    assert_eq!(status(&fixture), "Still failing (reported: No effect)");
 }
 
 #[test]
@@ -197,4 +202,5 @@ fn a_stray_healthy_point_does_not_hide_a_recovery() {
     let change = |after| describe_change(&before, &after);
     assert!(change(certain(["0", "0", "30"], ["0", "1"])).starts_with("the median fell"));
     assert!(change(certain(["20", "24", "30"], ["22", "26"])).contains("did not change"));
+    assert!(change(certain(["30", "45", "50"], ["30", "50"])).contains("probably rose"));
 }

@@ -152,8 +152,8 @@ fn a_metric_chosen_afterwards_is_labelled_and_final_once_measured() {
         settle_secs: 0,
         after_secs: 3_600,
     };
-    let choose = Command::Action(ActionCommand::ChooseMetric { action: ROLLBACK, effect });
-    fixture.execute(&person("max"), choose.clone());
+    let choose = |effect| Command::Action(ActionCommand::ChooseMetric { action: ROLLBACK, effect });
+    fixture.execute(&person("max"), choose(effect.clone()));
     fixture.advance_secs(3_600);
     let [before, after] = [(1, "50"), (0, "1")].map(|(hours_before, value)| Measurement {
         evidence: fixture.run_past_query("errors", hours_before, None, Outcome::Value),
@@ -169,7 +169,12 @@ fn a_metric_chosen_afterwards_is_labelled_and_final_once_measured() {
         Command::Action(ActionCommand::Measure { action: ROLLBACK, before, after }),
     );
     assert_eq!(verdict_of(&fixture.state.actions[&ROLLBACK]), Some(Verdict::StatedAfterwards));
-    assert_eq!(refuse(&mut fixture, &choose), "A-1 has already been measured");
+    let reversed = choose(Effect { direction: Direction::Up, ..effect.clone() });
+    assert_eq!(refuse(&mut fixture, &reversed), "A-1 has already been measured");
+    fixture.execute(&person("max"), choose(effect.clone()));
+    assert!(fixture.state.actions[&ROLLBACK].measured.is_some());
+    fixture.execute(&person("max"), choose(Effect { after_secs: 600, ..effect }));
+    assert!(fixture.state.actions[&ROLLBACK].measured.is_none());
 }
 
 #[test]

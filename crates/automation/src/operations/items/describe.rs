@@ -338,10 +338,10 @@ fn describe_action(context: &Context, action: &state::Action) -> Item {
 }
 
 fn describe_timeline_entry(context: &Context, entry: &state::Moment) -> Item {
-    let original = context.state.merged_into(entry.id);
+    let original = context.state.find_original(entry.id);
     Item {
         status: original.map_or(Status::Active, |_| Status::Merged),
-        merged_into: original.map(String::from),
+        merged_into: original.map(|id| id.to_string()),
         cites: list_citations(&entry.cites),
         occurred_at: Some(entry.occurred.at.rfc3339()),
         ended_at: entry.occurred.until.map(|until| until.rfc3339()),

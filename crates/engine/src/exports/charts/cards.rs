@@ -98,7 +98,7 @@ impl CardBuilder<'_> {
             notices.extend((!notice.is_empty() && check_reads().is_ok()).then_some(notice));
         }
         for results in [symptom_results, supporting_results] {
-            let limit = cards.len() + 1;
+            let limit = DEFAULT_CARDS.min(cards.len() + 1);
             self.add_results(&mut cards, results(self.state), limit).await;
         }
         for results in [supporting_results, symptom_results, other_results] {

@@ -45,7 +45,7 @@ pub(super) fn list_markers(
         .into_iter()
         .flatten()
         .filter_map(|id| if let AnyId::MomentId(id) = id { state.moments.get(id) } else { None })
-        .filter(|moment| state.merged_into(moment.id).is_none());
+        .filter(|moment| state.find_original(moment.id).is_none());
     let moments = moments.map(|moment| Annotation {
         id: moment.id.into(),
         at: moment.occurred.at,
