@@ -4,7 +4,10 @@ use super::Block;
 use super::format::{cite, format_time, single_line, stream_name};
 use super::sections::{prose, table};
 use crate::event::{Attribute, Score};
-use crate::rules::{CausalRole, already_seen, causal_role, describe_change, score_of, test_result};
+use crate::rules::{
+    CausalRole, already_seen, backing_findings, causal_role, describe_change, ruling_findings,
+    score_of, test_result,
+};
 use crate::state::{Action, Hypothesis, Refuter, State};
 use crate::text::{code_span, escape_markdown};
 use crate::view::action_list::describe_status;
@@ -18,6 +21,12 @@ pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {
         let hypothesis = state.hypotheses.get(&summary.id)?;
         let mut tests: Vec<String> =
             hypothesis.refuters.iter().map(|test| describe_test(state, hypothesis, test)).collect();
+        for (verb, findings) in [
+            ("Supported", backing_findings(state, summary.id)),
+            ("Ruled out", ruling_findings(state, summary.id)),
+        ] {
+            tests.extend(findings.iter().map(|finding| format!("{verb} by {}", finding.id)));
+        }
         tests.extend(
             hypothesis
                 .demoted

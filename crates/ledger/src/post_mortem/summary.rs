@@ -5,8 +5,8 @@ use super::sections::{bullets, heading, prose, prose_blocks, section, table};
 use super::timeline::format_moment;
 use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures, proof};
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use crate::rules::{contributing_factors, milestone_times, state_since};
-use crate::state::{Action, Incident, State};
+use crate::rules::{contributing_factors, explain_ruling_out, milestone_times, state_since};
+use crate::state::{Action, Hypothesis, Incident, State};
 use crate::text::escape_markdown;
 use crate::view::action_list::{ActionStatus, action_status, describe_status, pending_actions};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
@@ -81,10 +81,11 @@ pub fn section_text(state: &State, part: Part) -> Option<&str> {
 pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, String)> {
     let [onset, ..] = milestone_times(state);
     let (label, at) = onset.at.map_or(("Opened", incident.opened.at), |at| ("Impact began", at));
+    let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
     vec![
         (SEVERITY.to_owned(), format_severity(incident.severity)),
         (STATUS.to_owned(), status_label(incident).to_owned()),
-        (label.to_owned(), Occurred::point(at, Precision::Minute).full()),
+        (label.to_owned(), Occurred::point(at, Precision::Minute).full() + &basis),
     ]
 }
 
@@ -133,18 +134,19 @@ pub(super) fn key_figures(state: &State, authored: &[(&str, &str)]) -> Section {
     section(KEY_FIGURES, "Key figures", table(["Measure", "Value"], rows))
 }
 
-fn list_hypotheses(state: &State, wanted: HypothesisStatus) -> Vec<String> {
-    let matching =
-        hypothesis_summaries(state).into_iter().filter(|summary| summary.status == wanted);
-    let hypotheses = matching.filter_map(|summary| state.hypotheses.get(&summary.id));
-    hypotheses
-        .map(|hypothesis| format!("{} ({})", single_line(&hypothesis.text), hypothesis.id))
-        .collect()
+fn select_hypotheses(state: &State, wanted: HypothesisStatus) -> impl Iterator<Item = &Hypothesis> {
+    let matching = hypothesis_summaries(state).into_iter().filter(move |it| it.status == wanted);
+    matching.filter_map(move |summary| state.hypotheses.get(&summary.id).map(|found| &**found))
+}
+
+fn name_hypothesis(hypothesis: &Hypothesis) -> String {
+    format!("{} ({}).", single_line(&hypothesis.text).trim_end_matches('.'), hypothesis.id)
 }
 
 fn describe_cause(state: &State) -> Vec<Block> {
-    let mut causes = list_hypotheses(state, HypothesisStatus::RootCause);
-    let leading = list_hypotheses(state, HypothesisStatus::Leading).into_iter();
+    let list = |status| select_hypotheses(state, status).map(name_hypothesis);
+    let mut causes: Vec<String> = list(HypothesisStatus::RootCause).collect();
+    let leading = list(HypothesisStatus::Leading);
     causes.extend(leading.map(|text| format!("**Not confirmed.** The leading hypothesis: {text}")));
     if causes.is_empty() {
         causes.push("The root cause has not been identified.".to_owned());
@@ -153,14 +155,18 @@ fn describe_cause(state: &State) -> Vec<Block> {
         format!("**Contributing factor:** {} ({})", single_line(&factor.text), factor.id)
     });
     let mut blocks: Vec<Block> = causes.into_iter().chain(factors).map(prose).collect();
-    let triggers =
-        list_hypotheses(state, HypothesisStatus::TriggerOnly).into_iter().take(MAX_LISTED);
+    let triggers = list(HypothesisStatus::TriggerOnly).take(MAX_LISTED);
     blocks.extend(triggers.map(|text| prose(format!("**A trigger, but not the cause:** {text}"))));
     blocks
 }
 
-pub(super) fn list_ruled_out(state: &State) -> Vec<Block> {
-    bullets(list_hypotheses(state, HypothesisStatus::RuledOut), MAX_LISTED)
+pub(super) fn list_ruled_out(state: &State, profile: Profile) -> Vec<Block> {
+    let items = select_hypotheses(state, HypothesisStatus::RuledOut).map(|hypothesis| {
+        let reason = explain_ruling_out(state, hypothesis);
+        let reason = reason.map(|reason| format!(" **Why not:** {}", single_line(&reason)));
+        name_hypothesis(hypothesis) + &reason.unwrap_or_default()
+    });
+    bullets(items.collect(), if profile == Profile::Internal { usize::MAX } else { MAX_LISTED })
 }
 
 /// Latest first, because that one is the most likely to have ended the incident.
