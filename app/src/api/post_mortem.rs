@@ -64,7 +64,7 @@ pub async fn read_ticket_template(slug: Slug) -> Result<Option<String>, ApiError
 }
 
 /// Sets the text of a section; an empty text leaves only the generated content. The root cause and
-/// the resolution are stored for all audiences.
+/// the resolution are stored as attributes.
 #[server(prefix = "/rpc", endpoint = "write-section")]
 pub async fn write_section(
     slug: Slug,
@@ -86,6 +86,18 @@ pub async fn write_section(
     let mut commands = vec![Command::set_attribute(None, attribute, text)];
     commands.extend(replaces_part.then(|| write(String::new())));
     execute(slug, command_id, commands).await
+}
+
+/// Sets all the words of the version for customers.
+#[server(prefix = "/rpc", endpoint = "accept-for-customers")]
+pub async fn accept_for_customers(
+    slug: Slug,
+    command_id: CommandId,
+    title: String,
+    #[server(default)] text: String,
+) -> Result<CommandResult, ApiError> {
+    let values = vec![(Attribute::CustomerTitle, title), (Attribute::CustomerText, text)];
+    execute(slug, command_id, Command::SetAttributes { item: None, values }).await
 }
 
 /// `key_figures` has one `value | label` per line.

@@ -91,7 +91,8 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
         .iter()
         .find(|one| one.version == version)
         .ok_or(ApiError::Missing)?;
-    let then = backend.load_state_after(&session, &slug, published.upto).await?;
+    let mut then = backend.load_state_after(&session, &slug, published.upto).await?;
+    ledger::post_mortem::accept_published_draft(&mut then);
     let document = |state| {
         Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, state))
     };

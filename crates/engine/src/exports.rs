@@ -22,8 +22,8 @@ use futures::FutureExt;
 use ledger::event::Profile;
 use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, NumberPoints, brief_with_names, build,
-    build_with_number_points, findings_file, markdown, running_note,
+    Appendix, Charts, Document, ExportOptions, NumberPoints, accept_published_draft,
+    brief_with_names, build, build_with_number_points, findings_file, markdown, running_note,
 };
 use ledger::state::State;
 use ledger::view::steps::StepsView;
@@ -103,6 +103,9 @@ impl Engine {
                 let mut earlier = self.state_after(&ledger, upto).await?;
                 // Redactions apply to earlier versions too.
                 earlier.redactions.clone_from(&current.redactions);
+                if published.is_some() {
+                    accept_published_draft(&mut earlier);
+                }
                 Arc::new(earlier)
             }
             None => current.clone(),

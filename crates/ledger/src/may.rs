@@ -245,7 +245,8 @@ fn rule_for_attributes(values: &[(Attribute, String)]) -> Rule<'static> {
     use Attribute::{CallLink, KafkaViews, NextStep, Outcome, OutcomeNote, RootCause};
     let sets = |group: &[Attribute]| values.iter().any(|(attribute, _)| group.contains(attribute));
     let needs_coordinator = sets(&[CallLink, KafkaViews, NextStep, Attribute::DismissedStreams]);
-    let needs_person = sets(&[CallLink, KafkaViews, Outcome, OutcomeNote, RootCause]);
+    let needs_person = sets(&[CallLink, KafkaViews, Outcome, OutcomeNote, RootCause])
+        || sets(&[Attribute::CustomerTitle, Attribute::CustomerText]);
     match (needs_coordinator, needs_person) {
         (true, true) => Rule::Coordinate,
         (true, false) => Rule::Direct,

@@ -37,6 +37,8 @@ mod unmatched;
 
 pub use appendix::Appendix;
 pub use brief::{PassDraft, brief, brief_with_names, pass_draft};
+pub(crate) use customer::DEFAULT_TITLE;
+pub use customer::{accept_published_draft, draft_for_customers};
 pub use diff::{Difference, diff};
 pub use excerpt::{CELL_SEPARATOR, render_excerpt};
 pub use findings::findings_file;

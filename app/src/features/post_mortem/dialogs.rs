@@ -1,7 +1,7 @@
 //! Dialogs for the post-mortem and its follow-ups.
 
 use crate::api::document::{CloseFollowUp, Publish, SetAlias};
-use crate::api::post_mortem::{SaveFollowUp, SetKeyFigures, WriteSection};
+use crate::api::post_mortem::{AcceptForCustomers, SaveFollowUp, SetKeyFigures, WriteSection};
 use crate::api::read::changed_since;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
@@ -12,7 +12,7 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
 use ledger::event::{Attribute, Part};
 use ledger::id::FollowUpId;
-use ledger::post_mortem::{Difference, heading, section_text};
+use ledger::post_mortem::{Difference, draft_for_customers, heading, section_text};
 use ledger::state::{FollowUp, State};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
@@ -20,6 +20,7 @@ use leptos::prelude::*;
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
         "edit-section" => edit_section(request),
+        "customer-text" => review_customer_text(request.state),
         "key-figures" => Some(edit_key_figures(request.state)),
         "follow-up" if request.param("item").is_none() => Some(add_follow_up(request.state)),
         "follow-up" => edit_follow_up(request),
@@ -37,8 +38,7 @@ fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
     let value = section_text(request.state, part).unwrap_or_default().to_owned();
     let hint = match part {
         Part::Findings => "Markdown. Shown in the internal version only.",
-        Part::NotKnown => "Markdown. Not shown to customers.",
-        _ => "Markdown. Shown in every version, including the one for customers.",
+        _ => "Markdown. Shown in the internal and management versions.",
     };
     let (action, name) = (Submission::to::<WriteSection>(), format!("section-{}", part.anchor()));
     let form = view! {
@@ -49,6 +49,25 @@ fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
         </DialogForm>
     };
     Some(Dialog::new("Edit section", form).wide())
+}
+
+fn review_customer_text(state: &State) -> Option<Dialog> {
+    let title = state.attribute(None, Attribute::CustomerTitle);
+    let title = title.unwrap_or(&state.incident.as_ref()?.title).to_owned();
+    let accepted = state.attribute(None, Attribute::CustomerText);
+    let value = accepted.map_or_else(|| draft_for_customers(state), str::to_owned);
+    let hint = match accepted {
+        None => "This draft is internal text. Check its names. IDs and links will be removed.",
+        Some(_) => "To start again from the incident's record, accept an empty text.",
+    };
+    let action = Submission::to::<AcceptForCustomers>();
+    let form = view! {
+        <DialogForm action name="customer-text" submit="Accept for customers">
+            <TextField name="title" label="Title" value=title required=true/>
+            <TextAreaField name="text" label="Text" value hint rows=18/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Text for customers", form).wide())
 }
 
 fn edit_key_figures(state: &State) -> Dialog {

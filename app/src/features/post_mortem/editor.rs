@@ -44,17 +44,15 @@ pub(super) fn audience_label(profile: Profile) -> String {
 #[component]
 pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
     let profile = page.read_untracked().profile;
-    let visible = SECTIONS.into_iter().filter(|part| match part {
-        Part::Findings => profile == Profile::Internal,
-        Part::NotKnown => profile != Profile::Customer,
-        _ => true,
-    });
+    if profile == Profile::Customer {
+        return dialog_button("Review text", "button", "customer-text", &[]);
+    }
+    let visible =
+        SECTIONS.into_iter().filter(|part| *part != Part::Findings || profile == Profile::Internal);
     let mut items: Vec<_> = visible
         .map(|part| MenuItem::dialog(heading(part), "edit-section", &[("section", part.anchor())]))
         .collect();
-    if profile != Profile::Customer {
-        items.push(MenuItem::dialog("Key figures and owner", "key-figures", &[]));
-    }
+    items.push(MenuItem::dialog("Key figures and owner", "key-figures", &[]));
     button_menu("Edit", "button", view! { {icon(Icon::Edit)} "Edit" }.into_any(), items)
 }
 
@@ -142,7 +140,7 @@ pub fn Aliases(page: Memo<PostMortemPage>) -> impl IntoView {
         view! { <li class="row"><p class="grow">{name} " → " {alias}</p> {actions}</li> }
     };
     let note = match page.read_untracked().profile {
-        Profile::Customer => "Customer exports never include notes, open points or links.",
+        Profile::Customer => "Customers see only the text that was accepted in “Review text”.",
         _ => "Aliases replace internal names. Charts and images are then left out.",
     };
     let add = move || can_edit.get().then(|| dialog_button("Add alias", "link push", "alias", &[]));

@@ -3,7 +3,7 @@
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
 use crate::command::{DocumentCommand, FollowUpCommand};
-use crate::event::{Event, Part, Profile};
+use crate::event::{Attribute, Event, Part, Profile};
 use crate::id::{AnyId, FollowUpId};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::FollowUp;
@@ -79,7 +79,21 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
             "Say in one sentence what changed since the last version.",
         ));
     }
-    Ok(Event::PostMortemPublished { version, profile, upto: context.state.seq, why }.into())
+    let mut decision = Decision::default();
+    // Having a title tells this version from one of an earlier release, which used the draft.
+    let attribute = Attribute::CustomerTitle;
+    if profile == Profile::Customer && context.state.attribute(None, attribute).is_none() {
+        let value = crate::post_mortem::DEFAULT_TITLE.to_owned();
+        decision.events.push(Event::AttributeSet {
+            item: None,
+            attribute,
+            value,
+            cites: Vec::new(),
+        });
+    }
+    let upto = context.state.seq + decision.events.len() as u64;
+    decision.events.push(Event::PostMortemPublished { version, profile, upto, why });
+    Ok(decision)
 }
 
 fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {

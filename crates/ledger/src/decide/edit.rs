@@ -106,6 +106,7 @@ fn max_chars(attribute: Attribute) -> usize {
     match attribute {
         Attribute::RootCause
         | Attribute::Resolution
+        | Attribute::CustomerText
         | Attribute::Steps
         | Attribute::AnalysisRequest => MAX_PARAGRAPH_CHARS,
         Attribute::NextStep

@@ -65,6 +65,10 @@ pub enum Attribute {
     FileView,
     /// An [`Alert`](crate::alert::Alert).
     Alert,
+    /// The title that a person has accepted for the customers' post-mortem.
+    CustomerTitle,
+    /// Its text, in Markdown. Each second-level heading starts a section.
+    CustomerText,
 }
 
 impl Attribute {
@@ -88,6 +92,8 @@ impl Attribute {
             Self::KeyFigures => "list of key figures",
             Self::RootCause => "root cause",
             Self::Resolution => "resolution",
+            Self::CustomerTitle => "title for customers",
+            Self::CustomerText => "text for customers",
             Self::PostMortemOwner => "post-mortem owner",
             Self::Title => "title",
             Self::Dispute => "dispute",
@@ -130,6 +136,8 @@ impl Attribute {
             | Self::Resolution
             | Self::DismissedLead
             | Self::RestoredLead
+            | Self::CustomerTitle
+            | Self::CustomerText
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
             Self::Dispute | Self::AnalysisRequest => matches!(item, Some(AnyId::QuestionId(_))),

@@ -19,6 +19,7 @@ pub(super) fn apply(document: &mut Document, state: &State) {
     replace(&mut document.title);
     document.facts.iter_mut().flat_map(|(name, value)| [name, value]).for_each(replace);
     for section in &mut document.sections {
+        replace(&mut section.heading);
         section.texts_mut().for_each(|Prose(text)| replace(text));
         for block in &mut section.blocks {
             if let Block::Heading(text) = block {

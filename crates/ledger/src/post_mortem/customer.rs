@@ -1,42 +1,85 @@
-//! The post-mortem for customers. It is built from a list of permitted fields, so a field added to
-//! the record stays internal.
+//! The post-mortem for customers. Its only words from the record are those that a person has
+//! accepted for them, as they were then.
 
 use super::format::single_line;
-use super::sections::{heading, part_section, prose, section, table};
+use super::sections::{heading, prose, section};
 use super::{Block, Section, summary, timeline};
 use crate::event::{Attribute, Part};
-use crate::state::{Incident, State};
+use crate::state::{AuthoredText, State};
+use crate::text::to_source;
 use crate::text::tokens::{Element, Token, tokenize};
-use crate::text::{Prose, to_source};
+use std::sync::Arc;
 
-pub(super) fn build_sections(state: &State, incident: &Incident) -> Vec<Section> {
-    let written = |attribute| Vec::from_iter(state.attribute(None, attribute).map(prose));
-    let mut sections = vec![
-        section("summary", heading(Part::Summary), summary::summarize(state, incident)),
-        summary::key_figures(state, &[]),
-        section("impact", heading(Part::Impact), summary::describe_impact(state)),
-        section("root-cause", heading(Part::Hypotheses), written(Attribute::RootCause)),
-        section("resolution", heading(Part::Actions), written(Attribute::Resolution)),
-        part_section(state, Part::WhatHappened, Vec::new()),
-        section("timeline", "Timeline", timeline::list_public_entries(state)),
-        part_section(state, Part::FollowUps, list_follow_ups(state)),
-    ];
-    for Prose(text) in sections.iter_mut().flat_map(Section::texts_mut) {
-        *text = remove_links(text);
-    }
+/// The title until one is accepted.
+pub(crate) const DEFAULT_TITLE: &str = "Incident report";
+const HEADING: &str = "\n## ";
+
+pub(super) fn find_title(state: &State) -> &str {
+    state.attribute(None, Attribute::CustomerTitle).unwrap_or(DEFAULT_TITLE)
+}
+
+pub(super) fn build_sections(state: &State) -> Vec<Section> {
+    let accepted = state.attribute(None, Attribute::CustomerText).unwrap_or_default();
+    let text = format!("{}\n{accepted}", heading(Part::Summary));
+    let sections = text.split(HEADING).enumerate().filter_map(|(index, part)| {
+        let (name, body) = part.split_once('\n').filter(|(_, body)| !body.trim().is_empty())?;
+        let blocks = vec![prose(remove_links(body))];
+        Some(section(&format!("section-{index}"), &remove_urls(name.trim()), blocks))
+    });
+    let mut sections: Vec<Section> = sections.collect();
+    sections.insert(sections.len().min(1), summary::key_figures(state, &[]));
     sections
 }
 
-fn list_follow_ups(state: &State) -> Vec<Block> {
-    let rows = state.follow_ups.values().filter_map(|follow_up| {
+/// Proposes a text for customers. Its citations keep later retractions visible.
+pub fn draft_for_customers(state: &State) -> String {
+    let written = |part: Part| state.parts.get(&part).map(|written| written.text.clone());
+    let stated = |attribute: Attribute| state.attribute(None, attribute).map(str::to_owned);
+    let summary = state.incident.iter().flat_map(|incident| summary::summarize(state, incident));
+    let summary = summary.filter_map(|block| match block {
+        Block::Prose(text) => Some(text.0),
+        _ => None,
+    });
+    let follow_ups = state.follow_ups.values().filter_map(|follow_up| {
         let status = match follow_up.closed {
             None => "Planned",
             Some((_, true, _)) => "Done",
             Some((_, false, _)) => return None,
         };
-        Some([single_line(&follow_up.text), status.to_owned()])
+        Some(format!("- {status}: {}", single_line(&follow_up.text)))
     });
-    table(["Follow-up", "Status"], rows.collect())
+    let sections: [(&str, Vec<String>); 7] = [
+        (heading(Part::Summary), vec![summary.collect::<Vec<_>>().join("\n\n")]),
+        (
+            heading(Part::Impact),
+            Vec::from_iter(summary::section_text(state, Part::Impact).map(str::to_owned)),
+        ),
+        (heading(Part::Hypotheses), Vec::from_iter(stated(Attribute::RootCause))),
+        (heading(Part::Actions), Vec::from_iter(stated(Attribute::Resolution))),
+        (heading(Part::WhatHappened), Vec::from_iter(written(Part::WhatHappened))),
+        ("Timeline", timeline::list_public_entries(state)),
+        (
+            heading(Part::FollowUps),
+            written(Part::FollowUps).into_iter().chain(follow_ups).collect(),
+        ),
+    ];
+    let write =
+        |(name, lines): (&str, Vec<String>)| format!("{HEADING}{name}\n{}\n", lines.join("\n"));
+    sections.map(write).concat().trim().to_owned()
+}
+
+/// Prepares the state from which a version for customers was published. Before texts were accepted
+/// separately, publishing accepted the incident's title and the draft.
+pub fn accept_published_draft(state: &mut State) {
+    let is_older = state.attribute(None, Attribute::CustomerTitle).is_none();
+    let Some(incident) = state.incident.clone().filter(|_| is_older) else { return };
+    for (attribute, text) in [
+        (Attribute::CustomerText, draft_for_customers(state)),
+        (Attribute::CustomerTitle, incident.title.clone()),
+    ] {
+        let accepted = AuthoredText { stamp: incident.opened.clone(), text, cites: Vec::new() };
+        state.attributes.push((attribute, Arc::new(accepted)));
+    }
 }
 
 /// Reduces named links to their text and removes bare URLs. A URL does not reveal whether it is

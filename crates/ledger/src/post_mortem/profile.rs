@@ -48,15 +48,19 @@ pub fn build_with_number_points(
     let mut sections = match profile {
         Profile::Internal => build_internal(state, names, incident, appendices, &points, &numbers),
         Profile::Management => build_management(state, incident),
-        Profile::Customer => customer::build_sections(state, incident),
+        Profile::Customer => customer::build_sections(state),
     };
     // Aliases cannot be applied inside charts and images.
     if profile == Profile::Customer || (!is_internal && !state.aliases.is_empty()) {
         sections.iter_mut().for_each(remove_graphics);
     }
     let facts = list_facts(state, incident, profile);
+    let title = match profile {
+        Profile::Customer => customer::find_title(state),
+        Profile::Internal | Profile::Management => &incident.title,
+    };
     let mut document =
-        Document { lint: points, ..Document::new(state, incident.title.clone(), facts, sections) };
+        Document { lint: points, ..Document::new(state, title.to_owned(), facts, sections) };
     // Nothing has changed if a version is followed only by its signatures.
     let is_current = |version: &&Arc<Published>| {
         version.profile == profile && version.stamp.seq + version.signed.len() as u64 == state.seq
@@ -100,7 +104,7 @@ fn build_report(state: &State, incident: &Incident, profile: Profile) -> Vec<Sec
     sections.extend([
         part_section(state, Part::WhatHappened, Vec::new()),
         section("key-times", "Key times", timeline::list_key_times(state)),
-        section("ruled-out", "Causes that were ruled out", summary::list_ruled_out(state)),
+        section("ruled-out", "Causes that were ruled out", summary::list_ruled_out(state, profile)),
         part_section(state, Part::FollowUps, closing::list_follow_ups(state, profile)),
     ]);
     sections

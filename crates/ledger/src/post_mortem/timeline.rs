@@ -74,16 +74,18 @@ pub(super) fn list_key_times(state: &State) -> Vec<Block> {
 
 /// Pinned entries and milestones only, because the full timeline includes imported chat messages
 /// and log lines.
-pub(super) fn list_public_entries(state: &State) -> Vec<Block> {
+pub(super) fn list_public_entries(state: &State) -> Vec<String> {
     let chosen =
         active_entries(state).filter(|entry| is_pinned(state, entry) || is_milestone(state, entry));
-    let mut rows: Vec<_> = chosen
-        .map(|entry| (entry.occurred.at, [entry.occurred.short(), single_line(&entry.text)]))
-        .collect();
+    let describe = |entry: &Moment| {
+        format!("- {}: {} ({})", entry.occurred.short(), single_line(&entry.text), entry.id)
+    };
+    let mut rows: Vec<_> = chosen.map(|entry| (entry.occurred.at, describe(entry))).collect();
     for time in milestone_times(state).iter().filter(|time| time.moment.is_none()) {
-        rows.extend(time.at.map(|at| (at, [format_moment(at), time.milestone.label().to_owned()])));
+        let label = time.milestone.label();
+        rows.extend(time.at.map(|at| (at, format!("- {}: {label}", format_moment(at)))));
     }
-    table(["Time", "Event"], sort_rows(rows))
+    sort_rows(rows)
 }
 
 /// The pinned entries, or all entries if none is pinned, with status changes and completed actions.
