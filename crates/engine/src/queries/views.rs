@@ -18,6 +18,7 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::linked_runs::RunLink;
 use ledger::result_views::STORED_ROWS;
 use ledger::state::State;
+use std::sync::Arc;
 
 impl Engine {
     /// The payload of a result's view. `None` if it has none or its rows cannot be cited, and
@@ -53,14 +54,14 @@ impl Engine {
         id: EvidenceId,
         answer: Option<&SystemCommand>,
     ) -> Result<(), ApiError> {
-        let current = self.state(ledger).await?;
-        let Some(view) = View::find(&current, id).filter(|view| view.rows == Rows::Unstored) else {
+        let mut state = self.state(ledger).await?;
+        let Some(view) = View::find(&state, id).filter(|view| view.rows == Rows::Unstored) else {
             return Ok(());
         };
-        let mut state = State::clone(&current);
-        for event in answer.map(|answer| decide_system(&current, answer)).unwrap_or_default() {
+        for event in answer.map(|answer| decide_system(&state, answer)).unwrap_or_default() {
             let (seq, at, event) = (state.seq + 1, state.at, Content::Event(event));
-            apply(&mut state, &Entry { seq, at, wall: at, actor: system_actor().id, event });
+            let entry = Entry { seq, at, wall: at, actor: system_actor().id, event };
+            apply(Arc::make_mut(&mut state), &entry);
         }
         let summary = state.evidence.get(&id).and_then(|record| record.summary());
         if summary.is_none_or(|summary| summary.reason.is_some()) {
