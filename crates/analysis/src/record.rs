@@ -150,6 +150,12 @@ pub(crate) fn find<'a>(
     }
 }
 
+/// The name and value of the field with the message of a warning's or an error's attached error.
+pub(crate) fn find_cause(line: &LogLine) -> Option<(&str, &str)> {
+    let is_severe = matches!(line.severity, Severity::Error | Severity::Warn);
+    is_severe.then(|| Roles::default().find(FieldRole::ErrorMessage, &line.fields))?
+}
+
 /// The source's field that contains the message. `None` if the message was composed from fields.
 pub(crate) fn find_message_field<'a>(line: &'a LogLine, roles: &Roles) -> Option<&'a str> {
     let first = before(&line.message, "\n");

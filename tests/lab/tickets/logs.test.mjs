@@ -22,8 +22,8 @@ after(() => room?.stop());
 
 test("every link returns what was counted, and the causes lead", async () => {
   const { patterns } = await followLinks(explorer, INCIDENT, leak.healthy_window);
-  const leading = patterns.slice(0, 12);
-  for (const text of ["server listening", "NOSRV", "request errored"]) {
+  const leading = patterns.slice(0, 15);
+  for (const text of ["server listening", "NOSRV", "request errored — seating unavailable"]) {
     const own = leading.filter(({ example }) => example.includes(text));
     assert.ok(own.length > 0 && own.every(({ change }) => change === "new"), `${text} in ${leading.map(({ template }) => template).join("\n")}`);
   }
@@ -33,8 +33,8 @@ test("every link returns what was counted, and the causes lead", async () => {
 
 test("a new pattern begins with its first line, also before the window", async () => {
   const { content } = await explorer.explore({ patterns: { baseline: "automatic" } }, { from: "2026-12-26T18:57:30Z", to: INCIDENT.to });
-  const { current } = content.patterns.patterns.find(({ example }) => example.includes("request errored"));
-  const first = documents.find(({ log }) => log.includes("request errored"));
+  const { current } = content.patterns.patterns.find(({ example }) => example.includes("request errored — seating unavailable: seating answered"));
+  const first = documents.find(({ err }) => err?.message.startsWith("seating unavailable: seating answered"));
   assert.equal(current.first, Date.parse(first["@timestamp"]) * 1000);
 });
 

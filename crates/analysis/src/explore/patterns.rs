@@ -158,6 +158,7 @@ pub(super) fn to_entry(line: &LogLine, weight: f64, period: Period) -> Entry<'_>
     entry.service = Some(line.service.as_str()).filter(|service| !service.is_empty());
     entry.stack_trace =
         record::find(line, &Roles::default(), FieldRole::StackTrace).map(|(_, trace)| trace);
+    entry.cause = record::find_cause(line).map(|(_, cause)| cause);
     (entry.at, entry.weight, entry.period) = (line.at, weight, period);
     entry
 }

@@ -164,8 +164,10 @@ impl<'a> Selector<'a> {
             return Some("message");
         }
         let first = record::find_message_field(line, self.roles)?;
-        let phrase =
-            pattern.phrases.iter().filter_map(|it| shorten(it)).max_by_key(|it| it.len())?;
+        let phrases = pattern.phrases.iter().filter(|it| find_cause_field(line, it).is_none());
+        let Some(phrase) = phrases.filter_map(|it| shorten(it)).max_by_key(|it| it.len()) else {
+            return Some(first);
+        };
         let names = line.fields.iter().map(|(name, _)| name.as_str());
         let others = names.filter(|name| {
             FieldRole::Message.rank(name).is_some() && record::find_carrier(line, name).is_none()
@@ -181,7 +183,11 @@ impl<'a> Selector<'a> {
         let mut phrases: Vec<_> = pattern.phrases.iter().filter_map(|it| shorten(it)).collect();
         phrases.sort_by_key(|phrase| Reverse(phrase.len()));
         if let Some(field) = field {
-            return phrases.iter().map(|it| Filter::new(field, Condition::Contains, it)).collect();
+            let locate = |phrase: &str| {
+                let field = find_cause_field(line, phrase).unwrap_or(field);
+                Filter::new(field, Condition::Contains, phrase)
+            };
+            return phrases.into_iter().map(locate).collect();
         }
         let parts = record::list_request_fields(line);
         let locate = |word: &str| {
@@ -237,6 +243,13 @@ impl<'a> Selector<'a> {
         (!is_whole || lines.iter().filter_map(|index| self.find(*index)).all(is_equal))
             && self.matcher.keeps_every(filter, lines)
     }
+}
+
+/// The source's field of a phrase that is only in the line's attached error.
+fn find_cause_field<'a>(line: &'a LogLine, phrase: &str) -> Option<&'a str> {
+    let (name, cause) = record::find_cause(line)?;
+    let field = record::find_carrier(line, name).map_or(name, |(carrier, _)| carrier);
+    (cause.contains(phrase) && !line.message.contains(phrase)).then_some(field)
 }
 
 /// Cuts between words, because part of a word matches nothing.

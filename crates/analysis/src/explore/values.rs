@@ -1,8 +1,9 @@
 //! Reads top values, index names and counts, and counts the values of a wildcard.
 
 use super::lines::{list_buckets, read_term};
+use super::patterns::to_entry;
 use super::plan::MAX_VALUES;
-use crate::patterns::find_value;
+use crate::patterns::{Period, find_value};
 use crate::text::truncate;
 use api::explore::{LogLine, Task, ValueCount, ValuesView};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
@@ -37,7 +38,8 @@ impl WildcardValues {
 
     pub fn add(&mut self, line: &LogLine) {
         self.lines += 1;
-        let Some(value) = find_value(&self.template, self.wildcard, &line.message) else { return };
+        let message = to_entry(line, 1.0, Period::Current).headline();
+        let Some(value) = find_value(&self.template, self.wildcard, &message) else { return };
         let value = truncate(&value, MAX_VALUE_BYTES);
         if self.counts.len() < MAX_DISTINCT_VALUES || self.counts.contains_key(value) {
             *self.counts.entry(value.to_owned()).or_default() += 1;

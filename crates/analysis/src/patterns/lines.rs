@@ -155,8 +155,8 @@ impl LineMiner {
     }
 
     fn add_record(&mut self, record: &Record<'_>, header: Header, line: &Line<'_>) {
-        let [message, level, service, stack_trace] =
-            [record.message, record.level, record.service, record.stack_trace]
+        let [message, level, service, stack_trace, cause] =
+            [record.message, record.level, record.service, record.stack_trace, record.cause]
                 .map(|value| value.to_text());
         // The meaning of a numeric level depends on the rest of the record.
         let level =
@@ -169,6 +169,7 @@ impl LineMiner {
             level: level.or(header.level),
             service: service.as_deref(),
             stack_trace: stack_trace.as_deref(),
+            cause: cause.as_deref(),
             at: self.slots.is_none().then(find_time).flatten(),
             ..Entry::new(message.as_deref().unwrap_or_default())
         });
@@ -181,6 +182,7 @@ impl LineMiner {
             level: Level::parse_value(&read.level),
             service: Some(read.service.as_str()).filter(|service| !service.is_empty()),
             stack_trace: record::find(&read, &roles, FieldRole::StackTrace).map(|(_, it)| it),
+            cause: record::find_cause(&read).map(|(_, it)| it),
             at: Some(line.times.resolve(whole.timestamp)),
             ..Entry::new(&read.message)
         });

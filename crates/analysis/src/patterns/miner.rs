@@ -4,11 +4,13 @@ use super::header::Header;
 use super::pattern::Patterns;
 use super::shape::{self, Family, Shape};
 use super::stats::{Buckets, Stats};
+use super::template::CAUSE_MARK;
 use super::trace::Trace;
 use super::words::{Kind, Words};
 use crate::readers::log::Level;
 use crate::text::{before, truncate};
 use evidence::time::Micros;
+use std::borrow::Cow;
 use std::collections::HashMap;
 
 /// Only this much of an entry's first line is read.
@@ -40,6 +42,8 @@ pub struct Entry<'a> {
     /// `None` takes the program from a syslog header.
     pub service: Option<&'a str>,
     pub stack_trace: Option<&'a str>,
+    /// The message of an attached error.
+    pub(crate) cause: Option<&'a str>,
     pub at: Option<Micros>,
     /// How many entries this one stands for in a sample; at least 1.
     pub weight: f64,
@@ -54,9 +58,21 @@ impl<'a> Entry<'a> {
             level: None,
             service: None,
             stack_trace: None,
+            cause: None,
             at: None,
             weight: 1.0,
             period: Period::Current,
+        }
+    }
+
+    /// The first line. That of a warning or an error continues with the cause, unless it names it.
+    pub(crate) fn headline(&self) -> Cow<'a, str> {
+        let line = before(self.message.trim_start(), "\n");
+        match self.cause.map(|cause| before(cause, "\n")) {
+            Some(cause) if self.level >= Some(Level::Warn) && !line.contains(cause) => {
+                format!("{line} {CAUSE_MARK} {}", truncate(cause, MAX_LINE_BYTES)).into()
+            }
+            _ => line.into(),
         }
     }
 }
@@ -97,12 +113,12 @@ impl Miner {
         let mut trace = std::mem::take(&mut self.trace);
         trace.clear();
         let text = entry.message.trim_start();
-        let line = before(text, "\n");
-        if line.len() < text.len() {
+        if text.contains('\n') {
             text.lines().for_each(|line| trace.read_line(line));
         }
         entry.stack_trace.into_iter().flat_map(str::lines).for_each(|line| trace.read_line(line));
-        let message = truncate(line, MAX_LINE_BYTES).trim_end();
+        let line = entry.headline();
+        let message = truncate(&line, MAX_LINE_BYTES).trim_end();
         let slot = self.add_line(&Entry { message, ..*entry }, Header::parse(message), &trace);
         self.trace = trace;
         slot

@@ -10,6 +10,7 @@ pub(super) struct Record<'a> {
     pub level: Value<'a>,
     pub service: Value<'a>,
     pub stack_trace: Value<'a>,
+    pub cause: Value<'a>,
 }
 
 /// A value as it is written, with any quotes.
@@ -71,6 +72,9 @@ impl<'a> Record<'a> {
                             }
                             _ => continue,
                         };
+                        if (parent, key) == ("err", "message") {
+                            self.cause.written = line.get(offset..end)?;
+                        }
                         let key = if (parent, key) == ("service", "name") { parent } else { key };
                         self.offer(key, line.get(offset..end)?, depth);
                         offset = end;

@@ -6,6 +6,8 @@ use super::shape::Shape;
 use super::words::Word;
 
 pub(super) const WILDCARD: &str = "<*>";
+/// Stands between a message and its cause. No phrase spans it, since they are in different fields.
+pub(super) const CAUSE_MARK: char = '—';
 
 /// The message of the example, with a wildcard for each run of values.
 pub(super) fn write_template(shape: &Shape) -> String {
@@ -82,9 +84,10 @@ pub(super) fn list_phrases(shape: &Shape) -> Vec<String> {
     let phrases = runs.filter_map(|run| {
         let first = run.iter().find(|word| starts_token(word, message))?;
         let last = run.iter().rfind(|word| ends_token(word, message))?;
-        message.get(first.start..last.end).filter(|phrase| !phrase.is_empty())
+        message.get(first.start..last.end)
     });
-    phrases.map(str::to_owned).collect()
+    let phrases = phrases.flat_map(|phrase| phrase.split(CAUSE_MARK)).map(str::trim);
+    phrases.filter(|phrase| !phrase.is_empty()).map(str::to_owned).collect()
 }
 
 /// Unicode word segmentation, which search engines use, does not split `key:value` or `it's`.

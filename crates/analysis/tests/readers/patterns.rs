@@ -62,6 +62,29 @@ fn headers_of_any_format_are_removed() {
 }
 
 #[test]
+fn an_attached_error_continues_the_message_unless_that_names_it() {
+    let record = |message: &str, cause: &str| {
+        serde_json::json!({ "level": 50, "time": 1_772_359_201_000_u64, "err": { "message": cause }, "msg": message }).to_string()
+    };
+    let records = [
+        record("request errored", "no answer within 900 ms"),
+        record("request errored", "no answer within 4000 ms"),
+        record("request errored", "connection refused"),
+        record("failed: disk full", "disk full"),
+    ];
+    let wrapped = records.clone().map(|record| serde_json::json!({ "log": record }).to_string());
+    let expected = [
+        "1 failed: disk full",
+        "1 request errored — connection refused",
+        "2 request errored — no answer within <*>",
+    ];
+    for text in [records.join("\n"), wrapped.join("\n")] {
+        assert_eq!(summarize(&text), expected);
+        assert_eq!(mine(&text)[0].phrases, ["request errored", "no answer within"]);
+    }
+}
+
+#[test]
 fn names_are_masked_but_outcomes_levels_and_status_codes_are_not() {
     let mut text = String::new();
     for user in ["ada", "bob", "eve", "root"] {

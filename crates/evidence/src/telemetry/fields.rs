@@ -238,6 +238,8 @@ pub enum FieldRole {
     /// A trace or request ID.
     TraceId,
     StackTrace,
+    /// The message of an error that is attached to the record, as pino and Bunyan write it.
+    ErrorMessage,
     Pod,
     Version,
     /// The caller checks that the value is a number.
@@ -262,6 +264,7 @@ impl FieldRole {
             Self::Origin => find(&ORIGINS),
             Self::TraceId => find(&TRACE_IDS),
             Self::StackTrace => find(&STACK_TRACES),
+            Self::ErrorMessage => find(&["err.message"]),
             Self::HttpMethod => find(&HTTP_METHODS),
             Self::HttpRoute => find(&HTTP_ROUTES),
             Self::HttpStatus => find(&HTTP_STATUSES),

@@ -56,8 +56,9 @@ impl Mining {
 
 fn to_example(line: &LogLine) -> LogLine {
     let cut = |text: &str| truncate(text, MAX_EXAMPLE_BYTES).to_owned();
-    let roles = [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace].into_iter();
-    let fields = roles.filter_map(|role| record::find(line, &Roles::default(), role));
+    let roles =
+        [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace, FieldRole::ErrorMessage];
+    let fields = roles.into_iter().filter_map(|role| record::find(line, &Roles::default(), role));
     LogLine {
         level: cut(&line.level),
         service: cut(&line.service),
