@@ -65,10 +65,7 @@ pub(crate) fn classify_unparsable(
             api.code,
             format!("the response is not from {}", api.name),
             excerpt(text),
-            format!(
-                "Check the URL in the configuration: {} usually listens on port {}.",
-                api.name, api.default_port
-            ),
+            suggest_url(api),
         ),
         _ => classify_status(api, status, excerpt(text)),
     }
@@ -84,10 +81,7 @@ pub(crate) fn classify_unexpected_json(api: &Api, status: u16, body: &[u8]) -> R
         api.code,
         format!("the JSON is not a valid {} response to this request", api.name),
         excerpt(&text),
-        format!(
-            "Check the URL in the configuration: {} usually listens on port {}.",
-            api.name, api.default_port
-        ),
+        suggest_url(api),
     )
 }
 
@@ -204,10 +198,7 @@ fn classify_html(api: &Api, status: u16, text: &str) -> Reading {
         api.code,
         format!("the response is a web page, not the {} API", api.name),
         describe_page(status, &title, text),
-        format!(
-            "Check the URL in the configuration: {} usually listens on port {}.",
-            api.name, api.default_port
-        ),
+        suggest_url(api),
     )
 }
 
@@ -218,6 +209,10 @@ fn report_exporter(api: &Api, status: u16, text: &str) -> Reading {
         format!("status {status}: {}", excerpt(text)),
         format!("Point the source at {} itself, usually on port {}.", api.name, api.default_port),
     )
+}
+
+fn suggest_url(Api { name, default_port, .. }: &Api) -> String {
+    format!("Check the URL in the configuration: {name} usually listens on port {default_port}.")
 }
 
 fn describe_page(status: u16, title: &str, text: &str) -> String {

@@ -13,61 +13,43 @@ const NARROW_QUERY_HINT: &str =
 
 /// Known errors, most specific first: lowercase message fragment, reason code, summary and hint. An
 /// empty hint is derived from the message.
-const CAUSES: [(&str, &str, &str, &str); 36] = [
-    ("exceeded maximum resolution", "too_many_points", "the step is too fine for this window", ""),
-    ("too many points", "too_many_points", "the step is too fine for this window", ""),
+const CAUSES: [(&[&str], &str, &str, &str); 20] = [
     (
-        "too many samples",
+        &["exceeded maximum resolution", "too many points"],
+        "too_many_points",
+        "the step is too fine for this window",
+        "",
+    ),
+    (
+        &["too many samples", "maxsamplesperquery"],
         "too_many_samples",
         "the query needs more samples than the source allows",
         NARROW_QUERY_HINT,
     ),
     (
-        "maxsamplesperquery",
-        "too_many_samples",
-        "the query needs more samples than the source allows",
-        NARROW_QUERY_HINT,
-    ),
-    (
-        "maxuniquetimeseries",
+        &[
+            "maxuniquetimeseries",
+            "number of matching timeseries exceeds",
+            "max number of series",
+            "max-fetched-series",
+        ],
         "too_many_series",
         "the query selects more series than the source allows",
         NARROW_QUERY_HINT,
     ),
     (
-        "number of matching timeseries exceeds",
-        "too_many_series",
-        "the query selects more series than the source allows",
-        NARROW_QUERY_HINT,
-    ),
-    (
-        "max number of series",
-        "too_many_series",
-        "the query selects more series than the source allows",
-        NARROW_QUERY_HINT,
-    ),
-    (
-        "max-fetched-series",
-        "too_many_series",
-        "the query selects more series than the source allows",
-        NARROW_QUERY_HINT,
-    ),
-    ("duplicate series", "duplicate_series", "multiple series match where only one is allowed", ""),
-    (
-        "duplicate time series",
-        "duplicate_series",
-        "multiple series match where only one is allowed",
-        "",
-    ),
-    ("many-to-many", "duplicate_series", "multiple series match where only one is allowed", ""),
-    (
-        "multiple matches for labels",
+        &[
+            "duplicate series",
+            "duplicate time series",
+            "many-to-many",
+            "multiple matches for labels",
+        ],
         "duplicate_series",
         "multiple series match where only one is allowed",
         "",
     ),
     (
-        "same labelset",
+        &["same labelset"],
         "duplicate_series",
         "two series end up with the same labels",
         "Functions such as rate drop the metric's name, so query one metric at a time. Or copy the \
@@ -75,104 +57,81 @@ const CAUSES: [(&str, &str, &str, &str); 36] = [
          rate(label_replace(SELECTOR, \"metric\", \"$1\", \"__name__\", \"(.+)\")[5m:]).",
     ),
     (
-        "parse error",
+        &["parse error", "unexpected token", "unparsed data"],
         "syntax",
         "the query is not valid PromQL",
         "Correct the query at the position given in the error.",
     ),
     (
-        "unexpected token",
-        "syntax",
-        "the query is not valid PromQL",
-        "Correct the query at the position given in the error.",
-    ),
-    (
-        "unparsed data",
-        "syntax",
-        "the query is not valid PromQL",
-        "Correct the query at the position given in the error.",
-    ),
-    (
-        "unknown function",
+        &["unknown function", "unsupported function"],
         "syntax",
         "the query uses a function the source does not know",
         "Check the function's name and the source's version.",
     ),
+    (&["missing arg"], "syntax", "the query is missing", "Write a query."),
     (
-        "unsupported function",
-        "syntax",
-        "the query uses a function the source does not know",
-        "Check the function's name and the source's version.",
-    ),
-    ("missing arg", "syntax", "the query is missing", "Write a query."),
-    (
-        "zero or negative query resolution",
+        &["zero or negative query resolution"],
         "bad_parameter",
         "the step is not a positive number",
         "Choose a step of one second or more.",
     ),
     (
-        "end timestamp must not be before",
+        &["end timestamp must not be before"],
         "bad_parameter",
         "the window ends before it starts",
         "Swap start and end.",
     ),
     (
-        "to a valid timestamp",
+        &["to a valid timestamp"],
         "bad_parameter",
         "a time could not be read",
         "Write the time like 2026-09-10T13:30:00Z.",
     ),
     (
-        "to a valid duration",
+        &["to a valid duration"],
         "bad_parameter",
         "a duration could not be read",
         "Write the duration like 30s, 5m or 1h.",
     ),
     (
-        "no match[] parameter",
+        &["no match[] parameter"],
         "bad_parameter",
         "no selector was given",
         "Give a selector such as up{job=\"kafka\"}.",
     ),
-    ("timed out", "timed_out", "the query timed out", NARROW_QUERY_HINT),
-    ("timeout", "timed_out", "the query timed out", NARROW_QUERY_HINT),
-    ("deadline exceeded", "timed_out", "the query timed out", NARROW_QUERY_HINT),
-    ("canceled", "cancelled", "the source cancelled the query", "Run it again if needed."),
-    ("cancelled", "cancelled", "the source cancelled the query", "Run it again if needed."),
     (
-        "too many outstanding requests",
+        &["timed out", "timeout", "deadline exceeded"],
+        "timed_out",
+        "the query timed out",
+        NARROW_QUERY_HINT,
+    ),
+    (
+        &["canceled", "cancelled"],
+        "cancelled",
+        "the source cancelled the query",
+        "Run it again if needed.",
+    ),
+    (
+        &["too many outstanding requests", "couldn't start executing", "too many requests"],
         "rate_limited",
         "the source is overloaded",
         "Wait a minute, then retry once with a smaller query.",
     ),
+    (&["no org id"], "unauthorized", "the source requires a tenant ID", body::TENANT_HINT),
     (
-        "couldn't start executing",
-        "rate_limited",
-        "the source is overloaded",
-        "Wait a minute, then retry once with a smaller query.",
-    ),
-    (
-        "too many requests",
-        "rate_limited",
-        "the source is overloaded",
-        "Wait a minute, then retry once with a smaller query.",
-    ),
-    ("no org id", "unauthorized", "the source requires a tenant ID", body::TENANT_HINT),
-    (
-        "not ready",
+        &["not ready"],
         "unavailable",
         "the source is starting",
         "Wait until it has loaded its data, then retry.",
     ),
     (
-        "unavailable",
+        &["unavailable"],
         "unavailable",
         "the source is not available",
         "Check that all its components are running, then retry.",
     ),
     (
-        "connection refused",
+        &["connection refused"],
         "unavailable",
         "a part of the source is not available",
         "Check that all its components are running, then retry.",
@@ -188,7 +147,7 @@ pub(super) fn read(status: u16, error_type: &str, message: &str) -> Reading {
     // Quoted parts contain the query or label values, which must not affect the classification.
     let unquoted = strip_quoted(message).to_lowercase();
     if let Some((_, code, summary, hint)) =
-        CAUSES.iter().find(|(fragment, ..)| unquoted.contains(fragment))
+        CAUSES.iter().find(|(fragments, ..)| fragments.iter().any(|it| unquoted.contains(it)))
     {
         let hint = match *code {
             "too_many_points" => match parse_window(message) {

@@ -14,181 +14,181 @@ const SYNTAX_HINT: &str = "Correct the query at the position given in the error.
 
 /// Known errors, most specific first: lowercase fragment of the type or reason, reason code,
 /// summary and hint. An empty hint is derived from the message.
-const CAUSES: [(&str, &str, &str, &str); 44] = [
-    ("index_not_found_exception", "no_such_index", "no such index", ""),
-    ("unknown index [", "no_such_index", "no such index", ""),
+const CAUSES: [(&[&str], &str, &str, &str); 34] = [
+    (&["index_not_found_exception", "unknown index ["], "no_such_index", "no such index", ""),
     (
-        "index_closed_exception",
+        &["index_closed_exception"],
         "index_closed",
         "the index is closed",
         "Open the index, or query another one.",
     ),
     (
-        "fielddata is disabled",
+        &["fielddata is disabled", "text fields are not optimised"],
         "fielddata",
         "the field is text and cannot be grouped or sorted by",
         "",
     ),
     (
-        "text fields are not optimised",
-        "fielddata",
-        "the field is text and cannot be grouped or sorted by",
-        "",
-    ),
-    (
-        "circuit_breaking_exception",
+        &["circuit_breaking_exception"],
         "circuit_breaker",
         "the source's memory circuit breaker rejected the query",
         "",
     ),
     (
-        "too_many_buckets_exception",
+        &["too_many_buckets_exception"],
         "too_many_buckets",
         "the aggregation creates more buckets than the source allows",
         "Use a larger interval, a shorter window or a smaller size. Do not retry the same query.",
     ),
     (
-        "result window is too large",
+        &["result window is too large"],
         "result_window",
         "the requested hits exceed the result window limit",
         "Request at most 10,000 hits, sorted with the relevant ones first, or use a shorter window.",
     ),
     (
-        "too_many_clauses",
-        "too_many_clauses",
-        "the query has more clauses than the source allows",
-        "Use fewer terms or a narrower wildcard.",
-    ),
-    (
-        "too_many_nested_clauses",
+        &["too_many_clauses", "too_many_nested_clauses"],
         "too_many_clauses",
         "the query has more clauses than the source allows",
         "Use fewer terms or a narrower wildcard.",
     ),
     (
-        "es_rejected_execution_exception",
+        &["es_rejected_execution_exception", "rejected_execution_exception"],
         "rate_limited",
         "the source's queue is full",
         "Wait a minute, then retry once with a smaller query. Consider recording the overload as a finding.",
     ),
     (
-        "rejected_execution_exception",
-        "rate_limited",
-        "the source's queue is full",
-        "Wait a minute, then retry once with a smaller query. Consider recording the overload as a finding.",
+        &["time_exceeded_exception", "timeout_exception", "receive_timeout_transport_exception"],
+        "timed_out",
+        "the search timed out",
+        NARROW_QUERY_HINT,
     ),
-    ("time_exceeded_exception", "timed_out", "the search timed out", NARROW_QUERY_HINT),
-    ("timeout_exception", "timed_out", "the search timed out", NARROW_QUERY_HINT),
-    ("receive_timeout_transport_exception", "timed_out", "the search timed out", NARROW_QUERY_HINT),
     (
-        "task_cancelled_exception",
+        &["task_cancelled_exception"],
         "cancelled",
         "the source cancelled the search",
         "Run it again if needed.",
     ),
     (
-        "security_exception",
+        &["security_exception"],
         "forbidden",
         "the source denied access",
         "Check the credentials in the configuration, or request read access to the index.",
     ),
     (
-        "unknown column [",
+        &["unknown column ["],
         "unknown_field",
         "the query names a field that the index does not have",
         "Check the field's name in the mapping.",
     ),
     (
-        "no mapping found for",
+        &["no mapping found for"],
         "unknown_field",
         "the query sorts by a field that the index does not have",
         "Check the field's name in the mapping.",
     ),
     (
-        "script_lang not supported",
+        &["script_lang not supported"],
         "not_offered",
         "the source does not support this script language",
         "Write the query without a script.",
     ),
     (
-        "no handler found",
+        &["no handler found"],
         "not_offered",
         "the source does not support this request",
         "Check the kind and version of this source.",
     ),
     (
-        "incorrect http method",
+        &["incorrect http method"],
         "not_offered",
         "the source does not support this request",
         "Check the kind and version of this source; ES|QL needs Elasticsearch 8.11 or later.",
     ),
     (
-        "expecting [_doc]",
+        &["expecting [_doc]"],
         "not_offered",
         "the source does not support this request",
         "Check the kind and version of this source.",
     ),
     (
-        "invalid_index_name_exception",
+        &["invalid_index_name_exception"],
         "bad_parameter",
         "the name of the index is not allowed",
         "Correct the name of the index.",
     ),
     (
-        "content-type header",
+        &["content-type header"],
         "bad_parameter",
         "the source refused the content type",
         "Send JSON as application/json.",
     ),
     (
-        "not supported for aggregation",
+        &["not supported for aggregation"],
         "wrong_field_type",
         "the field type does not support this aggregation",
         "Use a numeric field, or another aggregation such as terms.",
     ),
     (
-        "unsupported_operation_exception",
+        &["unsupported_operation_exception"],
         "wrong_field_type",
         "the field type does not support this request",
         "Check the field's type in the mapping.",
     ),
     (
-        "failed to parse date field",
+        &["failed to parse date field"],
         "bad_parameter",
         "a date could not be read",
         "Write the date like 2026-09-10T13:30:00Z.",
     ),
-    ("failed to parse query", "syntax", "the query is not valid", SYNTAX_HINT),
-    ("token_mgr_error", "syntax", "the query is not valid", SYNTAX_HINT),
-    ("x_content_e_o_f_exception", "syntax", "the query body is incomplete", SYNTAX_HINT),
-    ("json_parse_exception", "syntax", "the body of the query is not JSON", SYNTAX_HINT),
-    ("json_e_o_f_exception", "syntax", "the query body is incomplete", SYNTAX_HINT),
-    ("x_content_parse_exception", "syntax", "the query is not valid", SYNTAX_HINT),
-    ("parsing_exception", "syntax", "the query is not valid", SYNTAX_HINT),
-    ("parse_exception", "syntax", "the query is not valid", SYNTAX_HINT),
-    ("verification_exception", "syntax", "the query is not valid", SYNTAX_HINT),
     (
-        "number_format_exception",
+        &["failed to parse query", "token_mgr_error"],
+        "syntax",
+        "the query is not valid",
+        SYNTAX_HINT,
+    ),
+    (&["x_content_e_o_f_exception"], "syntax", "the query body is incomplete", SYNTAX_HINT),
+    (&["json_parse_exception"], "syntax", "the body of the query is not JSON", SYNTAX_HINT),
+    (&["json_e_o_f_exception"], "syntax", "the query body is incomplete", SYNTAX_HINT),
+    (
+        &[
+            "x_content_parse_exception",
+            "parsing_exception",
+            "parse_exception",
+            "verification_exception",
+        ],
+        "syntax",
+        "the query is not valid",
+        SYNTAX_HINT,
+    ),
+    (
+        &["number_format_exception"],
         "wrong_field_type",
         "the value does not match the field type",
         "Check the field's type in the mapping.",
     ),
-    ("content_too_long", "too_large", "the response is too large", "Request fewer hits or fields."),
-    ("too_long_frame", "too_large", "the request is too large", "Shorten the query."),
     (
-        "cluster_block_exception",
+        &["content_too_long"],
+        "too_large",
+        "the response is too large",
+        "Request fewer hits or fields.",
+    ),
+    (&["too_long_frame"], "too_large", "the request is too large", "Shorten the query."),
+    (
+        &["cluster_block_exception"],
         "unavailable",
         "the cluster is blocked",
         "Check the cluster's health (_cluster/health).",
     ),
     (
-        "master_not_discovered",
+        &["master_not_discovered"],
         "unavailable",
         "the cluster has no master",
         "Check the cluster's health (_cluster/health).",
     ),
-    ("no_shard_available", "shards_failed", "no shard responded", CHECK_SHARDS_HINT),
-    ("node_not_connected", "unavailable", "a cluster node is disconnected", CHECK_SHARDS_HINT),
+    (&["no_shard_available"], "shards_failed", "no shard responded", CHECK_SHARDS_HINT),
+    (&["node_not_connected"], "unavailable", "a cluster node is disconnected", CHECK_SHARDS_HINT),
 ];
 
 /// Reads the value of `error`: an object, or plain text; or the `reason` of a failed shard.
@@ -196,11 +196,13 @@ pub(super) fn read(status: u16, error: &Json) -> Reading {
     let mut causes = Vec::new();
     collect(error, &mut causes);
     let detail = describe(&causes);
-    for (fragment, code, summary, hint) in CAUSES {
-        let found = causes.iter().find(|cause| {
+    let find_cause = |fragment: &&str| {
+        causes.iter().find(|cause| {
             cause.kind.contains(fragment) || cause.reason.to_lowercase().contains(fragment)
-        });
-        if let Some(cause) = found {
+        })
+    };
+    for (fragments, code, summary, hint) in CAUSES {
+        if let Some(cause) = fragments.iter().find_map(find_cause) {
             let hint = match code {
                 "no_such_index" => return no_such_index(&detail),
                 "fielddata" => suggest_keyword_field(cause.reason),
