@@ -50,7 +50,12 @@ pub enum ShiftKind {
     Ramp,
 }
 
-impl Shift<'_> {
+impl<'a> Shift<'a> {
+    fn between(kind: ShiftKind, began: &Sample<'a>, old: &Sample<'a>, new: &Sample<'a>) -> Self {
+        let (before, after) = (Some(old.point), Some(new.point));
+        Self { kind, began: began.point.at, until: None, before, after }
+    }
+
     /// The values before and after. A series that does not exist counts as zero.
     pub(super) fn values(&self) -> (f64, f64) {
         let read = |point: Option<&Point>| point.map_or(0.0, |point| point.value.value());
@@ -134,13 +139,7 @@ fn find_reset<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     let mut falls = pairs.filter(|(one, next)| next.value < one.value);
     let is_counter = falls.clone().all(|(one, next)| next.value < one.value / 2.0);
     let (before, after) = falls.next().filter(|_| is_counter)?;
-    Some(Shift {
-        kind: ShiftKind::Reset,
-        began: after.point.at,
-        until: None,
-        before: Some(before.point),
-        after: Some(after.point),
-    })
+    Some(Shift::between(ShiftKind::Reset, after, before, after))
 }
 
 fn find_trend<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
@@ -152,13 +151,7 @@ fn find_trend<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     let is_trend = relative_change(first.value, last.value) >= MIN_CHANGE
         && early / (last.value - first.value) >= 0.075
         && is_steady(samples);
-    is_trend.then_some(Shift {
-        kind: ShiftKind::Trend,
-        began: first.point.at,
-        until: None,
-        before: Some(first.point),
-        after: Some(last.point),
-    })
+    is_trend.then_some(Shift::between(ShiftKind::Trend, first, first, last))
 }
 
 /// The extremes of the cumulative deviation from the mean enclose the stretch that differs most
@@ -215,13 +208,8 @@ fn test_step<'a>(samples: &[Sample<'a>], cut: usize) -> Option<Shift<'a>> {
     let is_clear = (level.value - before.value).abs() > noise
         && relative_change(before.value, level.value) >= least;
     let is_ramp = is_moving && halfway - start >= ((samples.len() - start) / 4).max(2);
-    is_clear.then_some(Shift {
-        kind: if is_ramp { ShiftKind::Ramp } else { ShiftKind::Step },
-        began: samples.get(start)?.point.at,
-        until: None,
-        before: Some(before.point),
-        after: Some(after.point),
-    })
+    let kind = if is_ramp { ShiftKind::Ramp } else { ShiftKind::Step };
+    is_clear.then_some(Shift::between(kind, samples.get(start)?, &before, &after))
 }
 
 /// Follows the movement towards `target` that passes `cut` back to its foot. Returns the position of
@@ -278,13 +266,9 @@ fn find_spike<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     // With this target, the first high sample is halfway.
     let foot = find_start(samples, start, 2.0 * first.value - level.value);
     let has_returned = !samples.iter().skip(start).all(is_high);
-    Some(Shift {
-        kind: if has_returned { ShiftKind::Spike } else { ShiftKind::Step },
-        began: samples.get(foot.map_or(start, |(foot, _)| foot.min(start)))?.point.at,
-        until: None,
-        before: Some(select_middle(quiet)?.point),
-        after: Some(peak.point),
-    })
+    let kind = if has_returned { ShiftKind::Spike } else { ShiftKind::Step };
+    let began = samples.get(foot.map_or(start, |(foot, _)| foot.min(start)))?;
+    Some(Shift::between(kind, began, &select_middle(quiet)?, peak))
 }
 
 fn is_steady(samples: &[Sample<'_>]) -> bool {

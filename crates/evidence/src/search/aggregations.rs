@@ -8,6 +8,7 @@ use super::table::{Row, TableBuilder};
 use super::{hits, timestamp};
 use crate::display::format_count;
 use crate::json::Json;
+use crate::number::Number;
 use crate::reading::{Cell, ColumnRole, Headline, Remark, Table};
 
 /// The documents of a `top_hits` aggregation that its cell shows.
@@ -63,6 +64,14 @@ struct Reader {
 }
 
 impl Reader {
+    fn put_value(&mut self, row: &mut Row, path: &str, name: &str, cell: Cell) {
+        self.table.put(row, &join(path, name), ColumnRole::Value, cell);
+    }
+
+    fn put_count(&mut self, row: &mut Row, path: &str, count: &Number) {
+        self.table.put(row, &join(path, "count"), ColumnRole::Count, Cell::Number(count.clone()));
+    }
+
     /// Writes the row for a bucket or the top level, followed by the rows of its child buckets.
     fn read_row(&mut self, bucket: &Json, path: &str, keys: &[Key], mut row: Row) {
         let index = self.table.reserve();
@@ -83,20 +92,9 @@ impl Reader {
                 continue;
             }
             if let Json::Object(_) = value {
-                self.read_metric(
-                    value,
-                    &join(path, strip_type_prefix(name)),
-                    type_prefix(name),
-                    &mut row,
-                    &mut nested,
-                );
+                self.read_metric(value, path, name, &mut row, &mut nested);
             } else if let Json::Number(number) = value {
-                self.table.put(
-                    &mut row,
-                    &join(path, name),
-                    ColumnRole::Value,
-                    Cell::Number(number.clone()),
-                );
+                self.put_value(&mut row, path, name, Cell::Number(number.clone()));
             }
         }
         self.table.fill(index, row);
@@ -112,11 +110,14 @@ impl Reader {
     fn read_metric<'a>(
         &mut self,
         aggregation: &'a Json,
-        path: &str,
-        kind: &'a str,
+        parent: &str,
+        name: &'a str,
         row: &mut Row,
         nested: &mut Vec<(&'a Json, String, &'a str)>,
     ) {
+        // With `typed_keys`, the name starts with the type of the aggregation.
+        let (kind, name) = name.split_once('#').unwrap_or(("", name));
+        let path = &join(parent, name);
         let documents = find_top_documents(aggregation);
         if let Some([only]) = documents {
             return self.read_top_metrics(only, path, row);
@@ -129,12 +130,7 @@ impl Reader {
             let formatted = aggregation.get(&format!("{name}_as_string")).and_then(Json::text);
             match (name.as_str(), value) {
                 ("meta", _) => {}
-                ("doc_count", Json::Number(count)) => self.table.put(
-                    row,
-                    &join(path, "count"),
-                    ColumnRole::Count,
-                    Cell::Number(count.clone()),
-                ),
+                ("doc_count", Json::Number(count)) => self.put_count(row, path, count),
                 ("value", value) => {
                     self.table.put(row, path, ColumnRole::Value, to_value_cell(value, formatted))
                 }
@@ -143,20 +139,9 @@ impl Reader {
                     let text = describe_top_hits(hits.get("hits").map_or(&[] as &[_], Json::items));
                     self.table.put(row, &join(path, "top hits"), ColumnRole::Key, Cell::Text(text));
                 }
-                (name, Json::Object(_)) => self.read_metric(
-                    value,
-                    &join(path, strip_type_prefix(name)),
-                    type_prefix(name),
-                    row,
-                    nested,
-                ),
+                (name, Json::Object(_)) => self.read_metric(value, path, name, row, nested),
                 (name, Json::Text(_)) if name.ends_with("_as_string") => {}
-                (name, value) => self.table.put(
-                    row,
-                    &join(path, name),
-                    ColumnRole::Value,
-                    to_value_cell(value, formatted),
-                ),
+                (name, value) => self.put_value(row, path, name, to_value_cell(value, formatted)),
             }
         }
     }
@@ -180,7 +165,7 @@ impl Reader {
             let time =
                 value.text().filter(|text| text.contains('-')).and_then(timestamp::from_text);
             let cell = time.map_or_else(|| to_value_cell(value, None), Cell::Time);
-            self.table.put(row, &join(path, field), ColumnRole::Value, cell);
+            self.put_value(row, path, field, cell);
         }
     }
 
@@ -190,21 +175,12 @@ impl Reader {
             values.entries().iter().filter(|(percent, _)| !percent.ends_with("_as_string"))
         {
             let formatted = values.get(&format!("{percent}_as_string")).and_then(Json::text);
-            self.table.put(
-                row,
-                &join(path, percent),
-                ColumnRole::Value,
-                to_value_cell(value, formatted),
-            );
+            self.put_value(row, path, percent, to_value_cell(value, formatted));
         }
         for item in values.items() {
             if let (Some(percent), Some(value)) = (item.get("key"), item.get("value")) {
-                self.table.put(
-                    row,
-                    &join(path, &percent.plain()),
-                    ColumnRole::Value,
-                    to_value_cell(value, item.get("value_as_string").and_then(Json::text)),
-                );
+                let formatted = item.get("value_as_string").and_then(Json::text);
+                self.put_value(row, path, &percent.plain(), to_value_cell(value, formatted));
             }
         }
     }
@@ -258,12 +234,7 @@ impl Reader {
                 self.table.put(&mut row, column, ColumnRole::Key, cell.clone());
             }
             if let Some(Json::Number(count)) = bucket.get("doc_count") {
-                self.table.put(
-                    &mut row,
-                    &join(path, "count"),
-                    ColumnRole::Count,
-                    Cell::Number(count.clone()),
-                );
+                self.put_count(&mut row, path, count);
             }
             self.read_row(bucket, path, &keys, row);
         }
@@ -328,16 +299,6 @@ fn to_key_cell(key: &Json, formatted: Option<&str>, kind: &str) -> Cell {
         (Json::Number(number), _) => Cell::Number(number.clone()),
         (other, _) => Cell::Text(other.plain()),
     }
-}
-
-/// Removes the `typed_keys` prefix: `sterms#by_api` becomes `by_api`.
-fn strip_type_prefix(name: &str) -> &str {
-    name.split_once('#').map_or(name, |(_, name)| name)
-}
-
-/// The `typed_keys` prefix, or an empty string.
-fn type_prefix(name: &str) -> &str {
-    name.split_once('#').map_or("", |(kind, _)| kind)
 }
 
 fn join(path: &str, name: &str) -> String {
