@@ -15,15 +15,23 @@ pub(super) const MAX_SENTENCE_CHARS: usize = 2_000;
 pub(super) const MAX_PARAGRAPH_CHARS: usize = 20_000;
 
 impl Context<'_> {
+    pub(super) fn invalid(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+        self.refuse(RefusalKind::Invalid, why, next_step)
+    }
+
+    pub(super) fn conflict(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+        self.refuse(RefusalKind::Conflict, why, next_step)
+    }
+
+    pub(super) fn missing(&self, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+        self.refuse(RefusalKind::Missing, why, next_step)
+    }
+
     /// Trims required text and checks its length in characters.
     pub(super) fn text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
         let text = self.optional_text(name, text, limit)?;
         if text.is_empty() {
-            return Err(self.refuse(
-                RefusalKind::Invalid,
-                format!("{name} is empty"),
-                format!("Write {name}."),
-            ));
+            return Err(self.invalid(format!("{name} is empty"), format!("Write {name}.")));
         }
         Ok(text)
     }
@@ -39,11 +47,7 @@ impl Context<'_> {
         let length = text.chars().count();
         if length > limit {
             let why = format!("{name} has {length} characters, at most {limit} are allowed");
-            return Err(self.refuse(
-                RefusalKind::Invalid,
-                why,
-                "Shorten it, or attach the long text as evidence.",
-            ));
+            return Err(self.invalid(why, "Shorten it, or attach the long text as evidence."));
         }
         Ok(text.to_owned())
     }
@@ -53,7 +57,7 @@ impl Context<'_> {
         let text = self.text("the ID", text, MAX_TITLE_CHARS)?;
         text.parse().ok().ok_or_else(|| {
             let why = format!("\"{text}\" is not the ID of {expected}");
-            self.refuse(RefusalKind::Invalid, why, format!("Choose {expected} of this incident."))
+            self.invalid(why, format!("Choose {expected} of this incident."))
         })
     }
 
@@ -71,7 +75,7 @@ impl Context<'_> {
             } else {
                 format!("Pick one of: {existing}.")
             };
-            self.refuse(RefusalKind::Missing, format!("there is no stream {key}"), next_step)
+            self.missing(format!("there is no stream {key}"), next_step)
         })
     }
 
@@ -86,7 +90,7 @@ impl Context<'_> {
             None => Ok(question),
             Some((stamp, ..)) => {
                 let why = format!("{id} was closed on {} UTC", stamp.at.day_time());
-                Err(self.refuse(RefusalKind::Conflict, why, "Ask a new question."))
+                Err(self.conflict(why, "Ask a new question."))
             }
         }
     }
@@ -108,11 +112,7 @@ impl Context<'_> {
             None => Ok(()),
             Some(retraction) => {
                 let why = format!("{claim} was already retracted, see {retraction}");
-                Err(self.refuse(
-                    RefusalKind::Conflict,
-                    why,
-                    "Record a new finding if there is something new to say.",
-                ))
+                Err(self.conflict(why, "Record a new finding if there is something new to say."))
             }
         }
     }
@@ -130,11 +130,9 @@ impl Context<'_> {
         let found = self.evidence(id)?;
         if let Some(retraction) = self.state.fallen.get(&id.into()) {
             let why = format!("{id} was retracted, see {retraction}");
-            return Err(self.refuse(
-                RefusalKind::Invalid,
-                why,
-                "Cite evidence that is not retracted, or run the query again.",
-            ));
+            return Err(
+                self.invalid(why, "Cite evidence that is not retracted, or run the query again.")
+            );
         }
         match found.executed_at() {
             Some(executed_at) if executed_at <= self.now => Ok(found),
@@ -143,28 +141,16 @@ impl Context<'_> {
                     "{id} was executed on {} UTC, which is in the future",
                     executed_at.day_time()
                 );
-                Err(self.refuse(
-                    RefusalKind::Invalid,
-                    why,
-                    "Cite evidence that has already been executed.",
-                ))
+                Err(self.invalid(why, "Cite evidence that has already been executed."))
             }
             None => match &found.what {
                 EvidenceKind::Run(run) if run.progress == Progress::Pending => {
                     let next_step = "Wait for the result, then try again. Your input is kept.";
-                    Err(self.refuse(
-                        RefusalKind::Conflict,
-                        format!("{id} has no result yet"),
-                        next_step,
-                    ))
+                    Err(self.conflict(format!("{id} has no result yet"), next_step))
                 }
                 EvidenceKind::Run(_) | EvidenceKind::Material { .. } => {
                     let why = format!("{id} ended without a result, so it cannot support a claim");
-                    Err(self.refuse(
-                        RefusalKind::Invalid,
-                        why,
-                        "Run the query again and cite the new record.",
-                    ))
+                    Err(self.invalid(why, "Run the query again and cite the new record."))
                 }
             },
         }
@@ -177,7 +163,7 @@ impl Context<'_> {
         next_step: &str,
     ) -> Result<Vec<EvidenceId>, Refusal> {
         if ids.is_empty() {
-            return Err(self.refuse(RefusalKind::Invalid, "no evidence is cited", next_step));
+            return Err(self.invalid("no evidence is cited", next_step));
         }
         let mut found = Vec::new();
         for id in ids {
@@ -207,11 +193,9 @@ impl Context<'_> {
         let found = self.require_evidence(ids, next_step)?;
         if found.iter().all(|id| self.is_failed_query(*id)) {
             let why = "all of the cited queries failed";
-            return Err(self.refuse(
-                RefusalKind::Invalid,
-                why,
-                "Run the query again, or record the result as inconclusive.",
-            ));
+            return Err(
+                self.invalid(why, "Run the query again, or record the result as inconclusive.")
+            );
         }
         Ok(found)
     }
@@ -253,7 +237,7 @@ impl Context<'_> {
             || "This incident has no items of that kind yet.".to_owned(),
             |near| format!("Check the ID; the closest match is {near}. To write it without citing, put it between backticks."),
         );
-        self.refuse(RefusalKind::Missing, format!("{id} is not in this incident"), next_step)
+        self.missing(format!("{id} is not in this incident"), next_step)
     }
 }
 

@@ -4,7 +4,7 @@ use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
 use crate::event::{CitationKind, Event};
 use crate::id::{AnyId, ContradictionId};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 
 const MAX_SIDES: usize = 12;
 
@@ -29,11 +29,8 @@ pub(super) fn note(
             }
             _ => {
                 let next_step = "Choose evidence, findings, hypotheses or timeline entries.";
-                return Err(context.refuse(
-                    RefusalKind::Invalid,
-                    format!("{side} can't be a side of a contradiction"),
-                    next_step,
-                ));
+                return Err(context
+                    .invalid(format!("{side} can't be a side of a contradiction"), next_step));
             }
         }
         if !existing.contains(side) {
@@ -43,7 +40,7 @@ pub(super) fn note(
     if existing.len() < 2 || existing.len() > MAX_SIDES {
         let why = format!("{} distinct sides were given", existing.len());
         let next_step = format!("List the conflicting claims: at least 2, at most {MAX_SIDES}.");
-        return Err(context.refuse(RefusalKind::Invalid, why, next_step));
+        return Err(context.invalid(why, next_step));
     }
     let contradiction = ContradictionId::next(&context.state.contradictions);
     Ok(Event::ContradictionNoted { contradiction, text, sides: existing }.into())
@@ -73,11 +70,7 @@ pub(super) fn explain(
         existing.sides.iter().any(|side| context.state.fallen.contains_key(side));
     if !has_retracted_side && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
         let next_step = "Cite evidence (E-17) or a finding (F-12) in the text, or retract the incorrect side first.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "the explanation cites no supporting evidence",
-            next_step,
-        ));
+        return Err(context.invalid("the explanation cites no supporting evidence", next_step));
     }
     Ok(Event::ContradictionExplained { contradiction, text, cites }.into())
 }

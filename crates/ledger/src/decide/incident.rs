@@ -7,7 +7,7 @@ use crate::command::{NewIncident, NewStream};
 use crate::event::{Attribute, Event, IncidentState, Part, Role};
 use crate::id::{ActorId, StreamKey, slug_of};
 use crate::may::Audience;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::rules::milestone_times;
 use crate::view::action_list::describe_pending_actions;
 use evidence::time::Micros;
@@ -17,11 +17,7 @@ const MAX_INITIAL_ITEMS: usize = 64;
 
 pub(super) fn open(context: &Context<'_>, new: &NewIncident) -> Result<Decision, Refusal> {
     if context.state.incident.is_some() {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            "the incident is already open",
-            "Open a new incident.",
-        ));
+        return Err(context.conflict("the incident is already open", "Open a new incident."));
     }
     check_severity(context, new.severity)?;
     check_past(context, "the onset", new.onset)?;
@@ -29,11 +25,7 @@ pub(super) fn open(context: &Context<'_>, new: &NewIncident) -> Result<Decision,
         let why = format!(
             "at most {MAX_INITIAL_ITEMS} labels and {MAX_INITIAL_ITEMS} streams can be given"
         );
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Leave some out; streams can be opened later.",
-        ));
+        return Err(context.invalid(why, "Leave some out; streams can be opened later."));
     }
     let actor = context.permit.actor();
     let mut events = vec![
@@ -135,7 +127,7 @@ fn check_resolution_time(context: &Context<'_>, at: Option<Micros>) -> Result<()
     let [onset, ..] = milestone_times(context.state);
     if let Some((_, onset)) = at.zip(onset.at).filter(|(at, onset)| at < onset) {
         let why = format!("the impact only began on {} UTC", onset.day_time());
-        return Err(context.refuse(RefusalKind::Invalid, why, "Enter a later time."));
+        return Err(context.invalid(why, "Enter a later time."));
     }
     check_past(context, "the resolution time", at)
 }
@@ -167,22 +159,14 @@ pub(super) fn change_severity(
 
 pub(super) fn close(context: &Context<'_>, why: &str) -> Result<Decision, Refusal> {
     if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            "the incident is already closed",
-            "Nothing needs to be done.",
-        ));
+        return Err(context.conflict("the incident is already closed", "Nothing needs to be done."));
     }
     Ok(Event::IncidentClosed { why: context.text("the reason", why, MAX_SENTENCE_CHARS)? }.into())
 }
 
 pub(super) fn reopen(context: &Context<'_>, why: &str) -> Result<Decision, Refusal> {
     if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_none()) {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            "the incident is not closed",
-            "Nothing needs to be done.",
-        ));
+        return Err(context.conflict("the incident is not closed", "Nothing needs to be done."));
     }
     Ok(Event::IncidentReopened { why: context.text("the reason", why, MAX_SENTENCE_CHARS)? }.into())
 }
@@ -217,11 +201,7 @@ pub(super) fn end_solo(
         && (incident.coordinator == *to || !context.state.members.contains_key(to))
     {
         let next_step = "Choose another member, or leave the streams unowned.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "the streams cannot be assigned to that person",
-            next_step,
-        ));
+        return Err(context.invalid("the streams cannot be assigned to that person", next_step));
     }
     let mut decision = Decision::from(Event::SoloEnded {});
     let own = context.state.streams.iter().filter(|stream| {
@@ -237,8 +217,7 @@ pub(super) fn end_solo(
 pub(super) fn open_stream(context: &Context<'_>, stream: &NewStream) -> Result<Decision, Refusal> {
     let audience = Audience::of(context.state);
     if stream.owner.as_ref().is_some_and(|owner| !audience.includes_id(owner)) {
-        return Err(context.refuse(
-            RefusalKind::Missing,
+        return Err(context.missing(
             "the owner is not a member of this private incident",
             "Add them to the incident first.",
         ));
@@ -284,11 +263,8 @@ pub(super) fn own_stream(
         && *new != context.permit.actor().id
         && !context.state.members.contains_key(new)
     {
-        return Err(context.refuse(
-            RefusalKind::Missing,
-            "the new owner is not a member of this incident",
-            "Let them join first.",
-        ));
+        return Err(context
+            .missing("the new owner is not a member of this incident", "Let them join first."));
     }
     Ok(Event::StreamOwned { stream: stream.clone(), owner: owner.cloned() }.into())
 }
@@ -298,11 +274,7 @@ pub(super) fn set_update_due(
     at: Option<Micros>,
 ) -> Result<Decision, Refusal> {
     if at.is_some_and(|at| at < context.now) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "that time has passed",
-            "Enter a future time in UTC.",
-        ));
+        return Err(context.invalid("that time has passed", "Enter a future time in UTC."));
     }
     if context.state.update_due == at {
         return Ok(Decision::default());
@@ -314,8 +286,7 @@ fn check_severity(context: &Context<'_>, severity: u8) -> Result<(), Refusal> {
     if (1..=5).contains(&severity) {
         return Ok(());
     }
-    Err(context.refuse(
-        RefusalKind::Invalid,
+    Err(context.invalid(
         format!("{severity} is not a valid severity"),
         "Enter a number from 1 (most severe) to 5.",
     ))
@@ -325,11 +296,7 @@ fn check_past(context: &Context<'_>, name: &str, at: Option<Micros>) -> Result<(
     match at {
         Some(at) if at > context.now => {
             let why = format!("{name}, {} UTC, is in the future", at.day_time());
-            Err(context.refuse(
-                RefusalKind::Invalid,
-                why,
-                "Give the time in UTC; it may be corrected later.",
-            ))
+            Err(context.invalid(why, "Give the time in UTC; it may be corrected later."))
         }
         _ => Ok(()),
     }

@@ -3,7 +3,7 @@
 use super::{Context, Decision, revision, steps};
 use crate::event::{Attribute, Event};
 use crate::id::{FindingId, HypothesisId};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::rules::{find_flaw, linked_findings, underlying_evidence};
 use crate::steps::{Step, StepRole};
 
@@ -41,7 +41,7 @@ pub(super) fn add_step(
     let parsed = Step::parse(line).and_then(|step| Some((step.finding?, step)));
     let (finding, mut step) = parsed.ok_or_else(|| {
         let next_step = "Write it as: role | time | finding | text.";
-        context.refuse(RefusalKind::Invalid, "the step has no role or no finding", next_step)
+        context.invalid("the step has no role or no finding", next_step)
     })?;
     let (state, role) = (context.state, step.role);
     let mut decision = check_finding(context, id, finding)?;
@@ -90,7 +90,7 @@ fn check_finding(
     let state = context.state;
     if state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
         let next_step = "Reopen the incident first.";
-        return Err(context.refuse(RefusalKind::Conflict, "the incident is closed", next_step));
+        return Err(context.conflict("the incident is closed", next_step));
     }
     let (hypothesis, found) = (context.hypothesis(id)?, context.active_finding(finding)?);
     context.require_active(id)?;

@@ -3,7 +3,7 @@
 use super::{Context, Decision};
 use crate::event::{Event, Role};
 use crate::id::ActorId;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::rules::{can_start_solo, streams_to_release};
 use crate::state::Stream;
 
@@ -14,8 +14,7 @@ pub(super) fn set_member(
 ) -> Result<Decision, Refusal> {
     let state = context.state;
     if role == Some(Role::Coordinator) || coordinator(context) == Some(member) {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
+        return Err(context.conflict(
             "an incident has exactly one coordinator",
             "Hand over coordination instead.",
         ));
@@ -58,8 +57,7 @@ pub(super) fn transfer_command(
     let can_query =
         |owner| owner == from || owner != to && role_of(context, owner) == Some(Role::Investigator);
     if !streams.is_empty() && !streams_to.is_none_or(can_query) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             "the new stream owner could not run queries",
             "Choose another investigator, or leave the streams unassigned.",
         ));
@@ -74,11 +72,8 @@ pub(super) fn start_solo(context: &Context<'_>) -> Result<Decision, Refusal> {
         return Ok(Decision::default());
     }
     if !can_start_solo(state) {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            "the incident has an investigator",
-            "Ask a stream owner to run queries.",
-        ));
+        return Err(context
+            .conflict("the incident has an investigator", "Ask a stream owner to run queries."));
     }
     let unowned: Vec<&Stream> = state
         .streams
@@ -107,16 +102,13 @@ fn reassign_after(cause: Event, streams: &[&Stream], owner: Option<&ActorId>) ->
 
 fn require_writer(context: &Context<'_>, member: &ActorId) -> Result<(), Refusal> {
     match role_of(context, member) {
-        None => Err(context.refuse(
-            RefusalKind::Missing,
+        None => Err(context.missing(
             "that person is not a member of this incident",
             "Add them to the incident first.",
         )),
-        Some(Role::Reader) => Err(context.refuse(
-            RefusalKind::Invalid,
-            "that person has read-only access",
-            "Change their role first.",
-        )),
+        Some(Role::Reader) => {
+            Err(context.invalid("that person has read-only access", "Change their role first."))
+        }
         Some(Role::Coordinator | Role::Investigator | Role::Responder) => Ok(()),
     }
 }

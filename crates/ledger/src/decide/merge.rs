@@ -4,7 +4,7 @@ use super::Context;
 use super::edit::set_attribute;
 use crate::event::{Attribute, Cite, Event, MomentKind};
 use crate::id::{ActionId, MomentId};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::state::Moment;
 
 /// Hides `id` behind `original`, which gains its citations, milestones and place in the
@@ -28,11 +28,11 @@ pub(super) fn merge(
     // Requiring a visible original also rules out cycles.
     if let Some(other) = state.find_original(original.id) {
         let why = format!("{} was merged into {other}", original.id);
-        return Err(context.refuse(RefusalKind::Conflict, why, "Choose an entry on the timeline."));
+        return Err(context.conflict(why, "Choose an entry on the timeline."));
     }
     if original.id == id {
         let why = "an entry cannot be merged into itself";
-        return Err(context.refuse(RefusalKind::Invalid, why, "Choose another entry."));
+        return Err(context.invalid(why, "Choose another entry."));
     }
     let mut events = Vec::from_iter(mark(&original.id.to_string())?);
     let mut cites = original.cites.clone();

@@ -5,7 +5,7 @@ use super::{Context, Decision};
 use crate::command::PassEnd;
 use crate::event::{Cite, Event};
 use crate::id::ParagraphId;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 
 pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.text("the impact", text, MAX_PARAGRAPH_CHARS)?;
@@ -40,15 +40,11 @@ pub(super) fn start_pass(context: &Context<'_>, title: &str) -> Result<Decision,
 /// A pass can be ended only once.
 pub(super) fn end_pass(context: &Context<'_>, end: &PassEnd) -> Result<Decision, Refusal> {
     let Some(current) = context.state.passes.last() else {
-        return Err(context.refuse(
-            RefusalKind::Missing,
-            "no pass was started",
-            "Start one, or write a status summary.",
-        ));
+        return Err(context.missing("no pass was started", "Start one, or write a status summary."));
     };
     if let Some(ended) = &current.ended {
         let why = format!("pass {} ended on {} UTC", current.number, ended.stamp.at.day_time());
-        return Err(context.refuse(RefusalKind::Conflict, why, "Start the next pass."));
+        return Err(context.conflict(why, "Start the next pass."));
     }
     let believed = context.text("the current understanding", &end.believed, MAX_PARAGRAPH_CHARS)?;
     let fell =
@@ -88,11 +84,7 @@ pub(super) fn revise_paragraph(
             .all(|base| existing.versions.iter().any(|version| version.stamp.seq == *base))
     {
         let why = "the edit is not based on a version of this paragraph";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Reload the paragraph and save again; your text is kept.",
-        ));
+        return Err(context.invalid(why, "Reload the paragraph and save again; your text is kept."));
     }
     let cites = context.resolve_citations(&text)?;
     let unchanged = existing.heads == bases

@@ -6,7 +6,7 @@ use super::{Context, Decision};
 use crate::command::{Expectation, NewPrediction};
 use crate::event::{Event, PredictedQuery, Score};
 use crate::id::{EvidenceId, PredictionId, StreamKey};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::rules::already_seen;
 use crate::state::{Prediction, Stamp};
 use sha2::{Digest, Sha256};
@@ -17,11 +17,7 @@ pub(super) fn seal(context: &Context<'_>, new: &NewPrediction) -> Result<Decisio
     let about = context.optional_text("the subject", &new.about, MAX_SENTENCE_CHARS)?;
     if new.concerns.is_none() && about.is_empty() {
         let next_step = "Specify the query, dump or measurement that will decide it.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "the prediction has no subject",
-            next_step,
-        ));
+        return Err(context.invalid("the prediction has no subject", next_step));
     }
     build_sealed(context, &new.stream, &new.expects, new.concerns.clone(), about, None)
 }
@@ -137,11 +133,7 @@ pub(super) fn score(
     context.resolve_citations(&why)?;
     if score == Score::NotDecidable && why.is_empty() {
         let next_step = "Say in one sentence what would have decided it.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "no reason is given why it can't be decided",
-            next_step,
-        ));
+        return Err(context.invalid("no reason is given why it can't be decided", next_step));
     }
     let evidence = match evidence {
         [] if score == Score::NotDecidable => Vec::new(),
@@ -159,8 +151,7 @@ pub(super) fn score(
                 executed.day_time(),
                 existing.sealed.at.day_time()
             );
-            return Err(context.refuse(
-                RefusalKind::Invalid,
+            return Err(context.invalid(
                 why,
                 "Run the query again and score the prediction with the new result.",
             ));

@@ -6,7 +6,7 @@ use crate::calculations::list_inputs;
 use crate::command::Expectation;
 use crate::event::{BodyRef, Event, Material, QueryEnd};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::rules::{Absence, absence_of};
 use crate::state::{EvidenceKind, Progress};
 use evidence::calculation::SOURCE;
@@ -50,11 +50,9 @@ pub(super) fn request_query(
     if let Some(earlier) = request.purpose.rerun
         && !matches!(context.evidence(earlier)?.what, EvidenceKind::Run(_))
     {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("{earlier} is not a query run"),
-            "Only queries can be rerun.",
-        ));
+        return Err(
+            context.invalid(format!("{earlier} is not a query run"), "Only queries can be rerun.")
+        );
     }
     if let Some(absence) = request.purpose.control {
         check_control(context, request, absence)?;
@@ -88,7 +86,7 @@ fn check_calculation(context: &Context<'_>, request: &QueryRequest<'_>) -> Resul
         let redactions = &context.state.redactions;
         if raw.is_some_and(|raw| redactions.iter().any(|it| it.bodies.contains(&raw.body))) {
             let why = format!("{id} was redacted");
-            return Err(context.refuse(RefusalKind::Invalid, why, "Use other evidence."));
+            return Err(context.invalid(why, "Use other evidence."));
         }
     }
     Ok(())
@@ -101,8 +99,7 @@ fn check_control(
     request: &QueryRequest<'_>,
     absence: EvidenceId,
 ) -> Result<(), Refusal> {
-    let invalid =
-        |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
+    let invalid = |why: String, next_step: &str| Err(context.invalid(why, next_step));
     let EvidenceKind::Run(run) = &context.evidence(absence)?.what else {
         return invalid(
             format!("{absence} is not a query run"),
@@ -149,19 +146,11 @@ pub(super) fn waive_control(
     match absence_of(context.state, evidence) {
         None => {
             let why = format!("{evidence} is not a zero or no-data result");
-            Err(context.refuse(
-                RefusalKind::Invalid,
-                why,
-                "Only zero and no-data results need a control.",
-            ))
+            Err(context.invalid(why, "Only zero and no-data results need a control."))
         }
         Some(Absence::ControlFailed { control }) => {
             let why = format!("a known event exists: {control} looked for it and did not find it");
-            Err(context.refuse(
-                RefusalKind::Conflict,
-                why,
-                "Use a different query: this one misses a known event.",
-            ))
+            Err(context.conflict(why, "Use a different query: this one misses a known event."))
         }
         Some(_) => Ok(Event::AbsenceExcused { evidence, why }.into()),
     }
@@ -195,16 +184,12 @@ pub(super) fn cancel(context: &Context<'_>, evidence: EvidenceId) -> Result<Deci
         EvidenceKind::Run(run) if run.progress == Progress::Pending => {
             Ok(Event::QueryEnded { evidence, how: QueryEnd::Cancelled, why: String::new() }.into())
         }
-        EvidenceKind::Run(_) => Err(context.refuse(
-            RefusalKind::Conflict,
-            "the query has already ended",
-            "Nothing needs to be done.",
-        )),
-        EvidenceKind::Material { .. } => Err(context.refuse(
-            RefusalKind::Invalid,
-            "it is not a query run",
-            "Nothing needs to be done.",
-        )),
+        EvidenceKind::Run(_) => {
+            Err(context.conflict("the query has already ended", "Nothing needs to be done."))
+        }
+        EvidenceKind::Material { .. } => {
+            Err(context.invalid("it is not a query run", "Nothing needs to be done."))
+        }
     }
 }
 
@@ -241,16 +226,11 @@ fn check_source(context: &Context<'_>, stream: &StreamKey, source: &str) -> Resu
         Some(configured) if configured == source => Ok(()),
         Some(configured) => {
             let why = format!("stream {stream} queries {configured}, not {source}");
-            Err(context.refuse(
-                RefusalKind::Invalid,
-                why,
-                format!("Query {configured}, or open a stream for {source}."),
-            ))
+            Err(context.invalid(why, format!("Query {configured}, or open a stream for {source}.")))
         }
         None => {
             let why = format!("stream {stream} has no source to query");
-            Err(context.refuse(
-                RefusalKind::Invalid,
+            Err(context.invalid(
                 why,
                 "Add a file, a paste or a statement instead, or use the stream of the source.",
             ))
@@ -262,17 +242,11 @@ fn check_query(context: &Context<'_>, query: &Query) -> Result<(), Refusal> {
     context.text("the query", query.ask.text(), MAX_QUERY_CHARS)?;
     context.check_window(Some(query.window))?;
     match &query.ask {
-        Ask::PromqlRange { step_secs: 0, .. } => Err(context.refuse(
-            RefusalKind::Invalid,
-            "the step is 0 seconds",
-            "Give a step of at least 1 second.",
-        )),
+        Ask::PromqlRange { step_secs: 0, .. } => {
+            Err(context.invalid("the step is 0 seconds", "Give a step of at least 1 second."))
+        }
         Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } if index.trim().is_empty() => {
-            Err(context.refuse(
-                RefusalKind::Invalid,
-                "no index is named",
-                "Name an index, an alias or a pattern.",
-            ))
+            Err(context.invalid("no index is named", "Name an index, an alias or a pattern."))
         }
         Ask::PromqlRange { .. }
         | Ask::PromqlInstant { .. }
@@ -304,8 +278,7 @@ fn check_material(
             if url.starts_with("http://") || url.starts_with("https://") {
                 return Ok(());
             }
-            Err(context.refuse(
-                RefusalKind::Invalid,
+            Err(context.invalid(
                 "the link is not an HTTP or HTTPS URL",
                 "Enter a URL that starts with http:// or https://.",
             ))
@@ -317,11 +290,7 @@ fn check_material(
             match lines {
                 Some((first, last)) if *first == 0 || last < first => {
                     let why = format!("lines {first} to {last} are not a valid range");
-                    Err(context.refuse(
-                        RefusalKind::Invalid,
-                        why,
-                        "Give the first line, from 1, and then the last.",
-                    ))
+                    Err(context.invalid(why, "Give the first line, from 1, and then the last."))
                 }
                 _ => Ok(()),
             }
@@ -333,7 +302,7 @@ fn check_material(
                     "the statement is dated {} UTC, which is in the future",
                     said_at.day_time()
                 );
-                return Err(context.refuse(RefusalKind::Invalid, why, "Give the time in UTC."));
+                return Err(context.invalid(why, "Give the time in UTC."));
             }
             Ok(())
         }
@@ -343,10 +312,6 @@ fn check_material(
 fn check_bytes(context: &Context<'_>, raw: Option<&BodyRef>) -> Result<(), Refusal> {
     match raw {
         Some(_) => Ok(()),
-        None => Err(context.refuse(
-            RefusalKind::Invalid,
-            "the content is missing",
-            "Attach the file, text or image.",
-        )),
+        None => Err(context.invalid("the content is missing", "Attach the file, text or image.")),
     }
 }

@@ -3,7 +3,7 @@
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
 use crate::event::{Event, IncidentState, SourceMode};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::state::{Incident, State};
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(super) fn set(
     let state = context.state;
     if !list_sources(state).contains(source) {
         let why = "no stream of this incident uses that source";
-        return Err(context.refuse(RefusalKind::Missing, why, "Check the source's name."));
+        return Err(context.missing(why, "Check the source's name."));
     }
     let has_ended = |incident: &Incident| {
         incident.closed.is_some() || incident.state == IncidentState::Resolved
@@ -26,7 +26,7 @@ pub(super) fn set(
         SourceMode::Normal => context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?,
         _ if state.incident.as_deref().is_some_and(has_ended) => {
             let why = "the incident is resolved or closed";
-            return Err(context.refuse(RefusalKind::Conflict, why, "Use an active incident."));
+            return Err(context.conflict(why, "Use an active incident."));
         }
         _ => context.text("the reason", why, MAX_SENTENCE_CHARS)?,
     };

@@ -5,7 +5,7 @@ use super::{Context, Decision};
 use crate::command::{MAX_MOMENTS, MomentCommand, NewMoment};
 use crate::event::{CitationKind, Cite, Event, Milestone, Precision};
 use crate::id::MomentId;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::rules::find_similar;
 use crate::text::one_line;
 
@@ -16,11 +16,7 @@ pub(super) fn add_moments(
 ) -> Result<Decision, Refusal> {
     if moments.is_empty() || moments.len() > MAX_MOMENTS {
         let why = format!("the request has {} timeline entries", moments.len());
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            format!("Add 1 to {MAX_MOMENTS} at once."),
-        ));
+        return Err(context.invalid(why, format!("Add 1 to {MAX_MOMENTS} at once.")));
     }
     let mut events = Vec::with_capacity(moments.len());
     let mut id = MomentId::next(&context.state.moments);
@@ -69,29 +65,20 @@ fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>
         [Some(occurred.at), occurred.until].into_iter().flatten().find(|at| *at > context.now)
     {
         let why = format!("{} UTC is in the future", at.day_time());
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Give the time it happened, in UTC; perhaps another zone was meant.",
-        ));
+        return Err(context
+            .invalid(why, "Give the time it happened, in UTC; perhaps another zone was meant."));
     }
     if occurred.until.is_some_and(|until| until < occurred.at) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "it ends before it begins",
-            "Give the earlier time first.",
-        ));
+        return Err(context.invalid("it ends before it begins", "Give the earlier time first."));
     }
     if occurred.precision == Precision::Between && occurred.until.is_none() {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             "only one of its two times is given",
             "Enter the earliest and latest possible times.",
         ));
     }
     if occurred.open && occurred.until.is_some() {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             "an ongoing entry cannot have an end time",
             "Either enter an end time or mark it as ongoing.",
         ));

@@ -4,7 +4,7 @@ use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
 use crate::event::Event;
 use crate::id::RetractionId;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::trap::{SavedTrap, TrapCommand};
 
 pub(super) fn decide(context: &Context<'_>, command: &TrapCommand) -> Result<Decision, Refusal> {
@@ -38,8 +38,7 @@ fn save(context: &Context<'_>, trap: &SavedTrap) -> Result<Option<Event>, Refusa
     }
     // Saving withdraws the confirmation, which agents and guests may not do.
     if traps.shared.contains(&retraction) && !context.state.is_private() {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
+        return Err(context.conflict(
             format!("the trap of {retraction} is confirmed for every incident"),
             "Limit it to this incident on the Traps page first.",
         ));
@@ -55,15 +54,11 @@ fn share(
     let traps = &context.state.traps;
     if traps.find_saved(retraction).is_none() {
         let why = format!("{retraction} has no trap");
-        return Err(context.refuse(RefusalKind::Missing, why, "Save one first."));
+        return Err(context.missing(why, "Save one first."));
     }
     if shared && context.state.is_private() {
         let why = "the traps of a private incident apply only within it";
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            why,
-            "Open the incident to everyone first.",
-        ));
+        return Err(context.conflict(why, "Open the incident to everyone first."));
     }
     let changes = traps.shared.contains(&retraction) != shared;
     Ok(changes.then_some(Event::TrapShared { retraction, shared }))

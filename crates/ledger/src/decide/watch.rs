@@ -5,7 +5,7 @@ use super::{Context, Decision};
 use crate::command::WatchCommand;
 use crate::event::Event;
 use crate::id::EvidenceId;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 
 const INTERVAL_RANGE_SECS: std::ops::RangeInclusive<u32> = 15..=3_600;
 
@@ -23,14 +23,11 @@ fn pin(context: &Context<'_>, evidence: EvidenceId, every_secs: u32) -> Result<D
             INTERVAL_RANGE_SECS.start(),
             INTERVAL_RANGE_SECS.end()
         );
-        return Err(context.refuse(RefusalKind::Invalid, why, "60 s is usual."));
+        return Err(context.invalid(why, "60 s is usual."));
     }
     if context.usable_evidence(evidence)?.run().is_none_or(|run| run.query.ask.is_calculation()) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("{evidence} is not a query run"),
-            "Choose a query run to repeat.",
-        ));
+        return Err(context
+            .invalid(format!("{evidence} is not a query run"), "Choose a query run to repeat."));
     }
     if context
         .state
