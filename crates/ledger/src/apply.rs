@@ -421,19 +421,11 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         | Event::PostMortemSigned { .. }
         | Event::TextRedacted { .. } => document::apply(state, stamp, event),
         Event::ImpactWritten { text, cites } => {
-            state.impact.push(Arc::new(AuthoredText {
-                stamp: stamp.clone(),
-                text: text.clone(),
-                cites: cites.clone(),
-            }));
+            state.impact.push(sign_text(stamp, text, cites));
             Ok(Touched::STATUS_SUMMARY)
         }
         Event::StandWritten { text, cites } => {
-            state.stand.push(Arc::new(AuthoredText {
-                stamp: stamp.clone(),
-                text: text.clone(),
-                cites: cites.clone(),
-            }));
+            state.stand.push(sign_text(stamp, text, cites));
             Ok(Touched::STATUS_SUMMARY)
         }
         Event::UpdateDue { at } => {
@@ -514,4 +506,8 @@ fn ensure_new<K: Ord + Display, V>(map: &BTreeMap<K, V>, id: &K) -> Result<(), S
 
 fn not_found(id: &impl Display) -> String {
     format!("names {id}, which is not there")
+}
+
+fn sign_text(stamp: &Stamp, text: &str, cites: &[Cite]) -> Arc<AuthoredText> {
+    Arc::new(AuthoredText { stamp: stamp.clone(), text: text.to_owned(), cites: cites.to_vec() })
 }

@@ -1,11 +1,10 @@
 //! Applies post-mortem, follow-up, watch and redaction events.
 
 use super::links::{link, link_all};
-use super::{Touched, ensure_new, get_mut};
+use super::{Touched, ensure_new, get_mut, sign_text};
 use crate::event::Event;
 use crate::state::{
-    AuthoredText, Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch,
-    WatchReading,
+    Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch, WatchReading,
 };
 use std::sync::Arc;
 
@@ -55,14 +54,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             if text.is_empty() {
                 state.parts.remove(part);
             } else {
-                state.parts.insert(
-                    *part,
-                    Arc::new(AuthoredText {
-                        stamp: stamp.clone(),
-                        text: text.clone(),
-                        cites: cites.clone(),
-                    }),
-                );
+                state.parts.insert(*part, sign_text(stamp, text, cites));
             }
             Ok(Touched::DOCUMENT)
         }

@@ -62,6 +62,12 @@ pub struct Mark {
     pub window: Window,
 }
 
+impl Mark {
+    fn point(x: f64, row: usize, item: usize, at: Micros) -> Self {
+        Self { x, width: 0.0, row, items: vec![item], window: Window { start: at, end: at } }
+    }
+}
+
 pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout {
     #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
     let span = ((window.end.0 - window.start.0) as f64).max(1.0);
@@ -174,16 +180,7 @@ impl LaneItems<'_> {
                 }
                 _ => {
                     *last = Some(marks.len());
-                    marks.push((
-                        band,
-                        Mark {
-                            x,
-                            width: 0.0,
-                            row: 0,
-                            items: vec![index],
-                            window: Window { start: at, end: at },
-                        },
-                    ));
+                    marks.push((band, Mark::point(x, 0, index, at)));
                 }
             }
         }
@@ -252,16 +249,7 @@ fn expand_small_clusters(
                 Some(last) => *last = x,
                 None => last.push(x),
             }
-            expanded.push((
-                band,
-                Mark {
-                    x,
-                    width: 0.0,
-                    row,
-                    items: vec![index],
-                    window: Window { start: at, end: at },
-                },
-            ));
+            expanded.push((band, Mark::point(x, row, index, at)));
         }
     }
     expanded

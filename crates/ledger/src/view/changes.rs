@@ -145,6 +145,10 @@ fn row(id: Option<AnyId>, did: impl Into<String>, text: &str) -> Description {
     Some((id, did.into(), text.to_owned()))
 }
 
+fn item_row(id: impl Into<AnyId>, did: impl Into<String>, text: &str) -> Description {
+    row(Some(id.into()), did, text)
+}
+
 /// Incident status and membership.
 fn describe_incident_event(event: &Event) -> Description {
     match event {
@@ -208,15 +212,15 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
             ),
         ),
         Event::QuestionAsked { question, stream, text, .. } => {
-            row(Some((*question).into()), format!("asked of {}", stream_name(stream)), text)
+            item_row(*question, format!("asked of {}", stream_name(stream)), text)
         }
-        Event::QuestionTaken { question } => row(Some((*question).into()), "taken", ""),
+        Event::QuestionTaken { question } => item_row(*question, "taken", ""),
         Event::QuestionReassigned { question, stream } => {
-            row(Some((*question).into()), format!("sent to {}", stream_name(stream)), "")
+            item_row(*question, format!("sent to {}", stream_name(stream)), "")
         }
         Event::QuestionAnswered { question, finding, text, .. } => {
             let answer = finding.map_or_else(|| text.clone(), |finding| finding.to_string());
-            row(Some((*question).into()), "answered", &answer)
+            item_row(*question, "answered", &answer)
         }
         Event::QuestionClosed { question, how, why } => {
             let label = match how {
@@ -224,7 +228,7 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
                 QuestionEnd::Unproven => "closed, nothing proven",
                 QuestionEnd::CouldNotLook => "closed, could not be checked",
             };
-            row(Some((*question).into()), label, why)
+            item_row(*question, label, why)
         }
         Event::QueryAsked { evidence, .. } | Event::QueryAnswered { evidence, .. }
             if context.state.is_probe(*evidence) =>
@@ -237,11 +241,7 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
             let pending =
                 matches!(&found.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
             if pending {
-                row(
-                    Some((*evidence).into()),
-                    "asked, not answered yet",
-                    &format_code(&evidence_title(found)),
-                )
+                item_row(*evidence, "asked, not answered yet", &format_code(&evidence_title(found)))
             } else {
                 None
             }
@@ -259,23 +259,19 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
                     value => format!("reads {value}"),
                 },
             };
-            row(Some((*evidence).into()), label, &format_code(&evidence_title(found)))
+            item_row(*evidence, label, &format_code(&evidence_title(found)))
         }
         Event::QueryEnded { evidence, why, .. } => {
-            row(Some((*evidence).into()), "ended without an answer", why)
+            item_row(*evidence, "ended without an answer", why)
         }
         Event::QueryNotSent { query, .. } => {
             row(None, "not sent", &format_code(&query.ask.entered_text()))
         }
-        Event::EvidenceAdded { evidence, title, .. } => {
-            row(Some((*evidence).into()), "added", title)
-        }
-        Event::MomentAdded { moment, text, .. } => row(Some((*moment).into()), "added", text),
-        Event::MomentCorrected { moment, text, .. } => {
-            row(Some((*moment).into()), "corrected", text)
-        }
+        Event::EvidenceAdded { evidence, title, .. } => item_row(*evidence, "added", title),
+        Event::MomentAdded { moment, text, .. } => item_row(*moment, "added", text),
+        Event::MomentCorrected { moment, text, .. } => item_row(*moment, "corrected", text),
         Event::MilestoneNamed { milestone, moment: Some(moment), .. } => {
-            row(Some((*moment).into()), "named", milestone.as_str())
+            item_row(*moment, "named", milestone.as_str())
         }
         Event::MilestoneNamed { milestone, moment: None, .. } => {
             row(None, "no longer named", milestone.as_str())
@@ -286,22 +282,20 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
 
 fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
-        Event::FindingRecorded { finding, text, .. } => {
-            row(Some((*finding).into()), "recorded", text)
-        }
+        Event::FindingRecorded { finding, text, .. } => item_row(*finding, "recorded", text),
         Event::FindingCompleted { finding, reasoning, ruled_out, could_not_check, .. } => {
             let text = reasoning.as_ref().or(ruled_out.as_ref()).or(could_not_check.as_ref());
-            row(Some((*finding).into()), "completed", text.map_or("", String::as_str))
+            item_row(*finding, "completed", text.map_or("", String::as_str))
         }
         Event::FindingAmended { finding, new, why, .. } => {
             let label = match why {
                 Amendment::Slip => "amended, minor correction",
                 Amendment::SharperReading => "amended, more precise",
             };
-            row(Some((*finding).into()), label, new)
+            item_row(*finding, label, new)
         }
         Event::ClaimRetracted { retraction, claim, why, .. } => {
-            row(Some(*claim), "retracted", &format!("{retraction} {why}"))
+            item_row(*claim, "retracted", &format!("{retraction} {why}"))
         }
         Event::ClaimsAffirmed { claims, why } => {
             let ids: Vec<String> =
@@ -309,13 +303,13 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             row(None, "reaffirmed", &format!("{} {why}", ids.join(", ")))
         }
         Event::HunchNoted { hypothesis, text, .. } => {
-            row(Some((*hypothesis).into()), "noted as a hunch", text)
+            item_row(*hypothesis, "noted as a hunch", text)
         }
         Event::HypothesisProposed { hypothesis, text, .. } => {
-            row(Some((*hypothesis).into()), "proposed", text)
+            item_row(*hypothesis, "proposed", text)
         }
         Event::RefuterAdded { hypothesis, question } => {
-            row(Some((*hypothesis).into()), "would be refuted by", &question.to_string())
+            item_row(*hypothesis, "would be refuted by", &question.to_string())
         }
         Event::RefuterLookedFor { question, observed, .. } => {
             let refutes =
@@ -327,7 +321,7 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             };
             let text =
                 refutes.map_or_else(String::new, |hypothesis| format!("would refute {hypothesis}"));
-            row(Some((*question).into()), label, &text)
+            item_row(*question, label, &text)
         }
         Event::HypothesisRelated { hypothesis, relation, other } => {
             let label = match relation {
@@ -335,13 +329,13 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
                 Relation::Subsumes => "is wider than",
                 Relation::Duplicates => "is the same as",
             };
-            row(Some((*hypothesis).into()), label, &other.to_string())
+            item_row(*hypothesis, label, &other.to_string())
         }
         Event::HypothesisDemoted { hypothesis, why, .. } => {
-            row(Some((*hypothesis).into()), "demoted to a trigger", why)
+            item_row(*hypothesis, "demoted to a trigger", why)
         }
         Event::CauseProposed { hypothesis, rival, .. } => {
-            row(Some((*hypothesis).into()), "proposed as the cause", &format!("against {rival}"))
+            item_row(*hypothesis, "proposed as the cause", &format!("against {rival}"))
         }
         Event::AnswerExpected { question, hypothesis, answer } => {
             let text = if answer.is_empty() {
@@ -349,14 +343,10 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             } else {
                 format!("{answer} if {hypothesis}")
             };
-            row(Some((*question).into()), "expected", &text)
+            item_row(*question, "expected", &text)
         }
-        Event::ParagraphWritten { paragraph, text, .. } => {
-            row(Some((*paragraph).into()), "written", text)
-        }
-        Event::ParagraphRevised { paragraph, text, .. } => {
-            row(Some((*paragraph).into()), "revised", text)
-        }
+        Event::ParagraphWritten { paragraph, text, .. } => item_row(*paragraph, "written", text),
+        Event::ParagraphRevised { paragraph, text, .. } => item_row(*paragraph, "revised", text),
         _ => None,
     }
 }
@@ -364,36 +354,32 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
 /// Controls, predictions, contradictions and actions.
 fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
-        Event::AbsenceExcused { evidence, why } => {
-            row(Some((*evidence).into()), "has no known event", why)
-        }
-        Event::PredictionSealed { prediction, text, .. } => {
-            row(Some((*prediction).into()), "sealed", text)
-        }
+        Event::AbsenceExcused { evidence, why } => item_row(*evidence, "has no known event", why),
+        Event::PredictionSealed { prediction, text, .. } => item_row(*prediction, "sealed", text),
         Event::PredictionScored { prediction, score, why, .. } => {
             let label = match score {
                 Score::Hit => "scored, a hit",
                 Score::Miss => "scored, a miss",
                 Score::NotDecidable => "scored, can't be decided",
             };
-            row(Some((*prediction).into()), label, why)
+            item_row(*prediction, label, why)
         }
         Event::ContradictionNoted { contradiction, text, .. } => {
-            row(Some((*contradiction).into()), "noted", text)
+            item_row(*contradiction, "noted", text)
         }
         Event::ContradictionExplained { contradiction, text, .. } => {
-            row(Some((*contradiction).into()), "explained", text)
+            item_row(*contradiction, "explained", text)
         }
-        Event::ActionProposed { action, text, .. } => row(Some((*action).into()), "proposed", text),
+        Event::ActionProposed { action, text, .. } => item_row(*action, "proposed", text),
         Event::ActionExpects { action, effect } | Event::MetricChosen { action, effect } => {
             let label = match effect.direction {
                 Direction::Up => "expected to raise",
                 Direction::Down => "expected to lower",
             };
-            row(Some((*action).into()), label, &format_code(effect.ask.text()))
+            item_row(*action, label, &format_code(effect.ask.text()))
         }
         Event::ActionDecided { action, approved, why } => {
-            row(Some((*action).into()), if *approved { "approved" } else { "declined" }, why)
+            item_row(*action, if *approved { "approved" } else { "declined" }, why)
         }
         Event::ActionDone { action, at, .. } => {
             let text = context
@@ -401,14 +387,14 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
                 .actions
                 .get(action)
                 .map_or_else(String::new, |action| action.text.clone());
-            row(Some((*action).into()), format!("done {} UTC", at.short()), &text)
+            item_row(*action, format!("done {} UTC", at.short()), &text)
         }
         Event::ActionCorrected { action, at } => {
-            row(Some((*action).into()), format!("was done {} UTC, as corrected", at.short()), "")
+            item_row(*action, format!("was done {} UTC, as corrected", at.short()), "")
         }
-        Event::ActionConfirmed { action } => row(Some((*action).into()), "confirmed", ""),
-        Event::EffectMeasured { action, before, after } => row(
-            Some((*action).into()),
+        Event::ActionConfirmed { action } => item_row(*action, "confirmed", ""),
+        Event::EffectMeasured { action, before, after } => item_row(
+            *action,
             "measured",
             &format!("{} before, {} after", before.median, after.median),
         ),
@@ -422,27 +408,25 @@ fn describe_report_event(event: &Event) -> Description {
         Event::PassEnded { pass, believed, .. } => {
             row(None, format!("pass {pass} ended"), believed)
         }
-        Event::FindingMended { finding, by, .. } => row(Some((*finding).into()), "fixed by", by),
-        Event::MendChecked { finding, holds, why, .. } => row(
-            Some((*finding).into()),
+        Event::FindingMended { finding, by, .. } => item_row(*finding, "fixed by", by),
+        Event::MendChecked { finding, holds, why, .. } => item_row(
+            *finding,
             if *holds { "its fix addresses it" } else { "its fix does not address it" },
             why,
         ),
-        Event::WatchPinned { evidence, .. } => row(Some((*evidence).into()), "watch started", ""),
+        Event::WatchPinned { evidence, .. } => item_row(*evidence, "watch started", ""),
         Event::WatchEnded { why } => row(None, "watch stopped", why),
         Event::ThingPinned { id, pinned } => {
-            row(Some(*id), if *pinned { "pinned" } else { "unpinned" }, "")
+            item_row(*id, if *pinned { "pinned" } else { "unpinned" }, "")
         }
         Event::PartWritten { text, .. } => row(None, "post-mortem written", text),
-        Event::CommentMade { on, text } => row(Some(*on), "commented on", text),
-        Event::FollowUpRecorded { follow_up, text, .. } => {
-            row(Some((*follow_up).into()), "recorded", text)
-        }
+        Event::CommentMade { on, text } => item_row(*on, "commented on", text),
+        Event::FollowUpRecorded { follow_up, text, .. } => item_row(*follow_up, "recorded", text),
         Event::FollowUpAssigned { follow_up, owner, .. } => {
-            row(Some((*follow_up).into()), "assigned to", owner)
+            item_row(*follow_up, "assigned to", owner)
         }
         Event::FollowUpClosed { follow_up, done, why } => {
-            row(Some((*follow_up).into()), if *done { "done" } else { "cancelled" }, why)
+            item_row(*follow_up, if *done { "done" } else { "cancelled" }, why)
         }
         Event::AliasSet { .. } => row(None, "alias set", ""),
         Event::PostMortemPublished { version, why, .. } => {
@@ -481,23 +465,21 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             row(*item, format!("{} {change}", attribute.label()), value)
         }
         Event::ResultDiagnosed(diagnosis) => {
-            row(Some(diagnosis.evidence.into()), "diagnosed", &diagnosis.title)
+            item_row(diagnosis.evidence, "diagnosed", &diagnosis.title)
         }
-        Event::TextEdited { item, text, .. } => row(Some(*item), "edited", text),
-        Event::TrapRaised(raised) => {
-            row(Some(raised.evidence.into()), "known trap", &raised.warning)
-        }
-        Event::TrapSaved(trap) => row(Some(trap.retraction.into()), "trap saved", &trap.warning),
-        Event::TrapShared { retraction, shared } => row(
-            Some((*retraction).into()),
+        Event::TextEdited { item, text, .. } => item_row(*item, "edited", text),
+        Event::TrapRaised(raised) => item_row(raised.evidence, "known trap", &raised.warning),
+        Event::TrapSaved(trap) => item_row(trap.retraction, "trap saved", &trap.warning),
+        Event::TrapShared { retraction, shared } => item_row(
+            *retraction,
             if *shared { "trap confirmed" } else { "trap limited to this incident" },
             "",
         ),
         Event::TrapMuted { trap, muted } => {
             row(None, if *muted { "trap muted" } else { "trap unmuted" }, trap)
         }
-        Event::ChartPinned { pin, pinned } => row(
-            Some(pin.evidence.into()),
+        Event::ChartPinned { pin, pinned } => item_row(
+            pin.evidence,
             if *pinned { "pinned to the overview" } else { "unpinned from the overview" },
             "",
         ),

@@ -1,7 +1,7 @@
 //! Previews of the items cited in a text.
 
 use crate::event::Material;
-use crate::id::AnyId;
+use crate::id::{AnyId, StreamKey};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{HypothesisState, score_of, state_of};
 use crate::state::{EvidenceKind, Finding, Paragraph, State, Version};
@@ -114,34 +114,30 @@ fn list_ids(state: &State) -> Vec<AnyId> {
 
 pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {
     let base_status = item_status(state, impact, id);
-    let title;
-    let (kind, stream, at, text, shown, standing) = match id {
+    let build = |kind: &str, stream: Option<&StreamKey>, at, text: &str, standing| Chip {
+        id,
+        kind: kind.to_owned(),
+        stream: stream.map(|key| stream_link(state, key)),
+        at,
+        text: one_line(text, MAX_LINE_CHARS),
+        shown: None,
+        standing,
+        cited_by: state.cited_by.get(&id).map_or(0, |citing| count(citing.len())),
+    };
+    Some(match id {
         AnyId::EvidenceId(id) => {
             let record = state.evidence.get(&id)?;
-            title = evidence_title(record);
+            let (kind, title) = (evidence_kind(&record.what), evidence_title(record));
             let shown = describe_result(state, record);
             let standing =
                 if shown.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
-            (
-                evidence_kind(&record.what),
-                Some(&record.stream),
-                record.recorded.at,
-                title.as_str(),
-                Some(shown),
-                standing,
-            )
+            let chip = build(kind, Some(&record.stream), record.recorded.at, &title, standing);
+            Chip { shown: Some(shown), ..chip }
         }
         AnyId::FindingId(id) => {
             let finding = state.findings.get(&id)?;
             let standing = finding_status(finding, base_status);
-            (
-                "finding",
-                Some(&finding.stream),
-                finding.recorded.at,
-                finding.text.as_str(),
-                None,
-                standing,
-            )
+            build("finding", Some(&finding.stream), finding.recorded.at, &finding.text, standing)
         }
         AnyId::HypothesisId(id) => {
             let hypothesis = state.hypotheses.get(&id)?;
@@ -151,12 +147,11 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
             } else {
                 base_status
             };
-            (
+            build(
                 state_label(hypothesis_state),
                 None,
                 hypothesis.noted.at,
-                hypothesis.text.as_str(),
-                None,
+                &hypothesis.text,
                 standing,
             )
         }
@@ -164,37 +159,23 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
             let question = state.questions.get(&id)?;
             let open = state.is_open(question);
             let standing = if open { ItemStatus::Pending } else { ItemStatus::Stands };
-            (
-                "question",
-                Some(&question.stream),
-                question.asked.at,
-                question.text.as_str(),
-                None,
-                standing,
-            )
+            build("question", Some(&question.stream), question.asked.at, &question.text, standing)
         }
         AnyId::RetractionId(id) => {
             let retraction = state.retractions.get(&id)?;
-            (
-                "retraction",
-                None,
-                retraction.stamp.at,
-                retraction.why.as_str(),
-                None,
-                ItemStatus::Stands,
-            )
+            build("retraction", None, retraction.stamp.at, &retraction.why, ItemStatus::Stands)
         }
         AnyId::ParagraphId(id) => {
             let paragraph = state.paragraphs.get(&id)?;
             let text = newest_head(paragraph).map_or("", |version| version.text.as_str());
-            ("paragraph", None, paragraph.written.at, text, None, base_status)
+            build("paragraph", None, paragraph.written.at, text, base_status)
         }
         AnyId::ActionId(id) => {
             let action = state.actions.get(&id)?;
             let open = action.done.is_none()
                 && action.decided.as_ref().is_none_or(|(_, approved, _)| *approved);
             let standing = if open { ItemStatus::Pending } else { base_status };
-            ("action", None, action.proposed.at, action.text.as_str(), None, standing)
+            build("action", None, action.proposed.at, &action.text, standing)
         }
         AnyId::PredictionId(id) => {
             let prediction = state.predictions.get(&id)?;
@@ -203,12 +184,11 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
             } else {
                 ItemStatus::Stands
             };
-            (
+            build(
                 "prediction",
                 Some(&prediction.stream),
                 prediction.sealed.at,
-                prediction.text.as_str(),
-                None,
+                &prediction.text,
                 standing,
             )
         }
@@ -216,42 +196,24 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
             let contradiction = state.contradictions.get(&id)?;
             let standing =
                 if contradiction.explained.is_none() { ItemStatus::Pending } else { base_status };
-            (
-                "contradiction",
-                None,
-                contradiction.noted.at,
-                contradiction.text.as_str(),
-                None,
-                standing,
-            )
+            build("contradiction", None, contradiction.noted.at, &contradiction.text, standing)
         }
         AnyId::FollowUpId(id) => {
             let follow_up = state.follow_ups.get(&id)?;
             let standing =
                 if follow_up.closed.is_none() { ItemStatus::Pending } else { ItemStatus::Stands };
-            ("follow-up", None, follow_up.recorded.at, follow_up.text.as_str(), None, standing)
+            build("follow-up", None, follow_up.recorded.at, &follow_up.text, standing)
         }
         AnyId::MomentId(id) => {
             let moment = state.moments.get(&id)?;
-            (
+            build(
                 "timeline entry",
                 moment.stream.as_ref(),
                 moment.recorded.at,
-                moment.text.as_str(),
-                None,
+                &moment.text,
                 base_status,
             )
         }
-    };
-    Some(Chip {
-        id,
-        kind: kind.to_owned(),
-        stream: stream.map(|key| stream_link(state, key)),
-        at,
-        text: one_line(text, MAX_LINE_CHARS),
-        shown,
-        standing,
-        cited_by: state.cited_by.get(&id).map_or(0, |citing| count(citing.len())),
     })
 }
 

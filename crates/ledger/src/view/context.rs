@@ -276,16 +276,6 @@ pub(crate) fn evidence_title(record: &Evidence) -> String {
 /// A zero is a true zero only if a control verifies it. The summary covers the whole result, so a
 /// result that also contains a nonzero number counts as a value.
 pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
-    let without_answer = |sign| ResultDisplay {
-        sign,
-        headline: Headline::default(),
-        sentence: String::new(),
-        reason: None,
-        missing: Vec::new(),
-        truncated: None,
-        warnings: 0,
-        absence: None,
-    };
     let EvidenceKind::Run(run) = &record.what else { return without_answer(ResultKind::Material) };
     let summary = match &run.progress {
         Progress::Pending => return without_answer(ResultKind::Pending),
@@ -317,5 +307,18 @@ pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
             .map(|_| 1)
             .sum(),
         absence,
+    }
+}
+
+pub(super) fn without_answer(sign: ResultKind) -> ResultDisplay {
+    ResultDisplay {
+        sign,
+        headline: Headline::default(),
+        sentence: String::new(),
+        reason: None,
+        missing: Vec::new(),
+        truncated: None,
+        warnings: 0,
+        absence: None,
     }
 }

@@ -5,7 +5,7 @@ use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
 use crate::state::{Evidence, EvidenceKind, Progress, Run, State, Stream, UnsentQuery};
 use crate::view::chip::Chips;
 use crate::view::context::{
-    ReferencedIds, ViewContext, chart_title, describe_result, evidence_title,
+    ReferencedIds, ViewContext, chart_title, describe_result, evidence_title, without_answer,
 };
 use crate::view::finding::{FindingView, collect_ids, finding_view};
 use crate::view::paging::{PageRequest, Paging};
@@ -13,7 +13,6 @@ use crate::view::parts::{Attribution, Person, ResultDisplay, ResultKind, count};
 use crate::view::prediction::{self, PredictionRow, prediction_of_run};
 use crate::view::question::{QuestionRow, QuestionState, question_row};
 use evidence::query::Query;
-use evidence::reading::Headline;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -290,10 +289,7 @@ fn chain_key(state: &State, record: &Evidence) -> ChainKey {
             // A rerun always refers to a lower ID. Following only those links rules out cycles.
             while let Some(before) = earlier.filter(|before| *before < root) {
                 root = before;
-                earlier = match state.evidence.get(&before).map(|record| &record.what) {
-                    Some(EvidenceKind::Run(run)) => run.rerun_of,
-                    Some(EvidenceKind::Material { .. }) | None => None,
-                };
+                earlier = state.find_run(before).and_then(|run| run.rerun_of);
             }
             ChainKey::Root(root)
         }
@@ -331,14 +327,8 @@ pub(super) fn unsent_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> Hi
         chart_title: None,
         place: Place { number: 1, of: 1 },
         shown: ResultDisplay {
-            sign: ResultKind::CouldNotAsk,
-            headline: Headline::default(),
-            sentence: String::new(),
             reason: Some(attempt.reason.clone()),
-            missing: Vec::new(),
-            truncated: None,
-            warnings: 0,
-            absence: None,
+            ..without_answer(ResultKind::CouldNotAsk)
         },
         executed_at: None,
         took_us: None,

@@ -100,7 +100,7 @@ impl TimelineParams {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelinePage {
     /// The displayed window; `None` without entries.
     pub window: Option<Window>,
@@ -204,17 +204,8 @@ fn draw_linked(
 ) -> Option<(Window, String)> {
     let window = resolve_window(items, params, onset).filter(|_| !items.is_empty())?;
     let (item_prefix, window_prefix) = (format!("/i/{slug}/"), window_url_prefix(slug, params));
-    Some((
-        window,
-        render(
-            state,
-            items,
-            window,
-            params.axis,
-            width,
-            &Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone },
-        ),
-    ))
+    let links = Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone };
+    Some((window, svg_for(state, &layout(items, window, params.axis, width), items, &links)))
 }
 
 /// Like [`draw_window`], but without links, for exports.
@@ -225,17 +216,8 @@ pub fn draw_standalone(
 ) -> Option<(Window, String)> {
     let items = items(state, names, params.lanes, params.axis);
     let window = resolve_window(&items, params, onset(state)).filter(|_| !items.is_empty())?;
-    Some((
-        window,
-        render(
-            state,
-            &items,
-            window,
-            params.axis,
-            WIDTH,
-            &Links { thing: None, window: None, zone: None },
-        ),
-    ))
+    let links = Links { thing: None, window: None, zone: None };
+    Some((window, svg_for(state, &layout(&items, window, params.axis, WIDTH), &items, &links)))
 }
 
 /// When the incident began, if recorded.
@@ -270,21 +252,8 @@ fn window_url_prefix(slug: &Slug, params: TimelineParams) -> String {
 
 /// Builds the page without its drawing, for callers that use [`draw_window`] themselves.
 pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> TimelinePage {
-    let all = extent(items, params.axis);
-    let Some(all) = all else {
-        return TimelinePage {
-            window: None,
-            whole: None,
-            days: Vec::new(),
-            drawing: String::new(),
-            rows: Vec::new(),
-            more: 0,
-            turns: milestone_times(state).to_vec(),
-            gaps: Vec::new(),
-            more_gaps: 0,
-            feeds: Vec::new(),
-            chips: Chips::new(),
-        };
+    let Some(all) = extent(items, params.axis) else {
+        return TimelinePage { turns: milestone_times(state).to_vec(), ..TimelinePage::default() };
     };
     let window = resolve_window(items, params, onset(state)).unwrap_or(all);
     let inside: Vec<&Item> = within(items, window, params.axis).collect();
@@ -336,17 +305,6 @@ fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterato
         let (start, end) = item.on(axis);
         start <= window.end && end >= window.start
     })
-}
-
-fn render(
-    state: &State,
-    items: &[Item],
-    window: Window,
-    axis: Axis,
-    width: f64,
-    links: &Links<'_>,
-) -> String {
-    svg_for(state, &layout(items, window, axis, width), items, links)
 }
 
 pub(super) fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
