@@ -168,17 +168,7 @@ impl Source for StreamSource<'_> {
             "" => self.command_id.clone(),
             key => ids::derive_command(self.command_id, key),
         };
-        let request = RunRequest {
-            stream: self.stream.clone(),
-            source: self.name.clone(),
-            query,
-            question: None,
-            rerun_of: None,
-            control_of: None,
-            expects: None,
-            then: None,
-            link: None,
-        };
+        let request = RunRequest::new(self.stream.clone(), self.name.clone(), query);
         let mut first_query = self.first_query.lock().await;
         let (analysis, first, part) = (self.analysis.clone(), *first_query, key.to_owned());
         let link = move |query: EvidenceId| {

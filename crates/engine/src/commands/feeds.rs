@@ -13,7 +13,7 @@ use ledger::command::CommandResult;
 use ledger::event::MomentKind;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::rules::feeds;
-use ledger::state::{EvidenceKind, State};
+use ledger::state::State;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
@@ -61,11 +61,7 @@ impl Engine {
     ) -> Result<CommandResult, ApiError> {
         let feed =
             feeds(state).into_iter().find(|feed| feed.first == first).ok_or(ApiError::Missing)?;
-        let Some(EvidenceKind::Run(run)) =
-            state.evidence.get(&feed.evidence).map(|record| &record.what)
-        else {
-            return Err(ApiError::Missing);
-        };
+        let run = state.find_run(feed.evidence).ok_or(ApiError::Missing)?;
         let (reply, imported) = oneshot::channel();
         let then = PendingImport {
             actor: actor.clone(),
@@ -93,15 +89,9 @@ impl Engine {
                 .unwrap_or(query);
         }
         let request = RunRequest {
-            stream: feed.stream,
-            source: run.source.clone(),
-            query,
-            question: None,
             rerun_of: Some(feed.evidence),
-            control_of: None,
-            expects: None,
             then: Some(then),
-            link: None,
+            ..RunRequest::new(feed.stream, run.source.clone(), query)
         };
         let evidence = match self.enqueue(actor, (ledger, state), command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,

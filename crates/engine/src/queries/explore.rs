@@ -382,15 +382,8 @@ impl Job {
             }
         }
         let request = RunRequest {
-            stream: self.stream.clone(),
-            source: self.source.clone(),
-            query,
-            question: None,
-            rerun_of: None,
-            control_of: None,
-            expects: None,
-            then: None,
             link: parent.map(RunLink::ProbeOf),
+            ..RunRequest::new(self.stream.clone(), self.source.clone(), query)
         };
         self.engine.enqueue(&self.actor, (&self.ledger, state), command_id, request).await
     }

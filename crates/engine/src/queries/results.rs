@@ -16,7 +16,7 @@ use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table, 
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 
 /// Rows in a preview. Downloads are complete.
@@ -39,17 +39,7 @@ impl Engine {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?.clone();
         let raw = raw_of(&record).cloned();
         if raw.as_ref().is_some_and(|raw| is_redacted(state, &raw.body)) {
-            let holds = ResultContent::TakenOut;
-            return Ok(ResultView {
-                evidence,
-                holds,
-                sentence: String::new(),
-                raw_head: String::new(),
-                raw_bytes: 0,
-                curl: None,
-                link_out: None,
-                sha256: None,
-            });
+            return Ok(without_body(evidence, ResultContent::TakenOut));
         }
         let shown = match &record.what {
             EvidenceKind::Run(run) => self.sources.preview_request(&run.source, &run.query),
@@ -128,12 +118,16 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
     };
     let text = if evidence::transport::is_binary(bytes) { &[] } else { bytes };
     let (raw_head, raw_bytes) = (text_head(text, RAW_PREVIEW_BYTES), bytes.len() as u64);
+    ResultView { raw_head, raw_bytes, ..without_body(record.id, holds) }
+}
+
+fn without_body(evidence: EvidenceId, holds: ResultContent) -> ResultView {
     ResultView {
-        evidence: record.id,
+        evidence,
         holds,
         sentence: String::new(),
-        raw_head,
-        raw_bytes,
+        raw_head: String::new(),
+        raw_bytes: 0,
         curl: None,
         link_out: None,
         sha256: None,
@@ -143,10 +137,7 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
 /// The reference to the evidence's stored body, if it has one.
 pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
     match &evidence.what {
-        EvidenceKind::Run(run) => match &run.progress {
-            Progress::Answered(answered) => answered.raw.as_ref(),
-            Progress::Pending | Progress::Ended { .. } => None,
-        },
+        EvidenceKind::Run(run) => run.answer()?.raw.as_ref(),
         EvidenceKind::Material { raw, .. } => raw.as_ref(),
     }
 }
@@ -156,22 +147,14 @@ pub(crate) fn parse_response<'a>(
     record: &'a Evidence,
     bytes: &[u8],
 ) -> Option<(&'a Query, Reading)> {
-    let EvidenceKind::Run(run) = &record.what else { return None };
-    let Progress::Answered(answered) = &run.progress else { return None };
+    let run = record.run()?;
+    let answered = run.answer()?;
     if let Some(reading) = analysis::changes::read_response(&run.query, bytes) {
         return Some((&run.query, reading));
     }
     let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
-    Some((
-        &run.query,
-        sources::parse_response(
-            &run.query,
-            answered.status.unwrap_or(200),
-            media_type,
-            bytes,
-            usize::MAX,
-        ),
-    ))
+    let status = answered.status.unwrap_or(200);
+    Some((&run.query, sources::parse_response(&run.query, status, media_type, bytes, usize::MAX)))
 }
 
 /// The response after [`drop_context_series`].

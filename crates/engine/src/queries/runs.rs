@@ -32,6 +32,7 @@ use store::coordination::Lease;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+const OPERATION: &str = "could not run the query";
 const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
 /// Delay before retrying a failed write of a result. Doubles with each attempt.
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(250);
@@ -104,13 +105,10 @@ pub(crate) struct RunRequest {
 }
 
 impl RunRequest {
-    /// A query in the stream and on the source of an earlier run.
-    pub fn beside(state: &State, earlier: EvidenceId, query: Query) -> Result<Self, ApiError> {
-        let (record, run) =
-            state.evidence.get(&earlier).zip(state.find_run(earlier)).ok_or(ApiError::Missing)?;
-        Ok(Self {
-            stream: record.stream.clone(),
-            source: run.source.clone(),
+    pub fn new(stream: StreamKey, source: String, query: Query) -> Self {
+        Self {
+            stream,
+            source,
             query,
             question: None,
             rerun_of: None,
@@ -118,7 +116,14 @@ impl RunRequest {
             expects: None,
             then: None,
             link: None,
-        })
+        }
+    }
+
+    /// A query in the stream and on the source of an earlier run.
+    pub fn beside(state: &State, earlier: EvidenceId, query: Query) -> Result<Self, ApiError> {
+        let (record, run) =
+            state.evidence.get(&earlier).zip(state.find_run(earlier)).ok_or(ApiError::Missing)?;
+        Ok(Self::new(record.stream.clone(), run.source.clone(), query))
     }
 }
 
@@ -135,18 +140,9 @@ impl Engine {
         let source = source_of(state, &form.stream)?;
         let query = self.resolve_query(state, &form, &source)?;
         let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
-        let query_request = RunRequest {
-            stream,
-            source,
-            query,
-            question,
-            rerun_of,
-            control_of,
-            expects,
-            then: None,
-            link: None,
-        };
-        self.enqueue(actor, (ledger, state), command_id, query_request).await
+        let plain = RunRequest::new(stream, source, query);
+        let request = RunRequest { question, rerun_of, control_of, expects, ..plain };
+        self.enqueue(actor, (ledger, state), command_id, request).await
     }
 
     /// Like [`run`](Self::run), for a query that is already resolved.
@@ -203,7 +199,7 @@ impl Engine {
         if query.ask.is_esql() && !self.sources.list_unsupported_languages(&source).await.is_empty()
         {
             let cause = format!("{source} does not support ES|QL");
-            return Err(refuse("could not run the query", cause, "Use KQL, Lucene or Query DSL."));
+            return Err(refuse(OPERATION, cause, "Use KQL, Lucene or Query DSL."));
         }
         if let Some(not_sent) = self.find_refusal(state, &source, &query).await? {
             let reason = not_sent.reason.clone();
@@ -408,19 +404,13 @@ impl Engine {
         // The form's preview uses the same function.
         let plan =
             plan_query(key, &form.from, &form.to, &form.step, &times, config.policy.max_points)
-                .map_err(|error| {
-                    refuse("could not run the query", error.to_string(), CORRECT_AND_RETRY)
-                })?;
+                .map_err(|error| refuse(OPERATION, error.to_string(), CORRECT_AND_RETRY))?;
         if form.text.trim().is_empty() {
-            return Err(refuse(
-                "could not run the query",
-                "there is no query text",
-                "Type a query first.",
-            ));
+            return Err(refuse(OPERATION, "there is no query text", "Type a query first."));
         }
         let language = descriptor.find_language(key).ok_or_else(|| {
             let cause = format!("{source} does not support the language \"{key}\"");
-            refuse("could not run the query", cause, CORRECT_AND_RETRY)
+            refuse(OPERATION, cause, CORRECT_AND_RETRY)
         })?;
         let (step_secs, piece_secs) = match plan.step {
             Step::Every { secs, piece_secs, .. } => (Some(secs), piece_secs),
@@ -445,17 +435,13 @@ pub(crate) fn find_evidence(created: &[AnyId]) -> Result<EvidenceId, ApiError> {
 
 pub(crate) fn source_of(state: &State, stream: &StreamKey) -> Result<String, ApiError> {
     let stream = state.stream(stream).ok_or_else(|| {
-        let todo = "Choose one of the incident's streams.".to_owned();
-        Refusal {
-            kind: RefusalKind::Missing,
-            what: "could not run the query".to_owned(),
-            why: format!("there is no stream {stream}"),
-            todo,
-        }
+        let (why, hint) =
+            (format!("there is no stream {stream}"), "Choose one of the incident's streams.");
+        Refusal::new(RefusalKind::Missing, OPERATION, why, hint)
     })?;
     stream.source.clone().ok_or_else(|| {
         refuse(
-            "could not run the query",
+            OPERATION,
             format!("the stream {} has no source to query", stream.name),
             CORRECT_AND_RETRY,
         )
@@ -463,11 +449,7 @@ pub(crate) fn source_of(state: &State, stream: &StreamKey) -> Result<String, Api
 }
 
 fn no_source(source: &str) -> ApiError {
-    let refusal = Refusal {
-        kind: RefusalKind::Missing,
-        what: "could not run the query".to_owned(),
-        why: format!("the source {source} is not configured on this server"),
-        todo: "Ask the server's administrator to add it to the configuration file.".to_owned(),
-    };
-    refusal.into()
+    let why = format!("the source {source} is not configured on this server");
+    let hint = "Ask the server's administrator to add it to the configuration file.";
+    Refusal::new(RefusalKind::Missing, OPERATION, why, hint).into()
 }
