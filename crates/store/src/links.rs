@@ -52,6 +52,17 @@ pub struct UploadRow {
 
 type LinkColumns = (String, String, String, String, String, i64, i64);
 
+/// Selects [`LinkColumns`].
+macro_rules! select_links {
+    ($rest:literal) => {
+        concat!(
+            "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses ",
+            "from links k join ledgers l on l.ledger_id = k.ledger_id ",
+            $rest
+        )
+    };
+}
+
 impl People {
     pub async fn add_link(
         &self,
@@ -84,42 +95,23 @@ impl People {
         &self,
         secret_sha256: &[u8; 32],
     ) -> Result<Option<LinkRow>, StoreError> {
-        let found: Option<LinkColumns> = sql(
-            "look up a join link",
-            "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
-             from links k join ledgers l on l.ledger_id = k.ledger_id where k.secret_sha256 = $1",
-        )
-        .bind(secret_sha256)
-        .fetch_optional(&self.database)
-        .await?;
-        found.map(to_link).transpose()
+        let select = sql("look up a join link", select_links!("where k.secret_sha256 = $1"));
+        select.bind(secret_sha256).fetch_optional(&self.database).await?.map(to_link).transpose()
     }
 
     /// Includes expired links.
     pub async fn find_link(&self, link: &str) -> Result<Option<LinkRow>, StoreError> {
-        let found: Option<LinkColumns> = sql(
-            "look up a join link",
-            "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
-             from links k join ledgers l on l.ledger_id = k.ledger_id where k.link_id = $1",
-        )
-        .bind(link)
-        .fetch_optional(&self.database)
-        .await?;
-        found.map(to_link).transpose()
+        let select = sql("look up a join link", select_links!("where k.link_id = $1"));
+        select.bind(link).fetch_optional(&self.database).await?.map(to_link).transpose()
     }
 
     /// Lists a ledger's links, newest first, including expired ones.
     pub async fn list_links(&self, ledger: &LedgerId) -> Result<Vec<LinkRow>, StoreError> {
-        let found: Vec<LinkColumns> = sql(
+        let select = sql(
             "list the join links",
-            "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
-             from links k join ledgers l on l.ledger_id = k.ledger_id where k.ledger_id = $1 \
-             order by k.link_id desc",
-        )
-        .bind(&ledger.0)
-        .fetch_all(&self.database)
-        .await?;
-        found.into_iter().map(to_link).collect()
+            select_links!("where k.ledger_id = $1 order by k.link_id desc"),
+        );
+        select.bind(&ledger.0).fetch_all(&self.database).await?.into_iter().map(to_link).collect()
     }
 
     /// Lists the names of a link's guests in the order they joined.

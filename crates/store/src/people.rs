@@ -55,6 +55,17 @@ pub struct SessionRow {
 }
 
 type PersonRow = (String, String, String, bool, bool, i64);
+
+/// Selects a [`PersonRow`].
+macro_rules! select_people {
+    ($rest:literal) => {
+        concat!(
+            "select actor_id, name, password_hash, admin, agent, created_at_us from people ",
+            $rest
+        )
+    };
+}
+
 type SessionAccountRow = (
     String,
     Option<String>,
@@ -79,52 +90,26 @@ impl People {
 
     /// Ignores case.
     pub async fn find_person_by_name(&self, name: &str) -> Result<Option<Person>, StoreError> {
-        let found: Option<PersonRow> = sql(
-            "look up a person by name",
-            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
-             where name_key = $1",
-        )
-        .bind(name_key(name))
-        .fetch_optional(&self.database)
-        .await?;
-        Ok(found.map(to_person))
+        let select = sql("look up a person by name", select_people!("where name_key = $1"));
+        Ok(select.bind(name_key(name)).fetch_optional(&self.database).await?.map(to_person))
     }
 
     pub async fn find_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
-        let found: Option<PersonRow> = sql(
-            "look up a person",
-            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
-             where actor_id = $1",
-        )
-        .bind(&actor.0)
-        .fetch_optional(&self.database)
-        .await?;
-        Ok(found.map(to_person))
+        let select = sql("look up a person", select_people!("where actor_id = $1"));
+        Ok(select.bind(&actor.0).fetch_optional(&self.database).await?.map(to_person))
     }
 
     /// Like [`find_person`](Self::find_person), but `None` for a disabled account.
     pub async fn find_enabled_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
-        let found: Option<PersonRow> = sql(
-            "look up a person",
-            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
-             where actor_id = $1 and not disabled",
-        )
-        .bind(&actor.0)
-        .fetch_optional(&self.database)
-        .await?;
-        Ok(found.map(to_person))
+        let select =
+            sql("look up a person", select_people!("where actor_id = $1 and not disabled"));
+        Ok(select.bind(&actor.0).fetch_optional(&self.database).await?.map(to_person))
     }
 
     /// Sorted by name.
     pub async fn list_people(&self) -> Result<Vec<Person>, StoreError> {
-        let found: Vec<PersonRow> = sql(
-            "list the people",
-            "select actor_id, name, password_hash, admin, agent, created_at_us from people \
-             order by name_key",
-        )
-        .fetch_all(&self.database)
-        .await?;
-        Ok(found.into_iter().map(to_person).collect())
+        let select = sql("list the people", select_people!("order by name_key"));
+        Ok(select.fetch_all(&self.database).await?.into_iter().map(to_person).collect())
     }
 
     pub async fn list_disabled(&self) -> Result<Vec<ActorId>, StoreError> {
