@@ -9,9 +9,10 @@ use ledger::actor::Names;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
 use ledger::state::{Action, State};
 use ledger::view::chip::Chip;
+use ledger::view::drafts::Drafts;
 use ledger::view::header::Header;
 use ledger::view::overview::Overview;
-use ledger::view::{action_list, chat, chip, header, hypothesis_board, overview, steps};
+use ledger::view::{action_list, chat, chip, drafts, header, hypothesis_board, overview, steps};
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,
@@ -20,6 +21,7 @@ pub(crate) struct Views {
     pub(crate) overview: fn(&State, &Names, &ActorId, usize) -> Overview,
     pub(crate) hypothesis_remarks: fn(&State) -> Vec<(HypothesisId, String)>,
     pub(crate) explanation_with_steps: fn(&State) -> Option<HypothesisId>,
+    pub(crate) drafts: fn(&State) -> Drafts,
     pub(crate) chat_copy: fn(&State, &Slug, &str) -> String,
     pub(crate) chart_revision: fn(&State) -> u64,
     pub(crate) action_status: fn(&State, &Action) -> String,
@@ -34,6 +36,7 @@ pub(crate) static VIEWS: Views = Views {
     overview: overview::build_overview,
     hypothesis_remarks: hypothesis_board::hypothesis_remarks,
     explanation_with_steps: steps::explanation_with_steps,
+    drafts: drafts::draft_summary,
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,
     action_status: action_list::describe_status,

@@ -8,6 +8,7 @@ use api::records::Page;
 use evidence::time::Micros;
 use ledger::event::Pin;
 use ledger::id::{HypothesisId, Slug};
+use ledger::view::drafts::Drafts;
 use ledger::view::overview::Overview;
 use ledger::view::steps::StepsView;
 use leptos::prelude::*;
@@ -31,6 +32,7 @@ pub struct OverviewData {
     pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
+    pub(crate) drafts: Drafts,
 }
 
 /// `notes` limits the entries of the running note.
@@ -50,6 +52,7 @@ pub async fn load_overview_page(
     let view = OverviewData {
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
+        drafts: ledger::view::drafts::draft_summary(state),
         dashboard: Dashboard { overview, charts },
         remarks: ledger::view::hypothesis_board::hypothesis_remarks(state),
         steps: draw_steps(backend.as_ref(), &session, &slug, state).await,

@@ -13,6 +13,7 @@ pub mod chip;
 pub(crate) mod context;
 pub mod contradiction;
 pub mod discussion;
+pub mod drafts;
 pub mod evidence;
 pub mod finding;
 pub mod follow_up;

@@ -15,12 +15,13 @@ use ledger::event::Attribute;
 use ledger::id::AnyId;
 use ledger::state::AuthoredText;
 use ledger::text::Prose as Text;
+use ledger::view::drafts::draft_summary;
 use ledger::view::overview::status_summary;
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let state = request.state;
-    let (label, action, current) = match request.name {
+    let (label, action, current): (_, _, Option<&AuthoredText>) = match request.name {
         "edit-impact" => {
             ("Impact", Submission::to::<WriteImpact>(), state.impact.last().map(AsRef::as_ref))
         }
@@ -39,17 +40,23 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "start-solo" => return Some(start_solo()),
         _ => return None,
     };
-    Some(edit_field(request, label, action, current))
+    let drafts = draft_summary(state);
+    let draft = match request.name {
+        "edit-impact" => drafts.impact,
+        "edit-status" => drafts.status,
+        _ => drafts.next_step,
+    };
+    let text = current.map(|current| current.text.clone()).or(draft);
+    Some(edit_field(request, label, action, text.unwrap_or_default()))
 }
 
 fn edit_field(
     request: &DialogRequest<'_>,
     label: &'static str,
     action: Submission<CommandResult>,
-    current: Option<&AuthoredText>,
+    text: String,
 ) -> Dialog {
     let (page, name) = (request.page, request.name.to_owned());
-    let text = current.map(|current| current.text.clone()).unwrap_or_default();
     let form = view! {
         <DialogForm action name submit="Save">
             <Composer page>

@@ -37,6 +37,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         steps,
         chart_statuses,
         chat_text,
+        drafts,
     } = data;
     provide_context(StoredValue::new(chart_statuses));
     let (query, live) = (use_query_map(), use_context::<Live>().unwrap_or_default());
@@ -71,7 +72,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
             <AlertQuery page/>
             {handover}
             {move || render_decisions(page, &actions.read(), can_decide.get())}
-            <SummaryCard page summary chat_text/>
+            <SummaryCard page summary chat_text drafts/>
             <div class="with-rail" class:note-expanded=is_note_expanded>
                 <div class="overview-main" class:blank=is_blank>
                     <FirstSteps page setup/>

@@ -1,39 +1,54 @@
 //! The impact, the current status and the next step.
 
+use crate::api::incident::SetNextStep;
 use crate::api::overview::ORIGIN_PLACEHOLDER;
+use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::can_add;
 use crate::live::{Live, live_view};
 use crate::ui::dialog::{dialog_button, dialog_icon_button};
+use crate::ui::field::hidden;
+use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::markdown::parser;
 use crate::ui::numbers::checked_prose;
 use crate::ui::page::PageContext;
-use crate::ui::prose::Prose;
+use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, status};
+use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
+use ledger::command::CommandResult;
 use ledger::text::{Prose as Text, lead};
 use ledger::view::chip::Chips;
+use ledger::view::drafts::Drafts;
 use ledger::view::overview::StatusSummary;
 use ledger::view::war_room::WrittenView;
 use leptos::prelude::*;
 
-/// About two lines. Longer texts end after a sentence and link to their full version.
+/// A longer text is shortened, and links to its full version. A longer first sentence fades out.
+const MAX_VISIBLE_CHARS: usize = 200;
+/// About two lines.
 const MAX_SHORT_TEXT_CHARS: usize = 130;
-/// A first sentence that is longer than about three lines fades out.
-const MAX_VISIBLE_CHARS: usize = 170;
 
 #[component]
 pub(crate) fn SummaryCard(
     page: PageContext,
     summary: Memo<StatusSummary>,
     #[prop(optional)] chat_text: String,
+    #[prop(optional)] drafts: Drafts,
 ) -> impl IntoView {
     let chips = Signal::derive(move || summary.read().chips.clone());
     let description = Memo::new(move |_| page.header.read().description.clone());
     let can_edit = Memo::new(move |_| page.coordinates() && can_add(page));
     let edit = move |label: &'static str, dialog: &'static str| {
         move || can_edit.get().then(|| dialog_icon_button(Icon::Edit, label, dialog, &[]))
+    };
+    let drafts = live_view(drafts, |room| Some((room.views.drafts)(&room.state)));
+    let draft = move |name: &'static str,
+                      action: Submission<CommandResult>,
+                      choose: fn(Drafts) -> Option<String>| {
+        let text = Memo::new(move |_| choose(drafts.get()).filter(|_| can_edit.get()));
+        move || Some(render_draft(name, action, text.get()?, chips))
     };
     let details = move || {
         let hides_description = summary.read().status.is_some() && !description.read().is_empty();
@@ -60,6 +75,7 @@ pub(crate) fn SummaryCard(
                     {edit("Edit impact", "edit-impact")}
                 </header>
                 {move || render_field(summary.get().impact, "No impact recorded yet.", chips)}
+                {draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact)}
             </div>
             <div>
                 <header class="cluster">
@@ -69,6 +85,7 @@ pub(crate) fn SummaryCard(
                     {edit("Edit current status", "edit-status")}
                 </header>
                 {current_status}
+                {draft("current status", Submission::to::<WriteStand>(), |drafts| drafts.status)}
             </div>
             <div>
                 <header class="cluster">
@@ -76,9 +93,27 @@ pub(crate) fn SummaryCard(
                     {edit("Edit next step", "edit-next-step")}
                 </header>
                 {move || render_field(summary.get().next_step, "No next step yet.", chips)}
+                {draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step)}
             </div>
         </section>
     }
+}
+
+fn render_draft(
+    field: &'static str,
+    action: Submission<CommandResult>,
+    text: String,
+    chips: Signal<Chips>,
+) -> AnyView {
+    let (name, value, text) = (field.replace(' ', "-"), hidden("text", &text), Text(text));
+    view! {
+        <CommandForm action name class="summary-draft">
+            {value}
+            <p><span class="badge neutral">"Draft"</span> " " <InlineProse text chips/></p>
+            <button class="button" aria-label=format!("Accept {field}")>"Accept"</button>
+        </CommandForm>
+    }
+    .into_any()
 }
 
 fn render_field(
@@ -97,7 +132,8 @@ fn render_field(
 }
 
 fn render_start(text: &str, render: impl FnOnce(Text) -> AnyView) -> AnyView {
-    let start = lead(text, MAX_SHORT_TEXT_CHARS);
+    let is_short = text.chars().count() <= MAX_VISIBLE_CHARS;
+    let start = if is_short { text } else { lead(text, MAX_SHORT_TEXT_CHARS) };
     let overflows = start.chars().count() > MAX_VISIBLE_CHARS
         || start.lines().count() > 3
         || start.contains("![");

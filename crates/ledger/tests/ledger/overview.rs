@@ -1,7 +1,11 @@
 //! The dashboard view.
 
 use crate::fixture::{Fixture, names, person};
-use ledger::command::{Command, Expectation, NewPrediction};
+use ledger::command::{ActionCommand, Command, Expectation, NewPrediction};
+use ledger::event::Attribute;
+use ledger::id::{ActionId, HypothesisId};
+use ledger::steps::{Step, StepRole};
+use ledger::view::drafts::{Drafts, draft_summary};
 use ledger::view::note_feed::NoteRow;
 use ledger::view::overview::{Overview, build_overview};
 
@@ -65,4 +69,32 @@ fn the_first_finding_ends_the_setup_and_tops_the_activity() {
         activity,
         ["New finding in Metrics", "Max ran a query", "Carla opened the incident"]
     );
+}
+
+#[test]
+fn a_draft_follows_the_record_until_a_person_writes_something_newer() {
+    assert_eq!(draft_summary(&Fixture::open().state), Drafts::default());
+    let (mut fixture, action) = (crate::steps::investigated(), ActionId(1));
+    let finding = fixture.record_finding("Half of the uploads fail.");
+    let steps = [Step::new(StepRole::Impact, None, Some(finding), "")];
+    let propose = ActionCommand::Propose { text: "Roll back".into(), how: "".into(), effect: None };
+    for command in [Command::write_steps(HypothesisId(1), &steps), Command::Action(propose)] {
+        fixture.execute(&person("carla"), command);
+    }
+    let cause = "Leading hypothesis: Release 4.2 of the indexer fills the disk (H-1).";
+    let drafts = draft_summary(&fixture.state);
+    assert_eq!(drafts.impact, Some(format!("Half of the uploads fail ({finding}).")));
+    assert_eq!(drafts.status.as_deref(), Some(cause));
+    assert_eq!(drafts.next_step.as_deref(), Some("Decide: Roll back (A-1)."));
+
+    fixture.execute(&person("carla"), Command::WriteStand { text: "Looking.".into() });
+    assert_eq!(draft_summary(&fixture.state).status, None);
+    let (text, by, how) = Default::default();
+    let done = ActionCommand::Done { action: Some(action), text, by, at: fixture.now, how };
+    let report = Command::set_attribute(Some(action.into()), Attribute::Outcome, "no_effect");
+    for command in [Command::Action(done), report] {
+        fixture.execute(&person("carla"), command);
+    }
+    let status = format!("{cause} Roll back (A-1). No effect (reported, not measured).");
+    assert_eq!(draft_summary(&fixture.state).status, Some(status));
 }

@@ -19,7 +19,7 @@ const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);
 
 /// H-1 leads with E-1 and F-1, and H-2 is ruled out.
-fn investigated() -> Fixture {
+pub fn investigated() -> Fixture {
     let mut fixture = Fixture::open();
     let hypotheses = [
         ("Release 4.2 of the indexer fills the disk.", Observed::No),
