@@ -101,9 +101,11 @@ test("one dialog records and measures an action, whose metric then has one answe
   await context.close();
 });
 
-test("a timeline entry becomes a measured action, which can be measured again", async () => {
-  const { slug, call, effect } = await openIncident("Entry", ONSET);
-  await call("/timeline", { text: "Rolled back", at: iso(ROLLBACK), kind: "change" });
+test("working alone, an entry becomes a measured action and a drafted status", async () => {
+  const details = { title: "Entry", severity: "2", onset: iso(ONSET), description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" };
+  const slug = await room.ada.send("open-incident", details);
+  const effect = async (id) => (await restClient(room.address, token, `/incidents/${slug}`).call(`/items/${id}`)).effect;
+  await room.ada.send("save-entry", { slug, text: "Rolled back", at: iso(ROLLBACK), entry_type: "change" });
   const { context, page } = await openPage(browser, { javaScriptEnabled: false });
   await room.enter(context, room.ada);
   const follow = async (path, hasText) => {
@@ -123,5 +125,14 @@ test("a timeline entry becomes a measured action, which can be measured again", 
   await page.getByLabel("Minutes after").fill("5");
   await measure();
   assert.deepEqual((await effect("A-1")).after.window, { from: iso(ROLLBACK), to: iso(ROLLBACK + 300) });
+
+  await page.goto(`${room.address}/i/${slug}`);
+  assert.doesNotMatch(await page.locator("body").innerText(), /Inbox|Coordinator|Thread dumps|Open questions/);
+  const readStatuses = async () => (await (await room.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
+  assert.deepEqual(await readStatuses(), []);
+  await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Accept current status" }).click()]);
+  assert.deepEqual(await readStatuses(), ["Rolled back (A-1). Improved (metric chosen afterwards)."]);
+  await page.locator(".sidebar").getByText("More").click();
+  assert.ok(await page.getByRole("link", { name: "Thread dumps" }).isVisible());
   await context.close();
 });

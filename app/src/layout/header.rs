@@ -51,7 +51,7 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
                     <span class="meta">{move || label_duration(&header.read())}</span>
                     {move || format_duration(&header.read(), clock.get())}
                 </span>
-                <span>
+                <span hidden=move || page.is_alone()>
                     <span class="meta">"Coordinator "</span>
                     {move || header.read().coordinator.name.clone()}
                 </span>

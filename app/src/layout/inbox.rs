@@ -203,7 +203,12 @@ pub fn InboxButton(page: PageContext) -> impl IntoView {
         (count > 0).then(|| view! { " " <span class="count">{count}</span> })
     };
     let href = dialog_url("inbox", &[]);
-    view! { <a class="button" href=href aria-live="polite">{icon(Icon::Bell)} "Inbox" {count}</a> }
+    let is_unused = move || page.is_alone() && unread.read().is_empty();
+    view! {
+        <a class="button" href=href aria-live="polite" hidden=is_unused>
+            {icon(Icon::Bell)} "Inbox" {count}
+        </a>
+    }
 }
 
 /// Shows a desktop notification for each message that arrives while the page is open.

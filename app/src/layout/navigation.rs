@@ -3,10 +3,12 @@
 use super::inbox::Message;
 use crate::api::codec::Text;
 use api::error::ApiError;
+use api::playbooks::QUERY_MARKER;
 use evidence::time::Micros;
 use ledger::actor::{Name, Names};
+use ledger::event::Material;
 use ledger::id::{Slug, StreamKey};
-use ledger::state::{State, Stream};
+use ledger::state::{EvidenceKind, State, Stream};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -15,6 +17,9 @@ use server_fn::codec::GetUrl;
 pub struct Navigation {
     pub(super) streams: Vec<StreamEntry>,
     pub(super) shows_kafka: bool,
+    /// The paths of the tools that have nothing to show yet.
+    #[serde(default)]
+    pub(super) empty_tools: Vec<String>,
     /// The title and path of each analysis that has no menu entry of its own.
     #[serde(default)]
     pub(super) analyses: Vec<(String, String)>,
@@ -45,6 +50,7 @@ impl Navigation {
                 .map(|stream| StreamEntry::new(stream, state, names))
                 .collect(),
             shows_kafka: ledger::rules::shows_kafka_views(state),
+            empty_tools: list_empty_tools(state),
             private: state.is_private(),
             call_link: state.call_link().map(str::to_owned),
             pass_ends: passes
@@ -57,6 +63,23 @@ impl Navigation {
     pub(super) fn with_analyses(self, analyses: Vec<(String, String)>) -> Self {
         Self { analyses, ..self }
     }
+}
+
+/// Only its reader can tell whether a file is a thread dump, so any file counts.
+fn list_empty_tools(state: &State) -> Vec<String> {
+    let has_files = state.evidence.values().any(|record| {
+        matches!(
+            record.what,
+            EvidenceKind::Material { material: Material::File { .. } | Material::Paste, .. }
+        )
+    });
+    let mut runs = state.evidence.values().filter_map(|record| record.run());
+    let tools = [
+        ("/thread-dumps", has_files),
+        ("/playbooks", runs.any(|run| run.query.ask.text().contains(QUERY_MARKER))),
+        ("/traps", !state.traps.saved.is_empty()),
+    ];
+    tools.into_iter().filter(|(_, is_used)| !is_used).map(|(path, _)| path.to_owned()).collect()
 }
 
 impl StreamEntry {

@@ -28,6 +28,29 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
     let analyses: Vec<AnyView> = analyses
         .map(|(title, path)| nav_link(Icon::Bars, title.into_any(), page.path(&path)))
         .collect();
+    let is_alone = Memo::new(move |_| page.is_alone());
+    let empty_tools =
+        Memo::new(
+            move |_| {
+                if is_alone.get() { navigation.read().empty_tools.clone() } else { Vec::new() }
+            },
+        );
+    let path = use_location().pathname.get_untracked();
+    let tools = move || {
+        let empty = empty_tools.get();
+        let is_unused = |href: &String| *href != path && empty.iter().any(|it| href.ends_with(it));
+        let links = Menu::Tools.links(&page.slug().to_string()).into_iter();
+        let (unused, used): (Vec<_>, Vec<_>) = links.partition(|(.., href)| is_unused(href));
+        let more = (!unused.is_empty()).then(|| {
+            view! {
+                <details class="nav-more">
+                    <summary class="nav-item">{icon(Icon::More)} "More"</summary>
+                    {render_links(unused)}
+                </details>
+            }
+        });
+        (render_links(used), more).into_any()
+    };
     let (me, demo) = page.frame.with_value(|frame| (frame.me.clone(), frame.demo.clone()));
     view! {
         <nav class="sidebar" id="sidebar" aria-label="Incident" popover="auto">
@@ -39,9 +62,9 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
             <div class="nav-heading">"Streams" {add_stream}</div>
             {streams}
             {kafka}
-            <div class="nav-heading">"Tools"</div>
+            <div class="nav-heading" hidden=move || is_alone.get()>"Tools"</div>
             {analyses}
-            {links(Menu::Tools)}
+            {tools}
             <div class="nav-footer">{links(Menu::Footer)} <AccountMenu me demo/></div>
         </nav>
     }
@@ -55,16 +78,18 @@ fn stream_link(page: PageContext, stream: StreamEntry) -> AnyView {
     };
     let count = (open_questions > 0)
         .then(|| view! { <span class="count" title="Open questions">{open_questions}</span> });
-    let label = view! { <span class="grow">{name} " " <small>{owner}</small></span> {count} };
+    let owner = view! { <small hidden=move || page.is_alone()>{owner}</small> };
+    let label = view! { <span class="grow">{name} " " {owner}</span> {count} };
     nav_link(symbol, label.into_any(), page.path(&format!("s/{key}")))
 }
 
 pub(super) fn menu_links(menu: Menu, slug: &str) -> AnyView {
-    let links = menu.links(slug).into_iter();
-    links
-        .map(|(icon, label, href)| nav_link(icon, label.into_any(), href))
-        .collect_view()
-        .into_any()
+    render_links(menu.links(slug))
+}
+
+fn render_links(links: Vec<(Icon, &'static str, String)>) -> AnyView {
+    let links = links.into_iter().map(|(icon, label, href)| nav_link(icon, label.into_any(), href));
+    links.collect_view().into_any()
 }
 
 fn nav_link(symbol: Icon, label: AnyView, href: String) -> AnyView {

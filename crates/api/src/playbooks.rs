@@ -5,6 +5,9 @@ use ledger::id::{EvidenceId, HypothesisId, StreamKey};
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 
+/// Starts the comment that ties a query to its check.
+pub const QUERY_MARKER: &str = "\n# Playbook check ";
+
 /// Selects the results to show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

@@ -56,8 +56,15 @@ pub(super) fn InvestigationCards(
         Some(render_steps(view, view! { <a class="link" href=href>"Open"</a> }.into_any()))
     };
     let has_steps = Memo::new(move |_| steps.read().is_some());
+    let shown = Memo::new(move |_| {
+        let (overview, has_team) = (overview.read(), !page.is_alone());
+        [!overview.questions.is_empty(), !overview.contradictions.is_empty()]
+            .map(|it| it || has_team)
+    });
     move || {
-        let mut panels = list_open_items(page, overview);
+        let panels = list_open_items(page, overview).into_iter().zip(shown.get());
+        let mut panels: Vec<_> =
+            panels.filter_map(|(it, is_shown)| is_shown.then_some(it)).collect();
         if has_steps.get() {
             let own = [
                 TabPanel::new("steps", "How it happened", move || chain.into_any()),
@@ -72,14 +79,19 @@ pub(super) fn InvestigationCards(
             }
             .into_any();
         }
+        let open_items = (!panels.is_empty()).then(|| {
+            view! {
+                <section class="card overview-open" aria-label="Open items">
+                    <Tabs label="Open items" param="open" panels/>
+                </section>
+            }
+        });
         view! {
             <section class="card overview-hypotheses" aria-label="Hypotheses">
                 <header class="card-header"><h2>"Hypotheses"</h2> {link}</header>
                 {hypotheses}
             </section>
-            <section class="card overview-open" aria-label="Open items">
-                <Tabs label="Open items" param="open" panels/>
-            </section>
+            {open_items}
         }
         .into_any()
     }

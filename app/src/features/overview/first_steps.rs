@@ -51,34 +51,27 @@ pub(super) fn FirstSteps(page: PageContext, setup: Memo<Option<SetupProgress>>) 
 fn list_steps(page: PageContext, setup: &SetupProgress) -> Vec<Step> {
     let mut steps = vec![
         Step {
-            title: "Open the incident",
-            hint: "You are the coordinator. You ask the questions and keep the running note.",
-            button: None,
-        },
-        Step {
             title: "Describe the impact",
             hint: "Who is affected, how badly, and since when?",
             button: (!setup.has_impact).then(|| ("Add impact", dialog_url("edit-impact", &[]))),
         },
-        Step {
+        investigation_step(page, setup),
+    ];
+    if !page.header.read().solo {
+        let team = Step {
             title: "Assign an owner to each stream",
             hint: "A stream is one data source, investigated by one person or agent.",
             button: (!setup.has_team).then(|| ("Add people", page.path("people"))),
-        },
-        investigation_step(page, setup),
-    ];
+        };
+        steps.insert(1, team);
+    }
     if setup.query_stream.is_some() {
         let compare = Step {
             title: "See what changed",
             hint: "Compare deploys, metrics and logs with the time before the incident.",
             button: Some(("What changed", page.path("changes"))),
         };
-        steps.insert(1, compare);
-        steps.push(Step {
-            title: "Start a playbook",
-            hint: "Work through standard checks.",
-            button: Some(("Choose playbook", page.path("playbooks"))),
-        });
+        steps.insert(0, compare);
     }
     steps
 }

@@ -45,10 +45,11 @@ pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) ->
         Some(owner) => owner.name.clone(),
         None => "Unassigned".to_owned(),
     };
+    let is_obvious = move || page.is_alone() && card.read().owner.is_some();
     view! {
         <div class="cluster push">
-            <span class="meta">"Owner"</span>
-            <span>{owner}</span>
+            <span class="meta" hidden=is_obvious>"Owner"</span>
+            <span hidden=is_obvious>{owner}</span>
             {move || menu("Stream actions", list_actions(page, &card.read()))}
         </div>
     }

@@ -9,6 +9,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
@@ -93,8 +94,14 @@ pub fn Gaps(
         });
         text.map(|text| view! { <p class="row meta">{text}</p> })
     };
+    let context = use_context::<PageContext>();
+    let is_useful = move || {
+        ask.get().axis == Axis::Occurred
+            && page.read().window.is_some()
+            && !context.is_some_and(PageContext::is_alone)
+    };
     view! {
-        <Show when=move || ask.get().axis == Axis::Occurred && page.read().window.is_some()>
+        <Show when=is_useful>
             <section class="card" aria-label="Longest gaps">
                 <header class="card-header">
                     <h2 class="grow">"Longest gaps"</h2> {thresholds}

@@ -1,6 +1,7 @@
 //! Adapts the queries of a check to the metric names that a source has.
 
 use super::{Check, Playbook};
+use api::playbooks::QUERY_MARKER;
 use evidence::promql;
 use evidence::telemetry::LabelRole;
 use regex::{Captures, Regex};
@@ -30,7 +31,6 @@ const MONITORING_PREFIXES: [&str; 17] = [
     "vminsert_",
     "vmselect_",
 ];
-const MARKER: &str = "\n# Playbook check ";
 
 /// A string literal, or an identifier and the brace that may follow it.
 #[expect(clippy::expect_used, reason = "the pattern is constant")]
@@ -51,7 +51,7 @@ pub struct CheckQuery<'a> {
 
 impl<'a> CheckQuery<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
-        let (expression, comment) = text.rsplit_once(MARKER)?;
+        let (expression, comment) = text.rsplit_once(QUERY_MARKER)?;
         let (playbook, rest) = comment.split_once('/')?;
         let (check, matchers) = rest.split_once(' ').unwrap_or((rest, ""));
         Some(Self { expression, playbook, check, matchers })
@@ -62,7 +62,7 @@ impl fmt::Display for CheckQuery<'_> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { expression, playbook, check, matchers } = self;
         let comment = format!("{playbook}/{check} {matchers}").replace(['\n', '\r'], " ");
-        write!(formatter, "{expression}{MARKER}{}", comment.trim_end())
+        write!(formatter, "{expression}{QUERY_MARKER}{}", comment.trim_end())
     }
 }
 
