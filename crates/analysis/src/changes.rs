@@ -11,6 +11,7 @@ mod describe;
 mod events;
 mod identity;
 mod logs;
+mod onset;
 mod promql;
 mod report;
 mod request;
@@ -26,8 +27,9 @@ mod view;
 
 pub use client::{Interruption, Reply, Request, Transport};
 pub use deployment::find_deployment;
+pub use onset::{Onset, estimate_onset};
 pub use report::{Report, read_response};
-pub use request::ScanRequest;
+pub use request::{ScanRequest, suggest_matchers};
 pub use scan::{Limits, scan, scan_with_roles};
 
 use crate::registry::{Analysis, Context, Source, with_details};

@@ -5,6 +5,7 @@
 pub mod actions;
 #[cfg(feature = "backend")]
 pub mod administration;
+pub mod alerts;
 pub mod analyses;
 pub mod audit;
 #[cfg(feature = "backend")]

@@ -40,6 +40,7 @@ pub use traps::Traps;
 pub use uploads::Uploads;
 
 use crate::administration::Administration;
+use crate::alerts::Alerts;
 use crate::analyses::Analyses;
 use crate::error::ApiError;
 use crate::explore::Explorer;
@@ -74,6 +75,9 @@ pub trait Services:
     fn find_zone(&self, name: &str, around: Micros) -> Option<Zone>;
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
     fn uses_https(&self) -> bool;
+    fn alerts(&self) -> Result<&dyn Alerts, ApiError> {
+        Err(ApiError::Missing)
+    }
     fn analyses(&self) -> Result<&dyn Analyses, ApiError>;
     fn explorer(&self) -> Result<&dyn Explorer, ApiError>;
     fn files(&self) -> Result<&dyn Files, ApiError>;

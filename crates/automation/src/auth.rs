@@ -18,6 +18,7 @@ use tokio::sync::watch;
 pub(crate) struct Authenticator {
     engine: Engine,
     requests_per_minute: NonZeroU32,
+    runs_first_pass: bool,
     stopped: watch::Receiver<bool>,
 }
 
@@ -25,6 +26,8 @@ pub(crate) struct Authenticator {
 #[derive(Clone)]
 pub(crate) struct Client {
     pub caller: Caller,
+    /// Whether its alerts start a first pass.
+    pub runs_first_pass: bool,
     secret: String,
     stopped: watch::Receiver<bool>,
 }
@@ -35,7 +38,8 @@ impl Authenticator {
         config: &AutomationConfig,
         stopped: watch::Receiver<bool>,
     ) -> Arc<Self> {
-        Arc::new(Self { engine, requests_per_minute: config.requests_per_minute, stopped })
+        let AutomationConfig { requests_per_minute, runs_first_pass, .. } = *config;
+        Arc::new(Self { engine, requests_per_minute, runs_first_pass, stopped })
     }
 
     async fn check_rate(&self, caller: &Caller) -> Result<(), Problem> {
@@ -81,6 +85,7 @@ pub(crate) async fn authenticate(
     authenticator.check_rate(&caller).await?;
     request.extensions_mut().insert(Client {
         caller,
+        runs_first_pass: authenticator.runs_first_pass,
         secret,
         stopped: authenticator.stopped.clone(),
     });

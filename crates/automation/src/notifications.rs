@@ -1,7 +1,9 @@
-//! Posts status changes and retractions to a Slack-compatible webhook.
+//! Posts status changes, leads and retractions to a Slack-compatible webhook.
 
+use api::alerts::Alerts;
 use api::error::ApiError;
-use engine::{Change, ChangeFeed, Engine};
+use engine::{Change, ChangeFeed, Engine, command_line_session};
+use ledger::alert::Alert;
 use ledger::event::{Event, IncidentState};
 use ledger::text::one_line;
 use ledger::view::chip::chip;
@@ -84,6 +86,14 @@ impl Notifier {
             && let Some(preview) = chip(&state, *claim)
         {
             news = format!("{news}: \"{}\"", preview.text);
+        }
+        if Alert::is_end_of_pass(&change.event) {
+            let session = command_line_session();
+            let alert = self.engine.describe_alert(&session, &slug, &state).await.ok()??;
+            let leads = alert.leads.iter().map(|lead| format!("• {lead}"));
+            let lines = [news].into_iter().chain(alert.onset).chain([alert.headline]).chain(leads);
+            news =
+                Vec::from_iter(lines.chain(alert.skipped).filter(|it| !it.is_empty())).join("\n");
         }
         let may_be_redacted =
             state.redactions.iter().any(|redaction| redaction.stamp.seq > change.seq);
@@ -175,6 +185,7 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         Event::IncidentClosed { why } => ("closed".to_owned(), why),
         Event::IncidentReopened { why } => ("reopened".to_owned(), why),
         Event::ClaimRetracted { claim, why, .. } => (format!("{claim} was retracted"), why),
+        _ if Alert::is_end_of_pass(event) => ("first pass, with leads to check".to_owned(), ""),
         _ => return None,
     })
 }

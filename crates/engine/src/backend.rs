@@ -3,6 +3,7 @@
 use crate::Engine;
 use crate::zones::zone;
 use api::administration::Administration;
+use api::alerts::Alerts;
 use api::analyses::Analyses;
 use api::backend::Session;
 use api::error::ApiError;
@@ -20,6 +21,10 @@ impl Services for Engine {
 
     fn find_zone(&self, name: &str, around: Micros) -> Option<Zone> {
         zone(name, around)
+    }
+
+    fn alerts(&self) -> Result<&dyn Alerts, ApiError> {
+        Ok(self)
     }
 
     fn analyses(&self) -> Result<&dyn Analyses, ApiError> {

@@ -8,6 +8,7 @@
 //! expect them to come from [`Engine::authorize_read`].
 
 mod access;
+mod alerts;
 mod analyses;
 pub mod audit;
 pub mod auth;
@@ -95,6 +96,7 @@ struct Inner {
     deletions: commands::deletion::AppliedDeletions,
     runs: queries::runs::Runs,
     watches: queries::watch::Watches,
+    first_passes: tokio::sync::Semaphore,
     deliveries: deliveries::DeliveryCounts,
     /// Keeps this server's setup link valid.
     setup_link: tokio::sync::Mutex<Option<Lease>>,
@@ -148,6 +150,7 @@ impl Engine {
             deletions: commands::deletion::AppliedDeletions::default(),
             runs: queries::runs::Runs::default(),
             watches: queries::watch::Watches::default(),
+            first_passes: tokio::sync::Semaphore::new(alerts::MAX_CONCURRENT_PASSES),
             deliveries: deliveries::DeliveryCounts::default(),
             setup_link: Default::default(),
             renderer: ChartRenderer::default(),

@@ -46,9 +46,14 @@ impl Engine {
         };
         let cards = self.sources.cards().into_iter();
         let read_progress = |name: &str| self.sources.find(name)?.progress().read();
+        let read_notes = |name: &str| {
+            let notes = self.sources.find(name)?.notes();
+            (!notes.is_empty()).then(|| ("notes".to_owned(), notes.to_owned()))
+        };
         cards
             .map(|card| SourceCard {
-                policy: list_limits(&card)
+                policy: (read_notes(&card.name).into_iter())
+                    .chain(list_limits(&card))
                     .chain(read_progress(&card.name).map(|text| (ACTIVITY.to_owned(), text)))
                     .collect(),
                 line: line(&card.name),

@@ -17,6 +17,7 @@ mod shell;
 mod sources;
 mod times;
 
+pub use alert::{FiringAlert, read_alert};
 pub use kql::{build_kql_search, translate_kql};
 
 use crate::query::{Query, SourceKind};

@@ -3,10 +3,12 @@
 mod literals;
 mod numbers;
 mod parse;
+mod threshold;
 
 pub use literals::quote;
 pub use numbers::{filters_result, infer_share_unit, share_unit_of, unit_of};
 pub use parse::{check_structure, parse};
+pub use threshold::remove_threshold;
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;

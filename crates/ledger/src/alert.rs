@@ -1,11 +1,17 @@
 //! The alert that an incident began with, and what Inquest's first pass made of it.
 
-use crate::event::{Attribute, Direction, Event};
-use crate::id::EvidenceId;
+use crate::event::{
+    Attribute, Direction, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
+};
+use crate::id::{EvidenceId, MomentId};
 use crate::state::{State, is_web_url};
+use crate::text::{escape_markdown, printable};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+
+const MAX_NAME_CHARS: usize = 120;
+const MAX_URL_BYTES: usize = 2_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -28,7 +34,9 @@ pub struct Alert {
 }
 
 impl Alert {
-    pub fn new(name: String, started: Micros, runbook: String) -> Self {
+    pub fn new(name: &str, started: Micros, runbook: &str) -> Self {
+        let name = printable(name).take(MAX_NAME_CHARS).collect();
+        let runbook = if runbook.len() > MAX_URL_BYTES { "" } else { runbook }.trim().to_owned();
         Self { name, started, runbook, ..Self::default() }
     }
 
@@ -43,6 +51,30 @@ impl Alert {
     pub fn to_event(&self) -> Event {
         let (attribute, value) = (Attribute::Alert, json!(self).to_string());
         Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
+    }
+
+    /// Records it. A first pass also marks its timeline entry, added if needed, as the detection.
+    pub fn list_first_events(&self, state: &State) -> Vec<Event> {
+        let mut events = vec![self.to_event()];
+        if self.deadline.is_none() {
+            return events;
+        }
+        let own = state.moments.values().find(|entry| {
+            entry.kind == MomentKind::Alert && entry.occurred.at.secs() == self.started.secs()
+        });
+        let moment = own.map_or(MomentId::next(&state.moments), |entry| entry.id);
+        events.extend(own.is_none().then(|| Event::MomentAdded {
+            moment,
+            occurred: Occurred::point(self.started, Precision::Second),
+            text: format!("{} fired", escape_markdown(&self.name)),
+            cites: Vec::new(),
+            stream: None,
+            kind: MomentKind::Alert,
+            told: Provenance::default(),
+        }));
+        let milestone = Milestone::Detected;
+        events.push(Event::MilestoneNamed { milestone, moment: Some(moment), also: true });
+        events
     }
 
     /// Whether the event records the end of a first pass.

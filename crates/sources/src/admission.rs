@@ -36,7 +36,7 @@ impl AdmissionControl {
         let total = load.queries + elsewhere;
         load.is_congested |= total >= self.permits + HIGH_WATER;
         load.is_congested &= total > self.permits + LOW_WATER;
-        if load.is_congested && actor == ActorKind::Agent {
+        if load.is_congested && actor != ActorKind::Person {
             return None;
         }
         load.queries += 1;

@@ -125,6 +125,11 @@ impl Source {
         self.folder.get().map(PathBuf::as_path)
     }
 
+    /// What its administrator wants people and agents to know; may be empty.
+    pub fn notes(&self) -> &str {
+        self.options.notes.trim()
+    }
+
     pub fn progress(&self) -> &Progress {
         &self.progress
     }

@@ -127,9 +127,11 @@ fn check_matchers(text: &str) -> Result<String, ApiError> {
 }
 
 pub(super) fn choose_default(state: &State, now: Micros) -> Windows {
-    let onset = state.incident.as_ref().map_or(now, |incident| {
-        incident.onset.unwrap_or(incident.opened.at.plus_secs(-DETECTION_SECS))
-    });
+    let [began, ..] = ledger::rules::milestone_times(state);
+    let onset = state
+        .incident
+        .as_ref()
+        .map_or(now, |incident| began.at.unwrap_or(incident.opened.at.plus_secs(-DETECTION_SECS)));
     let start = Micros::from_secs(onset.min(now.plus_secs(-MIN_DEFAULT_SECS)).secs());
     let end = Micros::from_secs(start.plus_secs(DEFAULT_SECS).min(now).secs());
     let incident = Window { start, end };
@@ -142,7 +144,7 @@ fn choose_baseline(incident: Window) -> Window {
 }
 
 /// A filter for the place of the incident's alert, and matchers for its component.
-pub(super) fn suggest_matchers(state: &State) -> (String, Vec<String>) {
+pub fn suggest_matchers(state: &State) -> (String, Vec<String>) {
     let labels = state.incident.iter().flat_map(|incident| &incident.labels);
     let (mut place, mut component) = (Vec::new(), Vec::new());
     for (name, value) in labels.filter(|(name, value)| is_identifier(name) && !value.is_empty()) {

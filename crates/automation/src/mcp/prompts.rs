@@ -1,4 +1,4 @@
-//! Role briefings. They are built from constants, so source content never becomes an instruction.
+//! Role briefings. They are built from constants and the configuration, so source content never becomes an instruction.
 
 use crate::auth::Client;
 use crate::context::Context;
@@ -6,6 +6,7 @@ use crate::operation::Access;
 use crate::problem::Problem;
 use ledger::rules::shows_kafka_views;
 use rmcp::model::{GetPromptResult, Prompt, PromptMessage, Role};
+use sources::Source;
 
 const RULES: &str = include_str!("prompts/rules.md");
 const WITH_SOURCE: &str = include_str!("prompts/with-source.md");
@@ -50,9 +51,14 @@ pub(crate) fn build_instructions(context: &Context) -> String {
 impl RolePrompt {
     /// Names only the tools that the client is offered.
     fn render(&self, context: &Context) -> String {
+        let name = context.find_stream(None).ok().and_then(|stream| stream.source.clone());
+        let source = name.and_then(|name| context.engine().sources.find(&name));
         let mut parts = vec![self.text];
         if self.access == Access::Query {
-            parts.extend(choose_method(context));
+            parts.extend(choose_method(context, source));
+            if let Some(notes) = source.map(Source::notes).filter(|notes| !notes.is_empty()) {
+                parts.extend(["The administrator's notes on your source:", notes, ""]);
+            }
         }
         parts.push(RULES);
         parts.join("\n")
@@ -60,10 +66,8 @@ impl RolePrompt {
 }
 
 /// How an investigator collects evidence from its kind of source.
-fn choose_method(context: &Context) -> Vec<&'static str> {
-    let name = context.find_stream(None).ok().and_then(|stream| stream.source.clone());
-    let source = name.and_then(|name| context.engine().sources.find(&name));
-    let Some(connector) = source.map(sources::Source::connector) else {
+fn choose_method(context: &Context, source: Option<&Source>) -> Vec<&'static str> {
+    let Some(connector) = source.map(Source::connector) else {
         return vec![WITHOUT_SOURCE];
     };
     match connector.instruct_agent() {

@@ -7,6 +7,7 @@ use super::incidents::{DEFAULT_SEVERITY, plan_streams};
 use crate::auth::Client;
 use crate::operation::Access;
 use crate::problem::{Problem, ProblemCode};
+use api::alerts::Alerts;
 use api::services::{Commands, Services};
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
@@ -103,7 +104,14 @@ async fn process_notification(
         }
         _ => return Ok(AlertReceipt::default()),
     };
+    let opening = opened.then(|| payload.clone());
     let receipt = record_alerts(caller, &slug, payload).await?;
+    if let Some(json) = opening {
+        caller
+            .engine
+            .start_from_alert(&caller.session, &slug, json, client.runs_first_pass)
+            .await?;
+    }
     if let Some(seq) = ongoing_at_seq {
         raise_severity(caller, &slug, &group, receipt.evidence, seq).await?;
     }

@@ -9,17 +9,68 @@ use url::Url;
 /// How long before its onset the query of an alert begins, in seconds.
 const LEAD_SECS: i64 = 3_600;
 
+/// The alert of a group that fired first.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FiringAlert {
+    pub name: String,
+    pub started: Micros,
+    /// The labels that it shares with the other alerts of its name.
+    pub labels: Vec<(String, String)>,
+    pub runbook: String,
+    /// The expression in its generator URL, and the configured source that the URL stands for.
+    pub expression: Option<String>,
+    pub source: Option<String>,
+}
+
+impl FiringAlert {
+    /// Whether the alert has no other value for this label.
+    pub fn allows(&self, name: &str, value: &str) -> bool {
+        self.labels.iter().all(|label| label.0 != name || label.1 == value)
+    }
+}
+
+/// `None` unless the text is Alertmanager JSON.
+pub fn read_alert(text: &str, context: &Context<'_>) -> Option<FiringAlert> {
+    let json: Value = serde_json::from_str(text).ok()?;
+    let find = |alert: &Value, pointer: &str| {
+        alert.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned()
+    };
+    let start = |alert: &Value| find_onset(std::slice::from_ref(alert)).unwrap_or(context.now);
+    let all = list_alerts(&json);
+    let first = all.iter().min_by_key(|alert| (!is_firing(alert), start(alert)))?;
+    let name = find(first, "/labels/alertname");
+    let is_alike = |alert: &&Value| {
+        is_firing(alert) == is_firing(first) && find(alert, "/labels/alertname") == name
+    };
+    let labels = find_common_labels(&Vec::from_iter(all.iter().filter(is_alike).cloned()))?;
+    let (source, query) = read_query(first, None, context).unzip();
+    Some(FiringAlert {
+        name: if name.trim().is_empty() { "Alert".to_owned() } else { name },
+        started: start(first).min(context.now),
+        labels,
+        runbook: find(first, "/annotations/runbook_url"),
+        expression: query.map(|query| query.ask.text().to_owned()),
+        source: source.flatten(),
+    })
+}
+
+fn list_alerts(json: &Value) -> &[Value] {
+    match json.get("alerts").unwrap_or(json) {
+        Value::Array(alerts) => alerts,
+        _ => std::slice::from_ref(json),
+    }
+}
+
+fn is_firing(alert: &Value) -> bool {
+    let status = alert.pointer("/status/state").or_else(|| alert.get("status"));
+    status.and_then(Value::as_str) != Some("resolved")
+}
+
 /// Reads alerts; `None` if the text is other JSON.
 pub(super) fn read(text: &str, context: &Context<'_>) -> Option<Pasted> {
     let json: Value = serde_json::from_str(text).ok()?;
-    let alerts = match &json {
-        Value::Array(alerts) => alerts.as_slice(),
-        Value::Object(webhook) => match webhook.get("alerts") {
-            Some(alerts) => alerts.as_array()?.as_slice(),
-            None => std::slice::from_ref(&json),
-        },
-        _ => return None,
-    };
+    let alerts = list_alerts(&json);
     let first = alerts.first()?;
     let labels = find_common_labels(alerts)?;
     let onset = find_onset(alerts);
@@ -57,14 +108,9 @@ fn find_onset(alerts: &[Value]) -> Option<Micros> {
     let start = |alert: &Value| {
         parse_timestamp(alert.get("startsAt")?.as_str()?, Micros(0)).ok().filter(|at| at.0 > 0)
     };
-    let fires = |alert: &&Value| {
-        let status =
-            alert.pointer("/status/state").or_else(|| alert.get("status")).and_then(Value::as_str);
-        status != Some("resolved")
-    };
     alerts
         .iter()
-        .filter(fires)
+        .filter(|alert| is_firing(alert))
         .filter_map(start)
         .min()
         .or_else(|| alerts.iter().filter_map(start).min())

@@ -1,4 +1,4 @@
-//! The `[api]`, `[webhook]` and `[tickets]` tables.
+//! The `[api]`, `[alerts]`, `[webhook]` and `[tickets]` tables.
 
 use super::options::ProxyConfig;
 use super::{ConfigError, Secret, read_environment};
@@ -19,12 +19,16 @@ pub struct AutomationConfig {
     webhook_proxy: Option<ProxyConfig>,
     /// The URL of an issue tracker's form, with `{title}` and `{description}` in its query.
     pub ticket_url: Option<String>,
+    /// Whether an alert that opens an incident starts a first pass.
+    pub runs_first_pass: bool,
 }
 
 #[derive(Deserialize)]
 struct FileTable {
     #[serde(default)]
     api: ApiTable,
+    #[serde(default)]
+    alerts: AlertsTable,
     webhook: Option<WebhookTable>,
     tickets: Option<TicketsTable>,
 }
@@ -33,6 +37,12 @@ struct FileTable {
 #[serde(deny_unknown_fields)]
 struct TicketsTable {
     url: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct AlertsTable {
+    first_pass: bool,
 }
 
 #[derive(Default, Deserialize)]
@@ -70,6 +80,7 @@ impl Default for AutomationConfig {
             webhook_url: None,
             webhook_proxy: None,
             ticket_url: None,
+            runs_first_pass: false,
         }
     }
 }
@@ -95,13 +106,14 @@ impl AutomationConfig {
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let FileTable { api, webhook, tickets } =
+        let FileTable { api, alerts, webhook, tickets } =
             toml::from_str(text).map_err(|error| error.to_string())?;
         Ok(Self {
             requests_per_minute: api.requests_per_minute.unwrap_or(DEFAULT_REQUESTS_PER_MINUTE),
             webhook_url: webhook.as_ref().map(read_webhook_url).transpose()?,
             webhook_proxy: webhook.and_then(|table| table.proxy).map(read_proxy).transpose()?,
             ticket_url: tickets.map(read_ticket_url).transpose()?,
+            runs_first_pass: alerts.first_pass,
         })
     }
 }

@@ -40,6 +40,8 @@ struct FileTable {
     // Read by `AutomationConfig`.
     #[serde(default, rename = "api")]
     _api: IgnoredAny,
+    #[serde(default, rename = "alerts")]
+    _alerts: IgnoredAny,
     #[serde(default, rename = "webhook")]
     _webhook: IgnoredAny,
     #[serde(default, rename = "tickets")]
@@ -71,6 +73,8 @@ struct SourceTable {
     #[serde(default)]
     ui_url: OneOrMore,
     check_syntax: Option<bool>,
+    #[serde(default)]
+    notes: String,
     auth: Option<AuthTable>,
     ca_file: Option<String>,
     #[serde(default)]
@@ -185,6 +189,10 @@ pub(super) fn read(
         let keys = SourceKeys { table: raw, location };
         let location = &keys.location;
         let Some(connector) = keys.find_connector(&table.kind, &line_of)? else {
+            if let Some(options) = &mut options {
+                let own = SourceOptions { notes: table.notes.clone(), ..SourceOptions::default() };
+                options.0.insert(table.name.clone(), own);
+            }
             sources.push(read_source(table, None, location, environment)?);
             continue;
         };

@@ -30,6 +30,7 @@ pub(crate) struct SourceOptions {
     /// The time limit that Prometheus is asked to enforce.
     pub query_timeout_secs: Option<u64>,
     pub roles: Roles,
+    pub notes: String,
     pub client: Option<Arc<dyn Client>>,
 }
 

@@ -2,6 +2,7 @@
 
 mod client;
 mod lookup;
+mod rules;
 mod stressed;
 
 pub use lookup::LookupScope;

@@ -10,7 +10,7 @@ use toml::{Spanned, Value};
 
 pub(super) type RawTable = BTreeMap<Spanned<String>, Value>;
 
-const COMMON: &[&str] = &["name", "kind", "ui_url", "check_syntax", "policy"];
+const COMMON: &[&str] = &["name", "kind", "ui_url", "check_syntax", "policy", "notes"];
 const HTTP: &[&str] = &["url", "auth", "ca_file", "headers"];
 pub(super) const HTTP_OPTIONS: &[&str] =
     &["headers_env", "cert_file", "key_file", "proxy", "params", "roles"];

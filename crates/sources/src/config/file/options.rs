@@ -54,6 +54,7 @@ impl OptionsReader<'_> {
                 .timeout_secs
                 .or(Some(Policy::default().timeout.as_secs())),
             roles: self.read_roles()?,
+            notes: table.notes.clone(),
             client: None,
         })
     }
