@@ -15,7 +15,6 @@ use crate::ui::form::CommandSeed;
 use crate::ui::page::{PageContext, use_slug, use_url};
 use crate::ui::reactive::{effect, resource};
 use crate::ui::time::{Clock, LocalZone, WallClock, provide_clock};
-use crate::ui::toast::ToastRegion;
 use api::error::ApiError;
 use api::records::{Frame, Page};
 use futures::FutureExt;
@@ -147,7 +146,6 @@ fn render(loaded: LoadedPage, navigation: Navigation, dialog: InitialDialog) -> 
             </div>
             <OverlayHost page/>
             <ItemPreview/>
-            <ToastRegion/>
             {dialog.render(page)}
         </div>
     }

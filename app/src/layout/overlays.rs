@@ -6,8 +6,8 @@ use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogRequest, Modal, Overlays};
 use crate::ui::dom::{closest, find, listen, remove_unless_edited};
 use crate::ui::page::PageContext;
-use crate::ui::reactive::{For, effect, spawn_local};
-use crate::ui::toast::Toasts;
+use crate::ui::reactive::{For, Show, effect, spawn_local};
+use crate::ui::toast::{ToastRegion, Toasts};
 use ledger::id::Slug;
 use leptos::prelude::*;
 use leptos::web_sys::{Element, Event, MouseEvent};
@@ -22,6 +22,7 @@ pub(super) fn OverlayHost(page: PageContext) -> impl IntoView {
     view! {
         <Overlay page request=overlays.drawer kind=dialogs::Kind::Drawer/>
         <Overlay page request=overlays.dialog kind=dialogs::Kind::Dialog/>
+        <Show when=move || overlays.drawer.read().is_none()><ToastRegion/></Show>
     }
 }
 
@@ -81,7 +82,9 @@ fn render_modal(dialog: Option<Dialog>, on_close: Callback<()>) -> AnyView {
             view! { <p class="card-body">"The item does not exist or has changed."</p> },
         )
     });
-    view! { <Modal title class on_close>{content}</Modal> }.into_any()
+    // The drawer stays open after a command, and nothing outside it can be seen or heard.
+    let toasts = (class == "drawer").then(|| view! { <ToastRegion/> });
+    view! { <Modal title class on_close>{content} {toasts}</Modal> }.into_any()
 }
 
 fn parse_query(query: &str) -> ParamsMap {
@@ -186,6 +189,7 @@ fn handle_click(event: &Event, overlays: Overlays, toasts: Toasts, live: Live) {
         overlays.open(&href);
     } else if let Some(id) = item.and_then(|id| id.parse().ok()) {
         event.prevent_default();
+        toasts.clear();
         overlays.open_item(id, href.split_once("#line-").map_or("", |(_, line)| line));
     } else if href.starts_with('/') && !link.matches("[download], [rel]").unwrap_or(false) {
         overlays.close();
