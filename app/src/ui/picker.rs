@@ -96,11 +96,15 @@ fn Matches(kinds: &'static str, query: RwSignal<String>, selection: Selection) -
         let (words, line) = split_line_number(query.trim());
         let room = live.room.get()?;
         let items = find_items(&room.state, kinds, words, MAX_OPTIONS);
-        let empty = items.is_empty().then(|| view! { <p class="meta">"No matches"</p> });
+        let note = match items.len() {
+            0 => Some("No matches"),
+            MAX_OPTIONS => Some("Search to find older items"),
+            _ => None,
+        };
         let rows = items
             .into_iter()
             .map(|item| render_option(describe(&room.state, item), line, selection));
-        Some((rows.collect_view(), empty))
+        Some((rows.collect_view(), note.map(|note| view! { <p class="meta">{note}</p> })))
     };
     view! { <div class="picker-options">{options}</div> }
 }
@@ -116,7 +120,11 @@ fn describe(state: &State, item: Chip) -> (Chip, String) {
     let title = state.title(item.id).map_or_else(|| query_title(ask), str::to_owned);
     let result = item.shown.as_ref().map(|shown| shown.headline.rounded().phrase());
     let result = result.filter(|result| !result.is_empty()).map(|result| format!(" ({result})"));
-    let time = format!("{}–{:.5}", window.start.short(), window.end.clock());
+    let time = if ask.is_timeless() {
+        item.at.short()
+    } else {
+        format!("{}–{:.5}", window.start.short(), window.end.clock())
+    };
     (Chip { text: title + &result.unwrap_or_default(), ..item }, time)
 }
 
