@@ -49,15 +49,7 @@ pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> i
     });
     let cells = render_cells(&line);
     let line = StoredValue::new(line);
-    let extra = move || {
-        let line = line.read_value();
-        let cell = |name: &String| {
-            let value =
-                line.fields.iter().find(|(field, _)| field == name).map(|(_, value)| value.clone());
-            view! { <td class="log-extra"><span class="truncate">{value}</span></td> }
-        };
-        columns.names.read().iter().map(cell).collect_view()
-    };
+    let extra = move || render_extra_cells(columns, &line.read_value());
     // The button's clicks reach the row.
     let toggle = move |_| is_open.update(|open| *open = !*open);
     let anchor = is_own.then(|| format!("line-{}", id.index));
@@ -100,6 +92,14 @@ fn render_cells(line: &LogLine) -> AnyView {
         <td class="log-message"><code class="truncate">{line.message.clone()}</code></td>
     }
     .into_any()
+}
+
+fn render_extra_cells(columns: Columns, line: &LogLine) -> AnyView {
+    let cell = |name: &String| {
+        let value = line.fields.iter().find(|(field, _)| field == name).map(|it| it.1.clone());
+        view! { <td class="log-extra" title=name.clone()><span class="truncate">{value}</span></td> }
+    };
+    columns.names.read().iter().map(cell).collect_view().into_any()
 }
 
 fn render_time(at: Micros) -> AnyView {
@@ -177,7 +177,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
                 </button>
                 <span class="meta push">{line.at.map(|at| format!("{} · ", at.day()))} {format_citation(id)}</span>
             </div>
-            <Show when=move || related.read().is_some()><RelatedLines context anchor=id task=related/></Show>
+            <Show when=move || related.read().is_some()><RelatedLines context columns anchor=id task=related/></Show>
             <pre>{message}</pre>
             <dl class="log-fields">{fields}</dl>
         </div>
@@ -209,6 +209,7 @@ fn render_field(
 #[component]
 fn RelatedLines(
     context: LogContext,
+    columns: Columns,
     anchor: LineRef,
     task: RwSignal<Option<Task>>,
 ) -> impl IntoView {
@@ -220,6 +221,7 @@ fn RelatedLines(
             view! {
                 <tr class="log-line" aria-current={(line.id == anchor).then_some("true")}>
                     <td class="log-cite">{render_cite(context, line.id)}</td> {render_cells(line)}
+                    {render_extra_cells(columns, line)}
                 </tr>
             }
         };
