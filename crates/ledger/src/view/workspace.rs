@@ -9,6 +9,7 @@ use crate::view::finding::{FindingView, collect_ids, finding_view};
 use crate::view::paging::{PageRequest, Paging};
 use crate::view::question::{QuestionRow, question_row};
 use crate::view::stream::{HistoryRow, StreamCard, evidence_row, stream_card, unsent_row};
+use evidence::query::SCAN;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -23,6 +24,7 @@ pub struct Workspace {
     /// Query runs, unsent queries and other evidence, newest first.
     pub history: Vec<HistoryRow>,
     pub history_paging: Paging,
+    /// The result that the page opens with. A scan has a page of its own.
     pub latest: Option<EvidenceId>,
     /// The latest evidence that the viewer added.
     pub latest_own: Option<EvidenceId>,
@@ -66,7 +68,9 @@ pub fn build_workspace(
     for row in &history {
         referenced.ids(row.id.as_slice());
     }
-    let mut evidence = state.primary_evidence().rev().filter(|record| record.stream == *key);
+    let mut evidence = state.primary_evidence().rev().filter(|record| {
+        record.stream == *key && record.run().is_none_or(|run| run.query.ask.language_key() != SCAN)
+    });
     Some(Workspace {
         latest: evidence.clone().next().map(|record| record.id),
         latest_own: evidence.find(|record| record.recorded.by == *viewer).map(|record| record.id),
