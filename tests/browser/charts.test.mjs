@@ -333,6 +333,7 @@ test("a chart can be marked, zoomed by dragging, filtered and exported", async (
     const entry = page.getByRole("button", { name: "broker-a" });
     const line = chart.locator(`path[stroke="${await entry.locator("path").getAttribute("stroke")}"]`);
     await line.first().waitFor({ state: "attached" });
+    assert.match(await entry.innerText(), /\smax \d/);
     await entry.click();
     await line.waitFor({ state: "detached" });
   });

@@ -162,7 +162,9 @@ function layOutMarkers(markers, plot, type) {
   return used.flatMap((column, index) => {
     const members = markers.filter((marker) => columnOf(marker) === column);
     const right = plot.x + (index + 1 < used.length ? (((column + 1 + used[index + 1]) * plot.width) / columns - GAP_PX) / 2 : plot.width);
-    const main = members.find(({ isChange }) => isChange) ?? members[0];
+    // A label never covers the line of an earlier marker, which it would seem to name.
+    const main = members.find(({ isChange, x }) => isChange && x + MIN_LABEL_PX / 2 <= right) ?? members[0];
+    if (main.x > members[0].x) left = main.x;
     const lines = type.wrap(main.text, members.length > 1 ? `\u00a0+${members.length - 1}` : "", right - left, countLines(markers));
     const x = Math.min(Math.max(main.x, left), right - Math.max(...lines.map((line) => type.measure(line))));
     left = right + GAP_PX;

@@ -1,13 +1,14 @@
 // A chart's legend and caption as HTML, which wraps on narrow screens and works by keyboard.
 
 import { describeMarker, listMarkers } from "./labels.js";
+import { formatValue } from "./units.js";
 
 const COLOURS = 10;
 
 /**
- * @typedef {{ name: string, itemStyle?: { color?: string }, lineStyle?: { type?: string | number[] }, markArea?: { data: Band[] } }} Series
+ * @typedef {{ name: string, data?: [number, number | null][], itemStyle?: { color?: string }, lineStyle?: { type?: string | number[] }, markArea?: { data: Band[] } }} Series
  * @typedef {{ name?: string, itemStyle?: { color?: string } }[]} Band
- * @typedef {{ xAxis: { name?: string }, grid?: object, legend?: object, series: Series[] }} Option
+ * @typedef {{ xAxis: { name?: string }, unit?: string, grid?: object, legend?: object, series: Series[] }} Option
  */
 
 /** @param {Option} option */
@@ -62,6 +63,9 @@ export function createLegend(chart, host, option) {
     swatch?.setAttribute("stroke", colour);
     swatch?.setAttribute("stroke-dasharray", dashes.join(" "));
     button.append(Object.assign(document.createElement("span"), { className: "truncate", textContent: name }));
+    const values = option.series.flatMap((series) => (series.name === name && series.data) || []).flatMap(([, value]) => value ?? []);
+    const highest = values.reduce((most, value) => Math.max(most, value), -Infinity);
+    if (values.length > 0) button.append(Object.assign(document.createElement("small"), { textContent: `max ${formatValue(highest, option.unit)}` }));
     button.addEventListener("click", () => {
       button.ariaPressed = String(button.ariaPressed === "false");
       chart.dispatchAction({ type: "legendToggleSelect", name });

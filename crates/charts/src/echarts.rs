@@ -192,8 +192,13 @@ fn write_line(line: &Line) -> Value {
         }),
     };
     let outline = |ink: &str| json!({ "color": "none", "borderColor": ink, "borderWidth": 1.5 });
-    let crosses = (line.crosses.iter())
-        .map(|at| json!({ "name": "NaN or infinite", "xAxis": at, "y": "78%" }));
+    // Just below the axis, where no value can be.
+    let crosses = line.crosses.iter().map(|at| {
+        json!({
+            "name": "NaN or infinite", "xAxis": at,
+            "y": "100%", "relativeTo": "coordinate", "symbolOffset": [0, 5],
+        })
+    });
     let rings = line.rings.iter().map(|(name, sample)| {
         let style = outline("var(--accent)");
         json!({ "name": name, "coord": sample, "symbol": "circle", "symbolSize": 10, "itemStyle": style })

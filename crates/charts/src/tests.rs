@@ -390,6 +390,7 @@ fn an_effect_marks_nan_in_the_colour_of_its_line() {
     let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
     let (line, cross) = (&option["series"][1], &option["series"][1]["markPoint"]);
     assert_eq!(cross["data"][0]["xAxis"], json!(START.plus_secs(360).millis()));
+    assert_eq!([&cross["data"][0]["y"], &cross["data"][0]["relativeTo"]], ["100%", "coordinate"]);
     assert_eq!(cross["itemStyle"]["borderColor"], line["lineStyle"]["color"]);
 }
 

@@ -121,12 +121,16 @@ impl TimeAxis {
         let mut clusters = markers.chunk_by(|one, next| column(next) <= column(one)).peekable();
         let (mut labels, mut left) = (Vec::new(), 0.0);
         while let Some(members) = clusters.next() {
-            let Some(main) = members.iter().min_by_key(|marker| !marker.is_change) else {
-                continue;
-            };
+            let Some(first) = members.first() else { continue };
             let right = clusters.peek().and_then(|next| next.first()).map_or(width, |next| {
-                ((column(main) + 1.0 + column(next)) * width / columns - LABEL_GAP) / 2.0
+                ((column(first) + 1.0 + column(next)) * width / columns - LABEL_GAP) / 2.0
             });
+            // A label never covers the line of an earlier marker, which it would seem to name.
+            let fits = |marker: &&TimeMarker| x(marker) + MIN_LABEL_WIDTH / 2.0 <= right;
+            let main = members.iter().find(|marker| marker.is_change).filter(fits).unwrap_or(first);
+            if main.at > first.at {
+                left = x(main);
+            }
             let more = match members.len() - 1 {
                 0 => String::new(),
                 others => format!("\u{a0}+{others}"),

@@ -107,6 +107,18 @@ fn crowded_markers_share_a_label_that_a_change_names_and_that_stays_within_the_p
 }
 
 #[test]
+fn a_shared_label_never_covers_the_line_of_an_earlier_marker() {
+    let axis = axis::TimeAxis { start: 0, end: 200 };
+    let lay_out = |at| {
+        let markers = [mark(50, "Deploy", false), mark(at, "Rollback", true)];
+        let label = axis.lay_out(&markers, 200.0).remove(0);
+        (label.lines.concat(), label.left.round())
+    };
+    assert_eq!(lay_out(100), ("Rollback\u{a0}+1".to_owned(), 100.0));
+    assert_eq!(lay_out(190), ("Deploy\u{a0}+1".to_owned(), 0.0));
+}
+
+#[test]
 fn a_marker_label_wraps_and_is_cut_only_between_words() {
     let axis = axis::TimeAxis { start: 0, end: 100 };
     let long = "Replication consumers stopped, on the recommendation of support";
