@@ -232,7 +232,7 @@ impl WhatChanged {
             let largest = sizes.iter().enumerate().max_by_key(|(_, size)| **size);
             let is_dropped = self.weaker.pop().is_some()
                 || match largest.map(|(index, _)| index) {
-                    Some(0) => self.changes.pop().is_some(),
+                    Some(0) => self.drop_change().is_some(),
                     Some(1) => self.metrics.pop().is_some(),
                     Some(2) => self.patterns.pop().is_some(),
                     _ => self.fields.pop().is_some(),
@@ -241,6 +241,19 @@ impl WhatChanged {
                 return;
             }
             *self.omitted.get_or_insert(0) += 1;
+        }
+    }
+
+    /// The latest deploy and the latest alert go last: they are often the rollback and the page.
+    fn drop_change(&mut self) -> Option<SystemChange> {
+        let is_kept = |change: &SystemChange| {
+            matches!(change.kind, ChangeKind::Deploy | ChangeKind::Alert)
+                && self.changes.iter().all(|it| it.kind != change.kind || it.at <= change.at)
+        };
+        // The first is the best.
+        match self.changes.iter().rposition(|change| !is_kept(change)) {
+            Some(position @ 1..) => Some(self.changes.remove(position)),
+            _ => self.changes.pop(),
         }
     }
 }
