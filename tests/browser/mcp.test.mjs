@@ -116,6 +116,9 @@ test("the request path finds the hot broker, and a playbook the stopped one", as
   const windows = { from: time("23:42:20"), to: time("23:43:45"), healthy_from: time("23:38:00"), healthy_to: time("23:40:00") };
   await agent.call("run_analysis_queries", { analysis: "request_path", ...windows });
   assert.match((await agent.call("analyze_request_path")).summary, /^broker-22/);
+  const before = await agent.call("analyze_playbooks");
+  assert.match(before.hint, /run_analysis_queries/);
+  assert.deepEqual(before.playbooks.find(({ id }) => id === "broker-loss").checks, []);
   await agent.call("run_analysis_queries", { analysis: "playbooks", from: time("23:40:45"), to: time("23:41:45") });
   const { checks } = (await agent.call("analyze_playbooks")).playbooks.find(({ id }) => id === "broker-loss");
   const { status, value } = checks.find(({ title }) => title.includes("preferred"));

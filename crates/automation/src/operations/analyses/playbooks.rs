@@ -9,6 +9,9 @@ use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+const NO_RUN: &str = "No checks were run. The owner of a metrics stream runs them with \
+    run_analysis_queries and `analysis` set to `playbooks`.";
+
 #[derive(Deserialize, ToSchema)]
 pub(super) struct AnalyzePlaybooks {
     /// Any query of the run to evaluate. Default: the latest run.
@@ -23,12 +26,14 @@ pub(super) struct PlaybookPage {
     /// Suggested playbooks first.
     playbooks: Vec<Playbook>,
     next_cursor: Option<String>,
+    hint: Option<&'static str>,
 }
 
 #[derive(Serialize, ToSchema)]
 struct Playbook {
     id: String,
     title: String,
+    /// Empty if no checks were run and no file applies.
     checks: Vec<PlaybookCheck>,
     suggestion: Option<Suggestion>,
 }
@@ -59,13 +64,24 @@ pub(super) async fn analyze(
 ) -> Result<PlaybookPage, Problem> {
     format_choice(&context, input.evidence)?;
     let selection = RunSelection { run: input.evidence, files_only: false };
-    let report = context
+    let mut report = context
         .engine()
         .evaluate_playbooks(context.session(), &context.slug, None, selection)
         .await?;
+    let hint = report.run.is_none().then_some(NO_RUN);
+    for PlaybookResult { checks, .. } in &mut report.playbooks {
+        if hint.is_some() && checks.iter().all(|it| it.status == CheckStatus::NotEnoughData) {
+            checks.clear();
+        }
+    }
     let (playbooks, next_cursor) =
         context.pager.page(report.playbooks.into_iter().map(Playbook::from));
-    Ok(PlaybookPage { window: report.run.map(|run| run.window.into()), playbooks, next_cursor })
+    Ok(PlaybookPage {
+        window: report.run.map(|run| run.window.into()),
+        playbooks,
+        next_cursor,
+        hint,
+    })
 }
 
 impl From<PlaybookResult> for Playbook {
