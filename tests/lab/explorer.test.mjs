@@ -42,4 +42,6 @@ test("a source's configuration names fields that follow no convention", async (t
   const { patterns } = (await summarize({ show: "patterns" })).data;
   assert.deepEqual(patterns.map(({ template, count }) => [template, count]).sort(), [["card refused", 10], ["sale done", 90]]);
   assert.match((await summarize({ show: "percentiles", field: "spent" })).headline, /(µs|\d s)$/);
+  const { data } = await rest.call("/queries", { stream: "logs", query: "sev:error", ...WINDOW });
+  assert.equal(data.lines[0].text, "card refused");
 });

@@ -4,7 +4,7 @@ use super::lane::{Lane, Turn};
 use super::{FAILED, explain};
 use crate::files::StoredFile;
 use crate::parsing::parse_body;
-use crate::queries::results::parse_measurement;
+use crate::queries::results::{apply_roles, parse_measurement};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, is_redacted, raw_of};
@@ -78,6 +78,7 @@ impl Engine {
                 return Err(unusable("is a failed query"));
             }
             (Some(raw), Some(summary)) => {
+                let roles = self.find_roles(record);
                 let (record, summary, turn) = (record.clone(), summary.clone(), turn.clone());
                 let payload = match self.load_view(ledger, state, id).await {
                     Err(ApiError::Missing) => return Err(unusable("was redacted")),
@@ -86,7 +87,10 @@ impl Engine {
                 let read = move |bytes: &[u8]| {
                     let _turn = turn;
                     let parsed = parse_measurement(&record, bytes);
-                    let (query, reading) = parsed.ok_or(CalculationError::NoTable(id))?;
+                    let (query, mut reading) = parsed.ok_or(CalculationError::NoTable(id))?;
+                    if let Data::Lines { lines, .. } = &mut reading.data {
+                        apply_roles(lines, &record, bytes, &roles);
+                    }
                     let own = payload.and_then(|payload| payload.to_table());
                     read_response(
                         id,

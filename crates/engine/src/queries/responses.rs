@@ -1,7 +1,7 @@
 //! The complete data of a stored query response.
 
 use crate::parsing::parse_body;
-use crate::queries::results::parse_measurement;
+use crate::queries::results::{apply_roles, parse_measurement};
 use crate::{Engine, is_redacted, raw_of};
 use api::error::ApiError;
 use evidence::reading::Data;
@@ -22,9 +22,13 @@ impl Engine {
         let Some(raw) = raw_of(record).filter(|raw| !is_redacted(state, &raw.body)) else {
             return Ok(None);
         };
-        let record = record.clone();
+        let (record, roles) = (record.clone(), self.find_roles(record));
         parse_body(self.bodies.as_ref(), ledger, raw, move |bytes| {
-            parse_measurement(&record, bytes).map(|(_, reading)| reduce(reading.data))
+            let mut data = parse_measurement(&record, bytes)?.1.data;
+            if let Data::Lines { lines, .. } = &mut data {
+                apply_roles(lines, &record, bytes, &roles);
+            }
+            Some(reduce(data))
         })
         .await
     }

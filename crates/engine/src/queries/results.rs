@@ -10,9 +10,12 @@ use analysis::views::{Rows, View};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
+use evidence::entries::find_message;
 use evidence::number::Number;
 use evidence::query::{Query, SCAN};
-use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table, Total};
+use evidence::reading::{Cell, Column, ColumnRole, Data, Line, Reading, Series, Table, Total};
+use evidence::search::read_documents;
+use evidence::telemetry::Roles;
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
@@ -74,8 +77,13 @@ impl Engine {
             }
             let own = View::find(state, evidence);
             let is_whole = own.is_some_and(|view| view.is_read_whole);
+            let roles = self.find_roles(&record);
             let mut view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| {
-                parse_result(&record, bytes, image_url)
+                let mut view = parse_result(&record, bytes, image_url);
+                if let ResultContent::Lines { lines, .. } = &mut view.holds {
+                    apply_roles(lines, &record, bytes, &roles);
+                }
+                view
             })
             .await?;
             if own.is_some_and(|view| view.rows == Rows::Stored || view.name == SCAN) {
@@ -89,6 +97,11 @@ impl Engine {
         };
         let key = (Slug(slug.to_owned()), Corrections::find(state, evidence));
         self.0.results.get_or_parse(ledger, state, evidence, key, parse).await
+    }
+
+    /// The field names that the configuration of a query's source gives today.
+    pub(crate) fn find_roles(&self, record: &Evidence) -> Roles {
+        record.run().map(|run| self.sources.roles(&run.source)).unwrap_or_default()
     }
 
     async fn list_stored_rows(
@@ -155,6 +168,18 @@ pub(crate) fn parse_response<'a>(
     let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
     let status = answered.status.unwrap_or(200);
     Some((&run.query, sources::parse_response(&run.query, status, media_type, bytes, usize::MAX)))
+}
+
+/// Reads the lines of a search again if its source names the field of the message.
+pub(crate) fn apply_roles(lines: &mut Vec<Line>, record: &Evidence, bytes: &[u8], roles: &Roles) {
+    let search = record.run().map(|run| &run.query.ask).filter(|ask| ask.index().is_some());
+    let (Some(ask), Some(_)) = (search, &roles.message) else { return };
+    *lines = read_documents(bytes, ask.time_field().unwrap_or_default());
+    for line in lines {
+        if let Some(position) = find_message(&mut line.fields, roles) {
+            line.message = line.fields.remove(position).1;
+        }
+    }
 }
 
 /// The response after [`drop_context_series`].
