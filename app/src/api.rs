@@ -6,6 +6,7 @@
 pub mod account;
 pub mod actions;
 pub mod admin;
+pub(crate) mod alerts;
 pub(crate) mod analyses;
 pub(crate) mod calculations;
 pub(crate) mod changes;

@@ -7,6 +7,7 @@ pub(crate) mod endpoints;
 mod evidence;
 mod files;
 mod findings;
+mod first_query;
 mod hypotheses;
 mod incidents;
 mod items;

@@ -2,6 +2,7 @@
 
 use super::charts::ChartStatus;
 use super::codec::Text;
+use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
 use api::records::Page;
@@ -32,6 +33,7 @@ pub struct OverviewData {
     pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
+    pub(crate) alert: Option<AlertView>,
     pub(crate) drafts: Drafts,
 }
 
@@ -49,7 +51,12 @@ pub async fn load_overview_page(
     // The status and the note must stay readable when the charts cannot be drawn.
     let charts = backend.draw_chart_cards(&session, &slug, state).await.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
+    let alert = match backend.alerts() {
+        Ok(alerts) => alerts.describe_alert(&session, &slug, state).await.unwrap_or_default(),
+        Err(_) => None,
+    };
     let view = OverviewData {
+        alert,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::drafts::draft_summary(state),

@@ -27,8 +27,8 @@ pub mod pages {
 
 pub mod panels {
     pub mod first_query {
-        use crate::features::incidents::first_query::AlertQuery;
-        pub use crate::features::incidents::first_query::save_alert_query as keep;
+        use crate::compat::first_query::AlertQuery;
+        pub use crate::compat::first_query::save_alert_query as keep;
         use crate::ui::page::PageContext;
         use ledger::view::room::WarRoom;
         use leptos::prelude::*;

@@ -2,6 +2,5 @@
 
 mod alert;
 pub(crate) mod create;
-pub(crate) mod first_query;
 pub(crate) mod list;
 pub(crate) mod search;

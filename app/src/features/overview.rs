@@ -1,5 +1,6 @@
 //! The dashboard of an incident.
 
+mod alert;
 pub(crate) mod cards;
 mod decisions;
 pub(crate) mod dialogs;

@@ -167,8 +167,14 @@ pub struct SourceCard {
 pub const ACTIVITY: &str = "activity";
 /// The label of a language that the source's server does not accept.
 pub const UNSUPPORTED: &str = "unsupported";
+/// The label of the notes in its configuration.
+pub const NOTES: &str = "notes";
 
 impl SourceCard {
+    pub fn find_notes(&self) -> Option<&str> {
+        self.policy.iter().find(|(label, _)| label == NOTES).map(|(_, text)| text.as_str())
+    }
+
     pub fn find_activity(&self) -> Option<&str> {
         self.policy.iter().find(|(label, _)| label == ACTIVITY).map(|(_, text)| text.as_str())
     }

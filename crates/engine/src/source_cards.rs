@@ -1,7 +1,7 @@
 //! Describes the sources, their health and their queues to clients.
 
 use crate::Engine;
-use api::records::{ACTIVITY, Health, QueuedQuery, SourceCard, UNSUPPORTED};
+use api::records::{ACTIVITY, Health, NOTES, QueuedQuery, SourceCard, UNSUPPORTED};
 use ledger::id::{LedgerId, Slug};
 use ledger::state::State;
 use sources::HealthState;
@@ -48,7 +48,7 @@ impl Engine {
         let read_progress = |name: &str| self.sources.find(name)?.progress().read();
         let read_notes = |name: &str| {
             let notes = self.sources.find(name)?.notes();
-            (!notes.is_empty()).then(|| ("notes".to_owned(), notes.to_owned()))
+            (!notes.is_empty()).then(|| (NOTES.to_owned(), notes.to_owned()))
         };
         cards
             .map(|card| SourceCard {

@@ -13,6 +13,7 @@ use crate::ui::submission::Submission;
 use api::changes::{ScanKind, Windows};
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::event::Role;
+use leptos::html;
 use leptos::prelude::*;
 
 const CUSTOM: &str = "custom";
@@ -187,6 +188,26 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
     let incident = Signal::derive(move || {
         settings.incident.describe(&WINDOWS, defaults().map(|it| it.incident), day())
     });
+    // With a known onset and no scan yet, there is nothing to choose first.
+    let button = NodeRef::<html::Button>::new();
+    effect(move |was_tried: Option<bool>| {
+        let Some(button) = button.get().filter(|_| was_tried != Some(true)) else {
+            return was_tried == Some(true);
+        };
+        let should_start = untrack(|| {
+            let (page, shared) = (leads.page, leads.shared.read());
+            let is_live = page.sources.read().iter().all(|source| !source.recording);
+            let is_new = leads.axis.read().is_none() && shared.pending_queries.is_empty();
+            is_live
+                && is_new
+                && page.header.read().onset.is_some()
+                && access.get() == Some(Access::Run)
+        });
+        if should_start {
+            request_animation_frame(move || button.click());
+        }
+        true
+    });
     let read_only = move || {
         let text = format!("Baseline {}, incident {}", baseline.get(), incident.get());
         leads.axis.read().is_some().then(|| view! { <span class="meta push">{text}</span> })
@@ -198,7 +219,7 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
                 {render_filter(leads, settings.matchers)}
                 {render_range("Baseline", baseline, settings.baseline, &BASELINES, ["baseline", "healthy_from", "healthy_to"])}
                 {render_range("Incident", incident, settings.incident, &WINDOWS, ["window", "from", "to"])}
-                <button class="button primary" disabled=is_requested>{move || texts().1}</button>
+                <button class="button primary" disabled=is_requested node_ref=button>{move || texts().1}</button>
             </CommandForm>
         </Show>
     }

@@ -1,7 +1,8 @@
-//! Fills the new incident form from a pasted Alertmanager notification.
+//! Fills the new incident form from a firing or pasted alert.
 
-use super::first_query::save_alert_query;
+use crate::api::alerts::list_firing_alerts;
 use crate::api::read::read_paste;
+use crate::ui::list::CollectView;
 use crate::ui::reactive::spawn_local;
 use api::records::ParsedPaste;
 use evidence::time::Micros;
@@ -12,26 +13,45 @@ use leptos::web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
 
 pub(super) fn alert_import(form: NodeRef<html::Form>) -> AnyView {
     let input = NodeRef::<html::Textarea>::new();
-    let message = RwSignal::new(String::new());
-    let import = move |_| {
-        let Some(text) = input.get_untracked().map(|input| input.value()) else { return };
+    let (message, chosen) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
+    let import = move |text: String| {
         spawn_local(async move {
-            message.try_set(match read_paste(None, text).await {
-                Ok(paste) => fill_form(form, paste).to_owned(),
+            message.try_set(match read_paste(None, text.clone()).await {
+                Ok(paste) if fill_form(form, &paste) => {
+                    chosen.try_set(text);
+                    "Filled in. Inquest will chart the alert and see what changed.".to_owned()
+                }
+                Ok(_) => "This is not an Alertmanager notification.".to_owned(),
                 Err(error) => format!("Could not read the alert: {error}. {}", error.hint()),
             });
         });
     };
+    let paste = move |_| import(input.get_untracked().map(|it| it.value()).unwrap_or_default());
+    let firing = RwSignal::new(Vec::<(String, String)>::new());
+    let load = move |_| {
+        spawn_local(async move {
+            firing.try_set(list_firing_alerts().await.unwrap_or_default());
+        });
+    };
+    let choices = move || {
+        let choices = firing.get().into_iter().map(|(name, json)| {
+            let pick = move |_| import(json.clone());
+            view! { <button type="button" class="button" on:click=pick>{name}</button> }
+        });
+        choices.collect_view()
+    };
     view! {
-        <details class="disclosure needs-script">
+        <details class="disclosure needs-script" on:toggle=load>
             <summary>"Start from an alert"</summary>
+            <input type="hidden" name="alert" value=chosen/>
             <div class="stack">
+                <div class="cluster" role="group" aria-label="Firing alerts">{choices}</div>
                 <label class="field">
                     <b>"Alertmanager JSON"</b>
                     <textarea class="input" rows="5" node_ref=input></textarea>
                 </label>
                 <div class="cluster">
-                    <button type="button" class="button" on:click=import>"Fill in the form"</button>
+                    <button type="button" class="button" on:click=paste>"Fill in the form"</button>
                     <p class="meta" role="status">{message}</p>
                 </div>
             </div>
@@ -40,25 +60,14 @@ pub(super) fn alert_import(form: NodeRef<html::Form>) -> AnyView {
     .into_any()
 }
 
-/// Returns a message that describes the outcome.
-fn fill_form(form: NodeRef<html::Form>, paste: ParsedPaste) -> &'static str {
-    let ParsedPaste::Alert { title, onset, labels, source, query, .. } = paste else {
-        return "This is not an Alertmanager notification. The form is unchanged.";
-    };
+/// Returns whether the text was an alert.
+fn fill_form(form: NodeRef<html::Form>, paste: &ParsedPaste) -> bool {
+    let ParsedPaste::Alert { title, onset, labels, .. } = paste else { return false };
     let labels: Vec<_> = labels.iter().map(|(name, value)| format!("{name}={value}")).collect();
-    fill_field(form, "title", &title);
+    fill_field(form, "title", title);
     fill_field(form, "onset", &onset.map(Micros::rfc3339).unwrap_or_default());
     fill_field(form, "labels", &labels.join("\n"));
-    let Some(query) = query else { return "Filled in. The alert contains no query." };
-    fill_field(form, "description", &format!("Alert query: `{}`", query.ask.text()));
-    let Some(source) = source else {
-        return "Filled in. The alert's query matches no configured source.";
-    };
-    if let Some(choice) = find_input(form, &format!("[name='sources[]'][value={source:?}]")) {
-        choice.set_checked(true);
-    }
-    save_alert_query(&title, &source, &query);
-    "Filled in. The overview will offer the alert's query."
+    true
 }
 
 /// Also expands the section that contains the field.

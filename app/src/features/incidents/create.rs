@@ -1,7 +1,8 @@
 //! The form for a new incident. Only the title is required.
 
 use super::alert::{alert_import, find_input};
-use crate::api::people::{CreateIncident, list_colleagues};
+use crate::api::alerts::StartIncident;
+use crate::api::people::list_colleagues;
 use crate::layout::site_page::{in_site_frame, load_site_page};
 use crate::ui::error::FormError;
 use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, options};
@@ -38,7 +39,7 @@ pub(super) fn new_incident_form(
 ) -> AnyView {
     let Incidents { me, sources, command_seed, .. } = site;
     colleagues.retain(|colleague| colleague.id != me.actor.id);
-    let create = Submission::to::<CreateIncident>();
+    let create = Submission::to::<StartIncident>();
     let form = NodeRef::<html::Form>::new();
     let edits = RwSignal::new(0);
     let command = move || command_id(&command_seed, "open", edits.get()).0;
@@ -49,12 +50,12 @@ pub(super) fn new_incident_form(
             <form class="card" method="post" action=create.url node_ref=form on:submit=submit>
                 <input type="hidden" name="command_id" value=command/>
                 <div class="card-body stack">
+                    {alert_import(form)}
                     {title_fields()}
                     {source_fields(sources)}
                     {people_fields(form, colleagues)}
                     <Checkbox name="private" label="Private: only members can see it"/>
                     {optional_fields()}
-                    {alert_import(form)}
                     <FormError error=form_error(create)/>
                 </div>
                 <div class="card-footer">

@@ -1,5 +1,6 @@
 //! The layout of the dashboard.
 
+use super::alert::follow_alert;
 use super::cards::{InvestigationCards, NoteCard, TimelineCard};
 use super::decisions::render_decisions;
 use super::first_steps::FirstSteps;
@@ -7,7 +8,6 @@ use super::summary::SummaryCard;
 use crate::api::overview::{Dashboard, OverviewData, load_overview_page, load_overview_steps};
 use crate::features::charts::cards::ChartRow;
 use crate::features::charts::refresh::keep_current;
-use crate::features::incidents::first_query::AlertQuery;
 use crate::features::note::list::{is_expanded, note_limit};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, live_view};
@@ -37,6 +37,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         steps,
         chart_statuses,
         chat_text,
+        alert,
         drafts,
     } = data;
     provide_context(StoredValue::new(chart_statuses));
@@ -58,6 +59,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         Memo::new(move |_| overview.read().setup.clone().filter(|setup| !setup.has_evidence));
     let is_blank = move || setup.read().is_some();
     let is_note_expanded = move || query.with(is_expanded);
+    let alert = alert.map(|alert| follow_alert(page, alert, charts.seq));
     let handover = move || {
         let name = overview.read().handover.as_ref()?.by.name.clone();
         let text = view! {
@@ -69,14 +71,13 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     view! {
         <main id="main" class="page overview" tabindex="-1">
             <h1 class="sr-only">"Overview"</h1>
-            <AlertQuery page/>
             {handover}
             {move || render_decisions(page, &actions.read(), can_decide.get())}
             <SummaryCard page summary chat_text drafts/>
             <div class="with-rail" class:note-expanded=is_note_expanded>
                 <div class="overview-main" class:blank=is_blank>
                     <FirstSteps page setup/>
-                    <div class="overview-charts"><ChartRow initial=charts/></div>
+                    <div class="overview-charts">{alert} <ChartRow initial=charts/></div>
                     <TimelineCard page overview/>
                     <InvestigationCards page overview remarks steps/>
                 </div>

@@ -37,7 +37,9 @@ pub(super) fn follow_restriction(
             .then(|| dialog_button("Change", "button", "source-mode", &[("stream", &stream.0)]));
         restriction_notice(&source.read_untracked().name, restriction, change)
     };
-    notice.into_any()
+    let notes = source.read_untracked().find_notes().map(str::to_owned);
+    let notes = notes.map(|notes| view! { <p class="meta">{notes}</p> });
+    view! { {notice} {notes} }.into_any()
 }
 
 pub(crate) fn restriction_notice(
