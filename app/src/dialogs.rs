@@ -5,6 +5,7 @@ use crate::features::items::drawer::ItemDetails;
 use crate::ui::dialog::{Dialog, DialogRequest};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::parse_cited_lines;
+use crate::ui::toast::render_toasts;
 use ledger::id::AnyId;
 use leptos::prelude::*;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
@@ -54,6 +55,7 @@ fn build_drawer(request: &DialogRequest<'_>) -> Option<Dialog> {
                 {icon(Icon::Expand)} "Open full page"
             </a>
         </div>
+        {render_toasts(true)}
     };
     Some(Dialog { class: "drawer", ..Dialog::new(name_item(id), content) })
 }

@@ -13,6 +13,7 @@ pub(crate) mod changes;
 pub(crate) mod charts;
 pub(crate) mod code;
 pub(crate) mod evidence;
+pub(crate) mod explanation;
 pub(crate) mod files;
 pub(crate) mod findings;
 pub(crate) mod hypotheses;

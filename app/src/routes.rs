@@ -101,7 +101,7 @@ pages! {
 
     Overview: path!("/i/:slug") => overview::page::OverviewPage, Main Overview "Overview";
     Changes: path!("/i/:slug/changes") => changes::page::ChangesPageView in analyses, Main Diff "What changed";
-    Hypotheses: path!("/i/:slug/hypotheses") => hypotheses::page::HypothesesPage in investigation, Main Flask "Hypotheses";
+    Hypotheses: path!("/i/:slug/hypotheses") => explanation::page::HypothesesPage in investigation, Main Flask "Hypotheses";
     Timeline: path!("/i/:slug/timeline") => timeline::page::TimelinePageView in analyses, Main Clock "Timeline";
     PostMortem: path!("/i/:slug/post-mortem") => post_mortem::page::PostMortemPageView in reports, Main Doc "Post-mortem";
     Leadership: path!("/i/:slug/leadership") => analyses::page::LeadershipPageView in analyses, Kafka Bars "Leadership";
@@ -114,7 +114,7 @@ pages! {
     Traps: path!("/i/:slug/traps") => traps::page::TrapsPage in reports, Tools Warn "Traps";
     People: path!("/i/:slug/people") => people::page::PeoplePage in site, Footer People "People";
     Brief: path!("/i/:slug/brief") => post_mortem::brief::BriefPageView in reports;
-    Steps: path!("/i/:slug/steps/:hypothesis") => steps::page::StepsPage in investigation;
+    Steps: path!("/i/:slug/steps/:hypothesis") => explanation::page::HypothesesPage in investigation;
     Stream: path!("/i/:slug/s/:stream") => streams::page::StreamPageView in investigation;
     Item: path!("/i/:slug/:id") => items::page::ItemPageView in investigation;
 }

@@ -94,12 +94,17 @@ pub async fn look_for(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    const MAX_QUOTED_CHARS: usize = 300;
     let (cited, mut evidence, mut text) = (parse_any_ids(&evidence)?, Vec::new(), text);
     for id in cited {
         match id {
             AnyId::EvidenceId(id) => evidence.push(id),
             AnyId::FindingId(finding) if state.has(id) && state.retraction_of(id).is_none() => {
                 evidence.extend(ledger::rules::underlying_evidence(&state, finding, None));
+                if let Some(found) = state.findings.get(&finding).filter(|_| text.trim().is_empty())
+                {
+                    text = ledger::text::lead(&found.text, MAX_QUOTED_CHARS).to_owned();
+                }
                 if !ledger::text::citations(&text).contains(&(id, None)) {
                     text = format!("{} ({id})", text.trim_end());
                 }

@@ -17,19 +17,29 @@ use super::request::{execute, incident_times, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::charts::ProofSize;
 #[cfg(feature = "ssr")]
-use ledger::{command::Command, steps::Step};
+use ledger::{
+    command::Command,
+    steps::Step,
+    view::steps::{main_hypothesis, steps_view},
+};
 
-/// The steps with their evidence in full.
+/// The steps with their evidence. An empty `id` stands for the main hypothesis.
 #[server(prefix = "/rpc", endpoint = "steps", input = GetUrl, output = Text)]
 pub async fn read_steps(
     slug: Slug,
-    id: String,
+    #[server(default)] id: String,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<StepsView>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let id = id.parse().map_err(|_| ApiError::Missing)?;
-    let view = backend.draw_steps(&session, &slug, &snapshot.state, id, ProofSize::Full).await?;
+    let state = &snapshot.state;
+    let id = if id.is_empty() { main_hypothesis(state) } else { id.parse().ok() };
+    let id = id.ok_or(ApiError::Missing)?;
+    let view = if state.steps(id).is_empty() {
+        steps_view(state, id).ok_or(ApiError::Missing)?
+    } else {
+        backend.draw_steps(&session, &slug, state, id, ProofSize::Full).await?
+    };
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -43,6 +53,8 @@ pub struct StepForm {
     text: String,
     #[serde(default)]
     finding: String,
+    #[serde(default)]
+    inferred: bool,
 }
 
 /// Orders the steps by position, and drops the blank ones.
@@ -59,9 +71,9 @@ pub async fn write_steps(
     forms.sort_by_key(|(form, row)| (form.position, form.position.cmp(row)));
     let times = incident_times(&slug).await?;
     let mut steps = Vec::new();
-    for (StepForm { role, at, text, finding, .. }, _) in forms {
+    for (StepForm { role, at, text, finding, inferred, .. }, _) in forms {
         let at = times.parse_optional("at", &at)?;
-        steps.push(Step::new(role, at, parse_id(&finding)?, &text));
+        steps.push(Step::new(role, at, parse_id(&finding)?, &text).inferred(inferred));
     }
     execute(slug, command_id, Command::write_steps(hypothesis, &steps)).await
 }

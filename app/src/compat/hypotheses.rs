@@ -14,7 +14,7 @@ use leptos::prelude::*;
 
 pub mod pages {
     pub mod hypotheses {
-        pub use crate::features::hypotheses::page::{HypothesesPage, HypothesesPageProps};
+        pub use crate::features::explanation::page::{HypothesesPage, HypothesesPageProps};
     }
 }
 

@@ -4,5 +4,6 @@ pub(crate) mod contradictions;
 pub(crate) mod details;
 pub(crate) mod dialogs;
 pub(crate) mod list;
+pub(crate) mod meaning;
 pub(crate) mod quick_form;
 pub(crate) mod retractions;

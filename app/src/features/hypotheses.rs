@@ -4,7 +4,6 @@ pub(crate) mod dialogs;
 pub(crate) mod list;
 pub(crate) mod matrix;
 mod matrix_scores;
-pub(crate) mod page;
 pub(crate) mod predictions;
 mod rating;
 pub(crate) mod summary;

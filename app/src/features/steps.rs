@@ -1,5 +1,4 @@
-//! "How it happened": the steps of a hypothesis.
+//! The steps of a hypothesis.
 
 pub(crate) mod dialogs;
 pub(crate) mod list;
-pub(crate) mod page;

@@ -1,5 +1,6 @@
 //! Brief confirmations at the bottom of the page.
 
+use super::dialog::Overlays;
 use super::icon::{Icon, icon};
 use super::reactive::effect;
 use crate::live::Live;
@@ -69,8 +70,15 @@ pub fn ToastRegion() -> impl IntoView {
             on_cleanup(move || timer.clear());
         }
     });
+    render_toasts(false)
+}
+
+/// An open drawer covers the page and makes it inert, so it shows the toast itself.
+pub(crate) fn render_toasts(is_in_drawer: bool) -> AnyView {
+    let (toasts, drawer) = (Toasts::current(), Overlays::current().drawer);
     let toast = move || {
-        let (symbol, content) = match toasts.0.get()? {
+        let current = toasts.0.get().filter(|_| drawer.read().is_some() == is_in_drawer)?;
+        let (symbol, content) = match current {
             Toast::Saved(id) => (Icon::Ok, describe_saved(id)),
             Toast::Confirmation(text) => (Icon::Ok, text.into_any()),
             Toast::Report(text) => (Icon::Flag, text.into_any()),
@@ -85,7 +93,7 @@ pub fn ToastRegion() -> impl IntoView {
             </div>
         })
     };
-    view! { <div class="toast-region" role="status">{toast}</div> }
+    view! { <div class="toast-region" role="status">{toast}</div> }.into_any()
 }
 
 /// Includes the time of a timeline entry, so that a misread time is noticed at once.

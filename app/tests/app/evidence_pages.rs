@@ -95,7 +95,11 @@ fn a_rejected_query_shows_its_reason() {
 #[test]
 fn a_result_has_a_form_to_record_a_finding() {
     let card = card("E-1");
-    let form = extract(&card, "<form method=\"post\" action=\"/rpc/record-finding\"", "</form>");
+    let form = extract(
+        &card,
+        "<form method=\"post\" action=\"/rpc/record-finding-with-meaning\"",
+        "</form>",
+    );
     assert!(form.contains("name=\"evidence\" value=\"E-1\"") && form.contains("data-key=\"f\""));
 }
 

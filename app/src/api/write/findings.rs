@@ -5,13 +5,15 @@ use ledger::command::CommandResult;
 use ledger::event::Amendment;
 use ledger::id::{AnyId, CommandId, FindingId, Slug, StreamKey};
 use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{
-    execute, non_blank, parse_any_ids, parse_evidence_ids, parse_id, parse_observed, parse_rank,
+    execute, non_blank, now, parse_any_ids, parse_evidence_ids, parse_id, parse_observed,
+    parse_rank, time_context,
 };
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use {api::batch::Batch, api::meaning::Meaning, ledger::command::Command};
 
 /// Records a finding, which also answers `question` if given.
 #[server(prefix = "/rpc", endpoint = "record-finding")]
@@ -25,21 +27,81 @@ pub async fn record_finding(
     #[server(default)] severity: String,
     #[server(default)] observed: String,
 ) -> Result<CommandResult, ApiError> {
-    let observed = parse_observed(&observed)?;
-    let (evidence, severity) = (parse_evidence_ids(&evidence)?, parse_rank(&severity)?);
-    execute(
-        slug,
-        command_id,
-        Command::RecordFinding {
-            stream,
-            text,
-            evidence,
-            question: parse_id(&question)?,
-            severity,
-            observed,
-        },
-    )
-    .await
+    let meaning = MeaningForm::default();
+    save_finding(slug, command_id, stream, text, evidence, question, severity, observed, meaning)
+        .await
+}
+
+/// What a finding means. A blank `kind` gives it no meaning.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MeaningForm {
+    kind: String,
+    hypothesis: String,
+    at: String,
+}
+
+#[cfg(feature = "ssr")]
+impl MeaningForm {
+    /// `text` is that of the finding which `batch` records, unless `finding` is given.
+    async fn add_to(
+        &self,
+        batch: Batch,
+        slug: &Slug,
+        (finding, text): (Option<FindingId>, &str),
+    ) -> Result<Batch, ApiError> {
+        if self.kind.is_empty() {
+            return Ok(batch);
+        }
+        let state = crate::api::load_snapshot(slug, None).await?.state;
+        let text = finding
+            .and_then(|id| state.findings.get(&id))
+            .map_or(text, |found| found.text.as_str());
+        let times = state.anchor_times(time_context(now()?));
+        Meaning::new(&self.kind, &self.hypothesis, &self.at).add_to(
+            batch,
+            (finding, text),
+            &state,
+            &times,
+        )
+    }
+}
+
+/// Like [`record_finding`], with a meaning.
+#[server(prefix = "/rpc", endpoint = "record-finding-with-meaning")]
+pub async fn save_finding(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    text: String,
+    #[server(default)] evidence: String,
+    #[server(default)] question: String,
+    #[server(default)] severity: String,
+    #[server(default)] observed: String,
+    #[server(default)] meaning: MeaningForm,
+) -> Result<CommandResult, ApiError> {
+    let record = Command::RecordFinding {
+        stream,
+        text: text.clone(),
+        evidence: parse_evidence_ids(&evidence)?,
+        question: parse_id(&question)?,
+        severity: parse_rank(&severity)?,
+        observed: parse_observed(&observed)?,
+    };
+    let batch = meaning.add_to(record.into(), &slug, (None, text.as_str())).await?;
+    execute(slug, command_id, batch).await
+}
+
+/// Gives a recorded finding a meaning.
+#[server(prefix = "/rpc", endpoint = "add-meaning")]
+pub async fn add_meaning(
+    slug: Slug,
+    command_id: CommandId,
+    finding: FindingId,
+    meaning: MeaningForm,
+) -> Result<CommandResult, ApiError> {
+    let batch = meaning.add_to(Vec::<Command>::new().into(), &slug, (Some(finding), "")).await?;
+    execute(slug, command_id, batch).await
 }
 
 /// Adds details to a finding. Empty fields are left unchanged.

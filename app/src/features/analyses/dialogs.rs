@@ -4,9 +4,10 @@ use crate::api::consumer_groups::QueryConsumerGroups;
 use crate::api::leadership::TakeLeadership;
 use crate::api::proofs::NoteContradiction;
 use crate::api::queue_map::TakeQueueMap;
-use crate::api::write::{AddDatedPaste, RecordFinding};
+use crate::api::write::{AddDatedPaste, SaveFinding};
 use crate::features::charts::cards::run_status;
 use crate::features::charts::time_range::TimeRangePicker;
+use crate::features::findings::meaning::render_meaning_fields;
 use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
 use crate::ui::field::{
@@ -159,7 +160,7 @@ fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {
 }
 
 fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let action = Submission::to::<RecordFinding>();
+    let action = Submission::to::<SaveFinding>();
     let (text, cites) = (request.param("text")?.to_owned(), request.param("evidence")?.to_owned());
     let stream = hidden("stream", request.param("stream")?);
     let form = view! {
@@ -167,6 +168,7 @@ fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
             {stream} {hidden("evidence", &cites)}
             <TextAreaField name="text" label="Finding" value=text rows=6 required=true/>
             <p class="meta">{format!("Cites {cites}")}</p>
+            <div class="stack meaning">{render_meaning_fields("kafka-finding", false)}</div>
         </DialogForm>
     };
     Some(Dialog::new("Record finding", form))

@@ -1,6 +1,7 @@
 //! A finding in full.
 
 use super::list::list_actions;
+use super::meaning::render_meanings;
 use super::retractions::render_save_trap;
 use crate::ui::absence::explain_absence;
 use crate::ui::chip::chip_list;
@@ -67,6 +68,8 @@ fn render_actions(finding: &FindingView) -> Option<AnyView> {
     (finding.fallen.is_none() && can_write()).then(|| {
         view! {
             <div class="cluster">
+                {render_meanings(finding.id)}
+                <a class="button" href=url("add-meaning")>"Add meaning"</a>
                 <a class="button" href=url("amend")>"Amend"</a>
                 <a class="button" href=url("retract") data-key=shortcut>"Retract"</a>
                 {menu(&format!("Actions for {}", finding.id), list_actions(finding))}

@@ -1,9 +1,10 @@
 //! Dialogs that change, retract or dispute a claim.
 
+use super::meaning::render_meaning_fields;
 use crate::api::document::{CheckMend, MendFinding};
 use crate::api::proofs::NoteContradiction;
 use crate::api::streams::ExplainWithEvidence;
-use crate::api::write::{AffirmClaims, AmendFinding, CompleteFinding, RetractClaim};
+use crate::api::write::{AddMeaning, AffirmClaims, AmendFinding, CompleteFinding, RetractClaim};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{RadioGroup, TextAreaField, TextField, hidden, options};
 use crate::ui::numbers::number_hints;
@@ -20,6 +21,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let finding = || state.findings.get(&request.parse::<FindingId>("item")?);
     match request.name {
         "amend" => Some(amend(finding()?)),
+        "add-meaning" => add_meaning(state, finding()?.id),
         "add-reasoning" => Some(add_reasoning(finding()?)),
         "record-fix" => record_fix(state, finding()?.id),
         "verify-fix" => verify_fix(finding()?),
@@ -54,6 +56,17 @@ fn amend(finding: &Finding) -> Dialog {
         </DialogForm>
     };
     Dialog::new(format!("Amend {id}"), form)
+}
+
+fn add_meaning(state: &State, id: FindingId) -> Option<Dialog> {
+    let (action, claim) = (Submission::to::<AddMeaning>(), quote(state, id.into())?);
+    let form = view! {
+        <DialogForm action name=format!("meaning-{id}") submit="Save">
+            {hidden("finding", id)} {claim}
+            <div class="stack meaning">{render_meaning_fields("meaning", true)}</div>
+        </DialogForm>
+    };
+    Some(Dialog::new(format!("Meaning of {id}"), form))
 }
 
 fn add_reasoning(finding: &Finding) -> Dialog {

@@ -1,5 +1,6 @@
 //! Findings as rows with a menu.
 
+use super::meaning::render_meanings;
 use crate::live::live_view;
 use crate::ui::absence::render_absence_status;
 use crate::ui::chip::Chip;
@@ -75,6 +76,7 @@ fn render_flags(finding: &FindingView) -> AnyView {
     let severity = finding.severity.map(|severity| format!(" · severity {severity}"));
     view! {
         <span>{short_time(finding.at)} {sources} {severity}</span>
+        {render_meanings(finding.id)}
         {finding.marked.is_some().then(|| warn("Cites a retracted claim"))}
         {(!finding.corroboration.against.is_empty()).then(|| warn("Contradicted"))}
         {finding.absence.filter(|absence| !absence.holds()).map(render_absence_status)}
@@ -89,6 +91,7 @@ pub(super) fn list_actions(finding: &FindingView) -> Vec<MenuItem> {
         return items;
     }
     items.extend([
+        dialog("Add meaning", "add-meaning"),
         dialog("Amend", "amend"),
         dialog("Set a short title", "rename"),
         dialog("Add reasoning", "add-reasoning"),

@@ -1,6 +1,7 @@
 //! Turns a result into a finding with one line of text.
 
-use crate::api::write::RecordFinding;
+use super::meaning::render_meaning_fields;
+use crate::api::write::SaveFinding;
 use crate::features::questions::dialogs::render_verdict;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, count_successes};
@@ -58,7 +59,7 @@ pub fn FindingForm(
     ranks: bool,
 ) -> impl IntoView {
     let stream = expect_context::<StreamContext>().stream.get_value();
-    let record = Submission::to::<RecordFinding>();
+    let record = Submission::to::<SaveFinding>();
     let input = NodeRef::<html::Input>::new();
     effect(move |_| {
         if let (Some(citation), Some(input)) = (cited.get(), input.get_untracked()) {
@@ -67,11 +68,13 @@ pub fn FindingForm(
         }
     });
     let successes = count_successes(record);
+    let name = scope_form_name("finding", evidence.into());
+    let meaning = render_meaning_fields(&name, false);
     view! {
-        <CommandForm action=record name=scope_form_name("finding", evidence.into())>
+        <CommandForm action=record name>
             {hidden("stream", stream)}
             {hidden("evidence", evidence)}
-            <div class="cluster finding-form">
+            <div class="cluster finding-form meaning">
                 <input
                     class="input grow"
                     name="text"
@@ -82,6 +85,7 @@ pub fn FindingForm(
                     placeholder="What does this result show?"
                     node_ref=input
                 />
+                {meaning}
                 {ranks.then(render_severity)}
                 // Keyed, so that each finding starts from the default question.
                 <For each=move || [successes.get()] key=|count| *count let(_)>

@@ -15,7 +15,7 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
-use ledger::rules::{HypothesisState, root_causes, state_of, was_tested};
+use ledger::rules::{HypothesisState, passed_tests, root_causes, state_of, was_tested};
 use ledger::state::{Hypothesis, State};
 use ledger::text::one_line;
 use ledger::view::hypothesis_board::hypothesis_summaries;
@@ -173,7 +173,7 @@ fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
         HypothesisState::Surviving(_) => {
             return prerequisite(
                 &title,
-                "Test at least one other hypothesis first.",
+                "Rule out or test at least one other hypothesis first.",
                 new_hypothesis_button(),
             );
         }
@@ -184,17 +184,29 @@ fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
                 ().into_any(),
             );
         }
-        _ => return prerequisite(&title, "It has to pass a test first.", test_button(hypothesis)),
+        _ => {
+            return prerequisite(
+                &title,
+                "It needs a Cause or Trigger step, a supporting finding or a test result first.",
+                test_button(hypothesis),
+            );
+        }
     }
     let text = format!("Root cause ({id}): {}", hypothesis.text);
     let others: Vec<_> = root_causes(state).iter().map(|cause| cause.id.to_string()).collect();
     let others = (!others.is_empty()).then(|| {
         notice(Tone::Info, format!("This adds a root cause besides {}.", others.join(", ")))
     });
+    let untested = (passed_tests(state, hypothesis) == 0).then(|| {
+        notice(
+            Tone::Warning,
+            "It fits the evidence, but has not passed a test that could have proved it wrong.",
+        )
+    });
     let action = Submission::to::<ProposeCause>();
     let form = view! {
         <DialogForm action name=format!("cause-{id}") submit="Mark as root cause">
-            {hidden("hypothesis", id)} {others}
+            {hidden("hypothesis", id)} {others} {untested}
             <SelectField name="rival" label="Strongest alternative tested" options=rivals/>
             <TextAreaField name="text" label="Update for the note" value=text required=true/>
         </DialogForm>

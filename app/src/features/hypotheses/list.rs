@@ -52,7 +52,7 @@ pub fn next_view(next: NextQuestion, chips: Signal<Chips>) -> impl IntoView {
 }
 
 /// A role replaces the status.
-pub(super) fn render_status(value: HypothesisStatus, role: Option<CausalRole>) -> AnyView {
+pub(crate) fn render_status(value: HypothesisStatus, role: Option<CausalRole>) -> AnyView {
     match role {
         Some(role @ CausalRole::ContributingFactor) => status(Tone::Info, Icon::Plus, role.label()),
         Some(role) => status(Tone::Neutral, Icon::Change, role.label()),
@@ -95,7 +95,7 @@ pub(crate) fn HypothesisList(
 }
 
 #[component]
-fn Row(
+pub(crate) fn Row(
     id: HypothesisId,
     cards: Memo<Vec<HypothesisCard>>,
     reviews: Signal<HypothesisReviews>,
@@ -133,7 +133,7 @@ pub(crate) fn render_row(
                 {(can_write && has_buttons).then(|| render_buttons(card))}
             </div>
             {render_tests(card, review, chips, can_write)}
-            {can_write.then(|| render_menu(card, review.role))}
+            {can_write.then(|| render_menu(card, review))}
         </article>
     }
     .into_any()
@@ -198,15 +198,15 @@ fn render_buttons(card: &HypothesisCard) -> AnyView {
     view! { <div class="cluster">{buttons.collect_view()}</div> }.into_any()
 }
 
-fn render_menu(card: &HypothesisCard, role: Option<CausalRole>) -> AnyView {
-    let id = card.row.id;
+fn render_menu(card: &HypothesisCard, review: &HypothesisReview) -> AnyView {
+    let (id, role) = (card.row.id, review.role);
     if card.status == HypothesisStatus::Retracted {
         return ().into_any();
     }
     let item = |text: &str, dialog: &str| MenuItem::item_dialog(text, dialog, id);
     let mut items = vec![item("Edit", "edit-hypothesis")];
     if let Some(page) = use_context::<PageContext>() {
-        items.push(MenuItem::link("How it happened", page.path(&format!("steps/{id}"))));
+        items.push(MenuItem::link("Show steps", page.path(&format!("steps/{id}"))));
     }
     items.extend(decisions(card.status).iter().map(|(text, dialog)| item(text, dialog)));
     if let Some(role) = role {
@@ -228,6 +228,12 @@ fn render_menu(card: &HypothesisCard, role: Option<CausalRole>) -> AnyView {
             item("Add a prediction", "new-prediction"),
             item("Link to another hypothesis", "relate"),
         ]);
+    }
+    for finding in &review.findings {
+        let (id, value) = (id.to_string(), finding.id.to_string());
+        let fields =
+            [("item", id.as_str()), ("attribute", "unlinked_finding"), ("value", value.as_str())];
+        items.push(MenuItem::command(&format!("Unlink {value}"), AnnotateItem::url(), &fields));
     }
     items.push(item("Retract…", "retract").danger());
     menu(&format!("Actions for {id}"), items)
@@ -276,7 +282,7 @@ fn render_details(
     view! {
         <div class="cluster">
             {badge} <span class="grow"></span>
-            {can_write.then(|| [render_buttons(card), render_menu(card, review.role)])}
+            {can_write.then(|| [render_buttons(card), render_menu(card, review)])}
         </div>
         <div class="stack tight prose">{render_statement(card, review, chips)}</div>
         {render_tests(card, review, chips, can_write)}

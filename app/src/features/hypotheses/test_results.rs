@@ -6,11 +6,12 @@ use crate::ui::icon::Icon;
 use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
+use crate::ui::stream_context::StreamContext;
 use ledger::rules::{TestOutcome, TestResult};
 use ledger::view::chip::Chips;
 use ledger::view::hypothesis::{RefuterCheckRow, RefuterRow};
 use ledger::view::hypothesis_board::HypothesisCard;
-use ledger::view::hypothesis_review::{HypothesisReview, TestReview};
+use ledger::view::hypothesis_review::{HypothesisReview, LinkedFinding, TestReview};
 use leptos::prelude::*;
 
 /// The test's own page lists all of its evidence.
@@ -23,7 +24,8 @@ pub(super) fn render_tests(
     can_write: bool,
 ) -> AnyView {
     let can_write = can_write && card.row.fallen.is_none();
-    let mut rows = Vec::new();
+    let mut rows: Vec<_> =
+        review.findings.iter().map(|linked| render_finding(linked, chips)).collect();
     for test in &card.row.refuters {
         let TestReview { results, dispute, .. } =
             review.tests.get(&test.question).cloned().unwrap_or_default();
@@ -53,6 +55,18 @@ pub(super) fn render_tests(
     view! { <ul class="tests">{rows}</ul> }.into_any()
 }
 
+fn render_finding(linked: &LinkedFinding, chips: Signal<Chips>) -> AnyView {
+    let label = match &linked.flaw {
+        Some(_) => status(Tone::Warning, Icon::Warn, "Not counted"),
+        None if linked.rules_out => status(Tone::Danger, Icon::No, "Refuted"),
+        None => status(Tone::Neutral, Icon::Equal, "Supports"),
+    };
+    let flaw = linked.flaw.clone().map(|text| view! { <div class="meta">{text}</div> });
+    let text = checked_inline(linked.text.clone(), &[linked.id.into()], chips);
+    view! { <li>{label} <div>{text} {flaw}</div> <span>{chip_list([linked.id], chips)}</span></li> }
+        .into_any()
+}
+
 /// A statement gets a prefix, so that it cannot be mistaken for something that was observed.
 fn render_condition(test: &RefuterRow, chips: Signal<Chips>) -> AnyView {
     let text = test.observation.clone();
@@ -70,10 +84,10 @@ fn render_pending(test: &RefuterRow, chips: Signal<Chips>, can_write: bool) -> A
             format!("Sent back to {}.", test.stream.name),
         )
     } else if test.open {
-        (
-            status(Tone::Unknown, Icon::Clock, "Pending"),
-            format!("Not answered yet. Sent to {}.", test.stream.name),
-        )
+        let context = use_context::<StreamContext>();
+        let is_mine = context.is_some_and(|it| it.me.read().owns.contains(&test.stream.key));
+        let sent = format!("Not answered yet. Sent to {}.", test.stream.name);
+        (status(Tone::Unknown, Icon::Clock, "Pending"), if is_mine { String::new() } else { sent })
     } else {
         (status(Tone::Neutral, Icon::None, "Closed"), "Closed without a result.".to_owned())
     };
@@ -94,7 +108,12 @@ fn render_result(
         TestOutcome::Seen => (Tone::Danger, Icon::No, "Refuted", None),
         TestOutcome::NotSeen => match worth {
             Some(TestResult::Passed) => (Tone::Success, Icon::Ok, "Passed", None),
-            Some(_) => (Tone::Neutral, Icon::Equal, "Consistent", Some("Earlier evidence only. ")),
+            Some(_) => (
+                Tone::Neutral,
+                Icon::Equal,
+                "Fits",
+                Some("Older than the hypothesis, so not a pass. "),
+            ),
             // The age of the evidence is unknown until the incident has loaded.
             None => (Tone::Neutral, Icon::Equal, "Not refuted", None),
         },

@@ -111,10 +111,14 @@ pub(crate) fn render_verdict(hypothesis: HypothesisId) -> AnyView {
     let label = format!("Does this rule out {hypothesis}?");
     let options = options(&[
         ("yes", "Yes, it is ruled out"),
-        ("no", "No, it passed this test"),
+        ("no", "No, it still stands"),
         ("cant_tell", "Inconclusive"),
     ]);
-    view! { <RadioGroup name="observed" label options/> }.into_any()
+    let rule = format!(
+        "Evidence from before {hypothesis} was written can support it, but only newer evidence can pass its test."
+    );
+    view! { <RadioGroup name="observed" label options/> <p class="meta verdict-rule">{rule}</p> }
+        .into_any()
 }
 
 fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {

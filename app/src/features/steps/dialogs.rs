@@ -2,7 +2,7 @@
 
 use crate::api::steps::WriteSteps;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
-use crate::ui::field::{hidden, options, render_options, with_label};
+use crate::ui::field::{Checkbox, hidden, options, render_options, with_label};
 use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
@@ -69,12 +69,15 @@ fn render_step(index: usize, step: Option<&Step>, findings: &[(String, String)])
     let at = step.and_then(|step| step.at).map(Micros::day_time).unwrap_or_default();
     let finding = step.and_then(|step| step.finding).map(String::from).unwrap_or_default();
     let text = step.map(|step| step.text.clone()).unwrap_or_default();
+    let checked = step.is_some_and(|step| step.is_inferred);
     let fields = [
         select("position", "Position", positions.collect(), &number),
-        input("text", "What happened", text, "Leave empty to use the finding's first sentence"),
+        input("text", "What happened", text, "Leave empty to use the finding"),
         select("role", "Role", roles, role.as_str()),
         input("at", "Time (UTC)", at, "Optional"),
         select("finding", "Finding", findings.to_vec(), &finding),
+        view! { <Checkbox name=name("inferred") label="Inferred, not observed" checked/> }
+            .into_any(),
     ];
     view! { <fieldset class="step-fields" aria-label=format!("Step {number}")>{fields}</fieldset> }
         .into_any()

@@ -14,15 +14,22 @@ use leptos::prelude::*;
 
 /// `button` follows the hypothesis.
 pub(crate) fn render_steps(view: StepsView, button: AnyView) -> AnyView {
-    let StepsView { hypothesis, steps, chips, .. } = view;
-    let chips = Signal::stored(chips);
-    let mut days = steps.iter().filter_map(|step| Some(step.occurred?.at.day()));
-    let has_days = days.next().is_some_and(|first| days.any(|day| day != first));
+    let hypothesis = view.hypothesis.clone();
     view! {
         <div class="row">
             {id_chip(hypothesis.id)} <b class="grow">{hypothesis.title}</b>
             {status_badge(hypothesis.status)} {button}
         </div>
+        {render_chain(view)}
+    }
+    .into_any()
+}
+
+pub(crate) fn render_chain(StepsView { steps, chips, .. }: StepsView) -> AnyView {
+    let chips = Signal::stored(chips);
+    let mut days = steps.iter().filter_map(|step| Some(step.occurred?.at.day()));
+    let has_days = days.next().is_some_and(|first| days.any(|day| day != first));
+    view! {
         <ol class="chain">{steps.into_iter().map(|step| render_step(step, has_days, chips)).collect_view()}</ol>
     }
     .into_any()
@@ -37,13 +44,16 @@ fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>) -> AnyView {
     });
     let proof = match (step.is_flagged, is_proven) {
         (true, _) => status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"),
+        (false, false) if step.is_inferred => ().into_any(),
         (false, false) => status(Tone::Unknown, Icon::Ask, "No evidence yet"),
         (false, true) => view! { <div class="proof">{inline_chart(step.proof)}</div> }.into_any(),
     };
+    let inferred = step.is_inferred.then(|| status(Tone::Unknown, Icon::Ask, "Inferred"));
+    let is_unproven = !is_proven || step.is_inferred;
     view! {
-        <li class:unproven=!is_proven>
+        <li class:unproven=is_unproven>
             <div class="chain-role"><b>{step.label}</b> " " {time}</div>
-            <p>{checked_inline(step.text, &cites, chips)} " " {chip_list(step.finding, chips)}</p>
+            <p>{checked_inline(step.text, &cites, chips)} " " {chip_list(step.finding, chips)} " " {inferred}</p>
             {proof}
         </li>
     }

@@ -1,6 +1,7 @@
 //! Records a finding that cites a series of dumps.
 
-use crate::api::write::RecordFinding;
+use crate::api::write::SaveFinding;
+use crate::features::findings::meaning::render_meaning_fields;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextAreaField, stream_choices};
 use crate::ui::picker::ItemPicker;
@@ -19,10 +20,11 @@ fn record_finding(request: &DialogRequest<'_>) -> Dialog {
     let name = format!("{FINDING}-{}", evidence.split(',').next().unwrap_or_default());
     let streams = stream_choices(request.page);
     let form = view! {
-        <DialogForm action={Submission::to::<RecordFinding>()} name submit="Record finding">
+        <DialogForm action={Submission::to::<SaveFinding>()} name submit="Record finding">
             <TextAreaField name="text" label="Finding" value=text required=true/>
             <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
             <SelectField name="stream" label="Stream" options=streams value=stream/>
+            <div class="stack meaning">{render_meaning_fields(FINDING, false)}</div>
         </DialogForm>
     };
     Dialog::new("Record finding", form)

@@ -1,22 +1,25 @@
 //! The hypotheses page and its tabs.
 
-use super::list::{HypothesisList, next_view};
-use super::matrix::EvidenceMatrix;
-use super::predictions::Predictions;
-use super::summary::no_hypotheses;
+use super::cards::{Explanation, Featured, load_steps};
 use crate::api::hypotheses::read_reviewed_board;
 use crate::features::findings::contradictions::ContradictionList;
 use crate::features::findings::retractions::RetractionTable;
+use crate::features::hypotheses::list::HypothesisList;
+use crate::features::hypotheses::matrix::EvidenceMatrix;
+use crate::features::hypotheses::predictions::Predictions;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::asof::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
+use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, resource};
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::tabs::{TabPanel, Tabs};
+use api::error::ApiError;
+use api::records::Page;
 use ledger::id::StreamKey;
 use ledger::view::hypothesis::HypothesesPage as PageData;
 use ledger::view::hypothesis_board::{
@@ -24,49 +27,71 @@ use ledger::view::hypothesis_board::{
 };
 use ledger::view::hypothesis_review::{HypothesisReviews, review_hypotheses};
 use ledger::view::matrix::Matrix;
+use ledger::view::steps::StepsView;
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
+use leptos_router::hooks::{use_params_map, use_query_map};
+
+/// The board, and the requested hypothesis with the steps that are shown.
+type Loaded = ((HypothesisBoard, Matrix, HypothesisReviews), String, Option<StepsView>);
 
 #[component]
 pub fn HypothesesPage() -> impl IntoView {
-    let (slug, query) = (use_slug(), use_query_map());
-    let page =
-        resource(move || slug.get(), move |slug| read_reviewed_board(slug, fetched_time(query)));
+    let (slug, params, query) = (use_slug(), use_params_map(), use_query_map());
+    let page = resource(
+        move || (slug.get(), params.read().get("hypothesis").unwrap_or_default()),
+        move |(slug, id)| {
+            let at = fetched_time(query);
+            async move {
+                let Page { frame, view } = read_reviewed_board(slug.clone(), at).await?;
+                let steps = load_steps(slug, id.clone(), at).await?;
+                Ok::<Page<Loaded>, ApiError>(Page { frame, view: (view, id, steps) })
+            }
+        },
+    );
     in_frame(page, || Tab::Hypotheses, render)
 }
 
-fn render(
-    context: PageContext,
-    (board, matrix, reviews): (HypothesisBoard, Matrix, HypothesisReviews),
-) -> AnyView {
+fn render(context: PageContext, ((board, matrix, reviews), requested, steps): Loaded) -> AnyView {
     let me = context.me();
     let board = live_view(board, move |live| Some(hypothesis_board(&live.state, &live.names, &me)));
     let chips = Signal::from(Memo::new(move |_| board.read().page.chips.clone()));
     provide_context(StreamContext::new(context, StreamKey(String::new()), chips));
-    let next = Memo::new(move |_| board.read().page.next.clone());
     let reviews = live_view(reviews, |live| Some(review_hypotheses(&live.state)));
-    let panels = build_panels(context, board, matrix, reviews.into());
+    let featured = Featured::new(context, requested, steps);
+    let panels = build_panels(context, board, featured, matrix, reviews.into());
+    let more = move || {
+        let mut items = vec![MenuItem::link("Evidence matrix", "?view=matrix")];
+        let dialogs = [
+            ("Ask a question", "ask"),
+            ("Add hunch", "new-hunch"),
+            ("Add prediction", "new-prediction"),
+        ];
+        let dialogs = dialogs.map(|(text, name)| MenuItem::dialog(text, name, &[]));
+        items.extend(dialogs.into_iter().filter(|_| context.can_write()));
+        menu("More tools", items)
+    };
     view! {
         <main id="main" class="page stack" tabindex="-1">
             <header class="page-header">
                 <h1>"Hypotheses"</h1>
-                {move || next.get().map(|next| next_view(next, chips))}
-                <Show when=move || context.can_write()>
-                    <div class="cluster push">
-                        {dialog_button("Ask a question", "button", "ask", &[])}
+                <div class="cluster push">
+                    <Show when=move || context.can_write()>
                         {dialog_button("New hypothesis", "button primary", "new-hypothesis", &[])}
-                    </div>
-                </Show>
+                    </Show>
+                    {more}
+                </div>
             </header>
-            <section class="card"><Tabs label="Views" param="view" panels/></section>
+            <div class="hypothesis-views"><Tabs label="Views" param="view" panels/></div>
         </main>
     }
     .into_any()
 }
 
+/// CSS hides the tabs that have no count, except the first and the selected one.
 fn build_panels(
     context: PageContext,
     board: Memo<HypothesisBoard>,
+    featured: Featured,
     matrix: Matrix,
     reviews: Signal<HypothesisReviews>,
 ) -> Vec<TabPanel> {
@@ -79,15 +104,18 @@ fn build_panels(
             cards
         })
     });
+    let next = Memo::new(move |_| page.read().next.clone());
+    let explanation =
+        move || view! { <Explanation page=context featured cards reviews next/> }.into_any();
+    let columns = Signal::stored(matrix.columns.len());
     let matrix =
         move || view! { <EvidenceMatrix context cards reviews initial=matrix.clone()/> }.into_any();
     let predictions = move || view! { <Predictions page/> }.into_any();
     let contradictions = move || view! { <ContradictionList page/> }.into_any();
     let retractions = move || view! { <RetractionTable page/> }.into_any();
     vec![
-        TabPanel::new("state", "By state", move || render_by_state(cards, reviews))
-            .count(count(|page| page.rows.len())),
-        TabPanel::new("matrix", "Evidence matrix", matrix),
+        TabPanel::new("state", "Explanation", explanation),
+        TabPanel::new("matrix", "Evidence matrix", matrix).count(columns),
         TabPanel::new("retractions", "Retractions", retractions)
             .count(count(|page| page.retractions.len())),
         TabPanel::new("predictions", "Predictions", predictions)
@@ -97,22 +125,6 @@ fn build_panels(
         TabPanel::new("hunches", "Hunches", move || render_hunches(context, hunches))
             .count(count(|page| page.hunches.len())),
     ]
-}
-
-fn render_by_state(
-    cards: Memo<Vec<HypothesisCard>>,
-    reviews: Signal<HypothesisReviews>,
-) -> AnyView {
-    view! {
-        <Show when=move || !cards.read().is_empty() fallback=|| no_hypotheses(false)>
-            <div class="row hypothesis heading meta wide-only">
-                <span>"Hypothesis"</span>
-                <span class="cluster">"Tests so far" <span class="push">"Evidence"</span></span>
-            </div>
-            <HypothesisList cards reviews/>
-        </Show>
-    }
-    .into_any()
 }
 
 fn render_hunches(context: PageContext, cards: Memo<Vec<HypothesisCard>>) -> AnyView {

@@ -1,0 +1,4 @@
+//! The Hypotheses page, which joins hypotheses, their steps and the claims around them.
+
+mod cards;
+pub(crate) mod page;

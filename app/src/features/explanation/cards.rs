@@ -1,0 +1,130 @@
+//! The leading explanation as steps, beside what is still to test and what was ruled out.
+
+use crate::api::steps::read_steps;
+use crate::features::charts::refresh::keep_current;
+use crate::features::hypotheses::list::{HypothesisList, Row, next_view, render_status};
+use crate::features::steps::list::render_chain;
+use crate::live::live_view;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show};
+use crate::ui::status::empty_state;
+use crate::ui::stream_context::StreamContext;
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::id::{HypothesisId, Slug};
+use ledger::view::hypothesis::NextQuestion;
+use ledger::view::hypothesis_board::HypothesisCard;
+use ledger::view::hypothesis_review::HypothesisReviews;
+use ledger::view::steps::{StepsView, main_hypothesis};
+use leptos::prelude::*;
+
+/// The hypothesis that the page features.
+#[derive(Clone, Copy)]
+pub(super) struct Featured {
+    id: Memo<Option<HypothesisId>>,
+    steps: Memo<Option<StepsView>>,
+}
+
+/// An empty `id` stands for the main hypothesis, which may not exist.
+pub(super) async fn load_steps(
+    slug: Slug,
+    id: String,
+    at: Option<Micros>,
+) -> Result<Option<StepsView>, ApiError> {
+    let is_optional = id.is_empty();
+    match read_steps(slug, id, at).await {
+        Err(ApiError::Missing) if is_optional => Ok(None),
+        page => page.map(|page| Some(page.view)),
+    }
+}
+
+impl Featured {
+    pub(super) fn new(page: PageContext, requested: String, initial: Option<StepsView>) -> Self {
+        let fixed = requested.parse::<HypothesisId>().ok();
+        let id = live_view(initial.as_ref().map(|view| view.hypothesis.id), move |live| {
+            Some(fixed.or_else(|| main_hypothesis(&live.state)))
+        });
+        let (loaded, seq) = (RwSignal::new(initial), page.frame.with_value(|frame| frame.seq));
+        keep_current(loaded, seq, move |at| load_steps(page.slug(), requested.clone(), at));
+        let is_shown =
+            move |view: &StepsView| view.is_written && Some(view.hypothesis.id) == id.get();
+        Self { id, steps: Memo::new(move |_| loaded.get().filter(is_shown)) }
+    }
+}
+
+#[component]
+pub(super) fn Explanation(
+    page: PageContext,
+    featured: Featured,
+    cards: Memo<Vec<HypothesisCard>>,
+    reviews: Signal<HypothesisReviews>,
+    next: Memo<Option<NextQuestion>>,
+) -> impl IntoView {
+    let chips = expect_context::<StreamContext>().chips;
+    let [open, settled] = [false, true].map(|is_settled| {
+        Memo::new(move |_| {
+            let mut others = cards.get();
+            others.retain(|card| {
+                let has_role = reviews.read().get(&card.row.id).is_some_and(|it| it.role.is_some());
+                let is_done =
+                    has_role || card.status.is_eliminated() || card.row.cause_against.is_some();
+                is_done == is_settled && Some(card.row.id) != featured.id.get()
+            });
+            others
+        })
+    });
+    let story = move |id: HypothesisId| {
+        let status = move || {
+            let role = reviews.read().get(&id).and_then(|review| review.role);
+            let cards = cards.read();
+            cards.iter().find(|card| card.row.id == id).map(|card| render_status(card.status, role))
+        };
+        let edit = move || {
+            let text = if featured.steps.read().is_some() { "Edit steps" } else { "Write steps" };
+            let button = dialog_button(text, "button push", "steps", &[("item", &id.to_string())]);
+            page.can_write().then_some(button)
+        };
+        view! {
+            <header class="card-header"><h2>{status}</h2> {edit}</header>
+            <Row id cards reviews/>
+            {move || featured.steps.get().map(render_chain)}
+        }
+    };
+    let no_story = move || {
+        let text = "When you record a finding, give it a meaning such as Cause or Impact.";
+        let is_empty = featured.id.read().is_none();
+        is_empty.then(|| empty_state(Icon::Flask, "No explanation yet", text, None))
+    };
+    let suggestion = move || match (next.get(), featured.id.get()) {
+        (Some(next), _) => Some(next_view(next, chips).into_any()),
+        (None, Some(id)) if page.can_write() => {
+            let (text, item) = (format!("What would prove {id} wrong?"), id.to_string());
+            let add = dialog_button("Add a test", "button", "add-test", &[("item", &item)]);
+            Some(view! { <b class="grow">{text}</b> {add} }.into_any())
+        }
+        (None, _) => open.read().is_empty().then(|| "Nothing".into_any()),
+    };
+    view! {
+        <div class="explanation">
+            <section class="card steps-in-full" aria-label="Explanation">
+                <For each=move || featured.id.get() key=|id| *id children=story/>
+                {no_story}
+            </section>
+            <div class="stack">
+                <section class="card" aria-label="Still to test">
+                    <header class="card-header"><h2>"Still to test"</h2></header>
+                    <div class="card-body cluster">{suggestion}</div>
+                    <HypothesisList cards=open reviews/>
+                </section>
+                <Show when=move || !settled.read().is_empty()>
+                    <section class="card settled" aria-label="Ruled out or settled">
+                        <HypothesisList cards=settled reviews/>
+                    </section>
+                </Show>
+            </div>
+        </div>
+    }
+    .into_any()
+}
