@@ -132,7 +132,8 @@ impl Group {
             return Ok(None);
         };
         let mut work = workspace.command("nice");
-        work.args(["-n", "19", "cargo"]).args(arguments);
+        // At the lowest priority, the lints would be left to run alone at the end, on one core.
+        work.args(["-n", "5", "cargo"]).args(arguments);
         Ok(Some((first, work)))
     }
 
