@@ -21,6 +21,6 @@ pub use streams::*;
 
 #[doc(hidden)]
 pub use crate::compat::endpoints::{
-    AddPaste, DescribeIncident, HandOver, OpenIncident, add_paste, describe_incident, hand_over,
-    open_incident,
+    AddPaste, DescribeIncident, HandOver, OpenIncident, RecordFinding, add_paste,
+    describe_incident, hand_over, open_incident, record_finding,
 };

@@ -26,7 +26,11 @@ use {
         add_recorded_dates, execute, incident_times, non_blank, now, parse_due_time,
         parse_event_time, parse_timeline_entry, request_context,
     },
-    crate::api::{people::create_incident, streams::explain_with_evidence, write::add_dated_paste},
+    crate::api::{
+        people::create_incident,
+        streams::explain_with_evidence,
+        write::{add_dated_paste, save_finding},
+    },
     api::batch::Batch,
     ledger::command::{
         ActionCommand, Command, DocumentCommand, FollowUpCommand, MomentCommand, NewMoment,
@@ -352,4 +356,20 @@ pub async fn read_board(
 ) -> Result<Page<(HypothesisBoard, Matrix)>, ApiError> {
     let Page { frame, view } = crate::api::hypotheses::read_reviewed_board(slug, at).await?;
     Ok(Page { frame, view: (view.0, view.1) })
+}
+
+#[server(prefix = "/rpc", endpoint = "record-finding")]
+pub async fn record_finding(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    text: String,
+    #[server(default)] evidence: String,
+    #[server(default)] question: String,
+    #[server(default)] severity: String,
+    #[server(default)] observed: String,
+) -> Result<CommandResult, ApiError> {
+    let meaning = Default::default();
+    save_finding(slug, command_id, stream, text, evidence, question, severity, observed, meaning)
+        .await
 }

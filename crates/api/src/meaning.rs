@@ -9,6 +9,7 @@ use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use ledger::steps::{Step, StepRole};
+use ledger::text::skip_cited_lines;
 use ledger::view::steps::main_hypothesis;
 
 /// A meaning as a client enters it. Every part may be blank.
@@ -58,7 +59,11 @@ impl<'a> Meaning<'a> {
         }
         let entered = if role.is_some() { times.parse_optional("at", self.at)? } else { None };
         let at = entered.or_else(|| find_time(text, times).filter(|at| *at <= state.at));
-        let name = if self.hypothesis.is_empty() { text } else { self.hypothesis };
+        let name = if self.hypothesis.is_empty() {
+            skip_cited_lines(text.trim())
+        } else {
+            self.hypothesis
+        };
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
         Ok(batch.and(propose, move |created| {
             let (mut finding, mut hypothesis) = (finding, existing);

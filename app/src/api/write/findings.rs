@@ -15,23 +15,6 @@ use crate::api::request::{
 #[cfg(feature = "ssr")]
 use {api::batch::Batch, api::meaning::Meaning, ledger::command::Command};
 
-/// Records a finding, which also answers `question` if given.
-#[server(prefix = "/rpc", endpoint = "record-finding")]
-pub async fn record_finding(
-    slug: Slug,
-    command_id: CommandId,
-    stream: StreamKey,
-    text: String,
-    #[server(default)] evidence: String,
-    #[server(default)] question: String,
-    #[server(default)] severity: String,
-    #[server(default)] observed: String,
-) -> Result<CommandResult, ApiError> {
-    let meaning = MeaningForm::default();
-    save_finding(slug, command_id, stream, text, evidence, question, severity, observed, meaning)
-        .await
-}
-
 /// What a finding means. A blank `kind` gives it no meaning.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -67,7 +50,7 @@ impl MeaningForm {
     }
 }
 
-/// Like [`record_finding`], with a meaning.
+/// Records a finding with its meaning. It also answers `question` if given.
 #[server(prefix = "/rpc", endpoint = "record-finding-with-meaning")]
 pub async fn save_finding(
     slug: Slug,

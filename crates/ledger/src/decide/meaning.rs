@@ -6,6 +6,7 @@ use crate::id::{FindingId, HypothesisId};
 use crate::refusal::Refusal;
 use crate::rules::{find_flaw, linked_findings, underlying_evidence};
 use crate::steps::{Step, StepRole};
+use crate::text::skip_cited_lines;
 
 /// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
 pub(super) fn link(
@@ -71,12 +72,13 @@ fn rename_after_cause(
     step: &Step,
 ) -> Result<Option<Event>, Refusal> {
     let hypothesis = context.hypothesis(id)?;
-    let text_of = |step: &Step| Some(&context.state.findings.get(&step.finding?)?.text);
+    let findings = &context.state.findings;
+    let text_of = |step: &Step| Some(skip_cited_lines(&findings.get(&step.finding?)?.text));
     let is_renamed = step.role == StepRole::Cause
         && hypothesis.cause.is_none()
         && earlier.iter().all(|other| other.role != StepRole::Cause)
-        && earlier.iter().any(|other| text_of(other) == Some(&hypothesis.text));
-    let Some(text) = text_of(step).filter(|text| is_renamed && **text != hypothesis.text) else {
+        && earlier.iter().any(|other| text_of(other) == Some(hypothesis.text.as_str()));
+    let Some(text) = text_of(step).filter(|text| is_renamed && *text != hypothesis.text) else {
         return Ok(None);
     };
     Ok(super::edit::edit_text(context, id.into(), text)?.events.pop())

@@ -51,6 +51,18 @@ pub fn headline(source: &str, limit: usize) -> String {
     truncate_words(lead(&text, limit), limit.saturating_mul(2))
 }
 
+/// Without the cited lines that a text starts with, as **Cite** puts them there.
+pub fn skip_cited_lines(mut text: &str) -> &str {
+    while let Some((word, rest)) = text.split_once(' ')
+        && word.contains(':')
+        && is_citation(word)
+        && !rest.starts_with("show")
+    {
+        text = rest;
+    }
+    text
+}
+
 fn is_citation(text: &str) -> bool {
     let id = text.split(':').next().and_then(|id| id.parse::<AnyId>().ok());
     id.is_some_and(|id| !super::is_ambiguous(id))

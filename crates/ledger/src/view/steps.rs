@@ -9,7 +9,7 @@ use crate::rules::{
 };
 use crate::state::{Hypothesis, State};
 use crate::steps::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
-use crate::text::{Prose, citations, cited_lines, escape_markdown, headline};
+use crate::text::{Prose, citations, cited_lines, escape_markdown, headline, skip_cited_lines};
 use crate::view::chip::{Chips, chip_of};
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use serde::{Deserialize, Serialize};
@@ -154,7 +154,7 @@ fn describe_step(
     let evidence = list_evidence(state, &step.text, &cites);
     let text = match finding.filter(|_| step.text.is_empty()) {
         Some(finding) => escape_markdown(&headline(
-            state.title(finding.id).unwrap_or(&finding.text),
+            state.title(finding.id).unwrap_or(skip_cited_lines(&finding.text)),
             MAX_STEP_CHARS,
         )),
         None => step.text,
