@@ -59,7 +59,7 @@ test("a test arrives with its hypothesis, and a dispute sends it back", async ()
   const [{ test: brief }] = (await metrics.call("wait_for_questions")).questions;
   assert.deepEqual([brief.hypothesis, brief.refuted_if], ["The disks are slow.", "The disks are idle."]);
   const answer = async (evidence) => (await metrics.call("record_test_result", { id, result: "not_refuted", text: "They are busy.", evidence: [evidence] })).hypothesis;
-  assert.equal((await answer(earlier)).test_summary, "0 of 1 test passed, 1 consistent with earlier evidence");
+  assert.equal((await answer(earlier)).test_summary, "Fits the evidence, but has not passed a test");
 
   await lead.call("update_item", { id, dispute: "Look again." });
   assert.equal((await metrics.call("wait_for_questions")).questions[0].test.dispute, "Look again.");

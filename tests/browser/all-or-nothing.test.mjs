@@ -38,6 +38,11 @@ test("an operation whose last part is refused saves nothing", async () => {
     ["/items/M-1", { text: "Changed.", merge_into: "M-99" }],
     ["/findings", { ...finding, title: tooLong }],
     ["/findings", { ...finding, reasoning: "See E-99." }],
+    ["/findings", { ...finding, meaning: "rules_out", hypothesis: "H-99" }],
+    ["/findings", { ...finding, meaning: "rules_out", hypothesis: "It was E-99." }],
+    ["/findings", { ...finding, meaning: "supports" }],
+    ["/findings", { ...finding, meaning: "cause", hypothesis: "A new one.", at: "2999-01-01T00:00:00Z" }],
+    ["/items/F-1", { title: "Changed", meaning: "cause", hypothesis: "H-99" }],
     ["/hypotheses", { ...hypothesis, title: tooLong }],
     ["/hypotheses", { hypothesis: "H-1", tests: [{ stream, refuted_if: "The queue is empty." }], title: tooLong }],
     ["/actions", { text, title: tooLong }],
@@ -58,6 +63,7 @@ test("a form whose last part is refused saves nothing", async () => {
     ["record-action", { text, outcome: "splendid" }],
     ["log-action", { action: "A-1", outcome: "splendid" }],
     ["rule-out", { hypothesis: "H-1", text: "The cache is warm.", evidence: "E-1, E-99" }],
+    ["record-finding-with-meaning", { stream, text, evidence: "E-1", "meaning[kind]": "supports", "meaning[hypothesis]": "H-99" }],
     ["save-follow-up", { "form[text]": "Add an alert.", "form[priority]": tooLong }],
   ]) {
     await assert.rejects(send(endpoint, fields), /: (404|422) /, endpoint);
@@ -95,4 +101,18 @@ test("an incident whose creator is among the chosen members opens", async () => 
   const fields = { command_id: crypto.randomUUID(), title: "Everyone", severity: "2", onset: "", description: "", labels: "", ...chosen };
   assert.ok((await post(room.address, room.ada.cookie, "create-incident", fields)).status < 400);
   assert.equal(Object.keys((await readState("everyone")).state.members).length, 2);
+});
+
+test("a finding is saved together with its meaning", async () => {
+  const record = (text, meaning) => script.call("/findings", { ...finding, text, ...meaning });
+  const { id, new_hypothesis: cause } = await record("Writes began to wait at 2026-09-10T13:02:00Z.", { meaning: "effect" });
+  const reason = await record("E-1:1 The journal is on a slow disk.", { meaning: "cause" });
+  const explained = await script.call(`/items/${cause}`);
+  assert.deepEqual([explained.text, explained.rank, explained.supported_by], ["The journal is on a slow disk.", "leading", [reason.id]]);
+  assert.deepEqual(explained.steps.map((step) => [step.role, step.finding, step.at]), [["cause", reason.id, undefined], ["effect", id, "2026-09-10T13:02:00Z"]]);
+
+  const { id: against, new_hypothesis: rival } = await record("Traffic is flat.", { meaning: "rules_out", hypothesis: "A surge" });
+  assert.equal((await script.call(`/items/${rival}`)).status, "refuted");
+  await script.call(`/items/${against}`, { meaning: "none", hypothesis: "a surge." });
+  assert.equal((await script.call(`/items/${rival}`)).status, "untested");
 });

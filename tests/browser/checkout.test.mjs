@@ -142,7 +142,7 @@ async function confirmCause({ ada, ben }) {
   await chooseFromMenu(ben, "Actions for Q-3", "Answer");
   await pickItem(dialog(ben), "E-1");
   assert.equal(await dialog(ben).locator("[name=observed]:invalid").count(), 3, "a verdict is required");
-  await dialog(ben).getByLabel("No, it passed this test").check();
+  await dialog(ben).getByLabel("No, it still stands").check();
   await submit(ben, "Answer", { Answer: "Errors stopped with the rollback." });
   await ada.getByRole("region", { name: "Hypotheses" }).getByText("Leading").waitFor();
   await navigate(ada, "Hypotheses");

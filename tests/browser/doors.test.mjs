@@ -265,6 +265,8 @@ const writes = [
   ["cancel-query", { evidence: startEndlessQuery }, OWNER],
   ["pin-watch", { evidence: "E-2", every_secs: "60" }, OWNER],
   ["end-watch", {}, OWNER_OR_COORDINATOR], // The owner started this watch.
+  ["record-finding-with-meaning", { stream: "people", text, evidence: "E-2", "meaning[kind]": "supports", "meaning[hypothesis]": addHypothesis }, CONTRIBUTORS],
+  ["add-meaning", { finding: addFinding, "meaning[kind]": "rules_out", "meaning[hypothesis]": addHypothesis }, CONTRIBUTORS],
   ["record-finding", { stream: "people", text, evidence: "E-2" }, CONTRIBUTORS],
   ["complete-finding", { finding: addFinding, reasoning: text, ruled_out: "", could_not_check: "" }, CONTRIBUTORS],
   ["amend-finding", { finding: addFinding, text: "One disk is slow, see E-2.", why: "slip" }, CONTRIBUTORS],

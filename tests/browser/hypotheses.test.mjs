@@ -68,13 +68,30 @@ test("a result is disputed, answered again from an earlier finding, and becomes 
   await pickItem(dialog(page), "F-16");
   await dialog(page).getByLabel("No, ").check();
   await submitDialog(dialog(page), "Answer");
-  await hypothesis.getByText("0 of 1 test passed, 1 consistent with earlier evidence").waitFor();
+  await hypothesis.getByText("Fits the evidence, but has not passed a test").waitFor();
 
   await chooseFromMenu(hypothesis, "Actions for H-7", "Mark as contributing factor");
   await dialog(page).getByLabel("How did it contribute?").fill("They slowed the recovery.");
   await submitDialog(dialog(page), "Save");
   await page.getByRole("heading", { name: "Contributing factor 1" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
+  await context.close();
+  assert.deepEqual(complaints, []);
+});
+
+test("a finding in a drawer rules out a typed hypothesis, and is confirmed there", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-metrics", `${path}?dialog=item&item=E-72`);
+  const drawer = dialog(page, "E-72");
+  await drawer.getByRole("textbox", { name: "Finding" }).fill("The network was idle.");
+  await drawer.getByLabel("Meaning").selectOption("supports");
+  await drawer.getByText("not a passed test").waitFor();
+  await drawer.getByLabel("Meaning").selectOption("rules_out");
+  await drawer.getByRole("combobox", { name: "Hypothesis" }).fill("A saturated link");
+  await drawer.getByRole("button", { name: "Record finding" }).click();
+  await drawer.getByText(/F-\d+ saved/).waitFor();
+  await page.keyboard.press("Escape");
+  const ruledOut = page.getByRole("region", { name: "Ruled out" }).getByRole("article", { name: "H-8" });
+  assert.match(await ruledOut.innerText(), /A saturated link.*The network was idle\./s);
   await context.close();
   assert.deepEqual(complaints, []);
 });

@@ -31,7 +31,7 @@ test("the tutorial leads from the alert to a post-mortem with the true cause", a
 
   // The cause is from samples/shop/TRUTH.md.
   const report = await readFile(await (await download).path(), "utf8");
-  assert.match(report, /Root cause[^]*Each rejected coupon leaks[^]*ruled out[^]*The payments release/);
+  assert.match(report, /Root cause[^]*leaks a connection for each rejected coupon[^]*ruled out[^]*The payments release/);
   for (const proof of ["b70c870", "discountFor(conn, ctx)", "coupon rejected", "timeout exceeded when trying to connect", "<svg"]) assert.ok(report.includes(proof), proof);
   assert.doesNotMatch(report, /not in its evidence/);
   assert.deepEqual(complaints, []);

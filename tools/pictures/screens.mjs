@@ -16,7 +16,7 @@ import { hydrated } from "../../tests/browser/demo.mjs";
 /** @type {Record<string, Screen>} */
 export const SCREENS = {
   overview: { path: "", frame: ({ page }) => [page.locator("body")] },
-  hypotheses: { path: "/hypotheses", frame: ({ main }) => [main, main.getByRole("article").last()] },
+  hypotheses: { path: "/hypotheses", frame: ({ main }) => [main, main.locator(".explanation")] },
   timeline: { path: "/timeline", frame: ({ main }) => [main, main.getByText("Last failed batch").last()] },
   actions: { path: "/A-2", frame: ({ main }) => [main.locator(".card").first(), main.getByRole("table").first()] },
   charts: { path: "/s/metrics?e=E-112", frame: ({ main }) => [main.getByRole("article")] },

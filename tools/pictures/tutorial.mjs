@@ -35,6 +35,7 @@ export const TUTORIAL = {
     await you.takePicture("numbers", you.main.getByRole("article"), you.main.getByRole("tabpanel", { name: "Chart" }));
     await you.fill(FINDING, "Checkout holds 16 connections that are idle in a transaction.");
     await you.see("Found in the cited evidence");
+    await you.choose("Meaning", "Effect", you.main);
     await recordFinding(you, "F-1");
     await you.takePicture("streams", you.main, you.main.getByRole("article"));
   },
@@ -51,6 +52,7 @@ export const TUTORIAL = {
     await closeDrawer(you);
     await you.click("Cite", you.main.locator(".log-details"));
     await you.type("Requests time out while they wait for a connection.");
+    await you.choose("Meaning", "Impact", you.main);
     await recordFinding(you, "F-2");
   },
 
@@ -60,53 +62,46 @@ export const TUTORIAL = {
     await you.click("checkout: record coupon redemptions with the order");
     await you.see("services/checkout/index.js", you.dialog);
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
-    await you.type("Release 1.3.0 checks the coupon after taking a connection, outside the try block.");
+    await you.type("Release 1.3.0 leaks a connection for each rejected coupon, because it checks the coupon outside the try block.");
     await you.dialog.locator(".code-line").last().scrollIntoViewIfNeeded();
     await you.takePicture("code", you.dialog, you.dialog.locator(".code-listing"));
+    await you.choose("Meaning", "Cause", you.dialog);
     await recordFinding(you, "F-3", you.dialog);
     await closeDrawer(you);
   },
 
   async "Test a hypothesis"(you) {
-    await addHypothesis(you, "Each rejected coupon leaks a database connection (F-1, F-3).", "Release 1.3.0 rejected fewer coupons than there are stuck connections.", "Logs");
+    await you.click("Hypotheses", you.sidebar);
+    await you.click("Add a test");
+    await you.fill("Refuted if", "Release 1.3.0 rejected fewer coupons than there are stuck connections.", you.dialog);
+    await you.choose("Tested by", "Logs", you.dialog);
+    await you.submit("Add test");
     await you.click("Logs", you.sidebar);
     const bar = you.main.getByRole("search");
     await you.fill("Query", '"coupon rejected" and service.version: 1.3.0', bar);
     await you.click("Run", bar);
     await you.main.locator(".log-summary .figure").getByText("16", { exact: true }).waitFor();
     await you.fill(FINDING, "Release 1.3.0 rejected 16 coupons, one for each stuck connection.");
-    await you.check("No, it passed this test");
+    await you.check("No, it still stands");
+    await you.choose("Meaning", "Trigger", you.main);
     await you.see("Found in the cited evidence");
     await you.takePicture("tutorial-test", you.main, you.main.getByRole("article"));
     await recordFinding(you, "F-4");
   },
 
   async "Rule out the alternative"(you) {
-    await addHypothesis(you, "The payments release blocks orders.", "Connections were stuck before payments was deployed.", "Metrics");
-    await you.click("Record result");
-    await you.fill("Answer", "They began to pile up before that deploy.", you.dialog);
-    await you.check("Yes, it is ruled out", you.dialog);
-    await you.check("F-1", you.dialog);
-    await you.submit("Answer");
+    await you.click("Metrics", you.sidebar);
+    await you.main.locator(".headline", { hasText: "from 0 to 16" }).waitFor();
+    await you.fill(FINDING, "The connections began to pile up before payments was deployed.");
+    await you.choose("Meaning", "Rules out", you.main);
+    await you.fill("Find or add a hypothesis", "The payments release blocks orders.");
+    await recordFinding(you, "F-5");
+    await you.click("Hypotheses", you.sidebar);
     await you.click("Mark as root cause");
     await you.submit("Mark as root cause");
-    await you.main.getByRole("heading", { name: "Root cause 1" }).waitFor();
-    await you.takePicture("tutorial-cause", you.main, you.main.getByRole("article").last());
-  },
-
-  async "Explain how it happened"(you) {
-    await you.click("Overview", you.sidebar);
-    await you.click("How it happened");
-    await you.click("Write steps");
-    const steps = [["Trigger", "F-3"], ["Cause", "F-4"], ["Effect", "F-1"], ["Impact", "F-2"]];
-    for (const [index, [role, finding]] of steps.entries()) {
-      const step = you.dialog.getByRole("group", { name: `Step ${index + 1}` });
-      await you.choose("Role", role, step);
-      await you.choose("Finding", finding, step);
-    }
-    await you.submit("Save");
-    await you.main.locator(".proof").nth(steps.length - 1).waitFor();
-    await you.takePicture("tutorial-steps", you.main, you.main.getByRole("region", { name: "Steps" }));
+    await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
+    await you.main.locator(".proof").nth(3).waitFor();
+    await you.takePicture("tutorial-cause", you.main, you.main.locator(".explanation"));
   },
 
   async "Export the post-mortem"(you) {
@@ -154,19 +149,4 @@ async function recordFinding(you, id, scope = you.main) {
 async function closeDrawer(you) {
   await you.click("Close", you.dialog);
   await you.dialog.waitFor({ state: "hidden" });
-}
-
-/**
- * @param {Visitor} you
- * @param {string} cause
- * @param {string} refutedIf
- * @param {string} stream
- */
-async function addHypothesis(you, cause, refutedIf, stream) {
-  await you.click("Hypotheses", you.sidebar);
-  await you.click("New hypothesis");
-  await you.fill("Possible cause", cause, you.dialog);
-  await you.fill("Refuted if", refutedIf, you.dialog);
-  await you.choose("Tested by", stream, you.dialog);
-  await you.submit("Add hypothesis");
 }

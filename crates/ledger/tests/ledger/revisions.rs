@@ -91,8 +91,8 @@ fn earlier_evidence_is_counted_separately_and_ranks_below_a_pass() {
     let earlier = fixture.run_query(Outcome::Value, "1");
     propose(&mut fixture, 2);
     let hint = answer(&mut fixture, 1, Observed::No, &[earlier]).hint;
-    assert!(hint.is_some_and(|hint| hint.contains("consistent with earlier evidence")));
-    assert_eq!(tests_of(&fixture, H1), "0 of 1 test passed, 1 consistent with earlier evidence");
+    assert!(hint.is_some_and(|hint| hint.contains("not as a passed test")));
+    assert_eq!(tests_of(&fixture, H1), "Fits the evidence, but has not passed a test");
     assert_eq!(leading_hypothesis(&fixture.state).map(|found| found.id), Some(H1));
 
     let later = fixture.run_query(Outcome::Value, "1");
@@ -107,7 +107,7 @@ fn new_evidence_that_could_not_have_refuted_does_not_make_a_pass() {
     propose(&mut fixture, 1);
     let empty = fixture.run_query(Outcome::NoData, "");
     answer(&mut fixture, 1, Observed::No, &[earlier, empty]);
-    assert_eq!(tests_of(&fixture, H1), "0 of 1 test passed, 1 consistent with earlier evidence");
+    assert_eq!(tests_of(&fixture, H1), "Fits the evidence, but has not passed a test");
 }
 
 #[test]

@@ -8,12 +8,14 @@ use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionI
 use ledger::post_mortem::{
     Appendix, Charts, ExportOptions, Lint, Place, build, build_with_open_points, lint, markdown,
 };
+use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
 use ledger::steps::{Step, StepRole};
 use ledger::view::header::header;
 use ledger::view::note_feed::{NoteRow, folded_text};
 use ledger::view::overview::build_overview;
 use ledger::view::steps::steps_view;
-use ledger::view::timeline_list::timeline_strip;
+use ledger::view::timeline::TimelineParams;
+use ledger::view::timeline_list::{timeline_strip, timeline_view};
 
 const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);
@@ -83,6 +85,68 @@ fn steps_are_read_as_they_were_written() {
     assert_eq!(rows[0].evidence, [(EvidenceId(1), vec![2, 3])]);
     write(&mut fixture, &[]).unwrap();
     assert_eq!(fixture.state.steps(H1), []);
+}
+
+fn link(fixture: &mut Fixture, attribute: Attribute, finding: FindingId) -> HypothesisState {
+    fixture.execute(&person("max"), Command::set_attribute(Some(H1.into()), attribute, finding));
+    state_of(&fixture.state, &fixture.state.hypotheses[&H1])
+}
+
+#[test]
+fn findings_decide_a_hypothesis_without_a_question() {
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), Command::NoteHunch { text: "A surge.".into() });
+    let flat = fixture.record_finding("Traffic is flat.");
+    assert_eq!(link(&mut fixture, Attribute::SupportedBy, flat), HypothesisState::Surviving(0));
+    assert_eq!(link(&mut fixture, Attribute::RuledOutBy, flat), HypothesisState::Refuted);
+    let reason = explain_ruling_out(&fixture.state, &fixture.state.hypotheses[&H1]);
+    assert_eq!(reason.as_deref(), Some("Traffic is flat. (F-1)"));
+    assert!(fixture.state.questions.is_empty());
+
+    let killed_by = vec![fixture.run_query(Outcome::Value, "2")];
+    let (why, believed) = ("Wrong service.".to_owned(), String::new());
+    let retract = Command::RetractClaim { claim: flat.into(), killed_by, why, believed };
+    fixture.execute(&person("max"), retract);
+    assert_eq!(state_of(&fixture.state, &fixture.state.hypotheses[&H1]), HypothesisState::Untested);
+}
+
+#[test]
+fn an_unverified_zero_rules_nothing_out() {
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), Command::NoteHunch { text: "The database.".into() });
+    let empty = fixture.run_query(Outcome::NoData, "");
+    fixture.execute(&person("max"), record("It logged no errors.", vec![empty]));
+    assert_eq!(link(&mut fixture, Attribute::RuledOutBy, F1), HypothesisState::Untested);
+}
+
+#[test]
+fn added_steps_follow_their_roles_and_reach_the_timeline_whole() {
+    let mut fixture = investigated();
+    let text = format!("Uploads wait {}, so they time out.", "much ".repeat(20).trim_end());
+    let (waits, at) = (fixture.record_finding(&text), Some(START.plus_secs(-49)));
+    for (role, at, finding) in
+        [(StepRole::Impact, None, F1), (StepRole::Effect, at, waits), (StepRole::Cause, None, F1)]
+    {
+        let step = Step::new(role, at, Some(finding), "").inferred(finding == waits);
+        fixture.execute(&person("max"), Command::add_step(H1, step));
+    }
+    let roles: Vec<_> = fixture.state.steps(H1).iter().map(|step| step.role).collect();
+    assert_eq!(roles, [StepRole::Cause, StepRole::Effect]);
+    let view = timeline_view(&fixture.state, &names(), &[], TimelineParams::default(), 40);
+    let entry = view.entries.iter().find(|entry| Some(entry.occurred.at) == at).unwrap();
+    assert_eq!(entry.text.0, format!("Effect (inferred): {text}"));
+}
+
+#[test]
+fn nobody_is_sent_their_own_test() {
+    let mut fixture = investigated();
+    let (observation, stream) = ("It is empty.".to_owned(), "metrics".into());
+    let refuters = vec![NewRefuter::Ask { observation, stream, component: None, window: None }];
+    let add = Command::AddRefuters { hypothesis: H1, refuters };
+    fixture.execute(&person("max"), add.clone());
+    fixture.execute(&person("carla"), add);
+    let pending = header(&fixture.state, &names(), &"max".into()).unwrap().needs_you;
+    assert_eq!(pending.questions, [QuestionId(4)]);
 }
 
 #[test]
