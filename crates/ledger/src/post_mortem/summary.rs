@@ -145,10 +145,17 @@ fn name_hypothesis(hypothesis: &Hypothesis) -> String {
 
 fn describe_cause(state: &State) -> Vec<Block> {
     let list = |status| select_hypotheses(state, status).map(name_hypothesis);
-    let mut causes: Vec<String> = list(HypothesisStatus::RootCause).collect();
+    // The steps that follow already say a cause that is named after one of them.
+    let is_a_step = |cause: &Hypothesis| {
+        let steps = state.steps(cause.id).into_iter().filter(|step| step.text.is_empty());
+        steps.filter_map(|step| state.findings.get(&step.finding?)).any(|it| it.text == cause.text)
+    };
+    let (said, unsaid): (Vec<&Hypothesis>, Vec<&Hypothesis>) =
+        select_hypotheses(state, HypothesisStatus::RootCause).partition(|cause| is_a_step(cause));
+    let mut causes: Vec<String> = unsaid.into_iter().map(name_hypothesis).collect();
     let leading = list(HypothesisStatus::Leading);
     causes.extend(leading.map(|text| format!("**Not confirmed.** The leading hypothesis: {text}")));
-    if causes.is_empty() {
+    if causes.is_empty() && said.is_empty() {
         causes.push("The root cause has not been identified.".to_owned());
     }
     let factors = contributing_factors(state).into_iter().take(MAX_LISTED).map(|factor| {
