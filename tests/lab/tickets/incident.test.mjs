@@ -1,4 +1,5 @@
-// The ticket shop's first incident, from the page to the post-mortem. Expected values are from samples/tickets/truth.json and the recording's documents.
+// The ticket shop's second incident, from the alert to the post-mortem. Expected values are from samples/tickets/truth.json,
+// and from the recording's documents and repository.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -6,86 +7,161 @@ import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../browser/agents.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
+import { launchBrowser } from "../../browser/support.mjs";
+import { dialog, failWithPage } from "../../browser/ui.mjs";
 
+const [MAX_ACTIONS, MAX_PAGES] = [50, 4];
 const [METRICS, LOGS, CODE] = ["prometheus-main", "tickets-logs", "tickets-code"];
-const [truth] = JSON.parse(await sample("tickets/truth.json")).incidents;
-const INCIDENT = { from: truth.onset, to: truth.blind_cutoff };
-const findFigure = (list, text) => list.find((figure) => JSON.stringify(figure).includes(text));
+const [, truth] = JSON.parse(await sample("tickets/truth.json")).incidents;
+const alert = truth.alerts.find(({ name }) => name === "Ingress5xxRatioHigh");
+const findMetric = (text) => truth.figures.metrics.find(({ promql }) => promql.includes(text));
+const [checks, loop] = [findMetric("vouchers/check"), findMetric("eventloop")];
 
-let room, coordinator, metrics, logs, code;
-const findings = [];
+const CAUSE = "Voucher checks block the event loop of pricing";
+const STEPS = {
+  cause: "Pricing hashes the entered code against each voucher of its campaign",
+  trigger: "From 19:03:48 voucher checks took seconds, probably for a large campaign",
+  effect: `The event loop stalled for up to ${loop.incident.max} s`,
+  impact: "Customers could not open seat maps",
+};
+const ALTERNATIVES = [
+  ["A surge of traffic", "The storefront had as many requests as before", 'sum(rate(http_server_request_duration_seconds_count{job="storefront"}[1m]))'],
+  ["The catalog deploy", "Catalog answered as fast as before", 'histogram_quantile(0.5, sum by (le) (rate(http_server_request_duration_seconds_bucket{job="catalog"}[1m])))'],
+];
 
+let room, browser, slug, script;
 before(async () => {
-  room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS);
+  room = await startRoom(`[alerts]\nfirst_pass = true\n\n${await readFile(process.env.INQUEST_CONFIG, "utf8")}`, METRICS);
   const token = createToken(room.data, "Alertmanager", { user: "Ada" });
-  const [{ name, labels, time }] = truth.alerts;
-  const alerts = [{ status: "firing", labels: { alertname: name, ...labels }, startsAt: time }];
-  const { incident } = await restClient(room.address, token).call("/webhooks/alertmanager", { groupKey: "{}:{}", alerts });
-  const connect = (token) => restClient(room.address, token, `/incidents/${incident}`);
-  coordinator = connect(token);
-  [metrics, logs, code] = [METRICS, LOGS, CODE].map((stream) => connect(createToken(room.data, stream, { incident, stream })));
+  const [, expression] = new RegExp(`${alert.name}\\s+expr: (.*)`).exec(await sample("tickets/alert-rules.yml"));
+  const generatorURL = `${process.env.LAB_PROMETHEUS}/graph?${new URLSearchParams({ "g0.expr": expression })}`;
+  const alerts = [{ status: "firing", labels: { alertname: alert.name, ...alert.labels }, startsAt: alert.time, generatorURL }];
+  ({ incident: slug } = await restClient(room.address, token).call("/webhooks/alertmanager", { groupKey: "{}:{}", alerts }));
+  script = restClient(room.address, token, `/incidents/${slug}`);
+  browser = await launchBrowser();
 });
-after(() => room?.stop());
+after(() => Promise.all([browser?.close(), room?.stop()]));
 
-/** Records a finding, and returns the status of each of its numbers. */
-async function record(client, text, evidence) {
-  const { id, numbers } = await client.call("/findings", { text, evidence });
-  findings.push({ id, text });
-  return Object.fromEntries(numbers.map(({ text, status }) => [text, status]));
+/** Does the responder's work, and returns the exported file. Every click, field and submit goes through `act`. */
+async function investigate(page, act) {
+  const main = page.getByRole("main");
+  const press = (name, scope = main) => act(scope.getByRole("button", { name, exact: true }), "click");
+  const follow = (name, scope = main) => act(scope.getByRole("link", { name }).first(), "click");
+  async function open(name) {
+    await follow(name, page.getByRole("navigation"));
+    await main.getByRole("heading", { level: 1, name }).waitFor();
+  }
+  async function run(query) {
+    await act(main.locator(".cm-content"), "fill", query);
+    const [response] = await Promise.all([page.waitForResponse(/rpc\/run-query/), press("Run")]);
+    const [id] = /E-\d+/.exec(await response.text());
+    return main.getByRole("article", { name: `Evidence ${id}`, exact: true });
+  }
+  async function record(card, text, meaning, { cite, hypothesis } = {}) {
+    await act(card.getByRole("textbox", { name: "Finding", exact: true }), "fill", text);
+    if (cite) await act(cite, "click");
+    await act(card.getByLabel("Meaning"), "selectOption", meaning);
+    if (hypothesis) await act(card.getByLabel("Hypothesis"), "fill", hypothesis);
+    await press("Record finding", card);
+    await main.getByRole("list", { name: "Findings" }).getByText(text.slice(0, 20)).waitFor();
+  }
+  async function submit(name) {
+    await press(name, dialog(page));
+    await page.getByRole("dialog").waitFor({ state: "hidden" });
+  }
+
+  await page.getByRole("region", { name: "Alert" }).getByRole("listitem").filter({ hasText: truth.faulty_service }).first().waitFor();
+  await page.getByText("First pass running").waitFor({ state: "detached" });
+
+  await open(CODE);
+  await press("Investigate solo");
+  const commit = await run(`show ${truth.culprit_commit}`);
+  await record(commit, STEPS.cause, "cause", { cite: commit.getByRole("button", { name: /^Cite changes/ }).last(), hypothesis: CAUSE });
+
+  await open(METRICS);
+  await record(await run(checks.promql), STEPS.trigger, "trigger");
+  await record(await run(loop.promql), STEPS.effect, "effect");
+  for (const [hypothesis, reason, query] of ALTERNATIVES) await record(await run(query), reason, "rules_out", { hypothesis });
+
+  await open(LOGS);
+  await press("Run");
+  await act(main.getByRole("tab", { name: "Patterns" }), "click");
+  const pattern = main.locator("li.pattern", { hasText: "seating unavailable" }).first();
+  await pattern.waitFor();
+  await record(main, STEPS.impact, "impact", { cite: pattern.getByRole("button", { name: /^Cite/ }) });
+
+  await open("What changed");
+  await follow(/^Measure effect: pricing/);
+  await submit("Measure");
+
+  await open("Hypotheses");
+  const explanation = main.getByRole("region", { name: "Explanation" });
+  await explanation.locator("ins", { hasText: "pbkdf2Sync" }).waitFor();
+  await follow("Mark as root cause");
+  await submit("Mark as root cause");
+
+  await open("Post-mortem");
+  const menu = main.locator(".menu-anchor[aria-label=Export]");
+  await act(menu.locator("summary"), "click");
+  const [download] = await Promise.all([page.waitForEvent("download"), follow("HTML", menu)]);
+  return readFile(await download.path(), "utf8");
 }
 
-test("metrics show that seating runs out of memory and requests fail", async () => {
-  const memory = await metrics.call("/queries", { query: 'max(container_memory_working_set_bytes{container="seating"})', step: "10s", ...INCIDENT });
-  const peak = `${findFigure(truth.figures.metrics, "container_memory").incident.max} MiB`;
-  assert.deepEqual(await record(metrics, `The memory of seating peaked at ${peak}.`, [memory.id]), { [peak]: "found" });
+test("a responder gets from the alert to a short post-mortem in few actions", async (t) => {
+  const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}`);
+  // The first pass and the patterns take several searches, on servers that other tests share.
+  page.setDefaultTimeout(120_000);
+  let actions = 0;
+  const act = (control, verb, ...values) => (actions++, control[verb](...values));
+  const html = await investigate(page, act).catch((error) => failWithPage(error, page, complaints));
+  assert.ok(actions <= MAX_ACTIONS, `${actions} actions`);
+  assert.deepEqual(complaints, []);
 
-  const { promql, incident } = findFigure(truth.figures.metrics, "haproxy_frontend");
-  const errors = await metrics.call("/queries", { query: promql, step: "10s", ...INCIDENT });
-  const share = `${(100 * incident.max).toFixed(1)}%`;
-  assert.deepEqual(await record(metrics, `The share of failed requests peaked at ${share}.`, [errors.id]), { [share]: "found" });
-  assert.deepEqual(await record(metrics, "The memory of seating peaked at 908 MiB.", [memory.id]), { "908 MiB": "not_found" });
+  const file = await page.context().newPage();
+  await file.setContent(html);
+  await file.locator("#appendix, #appendix ~ *, footer").evaluateAll((appendix) => appendix.forEach((part) => part.remove()));
+  const folder = process.env.INQUEST_TEST_OUTPUT;
+  const pdf = await file.pdf({ preferCSSPageSize: true, path: folder && `${folder}/tickets.pdf` });
+  const pages = pdf.toString("latin1").match(/\/Type \/Page\b/g).length;
+  t.diagnostic(`${actions} actions, ${pages} pages`);
+  assert.ok(pages <= MAX_PAGES, `${pages} pages`);
+
+  const read = (selector) => file.locator(selector).innerText();
+  const body = await read("main");
+  for (const text of [CAUSE, ...Object.values(STEPS), "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
+  assert.doesNotMatch(body, /Not confirmed|No evidence yet/);
+  assert.equal(await file.locator("#root-cause tbody tr").count(), 4);
+  for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}.*${reason}`));
+  assert.match(await read("#key-times"), new RegExp(`Detected\\s.*${alert.time.slice(11, 19)}`));
+
+  assert.match(await read("#proof"), /stop reading voucher codes in clear text.*\nservices\/pricing\/main\.js\n/);
+  assert.match(await read("#proof ins:last-of-type"), /^25: \+ {2}return rows\.find/);
+  assert.match(await read("#proof"), /× .*seating unavailable/);
+  // The recording ends seconds after the fix, too early to show that it helped.
+  assert.match(await read("#no-help, #unclear"), /pricing deployed.*3\.5\.1/);
+  assert.doesNotMatch(body, /Effect not measured/);
+  assert.doesNotMatch(await read("#resolution"), /pricing/);
 });
 
-test("logs show that no seating pod was left", async () => {
-  const { id, data } = await logs.call("/queries", { query: "kubernetes.container_name:haproxy AND log:NOSRV", language: "lucene", size: 0, ...INCIDENT });
-  const { incident: count } = findFigure(truth.figures.logs, "NOSRV");
-  assert.equal(data.hits, count);
-  assert.deepEqual(await record(logs, `HAProxy had no server for ${count} requests.`, [id]), { [count]: "found" });
-});
+test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {
+  const [from, to] = [truth.onset, truth.blind_cutoff];
+  const query = 'kubernetes.container_name:pricing AND msg:"request completed" AND req.url:vouchers';
+  const lines = await script.call("/queries", { stream: LOGS, query, language: "lucene", size: 1000, from, to });
+  const sql = `SELECT count(*) AS checks, median(responseTime) AS median_ms FROM ${lines.id.replace("-", "_")}`;
+  const { id, data, complete } = await script.call("/calculations", { stream: LOGS, sql });
 
-test("a calculation shows that the new release answers more slowly", async () => {
-  const [from, to] = [new Date(Date.parse(truth.trigger.time) - 120_000).toISOString(), truth.blind_cutoff];
-  const query = 'kubernetes.container_name:seating AND msg:"request completed" AND req.url:seats';
-  const lines = await logs.call("/queries", { query, language: "lucene", size: 1000, from, to });
-  const sql = `SELECT "kubernetes.container_image" AS image, count(*) AS requests, median(responseTime) AS median_ms FROM ${lines.id.replace("-", "_")} GROUP BY 1 ORDER BY 1`;
-  const { id, data, complete } = await logs.call("/calculations", { sql });
-
-  const documents = gunzipSync(await sample("tickets/logs.ndjson.gz")).toString().split("\n").filter((line) => line.includes('"container_name":"seating"')).map((line) => JSON.parse(line));
+  const documents = gunzipSync(await sample("tickets/logs.ndjson.gz")).toString().split("\n").filter((line) => line.includes('"container_name":"pricing"')).map((line) => JSON.parse(line));
   const isInRange = (time) => Date.parse(time) >= Date.parse(from) && Date.parse(time) <= Date.parse(to);
-  const requests = documents.filter((line) => isInRange(line["@timestamp"]) && line.msg === "request completed" && line.req.url.includes("/seats"));
-  const expected = ["1.20.0", "1.21.0"].map((version) => {
-    const image = `registry.stagedoor.example/seating:${version}`;
-    const times = requests.filter((line) => line.kubernetes.container_image === image).map((line) => line.responseTime).sort((a, b) => a - b);
-    return [image, times.length, (times[(times.length - 1) >> 1] + times[times.length >> 1]) / 2];
-  });
-  assert.deepEqual([data.table.rows, complete], [expected, true]);
-  const median = `${expected[1][2]} ms`;
-  assert.deepEqual(await record(logs, `Since the release, a typical seat map takes ${median}.`, [id]), { [median]: "found" });
-});
+  const requests = documents.filter((line) => isInRange(line["@timestamp"]) && line.msg === "request completed" && line.req.url.includes("/vouchers"));
+  const times = requests.map((line) => line.responseTime).sort((a, b) => a - b);
+  const median = (times[(times.length - 1) >> 1] + times[times.length >> 1]) / 2;
+  assert.deepEqual([data.table.rows, complete], [[[times.length, median]], true]);
 
-test("git shows the commit that changed the cache key", async () => {
-  const release = await code.call("/queries", { query: "log seating@1.20.0..seating@1.21.0 -- services/seating" });
-  const commit = truth.culprit_commit.slice(0, 7);
-  assert.match(JSON.stringify(release.data), new RegExp(commit));
-  const { id, data } = await code.call("/queries", { query: `show ${commit}` });
-  assert.match(JSON.stringify(data), /\+ {2}const plan = planFor\(req\.originalUrl, rows\);/);
-  assert.deepEqual(await record(code, `Commit ${commit} keeps a venue plan for each URL.`, [release.id, id]), {});
-});
-
-test("the post-mortem has the alert and the findings, and flags only the wrong number", async () => {
-  await coordinator.call("/status", { status: "resolved" });
-  const document = await coordinator.call("/exports/post-mortem");
-  for (const text of [truth.alerts[0].name, ...findings.map(({ text }) => text)]) assert.ok(document.includes(text), text);
+  const record = (time) => script.call("/findings", { stream: LOGS, text: `A typical voucher check takes ${time}.`, evidence: [id] });
+  const [right, wrong] = [await record(`${median} ms`), await record("908 ms")];
+  assert.deepEqual([right, wrong].map(({ numbers }) => numbers[0].status), ["found", "not_found"]);
+  const document = await script.call("/exports/post-mortem");
+  assert.match(document, new RegExp(`checks │ median_ms\\n${times.length} +│ ${median}`));
   const flagged = [...document.matchAll(/(F-\d+) has (?:a )?numbers? .*: (.*\w)/g)].map(([, id, numbers]) => [id, numbers]);
-  assert.deepEqual(flagged, [[findings.find(({ text }) => text.includes("908")).id, "908 MiB"]]);
+  assert.deepEqual(flagged, [[wrong.id, "908 ms"]]);
 });
