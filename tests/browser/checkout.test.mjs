@@ -169,6 +169,10 @@ async function handOverAndResolve({ ada, ben }) {
 async function exportFor(page, audience) {
   await follow(page.getByRole("main"), audience);
   await page.locator("main [aria-current]", { hasText: audience }).waitFor();
+  if (audience === "Customer") {
+    await follow(page.getByRole("main"), "Review text");
+    await submit(page, "Accept for customers");
+  }
   const [download] = await Promise.all([page.waitForEvent("download"), chooseFromMenu(page, "Export", "HTML")]);
   const reader = await page.context().newPage();
   await reader.setContent(await readFile(await download.path(), "utf8"));

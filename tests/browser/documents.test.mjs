@@ -85,9 +85,13 @@ test("rich text keeps headings and tables, without classes", async () => {
   assert.ok(html.includes("<h3") && html.includes("<table") && !html.includes("class="), html);
 });
 
-test("the customer version has aliases and only the pinned entries", async () => {
+test("the customer version has only accepted text, with aliases", async () => {
   await send("pin", { id: "M-1", pinned: "true" });
   await follow("Customer");
+  await sheet.getByRole("heading", { name: "Incident report" }).waitFor();
+  assert.doesNotMatch(await sheet.innerText(), /Under test|lock|stalls|fetch sessions/);
+  await follow("Review text");
+  await complete("Accept for customers");
   await follow("Add alias");
   await complete("Add", { "Internal name": "broker-1", "Replace with": "one server" });
   await sheet.getByText("one server stalls").waitFor();

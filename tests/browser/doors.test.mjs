@@ -224,6 +224,7 @@ const writes = [
   ["set-alias", { name: "broker-1", alias: "one server" }, COORDINATOR],
   ["end-watch", {}, COORDINATOR],
   ["write-section", { part: "actions", text: "We rolled back." }, CONTRIBUTORS],
+  ["accept-for-customers", { title: "Failed orders", text: "We are sorry." }, CONTRIBUTORS],
   ["set-key-figures", { key_figures: "12 | Failed orders" }, CONTRIBUTORS],
   ["save-follow-up", { "form[text]": "Add an alert.", "form[priority]": "P1" }, CONTRIBUTORS],
   ["run-checks", { stream: "prometheus", playbook: "lock-convoy" }, [401, 404, 403, 403, 403, 422, 403]],

@@ -127,6 +127,7 @@ test("text areas and titles hold the exact text, from the server and after navig
 
 test("no export turns text into markup", async () => {
   const base = `/i/${saved.slug}`;
+  await room.ada.send("accept-for-customers", { slug: saved.slug, title: MARKUP, text: `${MARKUP}\n## ${MARKUP}\nText` });
   assert.deepEqual(await findInjections([`${base}/timeline.svg`, `${base}/${saved.e}/chart.svg?file=true`, `${base}/${saved.a}/chart.svg?file=true`]), []);
   for (const profile of ["internal", "management", "customer"]) {
     assert.deepEqual(await findInjections([`${base}/post-mortem.html?profile=${profile}`]), []);

@@ -108,7 +108,7 @@ for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
     const markdown = await (await ada.get(`/i/${slugs[name]}/post-mortem.md`)).text();
     const section = markdown.split("## Proof of the cause")[1].split("\n## ")[0];
     for (const phrase of proof) assert.ok(section.includes(phrase), `${phrase}: ${section}`);
-    assert.match(markdown, /Version: Draft[^]*### How it happened[^]*### Not done yet/);
+    assert.match(markdown, /Version: Draft[^]*### How it happened[^]*\n## Not done yet/);
   });
 }
 

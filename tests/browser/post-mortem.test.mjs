@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
-import { chooseFromMenu } from "./ui.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
 const PATH = "/i/lock-convoy/post-mortem";
 const ID = /\b[EFHQRNMPXAU]-\d+\b/g;
@@ -79,6 +79,9 @@ test("each export matches its preview and opens offline", async (context) => {
 
   await context.test("customer: no IDs, links or charts", async () => {
     await chooseAudience("Customer");
+    await page.getByRole("link", { name: "Review text" }).click();
+    await submitDialog(dialog(page), "Accept for customers");
+    await page.locator(".sheet").getByRole("heading", { name: "Summary" }).waitFor();
     assert.equal((await exportFile()).match(ID), null);
     assert.equal(await file.locator("a, svg, img").count(), 0);
   });

@@ -2,11 +2,13 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
+use ledger::actor::{Actor, ActorKind};
 use ledger::command::{Command, DocumentCommand, NewRefuter};
 use ledger::event::{Attribute, IncidentState, Part, Profile};
 use ledger::id::{EvidenceId, FindingId};
 use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, brief_with_names, build, findings_file, markdown,
+    Appendix, Charts, Document, ExportOptions, accept_published_draft, brief_with_names, build,
+    draft_for_customers, findings_file, markdown,
 };
 
 /// E-1 supports F-1, nothing cites E-2, and H-1 has an unanswered test.
@@ -51,6 +53,13 @@ fn write(fixture: &mut Fixture, part: Part, text: &str) {
     );
 }
 
+/// Accepts the draft as it is, and returns what customers read.
+fn accept_draft(fixture: &mut Fixture) -> String {
+    let draft = draft_for_customers(&fixture.state);
+    fixture.execute(&person("carla"), Command::set_attribute(None, Attribute::CustomerText, draft));
+    export(fixture, Profile::Customer)
+}
+
 #[track_caller]
 fn assert_contains(text: &str, expected: &str) {
     assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
@@ -73,7 +82,7 @@ fn ids_that_the_reader_cannot_look_up_are_removed() {
         ("P-99 rose on `E-1` ![graph](E-1)", "P-99 rose on `E-1`"),
     ] {
         write(&mut fixture, Part::Summary, written);
-        assert_contains(&export(&fixture, Profile::Customer), &format!("Summary\n\n{expected}\n"));
+        assert_contains(&accept_draft(&mut fixture), &format!("Summary\n\n{expected}\n"));
     }
     write(&mut fixture, Part::Summary, "It stalled (F-1, E-1).");
     assert_contains(&export(&fixture, Profile::Internal), "It stalled (F-1, E-1).");
@@ -99,6 +108,7 @@ fn aliases_apply_to_quoted_and_escaped_text() {
 fn every_audience_sees_a_retraction() {
     let mut fixture = fixture();
     write(&mut fixture, Part::Summary, "A disk failed (F-1).");
+    accept_draft(&mut fixture);
     let retract = Command::RetractClaim {
         claim: FindingId(1).into(),
         killed_by: vec![EvidenceId(2)],
@@ -129,11 +139,41 @@ fn customers_see_only_a_root_cause_that_was_written_as_such() {
     assert_contains(&export(&fixture, Profile::Management), "has not been identified");
     write(&mut fixture, Part::Hypotheses, "We suspect the vendor.");
     assert_contains(&export(&fixture, Profile::Management), "Root cause\n\nWe suspect the vendor.");
-    assert!(!export(&fixture, Profile::Customer).contains("vendor"));
+    assert!(!accept_draft(&mut fixture).contains("vendor"));
     fixture
         .execute(&person("carla"), Command::set_attribute(None, Attribute::RootCause, "A leak."));
-    assert_contains(&export(&fixture, Profile::Customer), "Root cause\n\nA leak.");
+    assert_contains(&accept_draft(&mut fixture), "Root cause\n\nA leak.");
     assert_contains(&export(&fixture, Profile::Internal), "We suspect the vendor.");
+}
+
+#[test]
+fn customers_read_only_what_a_person_accepted_and_as_it_was_then() {
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::WriteStand { text: "Orders fail.".into() });
+    assert!(!export(&fixture, Profile::Customer).contains("Orders"));
+    let accept = Command::set_attribute(None, Attribute::CustomerText, "Sorry.");
+    let agent = Actor { nature: ActorKind::Agent, ..person("max") };
+    assert!(fixture.try_execute(&agent, &accept).is_err());
+    accept_draft(&mut fixture);
+    fixture.execute(&person("carla"), Command::WriteStand { text: "db_main is down.".into() });
+    let text = export(&fixture, Profile::Customer);
+    assert!(text.contains("Summary\n\nOrders fail.") && !text.contains("main"), "{text}");
+}
+
+#[test]
+fn only_a_version_that_an_earlier_release_published_has_the_draft() {
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::WriteStand { text: "Orders fail.".into() });
+    let has_draft = |fixture: &Fixture| {
+        let mut state = fixture.state.clone();
+        accept_published_draft(&mut state);
+        render(build(&state, Profile::Customer, &[])).contains("Orders fail.")
+    };
+    assert!(has_draft(&fixture));
+    let publish = DocumentCommand::Publish { profile: Profile::Customer, why: String::new() };
+    fixture.execute(&person("carla"), Command::Document(publish));
+    assert_eq!(fixture.state.published[0].upto + 1, fixture.state.seq);
+    assert!(!has_draft(&fixture));
 }
 
 #[test]
@@ -145,12 +185,12 @@ fn resolving_dates_an_outdated_status_and_reaches_the_timeline() {
         &person("carla"),
         Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
     );
-    let text = export(&fixture, Profile::Customer);
+    let text = accept_draft(&mut fixture);
     for expected in [
         "The incident was resolved on",
         "said:\n\nRolling back.",
         "Time to resolve",
-        "| Resolved |",
+        "13:10: Resolved",
     ] {
         assert_contains(&text, expected);
     }

@@ -175,6 +175,9 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
             alias: "one server".into(),
         }),
     );
+    let draft = ledger::post_mortem::draft_for_customers(&fixture.state);
+    let accept = Command::set_attribute(None, ledger::event::Attribute::CustomerText, draft);
+    fixture.execute(&person("carla"), accept);
     let customer = for_profile(document(&fixture), Profile::Customer, &fixture.state);
     let page = text(&customer);
     assert!(

@@ -14,18 +14,6 @@ use serde_json::Value;
 
 const MARKER: &str = "CONFIDENTIAL";
 
-/// The event fields that customers see. Timeline entries are added to these when they are pinned or
-/// milestones.
-const PUBLIC: [(&str, &str); 7] = [
-    ("incident.opened", "title"),
-    ("incident.described", "title"),
-    ("stand.written", "text"),
-    ("impact.written", "text"),
-    ("part.written", "text"),
-    ("follow_up.recorded", "text"),
-    ("alias.set", "alias"),
-];
-
 /// Returns the Markdown and the HTML export.
 fn export(state: &State, profile: Profile) -> [String; 2] {
     let document = for_profile(post_mortem(state).expect("the incident is open"), profile, state);
@@ -56,14 +44,11 @@ fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {
     }
 }
 
-/// Adds the marker to every free-text field that is not public. IDs and enum values reject it and
+/// Adds the marker to every free-text field. IDs and enum values reject it and
 /// stay unchanged.
-fn mark_internal_fields(event: Event) -> Event {
+fn mark_fields(event: Event) -> Event {
     let to_json = |event: &Event| serde_json::to_value(event).expect("an event is JSON");
-    let mut pointers = string_pointers(&to_json(&event), "");
-    pointers.retain(|pointer| {
-        !PUBLIC.iter().any(|(kind, field)| *pointer == format!("/{kind}/{field}"))
-    });
+    let pointers = string_pointers(&to_json(&event), "");
     pointers.iter().fold(event, |event, pointer| {
         let mut json = to_json(&event);
         if let Some(Value::String(text)) = json.pointer_mut(pointer) {
@@ -76,16 +61,13 @@ fn mark_internal_fields(event: Event) -> Event {
 
 #[test]
 fn no_internal_field_reaches_the_customer_export() {
-    let unpinned = events(0)
-        .into_iter()
-        .filter(|event| !["thing.pinned", "milestone.named"].contains(&event.kind()));
-    let records = chain(&unpinned.map(mark_internal_fields).collect::<Vec<_>>());
+    let records = chain(&events(0).into_iter().map(mark_fields).collect::<Vec<_>>());
     for length in 1..=records.len() {
         let state = fold(records[..length].iter().map(decode));
         assert!(export(&state, Profile::Internal).iter().all(|text| text.contains(MARKER)));
         for text in export(&state, Profile::Customer) {
             assert!(
-                text.contains("Publisher batches fail") && !text.contains(MARKER),
+                text.contains("Incident report") && !text.contains(MARKER),
                 "after {length} events: {text}"
             );
         }

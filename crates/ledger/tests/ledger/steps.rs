@@ -186,7 +186,12 @@ fn each_audience_gets_its_part_of_the_steps() {
     write(&mut fixture, &two_steps()).unwrap();
     let [internal, management, customer] =
         [Profile::Internal, Profile::Management, Profile::Customer].map(|to| export(&fixture, to));
-    assert!(internal.contains("### Step 1: Cause, 10 Sep 12:59:11"), "{internal}");
+    assert!(internal.contains("### Step 1: Cause\n"), "{internal}");
+    for said in
+        ["The disk is full", "Uploads fail", "saturates the network. **Why not:** We looked."]
+    {
+        assert_eq!(internal.matches(said).count(), 1, "{said}: {internal}");
+    }
     assert!(
         management.contains("No evidence yet") && !management.contains("Proof"),
         "{management}"
@@ -233,17 +238,18 @@ fn removing_an_id_leaves_a_correct_sentence() {
         ("It is on the E-1 chart.", "It is on the chart."),
     ] {
         let mut fixture = investigated();
-        fixture.execute(&person("carla"), Command::WriteStand { text: written.into() });
+        let accept = Command::set_attribute(None, Attribute::CustomerText, written);
+        fixture.execute(&person("carla"), accept);
         let text = export(&fixture, Profile::Customer).replace('\\', "");
         assert!(text.contains(expected), "{written}: {text}");
     }
 }
 
 #[test]
-fn an_action_without_effect_is_not_the_resolution() {
+fn only_an_action_that_helped_is_the_resolution() {
     let mut fixture = Fixture::open();
     for (number, text, outcome) in
-        [(1, "Restarted it", "no_effect"), (2, "Rolled back", "improved")]
+        [(1, "Restarted it", "no_effect"), (2, "Rolled back", "improved"), (3, "Scaled up", "")]
     {
         let (text, by, how) = (text.to_owned(), String::new(), String::new());
         let done = ActionCommand::Done { action: None, text, by, at: START, how };
@@ -253,7 +259,14 @@ fn an_action_without_effect_is_not_the_resolution() {
             .execute(&person("carla"), Command::set_attribute(item, Attribute::Outcome, outcome));
     }
     let text = export(&fixture, Profile::Management);
-    let order = ["## Resolution", "Rolled back", "## What did not help", "Restarted it"];
+    let order = [
+        "## Resolution",
+        "Rolled back",
+        "## What did not help",
+        "Restarted it",
+        "## Actions without a clear effect",
+        "Scaled up",
+    ];
     assert!(order.map(|part| text.find(part).expect(part)).is_sorted(), "{text}");
 }
 
