@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { listTraceChecks } from "../matrix/traces.mjs";
 import { sample, startSource } from "./stub.mjs";
 
-for (const name of ["jaeger-1.31"]) {
+for (const name of ["jaeger-1.31", "jaeger-2.12"]) {
   test(name, async (t) => {
     const responses = JSON.parse(gunzipSync(await sample(`traces/${name}.json.gz`)));
     const source = await startSource((request, response) => {
