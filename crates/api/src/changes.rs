@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 
 /// The name of the analysis.
 pub const NAME: &str = "changes";
+/// An entry of [`Scan::skipped`] that puts the whole comparison in doubt.
+pub const UNHEALTHY_BASELINE: &str =
+    "The baseline has errors that the window lacks, so it may not be healthy.";
 
 /// Combines the latest scan of each source. Lists are ordered best first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -5,7 +5,7 @@ use super::form::Settings;
 use super::page::Leads;
 use super::services::list_changed;
 use crate::ui::reactive::effect;
-use api::changes::{MetricShift, ServiceState};
+use api::changes::{MetricShift, ServiceState, UNHEALTHY_BASELINE};
 use evidence::time::Window;
 use leptos::ev::PointerEvent;
 use leptos::html;
@@ -42,6 +42,12 @@ pub(super) fn render_answer(
         Some(
             view! { <p class="meta">{format!("{title} ({scope}): {before_text} → {after_text}")}</p> },
         )
+    };
+    let warning = move || {
+        let view = leads.view.read();
+        let has_errors =
+            view.scans.iter().flat_map(|it| &it.skipped).any(|it| it == UNHEALTHY_BASELINE);
+        has_errors.then(|| view! { <p class="notice warning">{UNHEALTHY_BASELINE}</p> })
     };
     let time = move || {
         let axis = leads.axis.get()?;
@@ -91,6 +97,7 @@ pub(super) fn render_answer(
                 {band}
             </div>
             {graph}
+            {warning}
         </div>
     }
     .into_any()

@@ -91,10 +91,14 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
     .into_any()
 }
 
-/// An item of a list.
+/// An item of a service's list, which need not name the service again.
 pub(super) fn render_pattern(leads: Leads, lead: &PatternLead, axis: Axis) -> Option<AnyView> {
+    let mut lead = lead.clone();
+    if lead.pattern.services.len() == 1 {
+        lead.pattern.services.clear();
+    }
     let row =
-        build_pattern_row(leads, lead, &leads.find_scan(lead.evidence, ScanKind::Logs)?, axis);
+        build_pattern_row(leads, &lead, &leads.find_scan(lead.evidence, ScanKind::Logs)?, axis);
     Some(view! { <li>{row.render(leads, &lead.key)}</li> }.into_any())
 }
 

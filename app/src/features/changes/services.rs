@@ -19,6 +19,8 @@ use leptos::prelude::*;
 const COLUMNS: [&str; 3] = ["Traffic", "Errors", "Latency"];
 const MAX_SIGNALS: usize = 9;
 const MAX_CITED_SIGNALS: usize = 3;
+/// With more rows, the details of the first would push the others out of sight.
+const MAX_ROWS_WITH_OPEN_DETAILS: usize = 4;
 
 /// The services that are not folded away, in their order.
 pub(super) fn list_changed(leads: Leads) -> Vec<Service> {
@@ -112,13 +114,15 @@ fn render_service(
     axis: Axis,
 ) -> AnyView {
     let is_changed = service.state != ServiceState::Unchanged;
-    let columns = COLUMNS.into_iter().zip(&service.overall).map(|(name, signal)| match signal {
+    let has_values = |it: &&Measured| it.shift.before.or(it.shift.after).is_some();
+    let overall = service.overall.iter().map(|it| it.as_ref().filter(has_values));
+    let columns = COLUMNS.into_iter().zip(overall).map(|(name, signal)| match signal {
         Some(signal) if signal.service == service.name => render_signal(leads, signal, axis, name, ""),
         Some(signal) => render_signal(leads, signal, axis, name, &format!("seen by {}", signal.service)),
         None => view! { <p class="vital meta"><span class="vital-name">{name} " "</span> "Not measured"</p> }.into_any(),
     });
     let signals: Vec<AnyView> = (list_details(service).take(MAX_SIGNALS))
-        .map(|it| render_signal(leads, it, axis, &it.shift.title, &it.shift.scope))
+        .map(|it| render_signal(leads, it, axis, &it.shift.title, find_place(service, it)))
         .collect();
     let (mut first, mut details, mut kinds) = (Vec::new(), Vec::new(), Vec::new());
     for event in &service.events {
@@ -140,9 +144,12 @@ fn render_service(
         list.extend(render_pattern(leads, lead, axis));
     }
     let count = signals.len() + details.len();
+    let is_open = rank == 1
+        && service.state == ServiceState::StandsOut
+        && list_changed(leads).len() <= MAX_ROWS_WITH_OPEN_DETAILS;
     let fold = (count > 0).then(|| {
         view! {
-            <details class="fold" open={rank == 1 && service.state == ServiceState::StandsOut}>
+            <details class="fold" open=is_open>
                 <summary class="link">{format_count(count, "detail")} {icon(Icon::Down)}</summary>
             </details>
         }
@@ -150,7 +157,8 @@ fn render_service(
     let strongest = service.signals.first().filter(|_| is_changed).map(|it| {
         let shift = &it.shift;
         let text = format!("{}: {} → {}", shift.title, shift.before_text, shift.after_text);
-        let place = (shift.scope != service.name).then(|| format!(" ({})", shift.scope));
+        let place = Some(find_place(service, it)).filter(|it| !it.is_empty());
+        let place = place.map(|it| format!(" ({it})"));
         view! { <p class="meta service-fact">{text} {place}</p> }
     });
     let record = write_finding(leads, service, patterns.first().map(|it| it.evidence));
@@ -182,6 +190,13 @@ fn render_service(
         </li>
     }
     .into_any()
+}
+
+/// The scope of a signal, without the name that its row already shows.
+fn find_place<'a>(service: &Service, signal: &'a Measured) -> &'a str {
+    let scope = signal.shift.scope.as_str();
+    let (first, rest) = scope.split_once(", ").unwrap_or((scope, ""));
+    if first == service.name { rest } else { scope }
 }
 
 /// The signals that are not in one of the columns.

@@ -3,7 +3,9 @@
 use super::view::to_key;
 use crate::explore::{find_comparison, read};
 use crate::registry::Context;
-use api::changes::{ChangesView, FieldLead, PatternLead, Scan, ScanStatus, Windows};
+use api::changes::{
+    ChangesView, FieldLead, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE, Windows,
+};
 use api::error::ApiError;
 use api::explore::{
     Baseline, Change, Condition, Content, Exploration, FieldsView, PatternRow, PatternsView,
@@ -55,10 +57,7 @@ pub(super) async fn add_leads(
         let frequent = patterns.baseline.map_or(0, |(_, size)| size.total / 100);
         let mut errors = declining.iter().filter(|it| it.severity == Severity::Error);
         if errors.any(|it| it.current.count == 0 && it.baseline.count > frequent) {
-            skipped.push(
-                "The baseline has errors that the window lacks, so it may not be healthy."
-                    .to_owned(),
-            );
+            skipped.push(UNHEALTHY_BASELINE.to_owned());
         }
         let changed = growing.into_iter().chain(declining.into_iter().take(MAX_DECLINING_PATTERNS));
         view.patterns.extend(changed.take(MAX_PATTERNS).map(|pattern| PatternLead {
