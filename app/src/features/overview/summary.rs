@@ -25,9 +25,9 @@ use ledger::view::overview::StatusSummary;
 use ledger::view::war_room::WrittenView;
 use leptos::prelude::*;
 
-/// A longer text is shortened, and links to its full version. A longer first sentence fades out.
+/// A status of this length is shown whole. A longer first sentence fades out.
 const MAX_VISIBLE_CHARS: usize = 200;
-/// About two lines.
+/// About two lines. Longer texts end after a sentence and link to their full version.
 const MAX_SHORT_TEXT_CHARS: usize = 130;
 
 #[component]
@@ -62,9 +62,11 @@ pub(crate) fn SummaryCard(
     let current_status = move || match (summary.get().status, description.get()) {
         (None, text) if !text.is_empty() => {
             // It is written before there is any evidence, so its numbers are not checked.
-            render_start(&text, |text| view! { <Prose text chips/> }.into_any())
+            render_start(&text, MAX_SHORT_TEXT_CHARS, |text| {
+                view! { <Prose text chips/> }.into_any()
+            })
         }
-        (written, _) => render_field(written, "No status yet.", chips),
+        (written, _) => render_field(written, "No status yet.", MAX_VISIBLE_CHARS, chips),
     };
     view! {
         <section class="card summary" aria-label="Summary">
@@ -74,7 +76,7 @@ pub(crate) fn SummaryCard(
                     {details}
                     {edit("Edit impact", "edit-impact")}
                 </header>
-                {move || render_field(summary.get().impact, "No impact recorded yet.", chips)}
+                {move || render_field(summary.get().impact, "No impact recorded yet.", MAX_SHORT_TEXT_CHARS, chips)}
                 {draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact)}
             </div>
             <div>
@@ -92,7 +94,7 @@ pub(crate) fn SummaryCard(
                     <h2 class="grow">"Next step"</h2>
                     {edit("Edit next step", "edit-next-step")}
                 </header>
-                {move || render_field(summary.get().next_step, "No next step yet.", chips)}
+                {move || render_field(summary.get().next_step, "No next step yet.", MAX_SHORT_TEXT_CHARS, chips)}
                 {draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step)}
             </div>
         </section>
@@ -119,6 +121,7 @@ fn render_draft(
 fn render_field(
     written: Option<WrittenView>,
     placeholder: &'static str,
+    limit: usize,
     chips: Signal<Chips>,
 ) -> AnyView {
     let Some(written) = written else {
@@ -127,13 +130,12 @@ fn render_field(
     let warning =
         written.marked.map(|_| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"));
     let cites = parser().map(|parser| (parser.cited_items)(&written.text.0)).unwrap_or_default();
-    let text = render_start(&written.text.0, |start| checked_prose(start, &cites, chips));
+    let text = render_start(&written.text.0, limit, |start| checked_prose(start, &cites, chips));
     view! { {text} {warning} }.into_any()
 }
 
-fn render_start(text: &str, render: impl FnOnce(Text) -> AnyView) -> AnyView {
-    let is_short = text.chars().count() <= MAX_VISIBLE_CHARS;
-    let start = if is_short { text } else { lead(text, MAX_SHORT_TEXT_CHARS) };
+fn render_start(text: &str, limit: usize, render: impl FnOnce(Text) -> AnyView) -> AnyView {
+    let start = lead(text, limit);
     let overflows = start.chars().count() > MAX_VISIBLE_CHARS
         || start.lines().count() > 3
         || start.contains("![");

@@ -214,7 +214,11 @@ pub(super) fn strip_shared_words(mut names: Vec<&str>, width: f64) -> Vec<&str> 
         let ends =
             names.iter().map(|name| name.rsplit_once(SEPARATORS).map(|(rest, end)| (end, rest)));
         let starts = names.iter().map(|name| name.split_once(SEPARATORS));
-        let Some(shorter) = strip(ends).or_else(|| strip(starts)) else { break };
+        let numbers = names.iter().map(|name| {
+            name.split_at_checked(name.find(|it: char| it.is_ascii_digit()).filter(|at| *at > 0)?)
+        });
+        let shorter = strip(ends).or_else(|| strip(starts)).or_else(|| strip(numbers));
+        let Some(shorter) = shorter else { break };
         names = shorter;
     }
     names

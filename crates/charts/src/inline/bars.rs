@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 const MAX_COLUMNS: usize = 12;
 /// The width inside the narrowest card, and the least space between labels, in pixels.
-const CARD_WIDTH: f64 = 304.0;
-const LABEL_GAP: f64 = 3.0;
+const CARD_WIDTH: f64 = 232.0;
+const LABEL_GAP: f64 = 2.0;
 const MAX_COMPACT_ROWS: usize = 10;
 const BASELINE: f64 = 160.0;
 const COLUMN_HEIGHT: f64 = 138.0;
@@ -123,9 +123,13 @@ impl BarChart {
             self.bars.iter().zip(strip_shared_words(names(), NAME_WIDTH)).map(rename).collect();
         if bars.len() > MAX_COMPACT_ROWS {
             // A stalled broker must be shown, however little it leads.
+            bars.sort_by(|one, other| {
+                other.value.unwrap_or(0.0).total_cmp(&one.value.unwrap_or(0.0))
+            });
             bars.sort_by_key(|bar| bar.status.is_none_or(|status| status.tone > Tone::Warning));
         }
-        Self { bars, ..self.clone() }.to_rows(MAX_COMPACT_ROWS)
+        // The style sheet shows only the shapes in the rows of a card.
+        Self { bars, ..self.clone() }.to_rows(MAX_COMPACT_ROWS) + &wrap_legend(self.list_statuses())
     }
 
     fn to_columns(&self, names: &[&str]) -> String {
@@ -156,10 +160,9 @@ impl BarChart {
                 class = bar.class(),
             ));
         }
-        let statuses: BTreeSet<Status> = self.bars.iter().filter_map(|bar| bar.status).collect();
         let label = self.label_reference(top);
         let reference = self.reference_legend().filter(|_| label.is_none());
-        let legend = statuses.into_iter().map(Status::to_html).chain(reference);
+        let legend = self.list_statuses().chain(reference);
         shapes.extend(label);
         wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + &wrap_legend(legend)
     }
@@ -174,6 +177,11 @@ impl BarChart {
                 escape(label)
             )
         })
+    }
+
+    fn list_statuses(&self) -> impl Iterator<Item = String> {
+        let statuses: BTreeSet<Status> = self.bars.iter().filter_map(|bar| bar.status).collect();
+        statuses.into_iter().map(Status::to_html)
     }
 
     fn reference_legend(&self) -> Option<String> {

@@ -39,7 +39,7 @@ fn columns_drop_shared_words_and_long_names_become_rows() {
     let draw = |names: [&str; 2]| bars(&names.map(|name| (name, Some(1.0)))).to_compact();
     let hosts =
         ["kafka-1.production-cluster.example:7071", "kafka-2.production-cluster.example:7071"];
-    assert!(draw(hosts).contains(">kafka-2.production<"));
+    assert!(draw(hosts).contains(">kafka-2<"));
     assert!(draw(["/checkout/payment/authorize", "/cart"]).contains("bar-rows"));
 }
 
@@ -54,7 +54,8 @@ fn a_card_tells_any_number_of_brokers_apart_and_shows_the_stalled_one() {
         }));
         chart.to_compact()
     };
-    assert!(draw("broker ", 3).contains(">broker 103<"));
+    assert!(draw("broker ", 2).contains(">broker 102<"));
+    assert!(draw("kafkaproductionpaymentsbroker", 9).contains(">109<"));
     assert!(draw("broker ", 4).contains(">104<"));
     let many = draw("payments-production-kafka-broker-", 50);
     for part in [">broker-101<", ">broker-150<", "40 more not shown"] {

@@ -1,6 +1,6 @@
 //! Lines and bars over time.
 
-use super::axis::{LABEL_LINE_HEIGHT, TimeAxis, count_label_lines};
+use super::axis::{LABEL_LINE_HEIGHT, NAME_WIDTH, TimeAxis, count_label_lines, strip_shared_words};
 use super::values::list_values;
 use super::{draw_svg, escape, range_with_zero, wrap_legend};
 use crate::model::{Line, LineKind, Sample, TimeMarker};
@@ -109,12 +109,14 @@ impl TimeChart<'_> {
 
     fn legend(&self) -> String {
         let mut items: Vec<String> = Vec::new();
-        for line in self.lines.iter().filter(|line| line.name != crate::UNNAMED) {
+        let lines = self.lines.iter().filter(|line| line.name != crate::UNNAMED);
+        let names = lines.clone().map(|line| line.name.as_str()).collect();
+        for (line, name) in lines.zip(strip_shared_words(names, NAME_WIDTH)) {
             let item = format!(
                 "<span class=\"swatch{}\" style=\"--fill:{}\"></span><span class=\"truncate\">{}</span>",
                 if line.kind == LineKind::Reference { " dashed" } else { "" },
                 escape(&line.colour),
-                escape(&line.name)
+                escape(name)
             );
             if !items.contains(&item) {
                 items.push(item);
