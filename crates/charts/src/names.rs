@@ -4,8 +4,12 @@ use super::{Series, UNNAMED};
 use evidence::telemetry::LabelRole;
 use std::collections::BTreeSet;
 
+/// A legend cuts longer names, often before they differ.
+const MAX_NAME_CHARS: usize = 48;
+
 /// Names each series by the values of the labels that differ between the series. A repeated value
-/// is left out, and so are `instance` and `job` if the names differ without them.
+/// is left out, and so are `instance` and `job` if the names differ without them. In a long name,
+/// the pod stands for its container, node and the like.
 pub fn distinguishing_names<'a>(
     series: impl IntoIterator<Item = &'a Series> + Clone,
 ) -> Vec<String> {
@@ -30,6 +34,20 @@ pub fn distinguishing_names<'a>(
     let mut names = name_all(&drop_targets(&differing), false);
     if !are_unique(&names) || names.iter().any(String::is_empty) {
         names = name_all(&differing, false);
+    }
+    let is_long = names.iter().any(|name| name.chars().count() > MAX_NAME_CHARS);
+    if is_long && differing.iter().any(|key| LabelRole::Pod.includes(key)) {
+        let shorten = |kept: LabelRole| {
+            let is_place = |key: &str| {
+                LabelRole::Deployable.includes(key) || LabelRole::Ephemeral.includes(key)
+            };
+            let keys =
+                differing.iter().copied().filter(|&key| kept.includes(key) || !is_place(key));
+            name_all(&keys.collect(), false)
+        };
+        let mut shorter = [LabelRole::Pod, LabelRole::Instance].into_iter().map(shorten);
+        let is_usable = |it: &Vec<String>| are_unique(it) && !it.iter().any(String::is_empty);
+        names = shorter.find(is_usable).unwrap_or(names);
     }
     if !are_unique(&names) {
         names = name_all(&differing, true);

@@ -747,6 +747,11 @@ fn names_have_no_repeated_value_and_no_needless_target() {
         .map(|(instance, service)| [("instance", instance), ("service", service)]);
     assert_eq!(names(&[&one, &two]), ["cart", "orders"]);
     assert_eq!(names(&[&one, &two, &three])[2], "c:1, orders");
+    let pods = [
+        [("node", "ip-10-40-1-17.eu-west-1.compute.internal"), ("pod", "cart-7d9f-abcde")],
+        [("node", "ip-10-40-2-88.eu-west-1.compute.internal"), ("pod", "cart-7d9f-fghij")],
+    ];
+    assert_eq!(names(&[&pods[0], &pods[1]]), ["cart-7d9f-abcde", "cart-7d9f-fghij"]);
     assert_eq!(
         names(&[&[("job", "a"), ("state", "idle")], &[("job", "a")]]),
         ["idle", "(no state)"]
