@@ -35,6 +35,7 @@ test("every lead of What changed opens a recorded result", async () => {
   await visitor.send("find-changes", { slug });
   const { services, warnings } = await poll(() => rest.call("/analyses/changes"), ({ pending }) => pending);
   assert.deepEqual([services[0].name, warnings], ["checkout", []]);
+  assert.doesNotMatch(await (await visitor.get(`/i/${slug}/s/metrics`)).text(), /What does this result show/, "the stream opens on the scan");
 
   const page = await (await visitor.get(`/i/${slug}/changes?all_metrics=true&all_logs=true`)).text();
   const links = [...page.matchAll(/href="[^"?]*\/s\/(\w+)\?([^"]*text=[^"]*)"/g)];

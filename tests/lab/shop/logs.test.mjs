@@ -75,12 +75,16 @@ step("a line is expanded, read in context and cited, and its citation opens the 
   await button("Show host.name as a column", page.locator(".log-details")).click();
   await button("Surrounding lines").click();
   await button(`Cite ${citation}`, page.getByRole("group", { name: "Related lines" }).locator("[aria-current]")).click();
+  assert.match(await page.locator(".log-related [aria-current] .log-extra").innerText(), /^\w+-\d/);
   assert.deepEqual(await findBarriers(page), []);
   await page.keyboard.type("shows the failure.");
   await page.keyboard.press("Enter");
   await page.getByRole("link", { name: "Findings 1" }).click();
   await page.getByRole("list", { name: "Findings" }).getByRole("link", { name: citation }).first().click();
   await button(`Details of ${citation}`, page.locator(".drawer [aria-current]")).waitFor();
+  await page.locator(".drawer").getByRole("textbox", { name: "Finding" }).fill("The failure repeats.");
+  await page.keyboard.press("Enter");
+  await page.locator(".drawer .toast", { hasText: "F-2 saved" }).waitFor();
   await page.keyboard.press("Escape");
 });
 

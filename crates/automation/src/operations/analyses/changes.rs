@@ -232,7 +232,7 @@ impl WhatChanged {
             let largest = sizes.iter().enumerate().max_by_key(|(_, size)| **size);
             let is_dropped = self.weaker.pop().is_some()
                 || match largest.map(|(index, _)| index) {
-                    Some(0) => self.drop_change().is_some(),
+                    Some(0) => drop_change(&mut self.changes).is_some(),
                     Some(1) => self.metrics.pop().is_some(),
                     Some(2) => self.patterns.pop().is_some(),
                     _ => self.fields.pop().is_some(),
@@ -243,18 +243,18 @@ impl WhatChanged {
             *self.omitted.get_or_insert(0) += 1;
         }
     }
+}
 
-    /// The latest deploy and the latest alert go last: they are often the rollback and the page.
-    fn drop_change(&mut self) -> Option<SystemChange> {
-        let is_kept = |change: &SystemChange| {
-            matches!(change.kind, ChangeKind::Deploy | ChangeKind::Alert)
-                && self.changes.iter().all(|it| it.kind != change.kind || it.at <= change.at)
-        };
-        // The first is the best.
-        match self.changes.iter().rposition(|change| !is_kept(change)) {
-            Some(position @ 1..) => Some(self.changes.remove(position)),
-            _ => self.changes.pop(),
-        }
+/// The latest deploy and the latest alert go last: they are often the rollback and the page.
+fn drop_change(changes: &mut Vec<SystemChange>) -> Option<SystemChange> {
+    let is_kept = |change: &SystemChange| {
+        matches!(change.kind, ChangeKind::Deploy | ChangeKind::Alert)
+            && changes.iter().all(|it| it.kind != change.kind || it.at <= change.at)
+    };
+    // The first is the best.
+    match changes.iter().rposition(|change| !is_kept(change)) {
+        Some(position @ 1..) => Some(changes.remove(position)),
+        _ => changes.pop(),
     }
 }
 
@@ -384,5 +384,26 @@ impl From<&FieldLead> for FieldChange {
             with: Some(with).filter(|with| !with.is_empty()),
             evidence: lead.evidence.into(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_best_change_the_rollback_and_the_page_are_dropped_last() {
+        use ChangeKind::{Alert, Deploy, Restart};
+        let ranked = [(Deploy, "2"), (Restart, "3"), (Deploy, "6"), (Alert, "4"), (Alert, "1")];
+        let mut changes = Vec::from(ranked.map(|(kind, at)| SystemChange {
+            kind,
+            at: at.to_owned(),
+            title: String::new(),
+            detail: None,
+            labels: None,
+        }));
+        let dropped: String =
+            std::iter::from_fn(|| drop_change(&mut changes)).map(|it| it.at).collect();
+        assert_eq!(dropped, "13462");
     }
 }
