@@ -49,8 +49,7 @@ test("a hypothesis is edited, marked as the root cause and ruled out on its own 
   await main.getByText("Root cause", { exact: true }).waitFor();
 
   await main.getByRole("link", { name: "Rule out" }).click();
-  await dialog(page).getByLabel("What did you observe?").fill("Each message was delivered once");
-  await pickItem(dialog(page), "E-98");
+  await pickItem(dialog(page), "F-16");
   assert.deepEqual(await findBarriers(page), []);
   await submitDialog(dialog(page), "Rule out");
   await main.getByText("Ruled out", { exact: true }).waitFor();

@@ -3,7 +3,7 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 #[doc(hidden)]
-pub use crate::compat::endpoints::{ReadBoard, read_board};
+pub use crate::compat::endpoints::{ReadBoard, RuleOut, read_board, rule_out};
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -20,13 +20,12 @@ use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use super::request::{
-    execute, incident_times, invalid, parse_any_ids, parse_evidence_ids, parse_id, parse_refuters,
-    request_context,
+    execute, incident_times, invalid, parse_any_ids, parse_id, parse_refuters, request_context,
 };
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewRefuter};
+use ledger::command::Command;
 
 /// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
@@ -219,52 +218,4 @@ pub async fn annotate_item(
     #[server(default)] value: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::set_attribute(Some(item), attribute, value)).await
-}
-
-/// Records that a hypothesis failed the test `question`. Without one, `text` becomes a new test for
-/// the stream that collected the evidence.
-#[server(prefix = "/rpc", endpoint = "rule-out")]
-pub async fn rule_out(
-    slug: Slug,
-    command_id: CommandId,
-    hypothesis: HypothesisId,
-    #[server(default)] question: String,
-    #[server(default)] evidence: String,
-    text: String,
-) -> Result<CommandResult, ApiError> {
-    let refuse = |why: &str| invalid(&format!("rule out {hypothesis}"), why);
-    let (backend, session) = request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
-    let evidence = parse_evidence_ids(&evidence)?;
-    let first = evidence.first().and_then(|id| state.evidence.get(id));
-    let stream = first.ok_or_else(|| refuse("no existing evidence was chosen"))?.stream.clone();
-    let tests: Vec<_> =
-        state.questions.values().filter(|test| test.refutes == Some(hypothesis)).collect();
-    let existing = match parse_id::<QuestionId>(&question)? {
-        Some(id) if tests.iter().any(|test| test.id == id) => Some(id),
-        Some(id) => return Err(refuse(&format!("{id} is not one of its tests"))),
-        None => {
-            let same = tests.iter().find(|test| test.text == text.trim() && test.closed.is_none());
-            same.map(|test| test.id)
-        }
-    };
-    let test = NewRefuter::Ask { observation: text.clone(), stream, component: None, window: None };
-    let fail = move |question| Command::LookFor {
-        question,
-        observed: Observed::Yes,
-        evidence: evidence.clone(),
-        text: text.clone(),
-    };
-    let add_test = Command::AddRefuters { hypothesis, refuters: vec![test] };
-    let batch = match existing {
-        Some(question) => fail(question).into(),
-        None => Batch::creating(add_test, move |created| match created {
-            AnyId::QuestionId(question) => vec![fail(question)],
-            _ => Vec::new(),
-        }),
-    };
-    let mut saved = execute(slug, command_id, batch).await?;
-    // The form confirms the result, not the test.
-    saved.ids.retain(|id| !matches!(id, AnyId::QuestionId(_)));
-    Ok(saved)
 }

@@ -137,7 +137,7 @@ pub(super) fn parse_optional_window(
 }
 
 /// Returns `None` for a blank field.
-pub(super) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(
+pub(crate) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(
     text: &str,
 ) -> Result<Option<T>, ApiError> {
     if text.trim().is_empty() {
@@ -150,7 +150,7 @@ pub(super) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(
 }
 
 /// Parses IDs separated by commas, semicolons or spaces.
-pub(super) fn parse_evidence_ids(text: &str) -> Result<Vec<EvidenceId>, ApiError> {
+pub(crate) fn parse_evidence_ids(text: &str) -> Result<Vec<EvidenceId>, ApiError> {
     parse_ids(text, "read evidence ids", "E-17")
 }
 
@@ -320,7 +320,7 @@ pub(super) fn parse_pasted_entries(
     Ok((read.entries.into_iter().map(moment).collect(), clock.name, read.skipped.describe("line")))
 }
 
-pub(super) fn invalid(what: &str, why: &str) -> ApiError {
+pub(crate) fn invalid(what: &str, why: &str) -> ApiError {
     let todo = "Correct it and send again; nothing was written.".to_owned();
     ApiError::Refused {
         refusal: Refusal {

@@ -9,7 +9,8 @@ use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::event::{MomentKind, Part, Precision};
 use ledger::id::{
-    ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, MomentId, Slug, StreamKey,
+    ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, HypothesisId, MomentId,
+    Slug, StreamKey,
 };
 use ledger::view::hypothesis_board::HypothesisBoard;
 use ledger::view::item::ItemPage;
@@ -23,8 +24,8 @@ use server_fn::codec::GetUrl;
 use {
     crate::api::actions::{parse_done, parse_effect},
     crate::api::request::{
-        add_recorded_dates, execute, incident_times, non_blank, now, parse_due_time,
-        parse_event_time, parse_timeline_entry, request_context,
+        add_recorded_dates, execute, incident_times, invalid, non_blank, now, parse_due_time,
+        parse_event_time, parse_evidence_ids, parse_id, parse_timeline_entry, request_context,
     },
     crate::api::{
         people::create_incident,
@@ -34,9 +35,13 @@ use {
     api::batch::Batch,
     ledger::command::{
         ActionCommand, Command, DocumentCommand, FollowUpCommand, MomentCommand, NewMoment,
+        NewRefuter,
     },
     ledger::view::{paging::PageRequest, stream::paginate_stream},
-    ledger::{event::Attribute, id::ActorId},
+    ledger::{
+        event::{Attribute, Observed},
+        id::{ActorId, QuestionId},
+    },
 };
 
 #[server(prefix = "/rpc", endpoint = "list-join-links")]
@@ -372,4 +377,52 @@ pub async fn record_finding(
     let meaning = Default::default();
     save_finding(slug, command_id, stream, text, evidence, question, severity, observed, meaning)
         .await
+}
+
+/// Records that a hypothesis failed the test `question`. Without one, `text` becomes a new test for
+/// the stream that collected the evidence.
+#[server(prefix = "/rpc", endpoint = "rule-out")]
+pub async fn rule_out(
+    slug: Slug,
+    command_id: CommandId,
+    hypothesis: HypothesisId,
+    #[server(default)] question: String,
+    #[server(default)] evidence: String,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    let refuse = |why: &str| invalid(&format!("rule out {hypothesis}"), why);
+    let (backend, session) = request_context().await?;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let evidence = parse_evidence_ids(&evidence)?;
+    let first = evidence.first().and_then(|id| state.evidence.get(id));
+    let stream = first.ok_or_else(|| refuse("no existing evidence was chosen"))?.stream.clone();
+    let tests: Vec<_> =
+        state.questions.values().filter(|test| test.refutes == Some(hypothesis)).collect();
+    let existing = match parse_id::<QuestionId>(&question)? {
+        Some(id) if tests.iter().any(|test| test.id == id) => Some(id),
+        Some(id) => return Err(refuse(&format!("{id} is not one of its tests"))),
+        None => {
+            let same = tests.iter().find(|test| test.text == text.trim() && test.closed.is_none());
+            same.map(|test| test.id)
+        }
+    };
+    let test = NewRefuter::Ask { observation: text.clone(), stream, component: None, window: None };
+    let fail = move |question| Command::LookFor {
+        question,
+        observed: Observed::Yes,
+        evidence: evidence.clone(),
+        text: text.clone(),
+    };
+    let add_test = Command::AddRefuters { hypothesis, refuters: vec![test] };
+    let batch = match existing {
+        Some(question) => fail(question).into(),
+        None => Batch::creating(add_test, move |created| match created {
+            AnyId::QuestionId(question) => vec![fail(question)],
+            _ => Vec::new(),
+        }),
+    };
+    let mut saved = execute(slug, command_id, batch).await?;
+    // The form confirms the result, not the test.
+    saved.ids.retain(|id| !matches!(id, AnyId::QuestionId(_)));
+    Ok(saved)
 }

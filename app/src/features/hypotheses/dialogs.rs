@@ -3,7 +3,7 @@
 use super::rating;
 use crate::api::hypotheses::{
     AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch, ProposeCause,
-    ProposeHypothesis, RateEvidence, RelateHypothesis, RuleOut,
+    ProposeHypothesis, RateEvidence, RelateHypothesis,
 };
 use crate::api::proofs::{ScorePrediction, SealPrediction};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
@@ -39,7 +39,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
             edit_text(state, item?.id.into(), "Possible cause", item?.text.clone())
         }
         "add-test" => add_test(page, item?.id),
-        "rule-out" => rule_out(state, item?),
+        "rule-out" => rule_out(item?),
         "root-cause" => mark_root_cause(state, item?),
         "contributing-factor" => mark_contributing(item?.id),
         "supersede" => supersede(state, item?.id),
@@ -140,28 +140,13 @@ fn add_test(page: PageContext, id: HypothesisId) -> Dialog {
     Dialog::new(format!("Add a test for {id}"), form)
 }
 
-fn rule_out(state: &State, hypothesis: &Hypothesis) -> Dialog {
+fn rule_out(hypothesis: &Hypothesis) -> Dialog {
     let (id, text) = (hypothesis.id, one_line(&hypothesis.text, 200));
-    let questions =
-        hypothesis.refuters.iter().filter_map(|test| state.questions.get(&test.question));
-    let open = questions.filter(|question| question.closed.is_none());
-    let mut tests: Vec<_> = open
-        .clone()
-        .map(|question| (question.id.to_string(), one_line(&question.text, 120)))
-        .collect();
-    tests.push((String::new(), "Another observation".to_owned()));
-    let pending = open.into_iter().find(|question| state.is_open(question));
-    let selected = pending.map(|question| question.id.to_string()).unwrap_or_default();
-    let action = Submission::to::<RuleOut>();
-    let form = view! {
-        <DialogForm action name=format!("rule-out-{id}") submit="Rule out">
-            {hidden("hypothesis", id)} <p class="prose">{text}</p>
-            <TextField name="text" label="What did you observe?" required=true/>
-            <RadioGroup name="question" label="Test it failed" options=tests value=selected/>
-            <ItemPicker name="evidence" label="Evidence" kinds="E" required=true/>
-        </DialogForm>
+    let fields = view! {
+        <p class="prose">{text}</p>
+        <ItemPicker name="value" label="Finding that rules it out" kinds="F" single=true required=true/>
     };
-    Dialog::new(format!("Rule out {id}"), form)
+    annotate(format!("Rule out {id}"), "Rule out", (id.into(), "ruled_out_by"), fields.into_any())
 }
 
 fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
