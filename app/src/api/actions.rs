@@ -4,15 +4,15 @@
 
 #[doc(hidden)]
 pub use crate::compat::endpoints::{
-    ActionDone, ExpectEffect, LogAction, MeasureEffect, action_done, expect_effect, log_action,
-    measure_effect,
+    ActionDone, ExpectEffect, LogAction, MeasureAction, MeasureEffect, action_done, expect_effect,
+    log_action, measure_action, measure_effect,
 };
 
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Window;
 use ledger::command::CommandResult;
-use ledger::id::{ActionId, CommandId, EvidenceId, MomentId, Slug};
+use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -29,7 +29,7 @@ use ledger::command::{ActionCommand, Command};
 use {
     evidence::time::Micros,
     ledger::event::{Attribute, Effect},
-    ledger::id::AnyId,
+    ledger::id::{AnyId, MomentId},
 };
 
 /// Proposes an action, with an expected effect if `metric` is given.
@@ -107,7 +107,8 @@ pub async fn moved(
     backend.describe_change(&session, &slug, evidence, (before, after)).await
 }
 
-/// Records a completed action, proposed or not. `at` defaults to now and `by` to the caller.
+/// Records a completed action. `action` may name its proposal, or the timeline entry that it
+/// replaces. `at` defaults to now and `by` to the caller.
 ///
 /// Measures the action on `metric`, or with `measure` on the metric that it already has. Also
 /// updates the measurements whose windows it cuts short.
@@ -130,54 +131,29 @@ pub async fn record_action(
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let (command, existing, at) = parse_done(&slug, &action, text, by, &at, how).await?;
+    let entry = action.parse::<MomentId>().ok();
+    let proposal = if entry.is_some() { "" } else { action.as_str() };
+    let (command, existing, at) = parse_done(&slug, proposal, text, by, &at, how).await?;
     let minutes = [before_mins, settle_mins, after_mins];
     let effect = match non_blank(metric) {
         Some(metric) => Some(parse_effect(&slug, &stream, metric, &direction, minutes).await?),
         None => None,
     };
-    let batch = Batch::with_attributes(command, existing, vec![(Attribute::Outcome, outcome)]);
+    let batch = match entry.map(AnyId::from) {
+        None => Batch::with_attributes(command, existing, vec![(Attribute::Outcome, outcome)]),
+        entry => Batch::creating(command, move |action| {
+            vec![
+                Command::set_attribute(Some(action), Attribute::Outcome, outcome.clone()),
+                Command::set_attribute(entry, Attribute::MergedInto, action),
+            ]
+        }),
+    };
     let mut saved = execute(slug.clone(), command_id.clone(), batch).await?;
     if let Some(AnyId::ActionId(action)) = existing.or(saved.ids.first().copied()) {
         let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
         if measure || effect.is_some() {
             steps.measure(action, effect, &mut saved).await;
         }
-        steps.update_neighbours(action, at, &mut saved).await;
-    }
-    Ok(saved)
-}
-
-/// Records a change as a completed action and measures it. The action replaces its timeline `entry`.
-#[server(prefix = "/rpc", endpoint = "measure-change")]
-pub async fn measure_change(
-    slug: Slug,
-    command_id: CommandId,
-    #[server(default)] entry: Option<MomentId>,
-    text: String,
-    #[server(default)] by: String,
-    at: String,
-    metric: String,
-    stream: String,
-    #[server(default)] direction: String,
-    #[server(default)] before_mins: String,
-    #[server(default)] settle_mins: String,
-    #[server(default)] after_mins: String,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let (command, _, at) = parse_done(&slug, "", text, by, &at, String::new()).await?;
-    let minutes = [before_mins, settle_mins, after_mins];
-    let effect = parse_effect(&slug, &stream, metric, &direction, minutes).await?;
-    let batch = Batch::creating(command, move |action| {
-        let merge = |entry: MomentId| {
-            Command::set_attribute(Some(entry.into()), Attribute::MergedInto, action.to_string())
-        };
-        Vec::from_iter(entry.map(merge))
-    });
-    let mut saved = execute(slug.clone(), command_id.clone(), batch).await?;
-    if let Some(&AnyId::ActionId(action)) = saved.ids.first() {
-        let steps = MeasurementSteps::new(backend.as_ref(), &session, &slug, &command_id);
-        steps.measure(action, Some(effect), &mut saved).await;
         steps.update_neighbours(action, at, &mut saved).await;
     }
     Ok(saved)
@@ -220,17 +196,6 @@ pub async fn choose_metric(
         steps.measure(action, None, &mut saved).await;
     }
     Ok(saved)
-}
-
-/// Queries an action's metric before and after it, and records the comparison.
-#[server(prefix = "/rpc", endpoint = "measure-action")]
-pub async fn measure_action(
-    slug: Slug,
-    command_id: CommandId,
-    action: ActionId,
-) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    backend.measure_action(&session, &slug, command_id, action).await
 }
 
 /// Returns the command that completes an action, the action if it exists, and when it was done.

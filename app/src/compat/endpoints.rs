@@ -97,6 +97,16 @@ pub async fn log_action(
     execute(slug, command_id, Batch::with_attributes(command, existing, values)).await
 }
 
+#[server(prefix = "/rpc", endpoint = "measure-action")]
+pub async fn measure_action(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.measure_action(&session, &slug, command_id, action).await
+}
+
 #[server(prefix = "/rpc", endpoint = "measure-effect")]
 pub async fn measure_effect(
     slug: Slug,

@@ -6,9 +6,8 @@ use api::error::ApiError;
 use api::playbooks::QUERY_MARKER;
 use evidence::time::Micros;
 use ledger::actor::{Name, Names};
-use ledger::event::Material;
 use ledger::id::{Slug, StreamKey};
-use ledger::state::{EvidenceKind, State, Stream};
+use ledger::state::{State, Stream};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -65,14 +64,9 @@ impl Navigation {
     }
 }
 
-/// Only its reader can tell whether a file is a thread dump, so any file counts.
+/// Only its reader can tell whether a file is a thread dump, so any attachment counts.
 fn list_empty_tools(state: &State) -> Vec<String> {
-    let has_files = state.evidence.values().any(|record| {
-        matches!(
-            record.what,
-            EvidenceKind::Material { material: Material::File { .. } | Material::Paste, .. }
-        )
-    });
+    let has_files = state.evidence.values().any(|record| record.run().is_none());
     let mut runs = state.evidence.values().filter_map(|record| record.run());
     let tools = [
         ("/thread-dumps", has_files),

@@ -28,13 +28,8 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
     let analyses: Vec<AnyView> = analyses
         .map(|(title, path)| nav_link(Icon::Bars, title.into_any(), page.path(&path)))
         .collect();
-    let is_alone = Memo::new(move |_| page.is_alone());
-    let empty_tools =
-        Memo::new(
-            move |_| {
-                if is_alone.get() { navigation.read().empty_tools.clone() } else { Vec::new() }
-            },
-        );
+    let find_empty = move || page.is_alone().then(|| navigation.read().empty_tools.clone());
+    let empty_tools = Memo::new(move |_| find_empty().unwrap_or_default());
     let path = use_location().pathname.get_untracked();
     let tools = move || {
         let empty = empty_tools.get();
@@ -62,7 +57,7 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
             <div class="nav-heading">"Streams" {add_stream}</div>
             {streams}
             {kafka}
-            <div class="nav-heading" hidden=move || is_alone.get()>"Tools"</div>
+            <div class="nav-heading" hidden=move || page.is_alone()>"Tools"</div>
             {analyses}
             {tools}
             <div class="nav-footer">{links(Menu::Footer)} <AccountMenu me demo/></div>

@@ -1,8 +1,7 @@
 //! Dialogs that propose, log and measure actions.
 
 use crate::api::actions::{
-    ChooseMetric, CorrectAction, DecideAction, MeasureChange, ProposeAction, RecordAction,
-    ReportOutcome,
+    ChooseMetric, CorrectAction, DecideAction, ProposeAction, RecordAction, ReportOutcome,
 };
 use crate::api::write::RunQuery;
 use crate::features::hypotheses::dialogs::edit_text;
@@ -139,7 +138,8 @@ fn choose_metric(request: &DialogRequest<'_>, item: &Action) -> Dialog {
     let Some(fields) =
         metric_fields(request, item.expects.as_ref().map(|(_, effect)| effect), true)
     else {
-        return explain_no_metrics();
+        let message = notice(Tone::Info, "Measuring needs a stream with a Prometheus source.");
+        return Dialog::new(title, view! { <div class="card-body">{message}</div> });
     };
     let submit = if item.done.is_some() { "Measure" } else { "Save" };
     let form = view! {
@@ -160,13 +160,12 @@ fn measure_change(request: &DialogRequest<'_>) -> Option<Dialog> {
         }
         None => (request.param("text")?.to_owned(), request.param("time")?.to_owned()),
     };
-    let Some(fields) = metric_fields(request, None, true) else {
-        return Some(explain_no_metrics());
-    };
-    let (action, entry) = (Submission::to::<MeasureChange>(), entry.map(|entry| entry.id));
+    let fields = metric_fields(request, None, true);
+    let submit = if fields.is_some() { "Measure" } else { "Log action" };
+    let (action, entry) = (Submission::to::<RecordAction>(), entry.map(|entry| entry.id));
     let form = view! {
-        <DialogForm action name="measure-change" submit="Measure">
-            {entry.map(|id| hidden("entry", id))}
+        <DialogForm action name="measure-change" submit>
+            {entry.map(|id| hidden("action", id))}
             <TextField name="text" label="What was done?" value=text required=true/>
             <div class="columns">
                 <TextField name="at" label="Time (UTC)" value=at required=true/>
@@ -176,11 +175,6 @@ fn measure_change(request: &DialogRequest<'_>) -> Option<Dialog> {
         </DialogForm>
     };
     Some(Dialog::new("Measure effect", form))
-}
-
-fn explain_no_metrics() -> Dialog {
-    let message = notice(Tone::Info, "Measuring needs a stream with a Prometheus source.");
-    Dialog::new("Measure effect", view! { <div class="card-body">{message}</div> })
 }
 
 /// `None` if no stream can run PromQL. A required metric starts as the alert's chart.

@@ -56,15 +56,13 @@ pub(super) fn InvestigationCards(
         Some(render_steps(view, view! { <a class="link" href=href>"Open"</a> }.into_any()))
     };
     let has_steps = Memo::new(move |_| steps.read().is_some());
-    let shown = Memo::new(move |_| {
-        let (overview, has_team) = (overview.read(), !page.is_alone());
-        [!overview.questions.is_empty(), !overview.contradictions.is_empty()]
-            .map(|it| it || has_team)
+    let shows_open_items = Memo::new(move |_| {
+        let open = overview.read().questions.len() + overview.read().contradictions.len();
+        open > 0 || !page.is_alone()
     });
     move || {
-        let panels = list_open_items(page, overview).into_iter().zip(shown.get());
-        let mut panels: Vec<_> =
-            panels.filter_map(|(it, is_shown)| is_shown.then_some(it)).collect();
+        let mut panels = list_open_items(page, overview);
+        panels.retain(|_| shows_open_items.get());
         if has_steps.get() {
             let own = [
                 TabPanel::new("steps", "How it happened", move || chain.into_any()),

@@ -10,53 +10,31 @@ use crate::ui::prose::Prose;
 use crate::ui::raw_text::TextArea;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
-use ledger::command::CommandResult;
-use ledger::event::Attribute;
 use ledger::id::AnyId;
-use ledger::state::AuthoredText;
 use ledger::text::Prose as Text;
 use ledger::view::drafts::draft_summary;
 use ledger::view::overview::status_summary;
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let state = request.state;
-    let (label, action, current): (_, _, Option<&AuthoredText>) = match request.name {
-        "edit-impact" => {
-            ("Impact", Submission::to::<WriteImpact>(), state.impact.last().map(AsRef::as_ref))
-        }
-        "edit-status" => (
-            "Current status",
-            Submission::to::<WriteStand>(),
-            state.stand.last().map(AsRef::as_ref),
-        ),
-        "edit-next-step" => (
-            "Next step",
-            Submission::to::<SetNextStep>(),
-            state.authored_attribute(None, Attribute::NextStep),
-        ),
+    let (label, action) = match request.name {
+        "edit-impact" => ("Impact", Submission::to::<WriteImpact>()),
+        "edit-status" => ("Current status", Submission::to::<WriteStand>()),
+        "edit-next-step" => ("Next step", Submission::to::<SetNextStep>()),
         "summary" => return show_summary(request),
         "rename" => return rename(request),
         "start-solo" => return Some(start_solo()),
         _ => return None,
     };
-    let drafts = draft_summary(state);
-    let draft = match request.name {
-        "edit-impact" => drafts.impact,
-        "edit-status" => drafts.status,
-        _ => drafts.next_step,
-    };
-    let text = current.map(|current| current.text.clone()).or(draft);
-    Some(edit_field(request, label, action, text.unwrap_or_default()))
-}
-
-fn edit_field(
-    request: &DialogRequest<'_>,
-    label: &'static str,
-    action: Submission<CommandResult>,
-    text: String,
-) -> Dialog {
     let (page, name) = (request.page, request.name.to_owned());
+    let summary = status_summary(request.state, request.names, &page.me());
+    let drafts = draft_summary(request.state);
+    let (written, draft) = match request.name {
+        "edit-impact" => (summary.impact, drafts.impact),
+        "edit-status" => (summary.status, drafts.status),
+        _ => (summary.next_step, drafts.next_step),
+    };
+    let text = written.map(|written| written.text.0).or(draft).unwrap_or_default();
     let form = view! {
         <DialogForm action name submit="Save">
             <Composer page>
@@ -64,7 +42,7 @@ fn edit_field(
             </Composer>
         </DialogForm>
     };
-    Dialog::new(format!("Edit {}", label.to_lowercase()), form)
+    Some(Dialog::new(format!("Edit {}", label.to_lowercase()), form))
 }
 
 fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -90,15 +68,8 @@ fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
             </section>
         })
     });
-    let labels: String =
-        incident.labels.iter().map(|(name, value)| format!("{name}={value}\n")).collect();
-    let labels = (!labels.is_empty()).then(|| {
-        view! { <section><h3>"Alert labels"</h3> <pre class="code">{labels}</pre></section> }
-    });
     let content = view! {
-        <div class="card-body stack" tabindex="0">
-            {description} {fields.collect_view()} {labels}
-        </div>
+        <div class="card-body stack" tabindex="0">{description} {fields.collect_view()}</div>
     };
     Some(Dialog::new("Incident summary", content).wide())
 }

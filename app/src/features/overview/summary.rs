@@ -53,7 +53,7 @@ pub(crate) fn SummaryCard(
     let details = move || {
         let hides_description = summary.read().status.is_some() && !description.read().is_empty();
         (hides_description || !page.header.read().labels.is_empty())
-            .then(|| dialog_button("Description", "link", "summary", &[]))
+            .then(|| dialog_button("Description", "link", "incident-details", &[]))
     };
     let origin = move || match &summary.read().status {
         Some(written) => Some(short_time(written.at)),
