@@ -42,31 +42,21 @@ pub(super) async fn load_excerpts(
     for (item, quote) in document.list_quotes(state) {
         if let Some(excerpt) = load_quote(bodies, ledger, state, quote, None).await {
             let earlier = excerpts.remove(&item).map(|text| text + "\n").unwrap_or_default();
-            excerpts.insert(item, earlier + &excerpt.into_text());
+            excerpts.insert(item, earlier + &excerpt);
         }
     }
     excerpts
 }
 
-pub(super) struct Excerpt {
-    lines: Vec<String>,
-    /// Whether the limit left something out.
-    is_partial: bool,
+/// A single line is evidently a part, so only a longer excerpt ends with an ellipsis.
+fn join_lines(mut lines: impl Iterator<Item = String>, limit: usize) -> String {
+    let mut shown: Vec<String> = lines.by_ref().take(limit).collect();
+    shown.extend(lines.next().filter(|_| limit > 1).map(|_| "…".to_owned()));
+    shown.join("\n")
 }
 
-impl Excerpt {
-    /// A single line is evidently a part, so only a longer excerpt ends with an ellipsis.
-    pub fn into_text(mut self) -> String {
-        if self.is_partial && self.lines.len() > 1 {
-            self.lines.push("…".to_owned());
-        }
-        self.lines.join("\n")
-    }
-
-    fn new(mut lines: impl Iterator<Item = String>, limit: usize) -> Self {
-        let shown = lines.by_ref().take(limit).map(|line| shorten(&line, MAX_LINE_CHARS)).collect();
-        Self { lines: shown, is_partial: lines.next().is_some() }
-    }
+fn shorten_lines(lines: impl Iterator<Item = String>, limit: usize) -> String {
+    join_lines(lines.map(|line| shorten(&line, MAX_LINE_CHARS)), limit)
 }
 
 /// `None` if the evidence has no such lines, or was redacted. If it cannot be read, the excerpt
@@ -77,7 +67,7 @@ pub(super) async fn load_quote(
     state: &State,
     mut quote: Quote,
     size: Option<ProofSize>,
-) -> Option<Excerpt> {
+) -> Option<String> {
     let run = state.find_run(quote.evidence);
     let limit = match View::find(state, quote.evidence) {
         _ if !quote.lines.is_empty() => MAX_TEXT_LINES,
@@ -99,12 +89,11 @@ pub(super) async fn load_quote(
     } else {
         quote_text(bodies, ledger, state, &quote, limit).await
     };
-    let excerpt = match loaded {
-        Ok(excerpt) => excerpt,
-        Err(ApiError::Missing) => return None,
-        Err(_) => Excerpt::new(std::iter::once(describe_unreadable(id)), limit),
-    };
-    (!excerpt.lines.is_empty()).then_some(excerpt)
+    match loaded {
+        Ok(excerpt) => (!excerpt.is_empty()).then_some(excerpt),
+        Err(ApiError::Missing) => None,
+        Err(_) => Some(describe_unreadable(id)),
+    }
 }
 
 pub(super) fn describe_unreadable(id: EvidenceId) -> String {
@@ -116,7 +105,7 @@ async fn quote_run(
     stored: StoredEvidence<'_>,
     quote: Quote,
     limit: usize,
-) -> Result<Excerpt, ApiError> {
+) -> Result<String, ApiError> {
     let (StoredEvidence { bodies, ledger, state }, id) = (stored, quote.evidence);
     let view = View::find(state, id);
     let is_scan = view.is_some_and(|view| view.name == SCAN);
@@ -137,14 +126,10 @@ async fn quote_run(
     }
     let is_lost = cited_rows == Some(Rows::Unstored);
     let parsed = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
-        let lost = || Excerpt::new(std::iter::once(describe_lost_rows(id)), limit);
+        let lost = || format!("[The cited row of {id} was not stored, and cannot be recovered]");
         quote_response(record, bytes, &quote, limit).or_else(|| is_lost.then(lost))
     });
     parsed.await
-}
-
-fn describe_lost_rows(id: EvidenceId) -> String {
-    format!("[The cited row of {id} was not stored, and cannot be recovered]")
 }
 
 async fn quote_text(
@@ -153,10 +138,10 @@ async fn quote_text(
     state: &State,
     quote: &Quote,
     limit: usize,
-) -> Result<Excerpt, ApiError> {
+) -> Result<String, ApiError> {
     if quote.lines.is_empty() {
         let page = read_lines(bodies, ledger, state, quote.evidence, 1).await?;
-        return Ok(Excerpt::new(page.into_iter().map(|line| line.text), limit));
+        return Ok(shorten_lines(page.into_iter().map(|line| line.text), limit));
     }
     let (mut found, mut read_through) = (Vec::new(), 0);
     for &start in quote.lines.iter().take(limit) {
@@ -167,11 +152,11 @@ async fn quote_text(
         }
     }
     let lines = found.into_iter().map(|line| format!("{}: {}", line.number, line.text));
-    Ok(Excerpt::new(lines, limit))
+    Ok(shorten_lines(lines, limit))
 }
 
 /// A search with aggregations is read as a table, so its hits are read separately, and follow.
-fn quote_response(record: &Evidence, bytes: &[u8], quote: &Quote, limit: usize) -> Option<Excerpt> {
+fn quote_response(record: &Evidence, bytes: &[u8], quote: &Quote, limit: usize) -> Option<String> {
     let (_, reading) = parse_response(record, bytes)?;
     let excerpt = quote_result(record, &reading.data, quote, limit);
     let quote_hits = || {
@@ -182,15 +167,12 @@ fn quote_response(record: &Evidence, bytes: &[u8], quote: &Quote, limit: usize) 
     };
     let may_have_hits = matches!(reading.data, Data::Table(_)) && bytes.len() <= MAX_REPARSED_BYTES;
     match (excerpt, may_have_hits.then(quote_hits).flatten()) {
-        (Some(mut table), Some(hits)) if quote.lines.is_empty() => {
-            table.lines.extend(table.is_partial.then(|| "…".to_owned()));
-            Some(Excerpt { lines: [table.lines, hits.lines].concat(), ..hits })
-        }
+        (Some(table), Some(hits)) if quote.lines.is_empty() => Some(format!("{table}\n{hits}")),
         (table, hits) => hits.or(table),
     }
 }
 
-fn quote_result(record: &Evidence, data: &Data, quote: &Quote, limit: usize) -> Option<Excerpt> {
+fn quote_result(record: &Evidence, data: &Data, quote: &Quote, limit: usize) -> Option<String> {
     let summarize =
         |line: &Line| views::summarize_line(record, line.clone(), !quote.lines.is_empty());
     Some(match data {
@@ -208,21 +190,21 @@ fn quote_result(record: &Evidence, data: &Data, quote: &Quote, limit: usize) -> 
         }
         // A header alone says nothing.
         Data::Table(table) if limit > 1 => quote_table(table, &quote.lines, limit),
-        Data::Names { names } => Excerpt::new(names.iter().cloned(), limit),
-        Data::Text { text } => Excerpt::new(text.lines().map(str::to_owned), limit),
+        Data::Names { names } => shorten_lines(names.iter().cloned(), limit),
+        Data::Text { text } => shorten_lines(text.lines().map(str::to_owned), limit),
         Data::Nothing | Data::Series { .. } | Data::Table(_) | Data::Total(_) => return None,
     })
 }
 
 /// A field that is the same in all the lines appears only in the first.
-fn quote_lines(lines: impl Iterator<Item = Line>, limit: usize) -> Excerpt {
+fn quote_lines(lines: impl Iterator<Item = Line>, limit: usize) -> String {
     let lines: Vec<Line> = lines.take(limit + 1).collect();
     let fields = lines.iter().map(|line| line.fields.iter().collect::<BTreeSet<_>>());
     let shared = fields.reduce(|shared, fields| &shared & &fields).unwrap_or_default();
     let format = |(index, line): (usize, &Line)| {
         format_line(line, line.fields.iter().filter(|field| index == 0 || !shared.contains(*field)))
     };
-    Excerpt::new(lines.iter().enumerate().map(format), limit)
+    shorten_lines(lines.iter().enumerate().map(format), limit)
 }
 
 fn format_line<'a>(line: &Line, fields: impl Iterator<Item = &'a (String, String)>) -> String {
@@ -241,14 +223,14 @@ fn format_line<'a>(line: &Line, fields: impl Iterator<Item = &'a (String, String
 }
 
 /// The cited rows, or else the first, in aligned columns.
-fn quote_table(table: &Table, cited: &[u32], limit: usize) -> Excerpt {
+fn quote_table(table: &Table, cited: &[u32], limit: usize) -> String {
     let header: Vec<String> =
         table.columns.iter().map(|column| name_column(&column.name)).collect();
     let wanted =
         (1_u32..).zip(&table.rows).filter(|(row, _)| cited.is_empty() || cited.contains(row));
-    let mut wanted = wanted.map(|(_, row)| Vec::from_iter(row.iter().map(format_cell)));
+    let wanted = wanted.map(|(_, row)| Vec::from_iter(row.iter().map(format_cell)));
     let mut rows: Vec<Vec<String>> =
-        std::iter::once(header).chain(wanted.by_ref().take(limit)).collect();
+        std::iter::once(header).chain(wanted.take(limit + 1)).collect();
     for row in rows.iter_mut().filter(|row| row.len() > MAX_COLUMNS) {
         row.truncate(MAX_COLUMNS);
         row.push("…".to_owned());
@@ -261,7 +243,7 @@ fn quote_table(table: &Table, cited: &[u32], limit: usize) -> Excerpt {
     let align = |row: &Vec<String>| {
         row.iter().enumerate().map(pad).collect::<Vec<_>>().join(CELL_SEPARATOR)
     };
-    Excerpt { lines: rows.iter().map(align).collect(), is_partial: wanted.next().is_some() }
+    join_lines(rows.iter().map(align), limit + 1)
 }
 
 /// Drops the parents from the path of a nested aggregation. A percentile needs the nearest one.
@@ -308,7 +290,7 @@ mod tests {
         };
         let lines = [line(1, "acme"), line(2, "acme"), line(3, "zeta")];
         assert_eq!(
-            quote_lines(lines.into_iter(), 3).into_text(),
+            quote_lines(lines.into_iter(), 3),
             "1: slow level=warn tenant=acme\n2: slow tenant=acme\n3: slow tenant=zeta"
         );
     }

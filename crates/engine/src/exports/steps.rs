@@ -80,7 +80,7 @@ impl Engine {
             None
         } else {
             let excerpt = load_quote(self.bodies.as_ref(), ledger, state, quote, Some(size)).await;
-            excerpt.map(|excerpt| render_excerpt(&excerpt.into_text()))
+            excerpt.map(|excerpt| render_excerpt(&excerpt))
         };
         let headline = describe_result(state, record).headline.rounded().phrase();
         let has_content = content.is_some();
