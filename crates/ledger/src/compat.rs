@@ -1,6 +1,7 @@
 //! Aliases that keep previously released paths compiling. Do not use them in new code.
 
 mod attributes;
+mod documents;
 mod markup;
 
 pub(crate) mod root {
@@ -148,6 +149,7 @@ impl crate::state::State {
 }
 
 pub(crate) mod post_mortem {
+    pub use super::documents::{accept_published_draft, brief, build_with_open_points};
     pub use crate::post_mortem::{ExportOptions as Imprint, diff as since};
 }
 
@@ -189,6 +191,10 @@ pub(crate) mod view_parts {
         ResultKind as Sign, RetractedDependency as Fall, RetractionSummary as Beside,
         RetractionWarning as Marked,
     };
+}
+
+pub(crate) mod view_post_mortem {
+    pub use super::documents::{post_mortem_editor, post_mortem_editor_with_numbers};
 }
 
 pub(crate) mod view_stream {

@@ -26,11 +26,6 @@ use std::collections::BTreeSet;
 const MAX_FINDINGS: usize = 5;
 const MAX_RETRACTIONS: usize = 3;
 
-/// The brief without people's names; `None` before the incident is opened.
-pub fn brief(state: &State) -> Option<Document> {
-    brief_with_names(state, &Names::default())
-}
-
 /// Returns `None` before the incident is opened.
 pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
     let incident = state.incident.as_ref()?;
@@ -149,7 +144,8 @@ fn list_hypotheses(state: &State) -> Vec<Block> {
     });
     let rows = summaries.into_iter().filter_map(|summary| {
         let text = single_line(&state.hypotheses.get(&summary.id)?.text);
-        let tests = format!("{} of {}", summary.passed, summary.tests);
+        let tests = (summary.tests > 0).then(|| format!("{} of {}", summary.passed, summary.tests));
+        let tests = tests.unwrap_or_default();
         Some([summary.id.to_string(), format!("**{}**", summary.status.label()), text, tests])
     });
     let mut blocks = table(["ID", "Status", "Hypothesis", "Tests passed"], rows.collect());

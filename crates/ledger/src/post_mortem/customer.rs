@@ -3,12 +3,11 @@
 
 use super::format::single_line;
 use super::sections::{heading, prose, section};
-use super::{Block, Section, summary, timeline};
+use super::{Section, summary, timeline};
 use crate::event::{Attribute, Part};
-use crate::state::{AuthoredText, State};
+use crate::state::State;
 use crate::text::to_source;
 use crate::text::tokens::{Element, Token, tokenize};
-use std::sync::Arc;
 
 /// The title until one is accepted.
 pub(crate) const DEFAULT_TITLE: &str = "Incident report";
@@ -33,53 +32,28 @@ pub(super) fn build_sections(state: &State) -> Vec<Section> {
 
 /// Proposes a text for customers. Its citations keep later retractions visible.
 pub fn draft_for_customers(state: &State) -> String {
-    let written = |part: Part| state.parts.get(&part).map(|written| written.text.clone());
-    let stated = |attribute: Attribute| state.attribute(None, attribute).map(str::to_owned);
-    let summary = state.incident.iter().flat_map(|incident| summary::summarize(state, incident));
-    let summary = summary.filter_map(|block| match block {
-        Block::Prose(text) => Some(text.0),
-        _ => None,
-    });
+    let written = |part: Part| state.parts.get(&part).map_or("", |written| written.text.as_str());
+    let stated = |attribute: Attribute| state.attribute(None, attribute).unwrap_or_default();
+    let summary = state.incident.as_ref().map(|incident| summary::summarize(state, incident));
     let follow_ups = state.follow_ups.values().filter_map(|follow_up| {
         let status = match follow_up.closed {
             None => "Planned",
             Some((_, true, _)) => "Done",
             Some((_, false, _)) => return None,
         };
-        Some(format!("- {status}: {}", single_line(&follow_up.text)))
+        Some(format!("\n- {status}: {}", single_line(&follow_up.text)))
     });
-    let sections: [(&str, Vec<String>); 7] = [
-        (heading(Part::Summary), vec![summary.collect::<Vec<_>>().join("\n\n")]),
-        (
-            heading(Part::Impact),
-            Vec::from_iter(summary::section_text(state, Part::Impact).map(str::to_owned)),
-        ),
-        (heading(Part::Hypotheses), Vec::from_iter(stated(Attribute::RootCause))),
-        (heading(Part::Actions), Vec::from_iter(stated(Attribute::Resolution))),
-        (heading(Part::WhatHappened), Vec::from_iter(written(Part::WhatHappened))),
-        ("Timeline", timeline::list_public_entries(state)),
-        (
-            heading(Part::FollowUps),
-            written(Part::FollowUps).into_iter().chain(follow_ups).collect(),
-        ),
+    let follow_ups: String = follow_ups.collect();
+    let sections = [
+        (heading(Part::Summary), summary.unwrap_or_default().join("\n\n")),
+        (heading(Part::Impact), summary::section_text(state, Part::Impact).unwrap_or("").into()),
+        (heading(Part::Hypotheses), stated(Attribute::RootCause).into()),
+        (heading(Part::Actions), stated(Attribute::Resolution).into()),
+        (heading(Part::WhatHappened), written(Part::WhatHappened).into()),
+        ("Timeline", timeline::list_public_entries(state).join("\n")),
+        (heading(Part::FollowUps), format!("{}{follow_ups}", written(Part::FollowUps))),
     ];
-    let write =
-        |(name, lines): (&str, Vec<String>)| format!("{HEADING}{name}\n{}\n", lines.join("\n"));
-    sections.map(write).concat().trim().to_owned()
-}
-
-/// Prepares the state from which a version for customers was published. Before texts were accepted
-/// separately, publishing accepted the incident's title and the draft.
-pub fn accept_published_draft(state: &mut State) {
-    let is_older = state.attribute(None, Attribute::CustomerTitle).is_none();
-    let Some(incident) = state.incident.clone().filter(|_| is_older) else { return };
-    for (attribute, text) in [
-        (Attribute::CustomerText, draft_for_customers(state)),
-        (Attribute::CustomerTitle, incident.title.clone()),
-    ] {
-        let accepted = AuthoredText { stamp: incident.opened.clone(), text, cites: Vec::new() };
-        state.attributes.push((attribute, Arc::new(accepted)));
-    }
+    sections.map(|(name, text)| format!("{HEADING}{name}\n{text}\n")).concat().trim().to_owned()
 }
 
 /// Reduces named links to their text and removes bare URLs. A URL does not reveal whether it is

@@ -15,22 +15,12 @@ use std::sync::Arc;
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has
 /// appendices.
 pub fn build(state: &State, profile: Profile, appendices: &[Appendix]) -> Option<Document> {
-    Some(build_with_open_points(state, &Names::default(), profile, appendices, &[])?.0)
+    let (names, numbers) = (Names::default(), NumberPoints::default());
+    Some(build_with_number_points(state, &names, profile, appendices, &numbers)?.0)
 }
 
-/// Like [`build`], and also returns the open points that its export lists, including `unmatched`.
+/// Like [`build`], and also returns the open points that its export lists, including `numbers`.
 /// The author of a note is named if they are in `names`.
-pub fn build_with_open_points(
-    state: &State,
-    names: &Names,
-    profile: Profile,
-    appendices: &[Appendix],
-    unmatched: &[UnmatchedNumbers],
-) -> Option<(Document, Vec<String>)> {
-    build_with_number_points(state, names, profile, appendices, &unmatched.to_vec().into())
-}
-
-/// Like [`build_with_open_points`], and also lists the texts whose numbers were not searched.
 pub fn build_with_number_points(
     state: &State,
     names: &Names,

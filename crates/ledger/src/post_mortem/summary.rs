@@ -1,7 +1,7 @@
 //! Page one: what happened, for how long, why, and what fixed it.
 
 use super::format::{SEVERITY, STATUS, format_severity, format_time, single_line, status_label};
-use super::sections::{bullets, heading, prose, prose_blocks, section, table};
+use super::sections::{bullets, heading, prose, section, table};
 use super::timeline::format_moment;
 use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures, proof};
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
@@ -18,7 +18,7 @@ const MAX_KEY_FIGURES: usize = 4;
 const MAX_LISTED: usize = 4;
 
 pub(super) fn first_page(state: &State, incident: &Incident, profile: Profile) -> Vec<Section> {
-    let mut summary = summarize(state, incident);
+    let mut summary = Vec::from_iter(summarize(state, incident).into_iter().map(prose));
     if summary.is_empty() && !incident.description.is_empty() {
         summary.push(prose(&incident.description));
     }
@@ -40,7 +40,7 @@ pub(super) fn first_page(state: &State, incident: &Incident, profile: Profile) -
     let mut sections = vec![
         section("summary", heading(Part::Summary), summary),
         key_figures(state, &state.key_figures()),
-        section("impact", heading(Part::Impact), describe_impact(state)),
+        section("impact", heading(Part::Impact), written(Part::Impact).unwrap_or_default()),
         section("root-cause", heading(Part::Hypotheses), cause),
         section("resolution", heading(Part::Actions), resolution),
     ];
@@ -90,22 +90,20 @@ pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, Str
 }
 
 /// A status update from before the resolution is dated, so that it does not read as current.
-pub(super) fn summarize(state: &State, incident: &Incident) -> Vec<Block> {
-    let written = state.parts.get(&Part::Summary);
-    let (None, Some(update)) = (written, state.stand.last()) else { return prose_blocks(written) };
+pub(super) fn summarize(state: &State, incident: &Incident) -> Vec<String> {
+    let written = state.parts.get(&Part::Summary).map(|written| written.text.clone());
+    let (None, Some(update)) = (&written, state.stand.last()) else {
+        return Vec::from_iter(written);
+    };
     let is_outdated =
         incident.state == IncidentState::Resolved && update.stamp.at < incident.state_since;
     let introduction = state_since(state).filter(|_| is_outdated).map(|resolved| {
         let [resolved, updated] = [resolved, update.stamp.at].map(format_time);
-        prose(format!(
+        format!(
             "The incident was resolved on {resolved}. The last status update, on {updated}, said:"
-        ))
+        )
     });
-    introduction.into_iter().chain([prose(&update.text)]).collect()
-}
-
-pub(super) fn describe_impact(state: &State) -> Vec<Block> {
-    prose_blocks(state.parts.get(&Part::Impact).or(state.impact.last()))
+    introduction.into_iter().chain([update.text.clone()]).collect()
 }
 
 /// Durations, followed by the `authored` values and labels.

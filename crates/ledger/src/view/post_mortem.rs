@@ -4,8 +4,8 @@ use crate::actor::Names;
 use crate::event::{Part, Profile};
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::post_mortem::{
-    Appendix, Document, Lint, NumberPoints, UnmatchedNumbers, brief_with_names,
-    build_with_number_points, ids_of, lint,
+    Appendix, Document, Lint, NumberPoints, brief_with_names, build_with_number_points, ids_of,
+    lint,
 };
 use crate::state::State;
 use crate::text::Prose;
@@ -14,6 +14,9 @@ use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::follow_up::{FollowUpRow, collect_ids, follow_up_row};
 use crate::view::parts::Attribution;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::view_post_mortem::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PostMortemPage {
@@ -75,33 +78,11 @@ pub fn post_mortem_page(
     viewer: &ActorId,
     profile: Profile,
 ) -> Option<PostMortemPage> {
-    Some(post_mortem_editor(state, names, viewer, profile, &Appendix::defaults())?.page)
+    let (appendices, numbers) = (Appendix::defaults(), NumberPoints::default());
+    Some(build_post_mortem_editor(state, names, viewer, profile, &appendices, &numbers)?.page)
 }
 
-/// Returns `None` before the incident is opened.
-pub fn post_mortem_editor(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    profile: Profile,
-    appendices: &[Appendix],
-) -> Option<PostMortemEditor> {
-    post_mortem_editor_with_numbers(state, names, viewer, profile, appendices, &[])
-}
-
-/// Like [`post_mortem_editor`], with `unmatched` among the exported open points.
-pub fn post_mortem_editor_with_numbers(
-    state: &State,
-    names: &Names,
-    viewer: &ActorId,
-    profile: Profile,
-    appendices: &[Appendix],
-    unmatched: &[UnmatchedNumbers],
-) -> Option<PostMortemEditor> {
-    build_post_mortem_editor(state, names, viewer, profile, appendices, &unmatched.to_vec().into())
-}
-
-/// Like [`post_mortem_editor`], with `numbers` among the exported open points.
+/// Returns `None` before the incident is opened. `numbers` are among the exported open points.
 pub fn build_post_mortem_editor(
     state: &State,
     names: &Names,
