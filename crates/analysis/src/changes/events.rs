@@ -152,8 +152,8 @@ impl<'a> Search<'a> {
         add(EventKind::TargetVanished, "up", text);
         add(EventKind::TargetDown, "up", format!("{seen} == 0 and {seen_before} == 1"));
         let firing = only("ALERTS", "alertstate=\"firing\"");
-        let text = format!("{} unless last_over_time({firing}[5m] offset {step}s)", now(&firing));
-        add(EventKind::Alert, "ALERTS", text);
+        // Unlike a range, an instant selector sees that an earlier firing has ended.
+        add(EventKind::Alert, "ALERTS", format!("{} unless {firing} offset {step}s", now(&firing)));
         rules
     }
 
