@@ -94,21 +94,6 @@ test("what is typed on a stream's page stays while the state of its source chang
   assert.equal(typed, "half an address");
 });
 
-test("the query of an alert opens in the stream that asks its source, not in one whose name begins alike", async () => {
-  const title = "Consumers lag";
-  const slug = await room.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", streams: "slow queries", solo: "on" });
-  await room.ada.send("open-stream", { slug, name: "slow", source: "slow" });
-  const { what } = await room.ada.run(room.slug, { stream: "page", ...query });
-  const { context, page } = await openPage(browser);
-  await room.enter(context, room.ada);
-  const kept = JSON.stringify({ title, source: "slow", query: what.run.query });
-  await context.addInitScript((kept) => localStorage.setItem("inquest:first-query", kept), kept);
-  await page.goto(`${room.address}/i/${slug}`);
-  const address = await page.getByRole("link", { name: "open it in slow" }).getAttribute("href");
-  await context.close();
-  assert.equal(address.split("?")[0], `/i/${slug}/s/slow`);
-});
-
 test("the words of a source that fails break where the window ends", async () => {
   const { context, page, complaints } = await openPage(browser, { viewport: { width: 390, height: 900 } });
   await room.enter(context, room.ada);

@@ -12,17 +12,32 @@ import { until } from "./desk.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 
 let room, chat, token, api;
-const messages = [];
+const [messages, requested] = [[], []];
+
+/** A queue that fills at 09:55, and whose alert fires five minutes later. */
+const FILLED = Date.parse("2024-03-01T09:55:00Z") / 1000;
+const firing = { state: "firing", labels: { alertname: "Backlog", queue: "mail", severity: "page" }, annotations: { runbook_url: "https://wiki.example/backlog" }, activeAt: "2024-03-01T09:56:00Z" };
+function answerAsPrometheus(url, form) {
+  if (url.startsWith("/api/v1/rules")) return { groups: [{ rules: [{ name: "Backlog", query: "depth > 100", duration: 240, labels: { severity: "page" }, alerts: [firing] }] }] };
+  if (!form.get("query")?.startsWith("depth")) return undefined;
+  const [start, end, step] = ["start", "end", "step"].map((name) => Number(form.get(name)));
+  if (!step) return { resultType: "vector", result: ["mail", "print"].map((queue) => ({ metric: { queue }, value: [FILLED + 300, "500"] })) };
+  const times = Array.from({ length: (end - start) / step + 1 }, (_, index) => start + index * step);
+  return { resultType: "matrix", result: [{ metric: { queue: "mail" }, values: times.map((time) => [time, time > FILLED ? "500" : "3"]) }] };
+}
 
 before(async () => {
   let attempts = 0;
   chat = await startSource((request, response, body) => {
+    requested.push(request.url);
+    const data = answerAsPrometheus(request.url, new URLSearchParams(body || request.url.split("?")[1]));
+    if (data) return response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ status: "success", data }));
     // The first notification fails, and must be sent again.
     if (request.url !== "/hook" || ++attempts === 1) return response.writeHead(503).end();
     messages.push(JSON.parse(body).text);
     response.end("ok");
   });
-  room = await startRoom(`[api]\nrequests_per_minute = 1000000\n[webhook]\nurl = "${chat.address}/hook"\n[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${chat.address}"\n`, "metrics");
+  room = await startRoom(`[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[webhook]\nurl = "${chat.address}/hook"\n[[source]]\nname = "metrics"\nkind = "prometheus"\nnotes = "Queues are named after teams."\nurl = "${chat.address}"\n`, "metrics");
   token = createToken(room.data, "Alerts", { user: "Ada" });
   api = restClient(room.address, token);
 });
@@ -80,8 +95,43 @@ test("only an alert that begins after the resolution opens another incident", as
   assert.equal((await notify("resolved")).incident, null);
   const duplicates = await Promise.all([notify("firing"), notify("firing")]);
   assert.deepEqual(duplicates.map(({ incident }) => incident), ["lag", "lag"]);
-  assert.equal((await api.call("/incidents/lag/evidence")).items.length, 1);
+  assert.equal((await api.call("/incidents/lag/evidence")).items.filter(({ stream }) => stream !== "metrics").length, 1);
   await api.call("/incidents/lag/status", { status: "resolved" });
   assert.equal((await notify("firing")).incident, "lag");
   assert.equal((await notify("firing", new Date().toISOString())).incident, "lag-2");
+});
+
+const read = async (path) => (await room.ada.get(path)).text();
+const findReport = (slug) => until("the first pass", () => messages.find((text) => text.includes(`/i/${slug}|`) && text.includes("first pass")));
+
+test("a storm of notifications gets one first pass, with the rule from the source", async () => {
+  const alerts = [{ ...firing, status: "firing", startsAt: "2024-03-01T10:00:00Z", generatorURL: `${chat.address}/from-the-alert` }];
+  await Promise.all([1, 2, 3].map(() => api.call("/webhooks/alertmanager", { groupKey: "backlog", alerts })));
+  assert.match(await findReport("backlog"), /Impact began 09:55:00 UTC \(estimated from the chart\)/);
+  const { state } = JSON.parse(await read("/i/backlog/state"));
+  const charts = Object.values(state.evidence).filter(({ what }) => what.run?.query.ask.language === "promql_range");
+  assert.deepEqual(charts.map(({ what, recorded }) => [what.run.query.ask.text, recorded.by]), [['depth{queue="mail"}', "inquest"]]);
+  assert.deepEqual([state.incident.onset, Object.keys(state.milestones), Object.keys(state.members).length], [FILLED * 1e6, ["detected"], 1]);
+  assert.match(await read("/i/backlog"), /href="https:\/\/wiki\.example\/backlog"/);
+  assert.ok(!requested.includes("/from-the-alert"));
+});
+
+test("without an expression the onset is the alert's start, and a script is no runbook", async () => {
+  const alerts = [{ status: "firing", labels: { alertname: "Managed" }, annotations: { runbook_url: "javascript:alert(1)" }, startsAt: "2024-03-01T10:00:00Z" }];
+  await api.call("/webhooks/alertmanager", { groupKey: "managed", alerts });
+  assert.match(await findReport("managed"), /10:00:00 UTC \(the alert's start\).*No onset was estimated: the alert's expression was not found/s);
+  assert.doesNotMatch(await read("/i/managed"), /href="javascript/);
+});
+
+test("a person who picks a firing alert gets the same pass", async () => {
+  const [[name, alert]] = JSON.parse(await read("/rpc/firing-alerts"));
+  assert.deepEqual([name, JSON.parse(alert)[0].startsAt], ["Backlog (metrics)", "2024-03-01T10:00:00Z"]);
+  const slug = await room.ada.send("start-incident", { title: "Picked", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", private: "false", alert });
+  assert.match(await findReport(slug), /Impact began 09:55:00 UTC/);
+});
+
+test("a source's notes are on its page and in its agent's instructions", async () => {
+  assert.match(await read(`/i/${room.slug}/s/metrics`), /<p class="meta">Queues are named after teams/);
+  const agent = restClient(room.address, createToken(room.data, "Agent", { incident: "managed", stream: "metrics" }), "/incidents/managed");
+  assert.match(JSON.stringify(await agent.call("/instructions")), /Queues are named after teams/);
 });

@@ -1,8 +1,16 @@
-// Time to resolve a large alert group, beside a small one. Part of `cargo xtask bench`.
+// Time to resolve a large alert group, beside a small one, and time of a first pass. Part of `cargo xtask bench`.
+//
+// The pass covers the metrics of samples/tickets. With INQUEST_CONFIG set to the file of `cargo xtask lab tickets`, it covers all its sources.
 
+import { readFile } from "node:fs/promises";
 import { performance } from "node:perf_hooks";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../../tests/browser/agents.mjs";
+import { until } from "../../tests/browser/desk.mjs";
 import { startIdleRoom } from "../../tests/browser/load.mjs";
+import { serveArchive } from "../../tests/browser/prometheus.mjs";
+import { sample, startRoom } from "../../tests/browser/stub.mjs";
 
 /**
  * @param {ReturnType<typeof restClient>} api
@@ -24,6 +32,34 @@ async function measureResolution(api, count) {
   const start = performance.now();
   await notify({ status: "resolved", endsAt: "2024-03-01T10:20:00Z" });
   return performance.now() - start;
+}
+
+/**
+ * @param {import("./scale.mjs").Report} report
+ * @returns {Promise<void>}
+ */
+export async function measureFirstPass(report) {
+  const [{ name, labels, time }] = JSON.parse(String(await sample("tickets/truth.json"))).incidents[1].alerts;
+  const expression = String(await sample("tickets/alert-rules.yml")).match(`${name}\\s+expr: (.*)`)?.[1] ?? "";
+  const generatorURL = `http://prometheus.example/graph?g0.expr=${encodeURIComponent(expression)}`;
+  const alerts = [{ status: "firing", labels: { alertname: name, ...labels }, startsAt: time, generatorURL }];
+  const lab = process.env.INQUEST_CONFIG;
+  const prometheus = lab ? undefined : await serveArchive(fileURLToPath(new URL("../../tests/samples/tickets/tsdb.tar.gz", import.meta.url)));
+  const sources = lab ? await readFile(lab, "utf8") : `[[source]]\nname = "prometheus-main"\nkind = "prometheus"\nurl = "${prometheus?.url}"`;
+  const room = await startRoom(`${sources}\n[alerts]\nfirst_pass = true\n`, "prometheus-main");
+  try {
+    const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
+    const start = performance.now();
+    const { incident } = await api.call("/webhooks/alertmanager", { groupKey: name, alerts });
+    const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${incident}`)).json();
+    await until("the end of the first pass", async () => !(await load()).is_running, 120_000);
+    const seconds = (performance.now() - start) / 1000;
+    const { leads, skipped } = await load();
+    report(`first pass on the tickets' ${lab ? "sources" : "metrics"}`, seconds, "s", "< 5", seconds < 5 && leads.length > 0 && skipped.length === 0);
+  } finally {
+    await room.stop();
+    await prometheus?.stop();
+  }
 }
 
 /**

@@ -13,7 +13,7 @@ import { fileURLToPath } from "node:url";
 import { signIn } from "../../tests/browser/desk.mjs";
 import { hydrated } from "../../tests/browser/demo.mjs";
 import { chromium, launchBrowser, openPage } from "../../tests/browser/support.mjs";
-import { measureAlerts } from "./alerts.mjs";
+import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
 import { measureGit } from "./git.mjs";
@@ -368,7 +368,7 @@ await prometheus.stop();
 
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
-  measureChanges, measureParsing, measureAlerts, measureTraces,
+  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureTraces,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -39,8 +39,8 @@ async function visit(path) {
   await hydrated(page);
 }
 
-step("five actions lead from the deploy to a finding that cites the guilty lines", async () => {
-  await page.getByRole("button", { name: "Compare", exact: true }).first().click();
+step("four actions lead from the deploy to a finding that cites the guilty lines", async () => {
+  // With a known onset, the page compares by itself.
   await page.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
   const deploy = page.getByRole("list", { name: "Services" }).getByRole("listitem").getByRole("listitem").filter({ hasText: /checkout.*1\.2\.0.*1\.3\.0/s }).first();
 

@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../browser/agents.mjs";
+import { until } from "../../browser/desk.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { launchBrowser } from "../../browser/support.mjs";
 import { dialog, failWithPage } from "../../browser/ui.mjs";
@@ -41,6 +42,17 @@ before(async () => {
   browser = await launchBrowser();
 });
 after(() => Promise.all([browser?.close(), room?.stop()]));
+
+test("the first pass finds the onset, and names the faulty service", async () => {
+  const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
+  await until("the end of the first pass", async () => !(await load()).is_running, 120_000);
+  const { onset, leads, skipped } = await load();
+  const [, time] = onset.match(/(\S+) UTC \(estimated/);
+  // The alert itself fired more than a minute after the onset.
+  assert.ok(Math.abs(Date.parse(`${truth.onset.slice(0, 11)}${time}Z`) - Date.parse(truth.onset)) <= 20_000, onset);
+  assert.ok(leads.some((lead) => lead.startsWith(`${truth.faulty_service}:`)), leads.join("\n"));
+  assert.deepEqual(skipped, []);
+});
 
 /** Does the responder's work, and returns the exported file. Every click, field and submit goes through `act`. */
 async function investigate(page, act) {

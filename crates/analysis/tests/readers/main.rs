@@ -18,6 +18,7 @@ mod kubectl;
 mod log_formats;
 mod logs;
 mod numbers;
+mod onset;
 mod pattern_baseline;
 mod patterns;
 mod playbooks;

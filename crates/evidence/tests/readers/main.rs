@@ -32,6 +32,7 @@ mod search_samples;
 mod stalls;
 mod support;
 mod tables;
+mod thresholds;
 mod timeline;
 mod times;
 mod typed_times;

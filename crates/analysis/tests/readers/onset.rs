@@ -1,0 +1,53 @@
+//! Onsets of generated series, one sample a minute, whose alert starts at minute 50.
+
+use analysis::changes::{Onset, estimate_onset};
+use evidence::number::Number;
+use evidence::reading::{Outcome, Point, Series};
+use evidence::time::{Micros, Window};
+
+fn at(minute: i32) -> Micros {
+    Micros::from_secs(60 * i64::from(minute))
+}
+
+/// NaN stands for a missing sample.
+fn estimate(value: impl Fn(i32) -> f64) -> Option<Onset> {
+    let to_point = |minute| Point {
+        at: at(minute),
+        value: Number::parse(&value(minute).to_string()).expect("a number"),
+    };
+    let points = (0..=60).map(to_point).collect();
+    let series = Series { labels: Vec::new(), outcome: Outcome::Value, points, histograms: 0 };
+    estimate_onset(&series, Window { start: at(0), end: at(50) })
+}
+
+#[test]
+fn the_onset_is_the_last_normal_sample() {
+    let ramp = estimate(|minute| f64::from(10 + minute % 3 + 20 * (minute - 40).max(0)));
+    assert_eq!(ramp.map(|it| (it.at, it.has_risen)), Some((at(40), Some(true))));
+    let drop = estimate(|minute| f64::from(minute <= 35));
+    assert_eq!(drop.map(|it| (it.at, it.has_risen)), Some((at(35), Some(false))));
+}
+
+#[test]
+fn a_series_that_appears_begins_with_its_first_sample() {
+    let found = estimate(|minute| if minute < 44 { f64::NAN } else { 1.0 });
+    assert_eq!(found.map(|it| it.at), Some(at(44)));
+}
+
+#[test]
+fn without_a_clear_change_there_is_no_estimate() {
+    assert_eq!(estimate(|_| 1.0), None);
+    assert_eq!(estimate(f64::from), None);
+    assert_eq!(estimate(|minute| f64::from(minute * 7 % 11)), None);
+    assert_eq!(
+        estimate(|minute| if minute < 30 { f64::from(minute / 28) } else { f64::NAN }),
+        None
+    );
+}
+
+#[test]
+fn the_healthy_time_avoids_an_earlier_incident() {
+    let found = estimate(|minute| f64::from((36..=42).contains(&minute) || minute > 46));
+    let healthy = Window { start: at(23), end: at(33) };
+    assert_eq!(found.map(|it| (it.at, it.healthy)), Some((at(46), Some(healthy))));
+}

@@ -1,0 +1,109 @@
+//! Alerting rules in the shapes that common rule sets use, with the measurements worked out by hand.
+
+use evidence::paste::{Context, KnownSource, read_alert};
+use evidence::promql::{parse, remove_threshold};
+use evidence::query::SourceKind;
+use evidence::time::Micros;
+use serde_json::json;
+
+#[track_caller]
+fn check(cases: &[(&str, &str)], labels: &[(String, String)]) {
+    for (rule, expected) in cases {
+        let expected = parse(expected).expect(expected).to_string();
+        assert_eq!(remove_threshold(rule, labels), Some(expected), "{rule}");
+    }
+}
+
+#[test]
+fn the_threshold_is_removed() {
+    let cases = [
+        ("rate(errors[5m]) / rate(all[5m]) > 0.1", "rate(errors[5m]) / rate(all[5m])"),
+        ("(((up == 0)))", "up"),
+        ("2 * 60 < (time() - seen)", "time() - seen"),
+        ("(load > bool 4) == 1", "load"),
+        ("days > 0 < 14", "days"),
+        ("errors > 14.4 * scalar(budget)", "errors"),
+        ("free < size * 0.1", "free"),
+        ("wanted != on (app) ready + starting", "wanted - on (app) (ready + starting)"),
+        ("wanted > ready and changes(ready[10m]) == 0", "wanted - ready"),
+        (
+            "(a / b < 0.15 and predict_linear(a[6h], 86400) < 0 and ro == 0) unless on (x) m",
+            "a / b",
+        ),
+        ("pod_info and on (pod) restarts > 3", "restarts"),
+        ("(hour > 14 and fast > 14) or (day > 6 and slow > 6)", "hour or day"),
+        ("heat < 5 or heat > 80", "heat"),
+        ("absent(up) or up == 0", "absent(up) or up"),
+        (
+            "(1 - idle > 0.9) * on (i) group_left (n) uname",
+            "(1 - idle) * on (i) group_left (n) uname",
+        ),
+        ("max by (pod) (waiting >= 1)", "max by (pod) (waiting)"),
+        (
+            r#"rate(x{path=~"/a\\.b|\""}[1m] offset 5m) > 1"#,
+            r#"rate(x{path=~"/a\\.b|\""}[1m] offset 5m)"#,
+        ),
+    ];
+    check(&cases, &[]);
+}
+
+#[test]
+fn a_comparison_inside_the_measurement_stays() {
+    let cases = [
+        ("100 * count(up == 0) / count(up) > 10", "100 * count(up == 0) / count(up)"),
+        ("used / (quota > 0) > 0.9", "used / (quota > 0)"),
+        ("min(expiry > 0) < 600", "min(expiry > 0)"),
+        ("absent(up == 1)", "absent(up == 1)"),
+        ("nodes unless on (node) ready == 1", "nodes unless on (node) ready == 1"),
+        ("vector(1)", "vector(1)"),
+    ];
+    check(&cases, &[]);
+    assert_eq!(remove_threshold(r#"count_over_time({a="b"} |= "c" [5m]) > 1"#, &[]), None);
+}
+
+#[test]
+fn labels_narrow_only_the_series_that_pass_them_on() {
+    let cases = [
+        (
+            "sum by (job) (rate(a[1m])) / b > 1",
+            r#"sum by (job) (rate(a{job="web"}[1m])) / b{job="web"}"#,
+        ),
+        ("a / scalar(sum(a)) > 0.5", r#"a{job="web"} / scalar(sum(a))"#),
+        (
+            "a / ignoring (job) group_left sum without (job) (a) > 1",
+            "a / ignoring (job) group_left sum without (job) (a)",
+        ),
+        (
+            r#"label_replace(a, "job", "$1", "app", "(.*)") > 1"#,
+            r#"label_replace(a, "job", "$1", "app", "(.*)")"#,
+        ),
+        (r#"up{job="web"} == 0"#, r#"up{job="web"}"#),
+    ];
+    check(&cases, &[("job".to_owned(), "web".to_owned())]);
+}
+
+#[test]
+fn a_group_stands_for_the_alert_that_fired_first() {
+    let alert = |status: &str, name: &str, pod: &str, minute: u8| {
+        json!({
+            "status": status,
+            "labels": { "alertname": name, "pod": pod },
+            "startsAt": format!("1970-01-01T00:0{minute}:00Z"),
+            "generatorURL": format!("http://unknown/graph?g0.expr={name}%3E1&g0.tab=1"),
+        })
+    };
+    let alerts = [
+        alert("resolved", "old", "a", 1),
+        alert("firing", "late", "a", 4),
+        alert("firing", "early", "a", 3),
+        alert("firing", "early", "b", 2),
+    ];
+    let (name, base_urls) = ("metrics".to_owned(), Vec::new());
+    let sources = [KnownSource { name, kind: SourceKind::Prometheus, base_urls }];
+    let context = Context::new(&sources, Micros::from_secs(86_400));
+    let found = read_alert(&json!({ "alerts": alerts }).to_string(), &context).expect("an alert");
+    assert_eq!(found.started, Micros::from_secs(120));
+    assert_eq!(found.labels, [("alertname".to_owned(), "early".to_owned())]);
+    assert_eq!(found.expression.as_deref(), Some("early>1"));
+    assert_eq!(found.source.as_deref(), Some("metrics"));
+}
