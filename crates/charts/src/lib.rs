@@ -33,6 +33,7 @@ use evidence::display::format_duration;
 use evidence::query::Query;
 use evidence::reading::{Data, Series};
 use evidence::time::Window;
+use std::collections::BTreeSet;
 
 pub const MAX_SERIES: usize = 200;
 
@@ -112,13 +113,8 @@ impl Chart {
 
 /// Whether the series belong to too many different metrics.
 fn is_mixed(series: &[Series]) -> bool {
-    let mut names: Vec<&str> = Vec::new();
-    series.iter().filter_map(|one| one.label("__name__")).any(|name| {
-        if !names.contains(&name) {
-            names.push(name);
-        }
-        names.len() > MAX_METRICS
-    })
+    let names: BTreeSet<&str> = series.iter().filter_map(|one| one.label("__name__")).collect();
+    names.len() > MAX_METRICS
 }
 
 fn is_instant(series: &[Series]) -> bool {

@@ -2,7 +2,7 @@
 
 use super::ScanRequest;
 use crate::registry::EvidenceStore;
-use crate::views::ResultView;
+use crate::views::{ResultView, to_line};
 use api::changes::{Change, Event, MetricShift, Signal};
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -49,13 +49,18 @@ impl Report {
         self.checked == 0 && self.changes.is_empty() && self.events.is_empty()
     }
 
+    /// Each lead, followed by the similar ones.
+    fn list_leads(&self) -> impl Iterator<Item = &MetricShift> {
+        self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar))
+    }
+
     /// With their rows in the table, which has the leads, then the events, and then the signals.
     pub(super) fn number_rows(&self) -> (Vec<Event>, Vec<Signal>) {
         let (mut events, mut signals) = (self.events.clone(), self.signals.clone());
         if events.is_empty() {
             events.extend(self.changes.iter().cloned().map(Event::from));
         }
-        let leads: usize = self.leads.iter().map(|(_, similar)| 1 + similar.len()).sum();
+        let leads = self.list_leads().count();
         let rows =
             events.iter_mut().map(|it| &mut it.row).chain(signals.iter_mut().map(|it| &mut it.row));
         for (number, row) in (leads + 1..).zip(rows) {
@@ -79,17 +84,9 @@ impl Report {
         };
         let build_row =
             |[title, place, query]: [&str; 3], [before, after]: [Cell; 2], at: Option<Micros>| {
-                vec![
-                    text(title),
-                    text(place),
-                    before,
-                    after,
-                    at.map_or(Cell::None, Cell::Time),
-                    text(query),
-                ]
+                let began = at.map_or(Cell::None, Cell::Time);
+                vec![text(title), text(place), before, after, began, text(query)]
             };
-        let shifts =
-            self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar));
         let to_row = |it: &MetricShift| {
             build_row(
                 [&it.title, &it.scope, &it.query],
@@ -98,7 +95,7 @@ impl Report {
             )
         };
         let (events, signals) = self.number_rows();
-        let mut rows: Vec<Vec<Cell>> = shifts.map(to_row).collect();
+        let mut rows: Vec<Vec<Cell>> = self.list_leads().map(to_row).collect();
         rows.extend(events.iter().map(|it| {
             build_row(
                 [&it.title, &it.detail, &it.query],
@@ -141,36 +138,22 @@ impl ResultView for Report {
             return Vec::new();
         }
         let describe = |it: &MetricShift| {
-            (
-                it.began,
-                format!("{} ({}): {} to {}", it.title, it.scope, it.before_text, it.after_text),
-                it.query.clone(),
-            )
+            let text =
+                format!("{} ({}): {} to {}", it.title, it.scope, it.before_text, it.after_text);
+            (it.began, text, it.query.clone())
         };
-        let leads =
-            self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar));
         let events = self.events.iter().map(|it| {
             let mut versions = [it.before.as_str(), it.after.as_str()].to_vec();
             versions.retain(|version| !version.is_empty());
-            (
-                Some(it.at),
-                format!("{} {}", it.title, versions.join(" to ")).trim_end().to_owned(),
-                it.query.clone(),
-            )
+            let text = format!("{} {}", it.title, versions.join(" to "));
+            (Some(it.at), text.trim_end().to_owned(), it.query.clone())
         });
-        let rows = leads
-            .map(describe)
-            .chain(events)
-            .chain(self.signals.iter().map(|it| describe(&it.shift)));
-        let to_line =
-            |(index, (at, message, query)): (u32, (Option<Micros>, String, String))| Line {
-                index,
-                at,
-                message,
-                fields: vec![("query".to_owned(), query)],
-                origin: Default::default(),
-            };
-        (1..).zip(rows).map(to_line).collect()
+        let signals = self.signals.iter().map(|it| describe(&it.shift));
+        let rows = self.list_leads().map(describe).chain(events).chain(signals);
+        let number = |(index, (at, message, query)): (u32, (Option<Micros>, String, String))| {
+            Line { at, fields: vec![("query".to_owned(), query)], ..to_line(index, message) }
+        };
+        (1..).zip(rows).map(number).collect()
     }
 }
 

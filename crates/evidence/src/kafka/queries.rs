@@ -125,6 +125,12 @@ impl Source<'_> {
         self.select_first("", |metric| metric.contains(own)).or_else(by_label)
     }
 
+    /// A gauge of the JMX bean whose type is `bean`, in lower case.
+    fn select_gauge(&self, bean: &str, name: &str) -> Option<String> {
+        let own = format!("{bean}_{}", name.to_ascii_lowercase());
+        self.select_value(&own, &format!("{bean}_value"), name)
+    }
+
     /// The exporter's series for the selected partitions.
     fn select_partitions(&self) -> Option<String> {
         let QueryFilter { topics, group, .. } = self.only;
@@ -191,18 +197,14 @@ impl Source<'_> {
             (Role::NonPreferred, "PreferredReplicaImbalanceCount"),
         ];
         gauges.into_iter().filter_map(|(role, name)| {
-            let gauge = self.select_value(
-                &format!("kafkacontroller_{}", name.to_ascii_lowercase()),
-                "kafkacontroller_value",
-                name,
-            )?;
+            let gauge = self.select_gauge("kafkacontroller", name)?;
             Some(role.tag(&format!("max({gauge}) or max(last_over_time({gauge}[1m]))")))
         })
     }
 
     /// How many partitions each broker leads by its own count.
     fn select_leader_count(&self) -> Option<String> {
-        self.select_value("replicamanager_leadercount", "replicamanager_value", "LeaderCount")
+        self.select_gauge("replicamanager", "LeaderCount")
     }
 
     /// The brokers' own counts, with the context for checking their total. `None` for a selection
@@ -222,13 +224,7 @@ impl Source<'_> {
             Role::NetChange1m.tag(&net_change("1m")),
             Role::NetChange5m.tag(&net_change("5m")),
         ];
-        let gauge = |name: &str| {
-            self.select_value(
-                &format!("replicamanager_{}", name.to_ascii_lowercase()),
-                "replicamanager_value",
-                name,
-            )
-        };
+        let gauge = |name: &str| self.select_gauge("replicamanager", name);
         parts.extend(
             gauge("PartitionCount").map(|replicas| add_label(&replicas, COUNTS_LABEL, REPLICAS)),
         );
@@ -345,11 +341,7 @@ pub fn query_for(
             counted.or_else(|| source.build_broker_counts_query())
         }
         LeadershipMetric::BrokerCounts => source.build_broker_counts_query(),
-        LeadershipMetric::RequestQueue => source.select_value(
-            "requestchannel_requestqueuesize",
-            "requestchannel_value",
-            "RequestQueueSize",
-        ),
+        LeadershipMetric::RequestQueue => source.select_gauge("requestchannel", "RequestQueueSize"),
         LeadershipMetric::Names => select_by_suffix("kafka_broker_info"),
         LeadershipMetric::FollowerLocalTime => source
             .select_first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
@@ -385,11 +377,7 @@ pub fn query_for(
             })
         }
         LeadershipMetric::NoLeader => {
-            let offline = source.select_value(
-                "kafkacontroller_offlinepartitionscount",
-                "kafkacontroller_value",
-                "OfflinePartitionsCount",
-            );
+            let offline = source.select_gauge("kafkacontroller", "OfflinePartitionsCount");
             offline.map(|offline| format!("max({offline})")).or_else(|| {
                 let (all, led) = (select_by_suffix("kafka_topic_partitions")?, select_by_suffix(LEADER)?);
                 // The exporter leaves such partitions out of the leaders, or says -1: every id
@@ -398,11 +386,7 @@ pub fn query_for(
             })
         }
         LeadershipMetric::Followers => source
-            .select_value(
-                "replicamanager_underreplicatedpartitions",
-                "replicamanager_value",
-                "UnderReplicatedPartitions",
-            )
+            .select_gauge("replicamanager", "UnderReplicatedPartitions")
             .or_else(|| {
                 source.select_first("", |name| name.contains("replicamanager_underminisrpartitioncount"))
             })
@@ -416,11 +400,7 @@ pub fn query_for(
                 ))
             }),
         LeadershipMetric::Moves => {
-            let reassigning = source.select_value(
-                "replicamanager_reassigningpartitions",
-                "replicamanager_value",
-                "ReassigningPartitions",
-            );
+            let reassigning = source.select_gauge("replicamanager", "ReassigningPartitions");
             let elected = "controllerstats_leaderelectionrateandtimems_count";
             let elected =
                 source.select_value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");

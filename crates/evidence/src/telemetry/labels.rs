@@ -8,8 +8,6 @@ pub enum LabelRole {
     Service,
     /// The names that different exporters give one service, by which playbooks match series.
     Workload,
-    /// The object that an exporter of Kubernetes describes.
-    KubernetesObject,
     /// Together, these tell one deployable unit from another.
     Deployable,
     Pod,
@@ -45,7 +43,6 @@ impl LabelRole {
             Self::Workload => {
                 &["job", "service", "app", "container", "deployment", "destination_workload"]
             }
-            Self::KubernetesObject => &["deployment", "statefulset", "daemonset", "container"],
             Self::Deployable => &[
                 "job",
                 "cluster",
