@@ -56,3 +56,5 @@ pub mod transport;
 
 #[doc(hidden)]
 pub use crate::compat::moments;
+
+pub use shape::collapse_whitespace;

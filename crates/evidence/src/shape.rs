@@ -35,8 +35,8 @@ impl Query {
     }
 }
 
-/// Collapses each run of whitespace outside quotes to one space.
-fn collapse_whitespace(text: &str) -> String {
+/// Trims the text and collapses each run of whitespace outside quotes to one space.
+pub fn collapse_whitespace(text: &str) -> String {
     let mut collapsed = String::with_capacity(text.len());
     let mut quote = None;
     let mut escaped = false;

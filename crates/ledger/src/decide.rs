@@ -10,10 +10,10 @@
 use crate::actor::{ActorKind, AuthMethod};
 use crate::command::{ActionCommand, Command, CommandResult, SystemCommand};
 use crate::event::{Cite, Event};
-use crate::id::AnyId;
+use crate::id::{AnyId, EvidenceId};
 use crate::may::{Act, Permit, describe_act};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{EvidenceKind, Progress, State};
+use crate::state::{Progress, State};
 use evidence::time::Micros;
 
 mod action;
@@ -362,10 +362,7 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
 
 /// Decides a system command. An obsolete command yields no events instead of a refusal.
 pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
-    let progress = |evidence| match state.evidence.get(evidence).map(|found| &found.what) {
-        Some(EvidenceKind::Run(run)) => Some(&run.progress),
-        _ => None,
-    };
+    let progress = |evidence: &EvidenceId| state.find_run(*evidence).map(|run| &run.progress);
     match command {
         SystemCommand::RecordAnswer {
             evidence,

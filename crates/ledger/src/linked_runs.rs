@@ -4,6 +4,7 @@ mod analysis;
 
 pub use analysis::{AnalysisRequest, AnalysisRun};
 
+use crate::event::BodyRef;
 use crate::id::EvidenceId;
 use crate::state::{Evidence, Run, State};
 use evidence::query::Query;
@@ -37,6 +38,12 @@ pub struct Diagnosis {
 impl State {
     pub fn find_run(&self, id: EvidenceId) -> Option<&Run> {
         self.evidence.get(&id)?.run()
+    }
+
+    /// The stored content of evidence. `None` if it has none, or it was redacted.
+    pub fn find_body(&self, id: EvidenceId) -> Option<&BodyRef> {
+        let raw = self.evidence.get(&id)?.body()?;
+        self.redactions.iter().all(|it| !it.bodies.contains(&raw.body)).then_some(raw)
     }
 
     pub fn find_link(&self, id: EvidenceId) -> Option<RunLink> {

@@ -6,9 +6,7 @@
 use crate::event::Observed;
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::retraction_impact::RetractionImpact;
-use crate::state::{
-    Contradiction, EvidenceKind, Finding, Hypothesis, Progress, RefuterTest, State,
-};
+use crate::state::{Answered, Contradiction, Finding, Hypothesis, RefuterTest, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -172,18 +170,11 @@ pub fn evaluate_test(state: &State, test: &RefuterTest) -> TestOutcome {
 /// inspected it.
 pub fn could_detect(state: &State, id: EvidenceId) -> bool {
     let Some(found) = state.evidence.get(&id) else { return false };
-    match &found.what {
-        EvidenceKind::Run(run) => match &run.progress {
-            Progress::Answered(answered) => {
-                let summary = &answered.summary;
-                let complete = summary.missing.is_empty() && summary.truncated.is_none();
-                summary.outcome == Outcome::Value && complete
-                    || matches!(absence_of(state, id), Some(Absence::Proven { .. }))
-            }
-            Progress::Pending | Progress::Ended { .. } => false,
-        },
-        EvidenceKind::Material { .. } => true,
-    }
+    let Some(run) = found.run() else { return true };
+    let Some(Answered { summary, .. }) = run.answer() else { return false };
+    let complete = summary.missing.is_empty() && summary.truncated.is_none();
+    summary.outcome == Outcome::Value && complete
+        || matches!(absence_of(state, id), Some(Absence::Proven { .. }))
 }
 
 /// Whether one person in solo mode asked the question, gathered the evidence and recorded the

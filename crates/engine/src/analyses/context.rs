@@ -3,7 +3,7 @@
 use crate::exports::charts::parse_evidence;
 use crate::parsing::{check_reads, require_reads, scan_body};
 use crate::queries::results::parse_response;
-use crate::{Engine, failed, is_redacted, raw_of};
+use crate::{Engine, failed};
 use analysis::registry::{
     Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work,
 };
@@ -37,8 +37,7 @@ impl EvidenceStore for StoredEvidence<'_> {
     }
 
     async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
-        let raw = self.state.evidence.get(&id).and_then(|record| raw_of(record));
-        let raw = raw.filter(|raw| !is_redacted(self.state, &raw.body)).ok_or(ApiError::Missing)?;
+        let raw = self.state.find_body(id).ok_or(ApiError::Missing)?;
         scan_body(self.bodies, self.ledger, raw, scan).await
     }
 

@@ -178,12 +178,9 @@ impl Engine {
             });
         let now = self.clock.now();
         // A span that includes the first sample may have started before the window.
-        let second_point = match &record.what {
-            EvidenceKind::Run(run) => {
-                step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step)))
-            }
-            EvidenceKind::Material { .. } => None,
-        };
+        let second_point = record.run().and_then(|run| {
+            step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step)))
+        });
         let is_allowed = |correction: &MomentCommand| {
             may(&state, actor, Act::Write(&Command::Moment(correction.clone()))).is_ok()
         };

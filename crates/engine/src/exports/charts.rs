@@ -14,11 +14,10 @@ pub use documents::draw_all;
 pub(crate) use downloads::{Caption, to_window};
 
 use crate::commands::effects::series_namer;
-use crate::commands::redact::is_redacted;
 use crate::drawing::Size;
 use crate::files::{StoredFile, preview};
 use crate::parsing::{parse_body, parse_text};
-use crate::queries::results::{parse_measurement, parse_response, raw_of};
+use crate::queries::results::{parse_measurement, parse_response};
 use crate::{Engine, failed};
 use analysis::selection::{reduce_for_chart, step_of};
 use api::error::ApiError;
@@ -227,8 +226,7 @@ pub(crate) async fn parse_evidence<T: Send + 'static>(
     parse: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
 ) -> Result<T, ApiError> {
     let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
-    let raw =
-        raw_of(record).filter(|raw| !is_redacted(state, &raw.body)).ok_or(ApiError::Missing)?;
+    let raw = state.find_body(id).ok_or(ApiError::Missing)?;
     let record = record.clone();
     let parse = move |bytes: &[u8]| parse(&record, bytes);
     let parsed = match StoredFile::find(state, id) {

@@ -1,6 +1,6 @@
 //! Authorized access to stored events and bodies, without redacted content or withheld ratings.
 
-use crate::{Engine, failed, is_redacted, raw_of};
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
@@ -24,9 +24,7 @@ impl Engine {
     ) -> Result<(String, ByteStream), ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        let raw = raw_of(record)
-            .filter(|raw| !is_redacted(&state, &raw.body))
-            .ok_or(ApiError::Missing)?;
+        let raw = state.find_body(evidence).ok_or(ApiError::Missing)?;
         let chunks = self.bodies.stream(&ledger, &raw.body).await.map_err(failed)?;
         // Pages embed images, so loading one is not an export.
         if !raw.media_type.starts_with("image/") {

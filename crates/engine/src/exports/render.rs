@@ -1,13 +1,12 @@
 //! Combines a document with its charts, images and pasted texts into one file.
 
 use super::quotes::load_excerpts;
+use crate::draw_all;
 use crate::drawing::{ChartRenderer, add_caption, to_standalone_svg};
 use crate::parsing::{check_reads, read_failed, require_reads};
-use crate::{draw_all, is_redacted, raw_of};
 use api::error::ApiError;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use futures::FutureExt;
-use ledger::event::BodyRef;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::post_mortem::{
     Attachments, Charts, Document, ExportOptions, Lint, chart_file, drawings_of,
@@ -116,7 +115,7 @@ impl ExportContent {
     async fn load_images(&mut self, bodies: &dyn BlobStore, ledger: &LedgerId, state: &State) {
         let mut budget = MAX_IMAGE_BYTES;
         for id in self.document.list_images(state) {
-            if let Some(raw) = find_body(state, id)
+            if let Some(raw) = state.find_body(id)
                 && raw.size_bytes <= budget
                 && let Some(kind) = raw.media_type.strip_prefix("image/")
                 && IMAGE_TYPES.contains(&kind)
@@ -161,8 +160,4 @@ impl ExportContent {
         }
         archive.into_inner()
     }
-}
-
-fn find_body(state: &State, id: EvidenceId) -> Option<&BodyRef> {
-    raw_of(state.evidence.get(&id)?).filter(|raw| !is_redacted(state, &raw.body))
 }

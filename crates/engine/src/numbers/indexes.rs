@@ -5,7 +5,6 @@ use crate::analyses::StoredEvidence;
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::{ParseCache, parse_body, scan_body};
 use crate::queries::results::parse_measurement;
-use crate::{is_redacted, raw_of};
 use analysis::explore;
 use analysis::numbers::Index;
 use analysis::views::View;
@@ -63,7 +62,7 @@ impl<'a> Checker<'a> {
 
     /// `None` if the evidence has no body, or it was redacted.
     pub(super) fn find_body(self, id: EvidenceId) -> Option<&'a BodyRef> {
-        raw_of(self.state.evidence.get(&id)?).filter(|raw| !is_redacted(self.state, &raw.body))
+        self.state.find_body(id)
     }
 
     /// Also returns the evidence that is unreadable or past the limits. The smallest is read first.

@@ -1,8 +1,8 @@
 //! The complete data of a stored query response.
 
+use crate::Engine;
 use crate::parsing::parse_body;
 use crate::queries::results::{apply_roles, parse_measurement};
-use crate::{Engine, is_redacted, raw_of};
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
@@ -19,7 +19,7 @@ impl Engine {
         reduce: impl FnOnce(Data) -> T + Send + 'static,
     ) -> Result<Option<T>, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        let Some(raw) = raw_of(record).filter(|raw| !is_redacted(state, &raw.body)) else {
+        let Some(raw) = state.find_body(evidence) else {
             return Ok(None);
         };
         let (record, roles) = (record.clone(), self.find_roles(record));

@@ -44,10 +44,8 @@ impl Engine {
         if raw.as_ref().is_some_and(|raw| is_redacted(state, &raw.body)) {
             return Ok(without_body(evidence, ResultContent::TakenOut));
         }
-        let shown = match &record.what {
-            EvidenceKind::Run(run) => self.sources.preview_request(&run.source, &run.query),
-            EvidenceKind::Material { .. } => None,
-        };
+        let shown =
+            record.run().and_then(|run| self.sources.preview_request(&run.source, &run.query));
         let (curl, link_out) =
             shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
         let image_url = format!("/i/{slug}/{evidence}/raw");
@@ -149,10 +147,7 @@ fn without_body(evidence: EvidenceId, holds: ResultContent) -> ResultView {
 
 /// The reference to the evidence's stored body, if it has one.
 pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
-    match &evidence.what {
-        EvidenceKind::Run(run) => run.answer()?.raw.as_ref(),
-        EvidenceKind::Material { raw, .. } => raw.as_ref(),
-    }
+    evidence.body()
 }
 
 /// Parses a stored response; `None` unless the evidence is an answered query.

@@ -71,8 +71,7 @@ impl Engine {
         state: &State,
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
-        let Some(EvidenceKind::Run(run)) = state.evidence.get(&evidence).map(|found| &found.what)
-        else {
+        let Some(run) = state.find_run(evidence) else {
             return Ok(());
         };
         if !self.sources.is_stressed(&run.source) {

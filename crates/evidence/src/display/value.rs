@@ -38,7 +38,6 @@ pub fn format_tick(value: f64, unit: &str) -> String {
 }
 
 /// Formats bytes in decimal units: `512 B`, `1.53 MB`.
-#[expect(clippy::cast_precision_loss, reason = "only three digits are shown")]
 pub fn format_size(bytes: u64) -> String {
     scale(bytes as f64, &BYTE_UNITS)
 }

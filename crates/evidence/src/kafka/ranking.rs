@@ -130,7 +130,6 @@ pub fn rank(
 ) -> Ranking {
     let (rows, unmatched) = join(leadership, values, known);
     let sign = if signal.less_is_worse() { -1.0 } else { 1.0 };
-    #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let pairs: Vec<(f64, f64)> =
         rows.iter().map(|row| (row.led as f64, sign * row.value.value())).collect();
     let same_order = pairs.len() > 1
@@ -187,7 +186,6 @@ pub fn spearman(pairs: &[(f64, f64)]) -> Option<f64> {
     }
     let xs = compute_ranks(pairs.iter().map(|(x, _)| *x).collect());
     let ys = compute_ranks(pairs.iter().map(|(_, y)| *y).collect());
-    #[expect(clippy::cast_precision_loss, reason = "clusters have few brokers")]
     let mean = (pairs.len() as f64 + 1.0) / 2.0;
     let sum = |left: &[f64], right: &[f64]| {
         left.iter().zip(right).map(|(x, y)| (x - mean) * (y - mean)).sum::<f64>()
@@ -203,9 +201,7 @@ fn compute_ranks(numbers: Vec<f64>) -> Vec<f64> {
     let rank = |number: &f64| {
         let below = sorted.partition_point(|other| other < number);
         let equal = sorted.partition_point(|other| other <= number) - below;
-        #[expect(clippy::cast_precision_loss, reason = "clusters have few brokers")]
-        let rank = below as f64 + (equal as f64 + 1.0) / 2.0;
-        rank
+        below as f64 + (equal as f64 + 1.0) / 2.0
     };
     numbers.iter().map(rank).collect()
 }

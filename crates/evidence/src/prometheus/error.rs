@@ -11,7 +11,7 @@ const DEFAULT_POINTS_LIMIT: u32 = 11_000;
 const NARROW_QUERY_HINT: &str =
     "Use a shorter window, a narrower selector, or an instant query with offset.";
 
-/// Known errors, most specific first: lowercase message fragment, reason code, summary and hint. An
+/// Known errors, most specific first: lowercase message fragments, reason code, summary and hint. An
 /// empty hint is derived from the message.
 const CAUSES: [(&[&str], &str, &str, &str); 20] = [
     (

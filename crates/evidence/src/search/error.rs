@@ -12,7 +12,7 @@ const NARROW_QUERY_HINT: &str =
     "Use a shorter window or fewer buckets. Retrying the same query adds load.";
 const SYNTAX_HINT: &str = "Correct the query at the position given in the error.";
 
-/// Known errors, most specific first: lowercase fragment of the type or reason, reason code,
+/// Known errors, most specific first: lowercase fragments of the type or reason, reason code,
 /// summary and hint. An empty hint is derived from the message.
 const CAUSES: [(&[&str], &str, &str, &str); 34] = [
     (&["index_not_found_exception", "unknown index ["], "no_such_index", "no such index", ""),

@@ -176,12 +176,8 @@ impl Context<'_> {
     }
 
     pub(super) fn is_failed_query(&self, id: EvidenceId) -> bool {
-        match self.state.evidence.get(&id).map(|found| &found.what) {
-            Some(EvidenceKind::Run(run)) => {
-                matches!(&run.progress, Progress::Answered(answered) if answered.summary.outcome == Outcome::CouldNotAsk)
-            }
-            _ => false,
-        }
+        let summary = self.state.evidence.get(&id).and_then(|found| found.summary());
+        summary.is_some_and(|summary| summary.outcome == Outcome::CouldNotAsk)
     }
 
     /// Like [`Self::require_evidence`], but also refuses a list of only failed queries.

@@ -79,12 +79,7 @@ pub(super) fn request_query(
 fn check_calculation(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<(), Refusal> {
     context.stream(request.stream)?;
     for id in list_inputs(&request.query.ask) {
-        let raw = match &context.usable_evidence(id)?.what {
-            EvidenceKind::Run(run) => run.answer().and_then(|answer| answer.raw.as_ref()),
-            EvidenceKind::Material { raw, .. } => raw.as_ref(),
-        };
-        let redactions = &context.state.redactions;
-        if raw.is_some_and(|raw| redactions.iter().any(|it| it.bodies.contains(&raw.body))) {
+        if context.usable_evidence(id)?.body().is_some() && context.state.find_body(id).is_none() {
             let why = format!("{id} was redacted");
             return Err(context.invalid(why, "Use other evidence."));
         }

@@ -2,17 +2,14 @@
 
 use crate::event::Score;
 use crate::id::{AnyId, EvidenceId, HypothesisId};
-use crate::state::{EvidenceKind, Prediction, PredictionScore, Progress, State};
+use crate::state::{Prediction, PredictionScore, Progress, State};
 
 /// Finds a run that revealed the result before sealing: same source and shape, overlapping window.
 /// Such a prediction is excluded from the hit rate.
 pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId> {
     let predicted = match (&prediction.concerns, prediction.run) {
         (Some(predicted), _) => (predicted.shape_key(), predicted.query.window),
-        (None, Some(run)) => match &state.evidence.get(&run)?.what {
-            EvidenceKind::Run(run) => (run.shape_key(), run.query.window),
-            EvidenceKind::Material { .. } => return None,
-        },
+        (None, Some(run)) => state.find_run(run).map(|run| (run.shape_key(), run.query.window))?,
         (None, None) => return None,
     };
     let (key, window) = predicted;

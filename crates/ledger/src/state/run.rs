@@ -111,6 +111,14 @@ impl Evidence {
         }
     }
 
+    /// The reference to its stored content, even if that was redacted.
+    pub fn body(&self) -> Option<&BodyRef> {
+        match &self.what {
+            EvidenceKind::Run(run) => run.answer()?.raw.as_ref(),
+            EvidenceKind::Material { raw, .. } => raw.as_ref(),
+        }
+    }
+
     /// The summary of a run that has a result.
     pub fn summary(&self) -> Option<&Summary> {
         Some(&self.run()?.answer()?.summary)

@@ -55,7 +55,6 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
 pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let mut out = String::new();
     let top = if links.zone.is_some() { AXIS_HEIGHT + 16.0 } else { AXIS_HEIGHT };
-    #[expect(clippy::cast_precision_loss, reason = "there are few rows")]
     let rows = |rows: usize| ROW_HEIGHT * rows as f64;
     let height_of = |lane: &Lane| rows(lane.rows.max(1)) + LANE_PADDING;
     let height = top + layout.lanes.iter().map(height_of).sum::<f64>();

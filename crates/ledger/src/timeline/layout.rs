@@ -69,9 +69,7 @@ impl Mark {
 }
 
 pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout {
-    #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
     let span = ((window.end.0 - window.start.0) as f64).max(1.0);
-    #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
     let x_of =
         |at: Micros| (at.0.saturating_sub(window.start.0) as f64 / span * width).clamp(0.0, width);
     let mut outside = (0, 0);
@@ -107,7 +105,6 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
     let mut arranged = arrange_lanes(MIN_MARK_SPACING, window.secs() <= FULL_ZOOM.0);
     let count: usize = arranged.iter().map(|lane| lane.marks.len()).sum();
     if count > TARGET_MARK_COUNT {
-        #[expect(clippy::cast_precision_loss, reason = "there are a few hundred marks at most")]
         let wider = MIN_MARK_SPACING * count as f64 / TARGET_MARK_COUNT as f64;
         arranged = arrange_lanes(wider, false);
     }

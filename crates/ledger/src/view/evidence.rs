@@ -144,11 +144,7 @@ fn build_page(
     let (body, raw) = match &record.what {
         EvidenceKind::Run(run) => {
             let view = run_view(run);
-            let raw = match &run.progress {
-                Progress::Answered(answered) => answered.raw.clone(),
-                Progress::Pending | Progress::Ended { .. } => None,
-            };
-            (EvidenceBody::Run(Box::new(view)), raw)
+            (EvidenceBody::Run(Box::new(view)), record.body().cloned())
         }
         EvidenceKind::Material { title, material, raw } => {
             let can_be_repeated = material.can_be_repeated();

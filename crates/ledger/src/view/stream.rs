@@ -189,16 +189,14 @@ pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamC
         .filter(|question| question.stream == stream.key && state.is_open(question));
     let pending =
         state.evidence.values().filter(|record| record.stream == stream.key).filter_map(|record| {
-            match &record.what {
-                EvidenceKind::Run(run) if run.progress == Progress::Pending => Some(RunRow {
-                    id: record.id,
-                    query: run.query.clone(),
-                    source: run.source.clone(),
-                    asked: context.attribution(&record.recorded),
-                    question: record.question,
-                }),
-                EvidenceKind::Run(_) | EvidenceKind::Material { .. } => None,
-            }
+            let run = record.run().filter(|run| run.progress == Progress::Pending)?;
+            Some(RunRow {
+                id: record.id,
+                query: run.query.clone(),
+                source: run.source.clone(),
+                asked: context.attribution(&record.recorded),
+                question: record.question,
+            })
         });
     let active = state.findings.values().filter(|finding| {
         finding.stream == stream.key && !state.fallen.contains_key(&finding.id.into())

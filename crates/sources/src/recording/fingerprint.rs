@@ -1,8 +1,8 @@
 //! Decides which queries share a recorded response.
 
-use evidence::dsl;
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
+use evidence::{collapse_whitespace, dsl};
 use serde_json::{Value, json};
 
 /// Normalizes a query into a lookup key.
@@ -28,35 +28,12 @@ pub(super) fn fingerprint(query: &Query) -> String {
         | Ask::PromqlInstant { text }
         | Ask::QueryString { text, .. }
         | Ask::Esql { text, .. } => {
-            *text = normalize_whitespace(text);
+            *text = collapse_whitespace(text);
         }
         Ask::QueryDsl { text, .. } => {
             *text = serde_json::from_str::<Value>(text)
-                .map_or_else(|_| normalize_whitespace(text), |body| body.to_string());
+                .map_or_else(|_| collapse_whitespace(text), |body| body.to_string());
         }
     }
     json!(query).to_string()
-}
-
-/// Trims the text and collapses whitespace outside quotes.
-fn normalize_whitespace(text: &str) -> String {
-    let mut normalized = String::with_capacity(text.len());
-    let mut quote = None;
-    let mut escaped = false;
-    for char in text.trim().chars() {
-        match quote {
-            None if char.is_whitespace() => {
-                if !normalized.ends_with(' ') {
-                    normalized.push(' ');
-                }
-                continue;
-            }
-            None if matches!(char, '"' | '\'' | '`') => quote = Some(char),
-            Some(open) if char == open && !escaped => quote = None,
-            _ => {}
-        }
-        escaped = char == '\\' && !escaped;
-        normalized.push(char);
-    }
-    normalized
 }
