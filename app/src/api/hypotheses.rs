@@ -91,8 +91,7 @@ pub async fn look_for(
     #[server(default)] evidence: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let state = super::load_snapshot(&slug, None).await?.state;
     const MAX_QUOTED_CHARS: usize = 300;
     let (cited, mut evidence, mut text) = (parse_any_ids(&evidence)?, Vec::new(), text);
     for id in cited {

@@ -69,8 +69,7 @@ pub async fn post_mortem(
     #[server(default)] profile: Profile,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PostMortemPage>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = super::load_snapshot(&slug, at).await?;
     let view = ledger::view::post_mortem::post_mortem_page(
         &snapshot.state,
         &snapshot.names,
@@ -108,8 +107,7 @@ pub async fn brief(
     slug: Slug,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<BriefPage>, ApiError> {
-    let (backend, session) = super::request::request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = super::load_snapshot(&slug, at).await?;
     let view = ledger::view::post_mortem::brief_page(
         &snapshot.state,
         &snapshot.names,

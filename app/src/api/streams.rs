@@ -166,8 +166,7 @@ pub async fn read_item(
     id: AnyId,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<ItemData>, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = super::load_snapshot(&slug, at).await?;
     let view = [&snapshot.state, &snapshot.now]
         .into_iter()
         .find_map(|state| ItemData::build(state, &snapshot.names, &snapshot.frame.me.actor.id, id))

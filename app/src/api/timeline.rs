@@ -38,8 +38,7 @@ pub async fn timeline(
     #[server(default)] ask: TimelineParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TimelinePage>, ApiError> {
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = super::load_snapshot(&slug, at).await?;
     let view = ledger::view::timeline::timeline_page(
         &snapshot.state,
         &snapshot.names,
@@ -151,8 +150,7 @@ pub async fn read_timeline_view(
     use ledger::view::timeline::{WIDTH, draw_incident};
     use ledger::view::timeline_list::{PAGE_SIZE, listed_items, timeline_view};
 
-    let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let snapshot = super::load_snapshot(&slug, at).await?;
     let (state, names, zone) = (&snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());
     let items = listed_items(state, names, params.lanes, params.axis);
     let mut view = timeline_view(state, names, &items, params, PAGE_SIZE);
@@ -178,8 +176,7 @@ pub async fn save_entry(
     #[server(default)] stream: String,
     #[server(default)] evidence: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = request_context().await?;
-    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let state = super::load_snapshot(&slug, None).await?.state;
     let existing = entry.and_then(|id| state.moments.get(&id));
     let (at, until) = match existing {
         Some(existing) => add_recorded_dates(existing.occurred, &at, &until),

@@ -114,17 +114,13 @@ pub fn decide(
     }
     match (&state.incident, opens) {
         (None, false) => {
-            return Err(context.refuse(
-                RefusalKind::Missing,
-                "the incident is not open yet",
-                "Open it first.",
-            ));
+            return Err(context.missing("the incident is not open yet", "Open it first."));
         }
         (Some(incident), false)
             if incident.closed.is_some() && !is_allowed_while_closed(command) =>
         {
             let next_step = "Reopen the incident first; what you wrote is not lost.";
-            return Err(context.refuse(RefusalKind::Conflict, "the incident is closed", next_step));
+            return Err(context.conflict("the incident is closed", next_step));
         }
         _ => {}
     }

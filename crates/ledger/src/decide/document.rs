@@ -5,7 +5,7 @@ use super::{Context, Decision};
 use crate::command::{DocumentCommand, FollowUpCommand};
 use crate::event::{Attribute, Event, Part, Profile};
 use crate::id::{AnyId, FollowUpId};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::state::FollowUp;
 use evidence::time::Micros;
 
@@ -55,11 +55,9 @@ fn set_alias(context: &Context<'_>, name: &str, alias: &str) -> Result<Decision,
     let name = context.text("the name", name, MAX_TITLE_CHARS)?;
     let alias = context.optional_text("the alias", alias, MAX_TITLE_CHARS)?;
     if name.chars().count() < MIN_ALIASED_NAME_CHARS {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("\"{name}\" is too short"),
-            "Enter the whole word to replace.",
-        ));
+        return Err(
+            context.invalid(format!("\"{name}\" is too short"), "Enter the whole word to replace.")
+        );
     }
     if context.state.aliases.get(&name).map_or("", String::as_str) == alias {
         return Ok(Decision::default());
@@ -73,8 +71,7 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
     let last = context.state.published.last();
     let version = last.map_or(1, |last| last.version.saturating_add(1));
     if version > 1 && why.is_empty() {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             "the change summary is missing",
             "Say in one sentence what changed since the last version.",
         ));
@@ -100,11 +97,8 @@ fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {
     let Some(published) =
         context.state.published.iter().find(|existing| existing.version == version)
     else {
-        return Err(context.refuse(
-            RefusalKind::Missing,
-            format!("version {version} has not been published"),
-            "Publish it first.",
-        ));
+        return Err(context
+            .missing(format!("version {version} has not been published"), "Publish it first."));
     };
     if published.signed.iter().any(|stamp| stamp.by == context.permit.actor().id) {
         return Ok(Decision::default());
@@ -149,8 +143,7 @@ pub(super) fn decide_follow_up(
             let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
             context.resolve_citations(&why)?;
             if !done && why.is_empty() {
-                return Err(context.refuse(
-                    RefusalKind::Invalid,
+                return Err(context.invalid(
                     "no reason is given",
                     "Say in one sentence why it will not be done.",
                 ));
@@ -170,8 +163,7 @@ fn assignment_event(
     let owner = context.optional_text("the owner", owner, MAX_TITLE_CHARS)?;
     let ticket = context.optional_text("the ticket", ticket, MAX_SENTENCE_CHARS)?;
     if !(ticket.is_empty() || ticket.starts_with("https://") || ticket.starts_with("http://")) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             format!("\"{ticket}\" is not a valid URL"),
             "Enter a URL that starts with https://.",
         ));
@@ -185,11 +177,7 @@ fn require_open<'a>(context: &Context<'a>, id: FollowUpId) -> Result<&'a FollowU
         None => Ok(found),
         Some((stamp, ..)) => {
             let why = format!("{id} was closed on {} UTC", stamp.at.day_time());
-            Err(context.refuse(
-                RefusalKind::Conflict,
-                why,
-                "Record a new one if there is more to do.",
-            ))
+            Err(context.conflict(why, "Record a new one if there is more to do."))
         }
     }
 }

@@ -67,21 +67,13 @@ pub(super) fn set_attribute(
     let label = attribute.label();
     if !attribute.applies_to(item) || attribute.is_internal() {
         let target = item.map_or_else(|| "the incident".to_owned(), |id| id.to_string());
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("the {label} cannot be set on {target}"),
-            "Choose another item.",
-        ));
+        return Err(context
+            .invalid(format!("the {label} cannot be set on {target}"), "Choose another item."));
     }
     let value = context.optional_text(&format!("the {label}"), value, max_chars(attribute))?;
     if !value.is_empty() {
-        check_format(context, attribute, &value).map_err(|hint| {
-            context.refuse(
-                RefusalKind::Invalid,
-                format!("\"{value}\" is not a valid {label}"),
-                hint,
-            )
-        })?;
+        check_format(context, attribute, &value)
+            .map_err(|hint| context.invalid(format!("\"{value}\" is not a valid {label}"), hint))?;
         if let (Attribute::Outcome, Some(AnyId::ActionId(action))) = (attribute, item) {
             context.done(action)?;
         }
@@ -169,7 +161,7 @@ pub(super) fn edit_text(
         AnyId::ActionId(id) => state.actions.get(&id).map(|found| (&found.text, &found.cites)),
         _ => {
             let why = format!("{item} is not a hypothesis or an action");
-            return Err(context.refuse(RefusalKind::Invalid, why, "Correct it on its own page."));
+            return Err(context.invalid(why, "Correct it on its own page."));
         }
     };
     let current = current.ok_or_else(|| context.not_found(item))?;
@@ -219,7 +211,7 @@ pub(super) fn pin_chart(
         context.usable_evidence(pin.evidence)?;
         if pins.len() >= MAX_PINS {
             let why = format!("the overview already has {MAX_PINS} charts");
-            return Err(context.refuse(RefusalKind::Conflict, why, "Unpin one first."));
+            return Err(context.conflict(why, "Unpin one first."));
         }
     }
     Ok(Event::ChartPinned { pin, pinned }.into())

@@ -80,11 +80,8 @@ pub(super) fn answer(
         let why = format!(
             "{question} would refute {hypothesis}, so the answer must state whether that was observed"
         );
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Say on its page whether it was observed: yes, no, or can't tell.",
-        ));
+        return Err(context
+            .invalid(why, "Say on its page whether it was observed: yes, no, or can't tell."));
     }
     let next_step = "Cite the run, file or statement that answers it. If it could not be checked, close it with that reason.";
     let evidence = context.require_evidence(evidence, next_step)?;
@@ -104,19 +101,12 @@ pub(super) fn close(
     match how {
         QuestionEnd::Answered if asked.answers.is_empty() => {
             let next_step = "Answer it with evidence first, or close it with another resolution.";
-            return Err(context.refuse(
-                RefusalKind::Invalid,
-                "it has no answer on record",
-                next_step,
-            ));
+            return Err(context.invalid("it has no answer on record", next_step));
         }
         QuestionEnd::Unproven | QuestionEnd::CouldNotLook if why.is_empty() => {
             let next_step = "Describe what was checked, or what would be needed to answer it.";
-            return Err(context.refuse(
-                RefusalKind::Invalid,
-                "an unanswered question can only be closed with a reason",
-                next_step,
-            ));
+            return Err(context
+                .invalid("an unanswered question can only be closed with a reason", next_step));
         }
         QuestionEnd::Answered | QuestionEnd::Unproven | QuestionEnd::CouldNotLook => {}
     }

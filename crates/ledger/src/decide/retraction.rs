@@ -4,7 +4,7 @@ use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
 use crate::event::{AffirmedClaim, Event};
 use crate::id::{AnyId, EvidenceId, RetractionId};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{needs_second_review, underlying_evidence};
 use crate::text::citations;
@@ -16,8 +16,7 @@ pub(super) fn retract(
     why: &str,
     believed: &str,
 ) -> Result<Decision, Refusal> {
-    let refuse =
-        |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
+    let refuse = |why: String, next_step: &str| Err(context.invalid(why, next_step));
     match claim {
         AnyId::FindingId(id) => drop(context.active_finding(id)?),
         AnyId::HypothesisId(_) | AnyId::MomentId(_)
@@ -94,8 +93,7 @@ pub(super) fn retract_with_reasons(
                 }
             }
             _ => {
-                return Err(context.refuse(
-                    RefusalKind::Invalid,
+                return Err(context.invalid(
                     format!("{reason} cannot be the reason for this retraction"),
                     "Choose evidence or another finding.",
                 ));
