@@ -4,12 +4,13 @@ import { test } from "node:test";
 import { jaegers } from "./jaegers.mjs";
 import { metricStores } from "./metric-stores.mjs";
 import { prepareMetricChecks } from "./metrics.mjs";
+import { recordings } from "./recordings.mjs";
 import { searchEngines } from "./search-engines.mjs";
 import { prepareSearchChecks } from "./searches.mjs";
 import { prepareTraceChecks } from "./traces.mjs";
 
 const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer"];
-const servers = { ...metricStores, ...searchEngines, ...jaegers };
+const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
 const unknown = names.find((name) => !Object.hasOwn(servers, name));
 if (unknown) {
@@ -29,7 +30,7 @@ const rows = [["Server", ...COLUMNS], Array(COLUMNS.length + 1).fill("---")];
 for (const name of names) {
   const cells = {};
   await test(servers[name].title, async (t) => {
-    const prepare = name in metricStores ? prepareMetricChecks : name in jaegers ? prepareTraceChecks : prepareSearchChecks;
+    const prepare = servers[name].prepare ?? (name in metricStores ? prepareMetricChecks : name in jaegers ? prepareTraceChecks : prepareSearchChecks);
     const checks = await prepare(t, servers[name]);
     for (const column of COLUMNS) cells[column] = checks[column] ? await runChecks(t, checks[column]) : "n/a";
   });
