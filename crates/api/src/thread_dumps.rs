@@ -48,7 +48,7 @@ pub struct DumpCard {
     pub warnings: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct LockSummary {
     /// Empty if the runtime names no locks. The counts then cover all waiting threads.
     pub id: String,
@@ -98,7 +98,7 @@ pub struct FramePrediction {
     pub missing: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PoolRow {
     pub name: String,
     pub threads: usize,

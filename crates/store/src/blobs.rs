@@ -77,7 +77,9 @@ pub trait BlobStore: Send + Sync {
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError>;
 
     /// Verifies a blob against the size and salted digest in its event.
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError>;
+    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
+        digests::check(self, ledger, raw).await
+    }
 
     /// Deletes a blob and its salt. Succeeds if it does not exist.
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError>;

@@ -21,7 +21,7 @@ use evidence::time::{Micros, Window};
 use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::state::{Evidence, EvidenceKind, State};
-use ledger::view::chip::{Chips, chip};
+use ledger::view::chip::chip;
 use loader::{Candidate, LoadedWindow, Loader, WindowPair};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -137,16 +137,7 @@ fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams
             .take(MAX_CLIENT_CHOICES)
             .map(choice)
             .collect(),
-        brokers: Vec::new(),
-        about: String::new(),
-        assumed: None,
-        map: None,
-        filed: Vec::new(),
-        dumps: Vec::new(),
-        cites: Vec::new(),
-        stream: None,
-        people: None,
-        chips: Chips::default(),
+        ..QueueMapPage::default()
     }
 }
 

@@ -81,13 +81,14 @@ pub struct LogLine {
     pub has_trace: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Severity {
     Error,
     Warn,
     Info,
     /// A lower level, or none.
+    #[default]
     Other,
 }
 
@@ -153,7 +154,7 @@ pub struct PatternsView {
     pub baseline: Option<(Window, SampleSize)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PatternRow {
     pub id: String,
     /// The message, with `<*>` for values.

@@ -22,7 +22,7 @@ pub struct QueueMapParams {
     pub client_healthy: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct QueueMapPage {
     /// The parameters with defaults filled in.
     pub ask: QueueMapParams,

@@ -144,17 +144,8 @@ impl Metric<'_> {
         if let Some(run) = existing.filter(is_reusable) {
             return Ok(run.id);
         }
-        let request = RunRequest {
-            stream: self.effect.stream.clone(),
-            source: self.effect.source.clone(),
-            query,
-            question: None,
-            rerun_of: None,
-            control_of: None,
-            expects: None,
-            then: None,
-            link: None,
-        };
+        let request =
+            RunRequest::new(self.effect.stream.clone(), self.effect.source.clone(), query);
 
         let id = match self
             .engine

@@ -44,7 +44,7 @@ impl Checker<'_> {
                 inputs.insert(*id);
             }
         }
-        inputs.retain(|id| self.find_body(*id).is_some());
+        inputs.retain(|id| self.state.find_body(*id).is_some());
         inputs
     }
 

@@ -60,17 +60,12 @@ impl<'a> Checker<'a> {
         self.engine.0.indexes.0.get_or_parse(self.ledger, self.state, id, input, build).await
     }
 
-    /// `None` if the evidence has no body, or it was redacted.
-    pub(super) fn find_body(self, id: EvidenceId) -> Option<&'a BodyRef> {
-        self.state.find_body(id)
-    }
-
     /// Also returns the evidence that is unreadable or past the limits. The smallest is read first.
     pub(super) async fn load_indexes(
         self,
         ids: &[EvidenceId],
     ) -> (Vec<Arc<Index>>, Vec<EvidenceId>) {
-        let size = |id: EvidenceId| self.find_body(id).map_or(0, |body| body.size_bytes);
+        let size = |id: EvidenceId| self.state.find_body(id).map_or(0, |body| body.size_bytes);
         let mut order: Vec<(usize, EvidenceId)> = ids.iter().copied().enumerate().collect();
         order.sort_by_key(|(_, id)| size(*id));
         let (mut loaded, mut index_bytes, mut body_bytes) = (BTreeMap::new(), 0, 0);
@@ -91,7 +86,7 @@ impl<'a> Checker<'a> {
 
     /// `Missing` for links, images, pending queries and redacted evidence.
     async fn load_index(self, id: EvidenceId) -> Result<Arc<Index>, ApiError> {
-        let body = self.find_body(id).ok_or(ApiError::Missing)?;
+        let body = self.state.find_body(id).ok_or(ApiError::Missing)?;
         let input = match self.state.find_run(id) {
             Some(_) => {
                 let parts = explore::list_supporting(self.state, id);
@@ -118,7 +113,8 @@ impl<'a> Checker<'a> {
             .filter(|id| state.is_listed(*id))
             .take(MAX_OTHERS)
             .filter(|id| {
-                let left = self.find_body(*id).and_then(|it| budget.checked_sub(it.size_bytes));
+                let left =
+                    self.state.find_body(*id).and_then(|it| budget.checked_sub(it.size_bytes));
                 left.map(|left| budget = left).is_some()
             })
             .collect();

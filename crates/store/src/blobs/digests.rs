@@ -72,7 +72,7 @@ impl Verifier {
 
 /// Compares a stored blob with the size and salted digest in its event.
 pub(super) async fn check(
-    store: &dyn BlobStore,
+    store: &(impl BlobStore + ?Sized),
     ledger: &LedgerId,
     raw: &BodyRef,
 ) -> Result<(), BlobError> {

@@ -2,7 +2,7 @@
 
 mod write;
 
-use super::digests::{self, Verifier, damaged};
+use super::digests::{Verifier, damaged};
 use super::{
     BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, DEFAULT_LIMIT_BYTES, check_id,
     io_error, new_id, run_blocking,
@@ -10,7 +10,6 @@ use super::{
 use crate::chunks::{CHUNK_BYTES, read_chunk, stream_blocking};
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::fs::{self, DirEntry, File};
@@ -85,10 +84,6 @@ impl BlobStore for FileBlobStore {
 
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
         self.work(ledger, body, BlobLocation::read_metadata).await
-    }
-
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
-        digests::check(self, ledger, raw).await
     }
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {

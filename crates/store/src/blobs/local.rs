@@ -3,7 +3,7 @@
 //! A file costs three disk syncs. A row costs none, because the commit of the event that refers to
 //! it syncs the log up to that point.
 
-use super::digests::{self, Digests, Verifier, damaged};
+use super::digests::{Digests, Verifier, damaged};
 use super::writer::{Message, Outcome, ZSTD_LEVEL};
 use super::{
     BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, FileBlobStore, check_id, io_error,
@@ -12,7 +12,6 @@ use crate::StoreError;
 use crate::sql::{Database, Statement, sql};
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
-use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::io;
@@ -135,10 +134,6 @@ impl BlobStore for LocalBlobStore {
             Some((metadata, _)) => BlobMetadata::from_json(body, metadata.as_bytes()),
             None => self.files.facts(ledger, body).await,
         }
-    }
-
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
-        digests::check(self, ledger, raw).await
     }
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {

@@ -14,7 +14,6 @@ mod upload;
 pub use bucket::S3Config;
 pub(crate) use location::open_shared;
 
-use super::digests;
 use super::{BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, check_id};
 use crate::StoreError;
 use crate::postgres::purge;
@@ -23,7 +22,6 @@ use async_trait::async_trait;
 use download::Download;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
-use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::io;
@@ -126,10 +124,6 @@ impl BlobStore for SharedBlobStore {
 
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
         Ok(self.find(ledger, body).await?.1)
-    }
-
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
-        digests::check(self, ledger, raw).await
     }
 
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {

@@ -141,15 +141,9 @@ fn add_up(rows: &[PatternRow]) -> PatternRow {
         id: "other".to_owned(),
         template: format!("{} other patterns", rows.len()),
         severity: rows.iter().map(|row| row.severity).min().unwrap_or(Severity::Other),
-        services: Vec::new(),
-        exception: String::new(),
-        frame: String::new(),
+
         current: tally(rows.iter().map(|row| row.current.count).sum()),
         baseline: tally(rows.iter().map(|row| row.baseline.count).sum()),
-        change: None,
-        ratio: None,
-        trend: Vec::new(),
-        example: String::new(),
-        filters: Vec::new(),
+        ..PatternRow::default()
     }
 }

@@ -84,14 +84,10 @@ impl dumps::Dump for &Dump {
 /// Go names neither locks nor their holders, so this counts all waiting goroutines.
 fn summarize_waits(dump: &Dump) -> LockSummary {
     LockSummary {
-        id: String::new(),
         pool: "goroutines".to_owned(),
         pool_size: dump.goroutines,
         pool_waiters: dump.count_waiting(),
-        other_waiters: 0,
-        is_holder_in_pool: false,
-        holder: String::new(),
-        holder_frame: None,
+        ..LockSummary::default()
     }
 }
 
@@ -127,13 +123,9 @@ fn group_by_creator(dump: &Dump) -> Vec<PoolRow> {
         let outermost = group.frames.last().map(|frame| frame.function.as_str());
         let creator = group.created_by.as_deref().or(outermost).unwrap_or("Unknown");
         let name = creator.rsplit('/').next().unwrap_or(creator);
-        let pool = pools.entry(name).or_insert_with(|| PoolRow {
-            name: name.to_owned(),
-            threads: 0,
-            waiting: 0,
-            running: 0,
-            idle: 0,
-        });
+        let pool = pools
+            .entry(name)
+            .or_insert_with(|| PoolRow { name: name.to_owned(), ..PoolRow::default() });
         pool.threads += group.goroutines;
         match group.activity {
             Activity::Waiting => pool.waiting += group.goroutines,
