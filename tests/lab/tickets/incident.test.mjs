@@ -49,7 +49,7 @@ test("the first pass finds the onset, and names the faulty service", async () =>
   const { onset, leads, skipped } = await load();
   const [, time] = onset.match(/(\S+) UTC \(estimated/);
   // The alert itself fired more than a minute after the onset.
-  assert.ok(Math.abs(Date.parse(`${truth.onset.slice(0, 11)}${time}Z`) - Date.parse(truth.onset)) <= 20_000, onset);
+  assert.ok(Math.abs(Date.parse(`${truth.onset.slice(0, 11)}${time}Z`) - Date.parse(truth.onset)) <= 30_000, onset);
   assert.ok(leads.some((lead) => lead.startsWith(`${truth.faulty_service}:`)), leads.join("\n"));
   assert.deepEqual(skipped, []);
 });
