@@ -50,7 +50,7 @@ impl IndexCache {
     }
 }
 
-impl<'a> Checker<'a> {
+impl Checker<'_> {
     pub(super) async fn get_or_build(
         self,
         id: EvidenceId,

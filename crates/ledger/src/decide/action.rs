@@ -62,11 +62,7 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
     let existing = context.action(action)?;
     if let Some(done) = &existing.done {
         let why = format!("{action} was done on {} UTC", done.at.day_time());
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            why,
-            "Describe its effect in a finding, with evidence.",
-        ));
+        return Err(context.conflict(why, "Describe its effect in a finding, with evidence."));
     }
     Ok(expectation_event(context, action, effect)?.into())
 }
@@ -91,8 +87,7 @@ fn choose_metric(
         return Ok(Decision::default());
     }
     if existing.measured.is_some() && same.is_none() {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
+        return Err(context.conflict(
             format!("{action} has already been measured"),
             "Change only the windows, or select Compare another metric on its page.",
         ));
@@ -111,18 +106,12 @@ fn approve_or_decline(
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&why)?;
     if existing.done.is_some() {
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            format!("{action} was done already"),
-            "Nothing is left to decide.",
-        ));
+        return Err(
+            context.conflict(format!("{action} was done already"), "Nothing is left to decide.")
+        );
     }
     if !approve && why.is_empty() {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "no reason is given",
-            "Give a reason for declining it.",
-        ));
+        return Err(context.invalid("no reason is given", "Give a reason for declining it."));
     }
     if existing
         .decided
@@ -145,7 +134,7 @@ fn record_done(context: &Context<'_>, completion: &Completion<'_>) -> Result<Dec
             if let Some(done) = &existing.done {
                 let why = format!("{id} is already recorded as done at {} UTC", done.at.day_time());
                 let next_step = "Correct the time on its page if it is wrong. If it was done again, record a separate action.";
-                return Err(context.refuse(RefusalKind::Conflict, why, next_step));
+                return Err(context.conflict(why, next_step));
             }
             if existing.decided.as_ref().is_some_and(|(_, approved, _)| !approved) {
                 decision.hint =
@@ -178,7 +167,7 @@ fn check_past(context: &Context<'_>, at: Micros) -> Result<(), Refusal> {
         return Ok(());
     }
     let why = format!("{} UTC is in the future", at.day_time());
-    Err(context.refuse(RefusalKind::Invalid, why, "Give the time it was done, in UTC."))
+    Err(context.invalid(why, "Give the time it was done, in UTC."))
 }
 
 fn confirm(context: &Context<'_>, action: ActionId) -> Result<Decision, Refusal> {
@@ -188,11 +177,9 @@ fn confirm(context: &Context<'_>, action: ActionId) -> Result<Decision, Refusal>
     }
     if done.latest_stamp().by == context.permit.actor().id {
         let why = format!("you recorded {action} yourself");
-        return Err(context.refuse(
-            RefusalKind::Conflict,
-            why,
-            "Ask the person who performed it, or a witness, to confirm it.",
-        ));
+        return Err(
+            context.conflict(why, "Ask the person who performed it, or a witness, to confirm it.")
+        );
     }
     Ok(Event::ActionConfirmed { action }.into())
 }
@@ -207,11 +194,7 @@ fn measure(
     let existing = context.action(action)?;
     let Some(planned) = windows(context.state, existing) else {
         let why = format!("{action} is not done, or has no expected effect");
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Describe its effect in a finding, with evidence.",
-        ));
+        return Err(context.invalid(why, "Describe its effect in a finding, with evidence."));
     };
     let window_of = |side: &Measurement| Some(context.state.find_run(side.evidence)?.query.window);
     let (window_before, window_after) = window_of(before)
@@ -258,14 +241,14 @@ fn check_window(
     if !matches_metric {
         let why =
             format!("{id} does not query the metric of {} over the window {name} it", action.id);
-        return Err(context.refuse(RefusalKind::Invalid, why, next_step));
+        return Err(context.invalid(why, next_step));
     }
     if let Some(executed) = found.executed_at().filter(|executed| *executed < window.end) {
         let why = format!(
             "{id} was executed on {} UTC, before that window had ended",
             executed.day_time()
         );
-        return Err(context.refuse(RefusalKind::Invalid, why, next_step));
+        return Err(context.invalid(why, next_step));
     }
     // Missing data would look like a drop in the metric.
     if let EvidenceKind::Run(run) = &found.what
@@ -273,8 +256,7 @@ fn check_window(
         && !answered.summary.missing.is_empty()
     {
         let why = format!("{id} is partial: {}", answered.summary.missing.join("; "));
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             why,
             format!("{next_step} Wait until the source returns a complete result."),
         ));
@@ -300,7 +282,7 @@ pub(super) fn check_has_ended(
         return Ok(());
     };
     let why = format!("the window after {} ends on {} UTC", action.id, window.end.day_time());
-    Err(context.refuse(RefusalKind::Conflict, why, "Run it once that window has ended."))
+    Err(context.conflict(why, "Run it once that window has ended."))
 }
 
 fn queries_metric(action: &Action, source: &str, query: &Query) -> bool {
@@ -354,11 +336,7 @@ fn check_effect(context: &Context<'_>, effect: &Effect) -> Result<(), Refusal> {
     if !fits(effect.before_secs) || !fits(effect.after_secs) || effect.settle_secs > MAX_WINDOW_SECS
     {
         let why = "a window is shorter than a minute or longer than a day";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Ten minutes before and ten minutes after are usual.",
-        ));
+        return Err(context.invalid(why, "Ten minutes before and ten minutes after are usual."));
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use super::{Context, Decision};
 use crate::command::FixCommand;
 use crate::event::{Amendment, CitationKind, Cite, Event, Observed};
 use crate::id::{AnyId, EvidenceId, FindingId, QuestionId, StreamKey};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::refusal::Refusal;
 use crate::state::{EvidenceKind, Progress};
 use crate::text::citations;
 
@@ -29,8 +29,7 @@ pub(super) fn record(
     if let Some(severity) = severity
         && !(1..=5).contains(&severity)
     {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             format!("{severity} is not a valid severity"),
             "Enter a number from 1 (most severe) to 5.",
         ));
@@ -56,11 +55,7 @@ pub(super) fn record(
     if !is_supported {
         let next_step = "Cite a query run, file or statement in the text (E-17), or attach one. \
                     Pasted text also counts as evidence.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "a finding needs supporting evidence",
-            next_step,
-        ));
+        return Err(context.invalid("a finding needs supporting evidence", next_step));
     }
     let finding = FindingId::next(&context.state.findings);
     let supporting: Vec<EvidenceId> = supporting_evidence(&cites);
@@ -145,11 +140,9 @@ pub(super) fn amend(
         return Ok(Decision::default());
     }
     if citations(&new).iter().any(|(id, _)| *id == AnyId::FindingId(finding)) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "a finding cannot cite itself",
-            "Remove its own ID from the text.",
-        ));
+        return Err(
+            context.invalid("a finding cannot cite itself", "Remove its own ID from the text.")
+        );
     }
     // Keep explicitly attached evidence; drop citations that came from the old text.
     let old_text = citations(&existing.text);
@@ -164,11 +157,7 @@ pub(super) fn amend(
     }
     if !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
         let next_step = "Keep at least one piece of evidence in the text, or retract the finding.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "the new text cites no supporting evidence",
-            next_step,
-        ));
+        return Err(context.invalid("the new text cites no supporting evidence", next_step));
     }
     Ok(Event::FindingAmended { finding, old: existing.text.clone(), new, cites, why }.into())
 }
@@ -220,12 +209,11 @@ pub(super) fn decide_fix(context: &Context<'_>, command: &FixCommand) -> Result<
             let existing = context.active_finding(*finding)?;
             if existing.mended.is_none() {
                 let why = format!("no fix is recorded for {finding}");
-                return Err(context.refuse(RefusalKind::Conflict, why, "Record the fix first."));
+                return Err(context.conflict(why, "Record the fix first."));
             }
             let why = context.optional_text("the result of the check", why, MAX_SENTENCE_CHARS)?;
             if !holds && why.is_empty() {
-                return Err(context.refuse(
-                    RefusalKind::Invalid,
+                return Err(context.invalid(
                     "a failed check needs a reason",
                     "Say in one sentence what is still wrong.",
                 ));

@@ -29,11 +29,7 @@ pub(super) fn propose(
     let hypothesis = match hunch {
         Some(id) if context.hypothesis(id)?.proposed.is_some() => {
             let why = format!("{id} is a hypothesis already");
-            return Err(context.refuse(
-                RefusalKind::Conflict,
-                why,
-                "Add a refuter to it, or propose a new one.",
-            ));
+            return Err(context.conflict(why, "Add a refuter to it, or propose a new one."));
         }
         Some(id) => {
             context.require_active(id)?;
@@ -67,20 +63,14 @@ fn push_refuters(
     if refuters.is_empty() {
         let next_step = "Add an observation that would refute it and a stream to check it, or save it as a hunch. Examples: it was there \
                     before onset; a peer without it stalls too; removing it changes nothing; more of it is not worse.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            "a hypothesis needs an observation that would refute it",
-            next_step,
-        ));
+        return Err(
+            context.invalid("a hypothesis needs an observation that would refute it", next_step)
+        );
     }
     if refuters.len() > MAX_REFUTERS {
         let why =
             format!("{} refuters were given, at most {MAX_REFUTERS} are allowed", refuters.len());
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Start with the ones that are quickest to test.",
-        ));
+        return Err(context.invalid(why, "Start with the ones that are quickest to test."));
     }
     // Every new question is decided against the same state, so the IDs need an offset.
     let mut allocated = 0;
@@ -92,11 +82,9 @@ fn push_refuters(
             NewRefuter::Asked(question) => {
                 if let Some(other) = context.open_question(*question)?.refutes {
                     let why = format!("{question} is already a refuter of {other}");
-                    return Err(context.refuse(
-                        RefusalKind::Conflict,
-                        why,
-                        "Choose another refuter, or create a new question.",
-                    ));
+                    return Err(
+                        context.conflict(why, "Choose another refuter, or create a new question.")
+                    );
                 }
                 decision.events.push(Event::RefuterAdded { hypothesis, question: *question });
                 continue;
@@ -138,11 +126,9 @@ pub(super) fn record_test(
     let asked = context.open_question(question)?;
     let Some(hypothesis) = asked.refutes else {
         let next_step = "Answer it with evidence instead.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("{question} is not a refuter of any hypothesis"),
-            next_step,
-        ));
+        return Err(
+            context.invalid(format!("{question} is not a refuter of any hypothesis"), next_step)
+        );
     };
     context.require_active(hypothesis)?;
     let text = context.optional_text("the answer", text, MAX_SENTENCE_CHARS)?;
@@ -151,11 +137,7 @@ pub(super) fn record_test(
         if text.is_empty() {
             let next_step =
                 "Explain why the result is inconclusive, or cite the inconclusive evidence.";
-            return Err(context.refuse(
-                RefusalKind::Invalid,
-                "neither evidence nor a reason was given",
-                next_step,
-            ));
+            return Err(context.invalid("neither evidence nor a reason was given", next_step));
         }
         return Ok(Event::RefuterLookedFor { question, observed, evidence: Vec::new() }.into());
     }
@@ -207,8 +189,7 @@ pub(super) fn relate(
     let existing = context.hypothesis(hypothesis)?;
     context.hypothesis(other)?;
     if hypothesis == other {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             "a hypothesis cannot be related to itself",
             "Choose a different hypothesis.",
         ));
@@ -240,52 +221,38 @@ pub(super) fn propose_cause(
     let existing = context.active_hypothesis(hypothesis)?;
     let other = context.hypothesis(rival)?;
     if hypothesis == rival {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             "a hypothesis cannot be its own rival",
             "Name the strongest other explanation.",
         ));
     }
     if other.proposed.is_none() {
         let next_step = "Add a refuter to the rival and test it first.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("{rival} is a hunch and has not been tested"),
-            next_step,
-        ));
+        return Err(
+            context.invalid(format!("{rival} is a hunch and has not been tested"), next_step)
+        );
     }
     if state_of(context.state, existing) == HypothesisState::Contradicted {
         let why = format!(
             "{hypothesis} is contradicted: it has a missed prediction or an unexplained contradiction"
         );
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            why,
-            "Resolve that first, citing evidence.",
-        ));
+        return Err(context.invalid(why, "Resolve that first, citing evidence."));
     }
     if !matches!(state_of(context.state, existing), HypothesisState::Surviving(_)) {
         let next_step = "Give it a supporting finding, or record the result of one of its tests.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("no failed attempt to refute {hypothesis} is on record"),
-            next_step,
-        ));
+        return Err(context
+            .invalid(format!("no failed attempt to refute {hypothesis} is on record"), next_step));
     }
     if !was_tested(context.state, other) {
         let next_step = "Test the rival, or rule it out with a finding.";
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("no attempt to refute the rival {rival} is on record"),
-            next_step,
-        ));
+        return Err(context
+            .invalid(format!("no attempt to refute the rival {rival} is on record"), next_step));
     }
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     if !cites.iter().any(|cite| cite.id == hypothesis.into()) {
         let why = format!("the paragraph does not cite {hypothesis}");
-        return Err(context.refuse(
-            RefusalKind::Invalid,
+        return Err(context.invalid(
             why,
             "Cite it in the text, so that the paragraph is flagged if it is retracted.",
         ));

@@ -19,14 +19,14 @@ pub(super) fn dispute(
     let Some(id) = context.question(test)?.refutes else {
         let why = format!("{test} is not a test of a hypothesis");
         let next_step = "Retract the finding that answers it, or ask a new question.";
-        return Err(context.refuse(RefusalKind::Invalid, why, next_step));
+        return Err(context.invalid(why, next_step));
     };
     let hypothesis = context.active_hypothesis(id)?;
     let disputed = state.dispute(test).map_or(0, |dispute| dispute.stamp.seq);
     let refuters = hypothesis.refuters.iter().filter(|refuter| refuter.question == test);
     if refuters.flat_map(|refuter| &refuter.looks).all(|result| result.stamp.seq < disputed) {
         let why = format!("{test} has no undisputed result");
-        return Err(context.refuse(RefusalKind::Conflict, why, "Wait for its next result."));
+        return Err(context.conflict(why, "Wait for its next result."));
     }
     let value = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     let cites = context.resolve_citations(&value)?;
@@ -50,7 +50,7 @@ pub(super) fn mark_contributing(
     ) {
         let why = format!("{id} was ruled out or marked as only a trigger");
         let next_step = "Propose a new hypothesis that says how it contributed.";
-        return Err(context.refuse(RefusalKind::Conflict, why, next_step));
+        return Err(context.conflict(why, next_step));
     }
     let mut events = clear(context, id, Attribute::SupersededBy)?;
     events.extend(set_attribute(context, Some(id.into()), Attribute::ContributingFactor, how)?);
@@ -73,7 +73,7 @@ pub(super) fn supersede(
     // Requiring a current successor also rules out cycles.
     if successor == id || context.state.superseded_by(successor).is_some() {
         let why = format!("{successor} is superseded, or is the same hypothesis");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Choose a current hypothesis."));
+        return Err(context.invalid(why, "Choose a current hypothesis."));
     }
     let mut events = clear(context, id, Attribute::ContributingFactor)?;
     let value = successor.to_string();
