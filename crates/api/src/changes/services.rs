@@ -289,3 +289,32 @@ impl From<Change> for Event {
         convert(&change).unwrap_or_default()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Change, Event, EventKind, EvidenceId, Micros};
+    use crate::changes::ChangeKind;
+
+    #[test]
+    fn a_change_survives_conversion_to_an_event() {
+        let kinds = [
+            (ChangeKind::Deploy, EventKind::Deploy),
+            (ChangeKind::Rollout, EventKind::Rollout),
+            (ChangeKind::Restart, EventKind::Restart),
+            (ChangeKind::OomKill, EventKind::OomKill),
+            (ChangeKind::TargetAppeared, EventKind::TargetAppeared),
+            (ChangeKind::TargetVanished, EventKind::TargetVanished),
+            (ChangeKind::TargetDown, EventKind::TargetDown),
+            (ChangeKind::Alert, EventKind::Alert),
+            (ChangeKind::Timeline, EventKind::Timeline),
+        ];
+        for (released, kind) in kinds {
+            let plain = Change::new(released, Micros(7), "api");
+            let change = Change { evidence: Some(EvidenceId(4)), after: "2.0".to_owned(), ..plain };
+            let event = Event::from(change.clone());
+            assert_eq!(event.kind, kind);
+            assert_eq!(event.to_change(), Some(change));
+        }
+        assert_eq!(Event { kind: EventKind::Scaling, ..Event::default() }.to_change(), None);
+    }
+}
