@@ -7,7 +7,8 @@ use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures, proof};
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::rules::{contributing_factors, explain_ruling_out, milestone_times, state_since};
 use crate::state::{Action, Hypothesis, Incident, State};
-use crate::text::escape_markdown;
+use crate::steps::StepRole;
+use crate::text::{escape_markdown, skip_cited_lines};
 use crate::view::action_list::{ActionStatus, action_status, describe_status, pending_actions};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use evidence::display::format_duration;
@@ -115,7 +116,9 @@ pub(super) fn key_figures(state: &State, authored: &[(&str, &str)]) -> Section {
             Some(onset) => (onset, ""),
             None => (state.incident.as_ref()?.opened.at, " after opening"),
         };
-        let micros = time_of(milestone)?.0.checked_sub(start.0).filter(|micros| *micros >= 0)?;
+        // An onset that was taken from the alert says nothing about the time to detect.
+        let least = if milestone == Milestone::Detected { 1_000_000 } else { 0 };
+        let micros = time_of(milestone)?.0.checked_sub(start.0).filter(|it| *it >= least)?;
         Some([format!("Time to {verb}{basis}"), format_duration(micros)])
     };
     let wanted = [
@@ -145,8 +148,10 @@ fn describe_cause(state: &State) -> Vec<Block> {
     let list = |status| select_hypotheses(state, status).map(name_hypothesis);
     // The steps that follow already say a cause that is named after one of them.
     let is_a_step = |cause: &Hypothesis| {
-        let steps = state.steps(cause.id).into_iter().filter(|step| step.text.is_empty());
-        steps.filter_map(|step| state.findings.get(&step.finding?)).any(|it| it.text == cause.text)
+        let mut steps = state.steps(cause.id);
+        steps.retain(|step| step.role == StepRole::Cause && step.text.is_empty());
+        let mut findings = steps.iter().filter_map(|step| state.findings.get(&step.finding?));
+        findings.any(|it| state.title(it.id).is_none() && skip_cited_lines(&it.text) == cause.text)
     };
     let (said, unsaid): (Vec<&Hypothesis>, Vec<&Hypothesis>) =
         select_hypotheses(state, HypothesisStatus::RootCause).partition(|cause| is_a_step(cause));
