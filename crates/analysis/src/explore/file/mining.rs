@@ -141,7 +141,6 @@ fn add_up(rows: &[PatternRow]) -> PatternRow {
         id: "other".to_owned(),
         template: format!("{} other patterns", rows.len()),
         severity: rows.iter().map(|row| row.severity).min().unwrap_or(Severity::Other),
-
         current: tally(rows.iter().map(|row| row.current.count).sum()),
         baseline: tally(rows.iter().map(|row| row.baseline.count).sum()),
         ..PatternRow::default()
