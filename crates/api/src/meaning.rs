@@ -106,11 +106,19 @@ fn find_time(text: &str, times: &TimeContext) -> Option<Micros> {
         ["am", "pm", "local"].contains(&next.to_lowercase().as_str())
             || next.len() <= 4 && next.ends_with('T')
     });
-    if is_local || after.iter().any(|other| is_time(other)) {
+    let before = if before.last() == Some(&"at") { before.split_last()?.1 } else { before };
+    let is_unclear = before.last().is_some_and(|last| {
+        ["until", "before", "by", "yesterday"].contains(&last.to_lowercase().as_str())
+    });
+    let is_range = word.find(':') == Some(2) && word.contains('-');
+    if is_local || is_unclear || is_range || after.iter().any(|other| is_time(other)) {
         return None;
     }
-    let dated = before.last().and_then(|day| times.parse("at", &format!("{day}T{word}Z")).ok());
-    dated.or_else(|| times.parse("at", word).ok())
+    // Up to three words before it can be its date.
+    (0..=3_usize).rev().find_map(|count| {
+        let day = before.get(before.len().checked_sub(count)?..)?.join(" ");
+        times.parse("at", format!("{day} {word}").trim()).ok()
+    })
 }
 
 fn refuse(why: &str, next_step: &str) -> ApiError {

@@ -99,6 +99,8 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
         let subject = (Some(finding.id), finding.text.as_str());
         let meaning = Meaning::new(&meaning, &hypothesis, &at);
         batch = meaning.add_to(batch, subject, &context.state, &context.times())?;
+    } else if input.hypothesis.is_some() {
+        return Err(Problem::invalid("`hypothesis` needs a `meaning`"));
     }
     warnings.extend(context.execute(batch).await?.hint);
     context.refresh().await?;

@@ -5,7 +5,7 @@ use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     RelatedEntry, evidence_behind, explanations, findings_of, incident_start, is_candidate,
-    is_change, related_entries,
+    is_change, passed_tests, related_entries,
 };
 use crate::state::{Hypothesis, State};
 use crate::steps::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
@@ -53,12 +53,17 @@ pub fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
     ids.find(|id| state.attribute(Some((*id).into()), Attribute::Steps).is_some())
 }
 
-/// The first explanation, or else the newest candidate with steps. New steps join it by default.
+/// The hypothesis that new steps join by default: the first explanation, unless mere support makes
+/// it lead a candidate that already has steps.
 pub fn main_hypothesis(state: &State) -> Option<HypothesisId> {
     let mut all = state.hypotheses.values().map(AsRef::as_ref);
     let has_steps =
         |found: &&Hypothesis| is_candidate(state, found) && !state.steps(found.id).is_empty();
-    explanations(state).first().copied().or_else(|| all.rfind(has_steps)).map(|found| found.id)
+    let best = explanations(state).first().copied();
+    let firm = best.filter(|found| {
+        found.cause.is_some() || has_steps(found) || passed_tests(state, found) > 0
+    });
+    firm.or_else(|| all.rfind(has_steps)).or(best).map(|found| found.id)
 }
 
 pub fn steps_view(state: &State, id: HypothesisId) -> Option<StepsView> {
