@@ -12,6 +12,7 @@ use api::changes::{ChangesView, NAME, Service, ServiceState, ServicesView};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::paste::{Context, read_alert};
+use evidence::time::Micros;
 use ledger::alert::Alert;
 use ledger::id::Slug;
 use ledger::state::State;
@@ -57,7 +58,7 @@ impl Alerts for Engine {
             refuse("could not read the alert", "it is not Alertmanager's JSON", "Paste it again.")
         })?;
         let mut alert = Alert::new(&firing.name, firing.started, &firing.runbook);
-        alert.deadline = runs_first_pass.then(|| now.plus_secs(first_pass::MAX_SECS.into()));
+        alert.deadline = runs_first_pass.then(|| now.plus_secs(first_pass::MAX_SECS));
         // Of several servers that get here, only one finds the incident without an alert.
         let is_first = AtomicBool::new(false);
         let derive = |state: &State| {
@@ -83,7 +84,7 @@ impl Alerts for Engine {
         let mut view = AlertView::default();
         view.runbook = alert.find_runbook().map(str::to_owned);
         view.is_running = alert.is_running(self.clock.now());
-        let onset = state.incident.as_ref().and_then(|incident| incident.onset);
+        let onset = ledger::rules::milestone_times(state)[0].at;
         view.onset = (onset.zip(state.qualify_onset()))
             .map(|(at, origin)| format!("Impact began {} UTC ({origin})", at.clock()));
         if alert.deadline.is_some() && !view.is_running && state.hypotheses.is_empty() {
@@ -97,7 +98,7 @@ impl Alerts for Engine {
             }
             let changed = (rows.services.iter())
                 .filter(|it| it.state != ServiceState::Unchanged && is_shown(&it.key));
-            view.leads = changed.take(MAX_LEADS).map(describe_service).collect();
+            view.leads = changed.take(MAX_LEADS).map(|it| describe_service(it, onset)).collect();
             view.skipped = alert.skipped;
         }
         view.name = alert.name;
@@ -105,12 +106,15 @@ impl Alerts for Engine {
     }
 }
 
-/// Its strongest signal and its latest change.
-fn describe_service(service: &Service) -> String {
+/// Its strongest signal and its last change before the onset, or else its first.
+fn describe_service(service: &Service, onset: Option<Micros>) -> String {
     let signal = service.signals.iter().max_by(|one, other| one.weigh().total_cmp(&other.weigh()));
     let signal = signal
         .map(|it| format!("{} {} → {}", it.shift.title, it.shift.before_text, it.shift.after_text));
-    let event = service.events.last().map(|it| format!("{} at {}", it.title, it.at.clock()));
+    let earlier =
+        service.events.iter().rfind(|it| Some(it.at.plus_secs(-it.uncertainty_secs)) <= onset);
+    let event =
+        earlier.or(service.events.first()).map(|it| format!("{} at {}", it.title, it.at.clock()));
     let facts = Vec::from_iter(signal.into_iter().chain(event)).join("; ");
     format!("{}: {facts}", service.name).trim_end_matches(": ").to_owned()
 }

@@ -139,7 +139,7 @@ async fn run_query(context: Context, input: RunQuery) -> Result<Evidence, Proble
         input.check_options(language)?;
     }
     let default_step = if input.from.is_none() { INSTANT } else { "" };
-    let onset = context.state.incident.as_ref().and_then(|incident| incident.onset);
+    let onset = ledger::rules::milestone_times(&context.state)[0].at;
     let default_from = match (connector.default_lookback_secs(), onset) {
         (None, _) => String::new(),
         (Some(secs), Some(onset)) => onset.plus_secs(-secs).rfc3339(),

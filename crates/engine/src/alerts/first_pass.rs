@@ -24,7 +24,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-pub(super) const MAX_SECS: u32 = 600;
+pub(super) const MAX_SECS: i64 = 600;
+const MAX_WORK: Duration = Duration::from_secs(540);
 /// In an alert storm, a pass that gets no turn in this time is left out.
 const MAX_WAIT: Duration = Duration::from_secs(60);
 /// The chart spans an hour, which every source allows.
@@ -45,7 +46,7 @@ impl FirstPass {
     pub async fn run(mut self) {
         let engine = self.engine.clone();
         let problem = match timeout(MAX_WAIT, engine.0.first_passes.acquire()).await {
-            Ok(_turn) => match timeout(Duration::from_secs(MAX_SECS.into()), self.work()).await {
+            Ok(_turn) => match timeout(MAX_WORK, self.work()).await {
                 Ok(result) => result.err().map(|error| error.to_string()),
                 Err(_) => Some("it took too long".to_owned()),
             },

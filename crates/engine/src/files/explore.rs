@@ -31,7 +31,7 @@ impl Engine {
         let span = self.find_file_span(ledger, state, &file).await?;
         self.convert_local_range(session, state, &mut from, &mut to)?;
         let window = parse_window(&from, &to, span)?;
-        let onset = state.incident.as_ref().and_then(|incident| incident.onset);
+        let onset = ledger::rules::milestone_times(state)[0].at;
         let key = (Corrections::find(state, id), json!([search, task, window, onset]).to_string());
         let explore = async {
             let (bodies, options) = (self.bodies.as_ref(), file.build_options(state));

@@ -253,7 +253,7 @@ impl Job {
         let fields = sources.complete_fields(&self.source, &search.index).await.unwrap_or_default();
         let schema = Schema::new(fields.into_iter().map(|field| (field.name, field.detail)))
             .with_roles(sources.roles(&self.source));
-        let onset = self.state.incident.as_ref().and_then(|incident| incident.onset);
+        let onset = ledger::rules::milestone_times(&self.state)[0].at;
         let window = match (parent, &task) {
             (Some(parent), Task::Patterns { .. } | Task::Fields { .. }) => {
                 let store = self.open(&self.state);

@@ -21,7 +21,8 @@ pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     let impact = RetractionImpact::of(state);
     let url = format!("{base}/i/{slug}");
     let mut status = format!("SEV {} · {}", incident.severity, status_label(incident));
-    status.extend(incident.onset.map(|onset| format!(" · Impact began {} UTC", onset.short())));
+    let [onset, ..] = crate::rules::milestone_times(state);
+    status.extend(onset.at.map(|onset| format!(" · Impact began {} UTC", onset.short())));
     let mut lines = vec![incident.title.clone(), status, url.clone()];
     lines.extend(state.call_link().map(|link| format!("Call: {link}")));
     if state.stand.is_empty() && !incident.description.is_empty() {
