@@ -234,7 +234,7 @@ fn set_time(state: &State, name: &str) -> Option<Dialog> {
         <DialogForm action={Submission::to::<SaveEntry>()} name=format!("time-{name}") submit="Save">
             {hidden("text", label)} {hidden("milestone", name)}
             {hidden("entry_type", entry_type.as_str())}
-            <TextField name="at" label="Time (UTC)" placeholder="Now" value/>
+            <TextField name="at" label="Time (UTC)" value required=true/>
         </DialogForm>
     };
     Some(Dialog::new(label, form))

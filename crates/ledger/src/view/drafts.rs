@@ -40,12 +40,14 @@ pub fn draft_summary(state: &State) -> Drafts {
     }
 }
 
-/// The first impact step. It holds whichever hypothesis is right.
+/// The first observed impact step. It holds whichever hypothesis is right.
 fn draft_impact(state: &State) -> Option<Draft> {
-    let others = state.hypotheses.values().map(AsRef::as_ref);
+    let others = state.hypotheses.values().filter(|it| state.retraction_of(it.id).is_none());
+    let others = others.map(AsRef::as_ref);
     let mut steps = explanations(state).into_iter().chain(others).flat_map(|it| state.steps(it.id));
     let step = steps.find(|step| {
         step.role == StepRole::Impact
+            && !step.is_inferred
             && step.finding.is_none_or(|id| state.retraction_of(id).is_none())
     })?;
     let Some(finding) = step.finding.and_then(|id| state.findings.get(&id)) else {
