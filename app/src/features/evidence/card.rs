@@ -16,7 +16,7 @@ use crate::features::query::refusal::describe_range;
 use crate::features::query::warnings::EvidenceWarnings;
 use crate::live::Live;
 use crate::ui::chip::id_chip;
-use crate::ui::item::context::{can_write, is_in_drawer};
+use crate::ui::item::context::{ShownResult, can_write, is_in_drawer};
 use crate::ui::item::details::Properties;
 use crate::ui::menu::menu;
 use crate::ui::outcome::OutcomeBadge;
@@ -56,6 +56,7 @@ pub(crate) fn ResultCard(
     let file_view = Memo::new(move |_| live.shown(|room| room?.state.find_file_view(id)));
     let ranks = find_run(&record.read_untracked()).is_none()
         || matches!(renderer, Some(Renderer::Reviewed(_)));
+    provide_context(ShownResult(RwSignal::new(None)));
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let is_compact = !is_detailed || is_in_drawer();

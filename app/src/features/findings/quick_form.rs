@@ -5,7 +5,7 @@ use crate::api::write::SaveFinding;
 use crate::features::questions::dialogs::render_verdict;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, count_successes};
-use crate::ui::item::context::{parse_cited_lines, scope_form_name};
+use crate::ui::item::context::{ShownResult, parse_cited_lines, scope_form_name};
 use crate::ui::numbers::number_hints;
 use crate::ui::reactive::{For, effect};
 use crate::ui::stream_context::StreamContext;
@@ -67,13 +67,18 @@ pub fn FindingForm(
             let _ = input.focus();
         }
     });
+    let shown = use_context::<ShownResult>();
+    let source = move || {
+        let shown = shown.and_then(|shown| shown.0.get()).filter(|(of, _)| *of == evidence);
+        hidden("evidence", shown.map_or(evidence, |(_, id)| id))
+    };
     let successes = count_successes(record);
     let name = scope_form_name("finding", evidence.into());
     let meaning = render_meaning_fields(&name, false);
     view! {
         <CommandForm action=record name>
             {hidden("stream", stream)}
-            {hidden("evidence", evidence)}
+            {source}
             <div class="cluster finding-form meaning">
                 <input
                     class="input grow"

@@ -59,6 +59,9 @@ pub(super) enum Place {
 
 /// Progress, notices and the table.
 pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place: Place) -> AnyView {
+    if place == Place::Tab {
+        context.show(outcome);
+    }
     let status = move || {
         let outcome = outcome.get();
         let is_pending = outcome.ready().is_some_and(|result| result.status == Status::Pending);

@@ -5,9 +5,10 @@ use super::task::{Outcome, Subject, follow};
 use super::view::lists_lines;
 use crate::api::explore::read_exploration;
 use crate::live::Live;
-use crate::ui::item::context::can_write;
+use crate::ui::item::context::{ShownResult, can_write};
+use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
-use api::explore::{Content, Exploration, Filter, LinesView, LogQuery, Task};
+use api::explore::{Content, Exploration, Filter, LinesView, LogQuery, Status, Task};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
 use ledger::state::{Progress, State};
@@ -87,6 +88,20 @@ impl LogContext {
         });
         let can_query = Memo::new(move |_| search.is_file() || can_write() && stream.asks());
         Self { evidence, subject, result, lines, can_query, cite, search, activity }
+    }
+
+    /// Makes a finding cite `outcome` for as long as the calling tab is open.
+    pub(super) fn show(self, outcome: Memo<Outcome>) {
+        let Some(ShownResult(shown)) = use_context::<ShownResult>() else { return };
+        let search = self.evidence;
+        effect(move |_| {
+            let outcome = outcome.get();
+            let result = outcome.ready().filter(|result| result.status == Status::Complete);
+            shown.try_set(result.map(|result| (search, result.evidence)));
+        });
+        on_cleanup(move || {
+            shown.try_set(None);
+        });
     }
 
     /// Carries out the task whenever it changes. A viewer who cannot query gets the result that

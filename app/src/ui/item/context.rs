@@ -2,7 +2,7 @@
 
 use crate::ui::page::PageContext;
 use crate::ui::stream_context::StreamContext;
-use ledger::id::{AnyId, Slug};
+use ledger::id::{AnyId, EvidenceId, Slug};
 use leptos::prelude::*;
 use leptos::web_sys::Element;
 use leptos_router::hooks::use_location;
@@ -18,6 +18,11 @@ pub(crate) fn is_in_drawer() -> bool {
 /// The first and last line that the drawer was opened for. Provided as context by the drawer.
 #[derive(Clone, Copy)]
 pub(crate) struct CitedLines(pub(crate) Option<(u32, u32)>);
+
+/// A search, and the result that its open tab shows instead of its lines. A finding cites that one.
+/// Provided as context by the search's card.
+#[derive(Clone, Copy)]
+pub(crate) struct ShownResult(pub(crate) RwSignal<Option<(EvidenceId, EvidenceId)>>);
 
 /// Reads `4` or `4-9`.
 pub(crate) fn parse_cited_lines(text: &str) -> Option<(u32, u32)> {
