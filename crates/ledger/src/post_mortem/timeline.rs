@@ -57,7 +57,9 @@ pub(super) fn list_key_times(state: &State) -> Vec<Block> {
     };
     let reached = milestones.iter().filter_map(|time| {
         let entry = time.moment.and_then(|id| state.moments.get(&id));
-        let text = entry.map_or(format_moment(time.at?), |entry| entry.occurred.short());
+        let text = entry.map_or(format_moment(time.at?), |entry| {
+            Occurred { open: false, ..entry.occurred }.short()
+        });
         Some(row(time.at?, text, format!("**{}**", time.milestone.label())))
     });
     let mut pinned: Vec<_> = active_entries(state)
