@@ -74,8 +74,8 @@ async function investigate(page, act) {
     if (cite) await act(cite, "click");
     await act(card.getByLabel("Meaning"), "selectOption", meaning);
     if (hypothesis) await act(card.getByLabel("Hypothesis"), "fill", hypothesis);
-    await press("Record finding", card);
-    await main.getByRole("list", { name: "Findings" }).getByText(text.slice(0, 20)).waitFor();
+    const [response] = await Promise.all([page.waitForResponse(/record-finding/), press("Record finding", card)]);
+    assert.ok(response.ok(), await response.text());
   }
   async function submit(name) {
     await press(name, dialog(page));
@@ -144,15 +144,13 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.doesNotMatch(body, /Not confirmed|No evidence yet/);
   assert.equal(await file.locator("#root-cause tbody tr").count(), 4);
   for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}.*${reason}`));
-  assert.match(await read("#key-times"), new RegExp(`Detected\\s.*${alert.time.slice(11, 19)}`));
+  assert.match(await read("#key-times"), new RegExp(`Detected\\s+26 Dec ${alert.time.slice(11, 19)}\\s`));
 
   assert.match(await read("#proof"), /stop reading voucher codes in clear text.*\nservices\/pricing\/main\.js\n/);
   assert.match(await read("#proof ins:last-of-type"), /^25: \+ {2}return rows\.find/);
   assert.match(await read("#proof"), /× .*seating unavailable/);
-  // The recording ends seconds after the fix, too early to show that it helped.
-  assert.match(await read("#no-help, #unclear"), /pricing deployed.*3\.5\.1/);
-  assert.doesNotMatch(body, /Effect not measured/);
-  assert.doesNotMatch(await read("#resolution"), /pricing/);
+  assert.doesNotMatch(await read("#proof"), /All logs/);
+  assert.match(await read("#resolution"), /pricing deployed.*3\.5\.1.*Improved/);
 });
 
 test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {
