@@ -7,7 +7,7 @@ use api::playbooks::QUERY_MARKER;
 use evidence::time::Micros;
 use ledger::actor::{Name, Names};
 use ledger::id::{Slug, StreamKey};
-use ledger::state::{State, Stream};
+use ledger::state::{EvidenceKind, State, Stream};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -64,9 +64,12 @@ impl Navigation {
     }
 }
 
-/// Only its reader can tell whether a file is a thread dump, so any attachment counts.
+/// Only its reader can tell whether a file is a thread dump, so any but JSON, such as an alert, counts.
 fn list_empty_tools(state: &State) -> Vec<String> {
-    let has_files = state.evidence.values().any(|record| record.run().is_none());
+    let has_files = state.evidence.values().any(|record| match &record.what {
+        EvidenceKind::Material { raw: Some(raw), .. } => raw.media_type != "application/json",
+        _ => false,
+    });
     let mut runs = state.evidence.values().filter_map(|record| record.run());
     let tools = [
         ("/thread-dumps", has_files),

@@ -67,13 +67,14 @@ pub(super) fn IncidentSidebar(page: PageContext) -> impl IntoView {
 
 fn stream_link(page: PageContext, stream: StreamEntry) -> AnyView {
     let StreamEntry { key, name, owner, open_questions } = stream;
+    let is_agent = owner.as_ref().is_some_and(|owner| owner.agent);
     let (symbol, owner) = match owner {
         Some(owner) => (if owner.agent { Icon::Agent } else { Icon::Person }, owner.name),
         None => (Icon::None, "No owner".to_owned()),
     };
     let count = (open_questions > 0)
         .then(|| view! { <span class="count" title="Open questions">{open_questions}</span> });
-    let owner = view! { <small hidden=move || page.is_alone()>{owner}</small> };
+    let owner = view! { <small hidden=move || { page.is_alone() && !is_agent }>{owner}</small> };
     let label = view! { <span class="grow">{name} " " {owner}</span> {count} };
     nav_link(symbol, label.into_any(), page.path(&format!("s/{key}")))
 }

@@ -6,7 +6,6 @@ use ledger::actor::AuthMethod;
 use ledger::event::Role;
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::view::header::Header;
-use ledger::view::parts::Person;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_params_map};
 
@@ -52,13 +51,9 @@ impl PageContext {
         self.can_write() && self.header.read().me.coordinates
     }
 
-    /// Whether the user works solo and nobody has joined. An alert's integration does not count.
+    /// Whether nobody else has joined.
     pub(crate) fn is_alone(self) -> bool {
-        let header = self.header.read();
-        let is_colleague = |(person, role): &(Person, Role)| {
-            !person.is_me && (!person.agent || *role == Role::Investigator)
-        };
-        header.solo && !header.members.iter().any(is_colleague)
+        self.header.read().members.iter().all(|(person, _)| person.is_me)
     }
 
     /// Whether the user may approve and decline actions.

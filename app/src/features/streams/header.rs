@@ -45,7 +45,8 @@ pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) ->
         Some(owner) => owner.name.clone(),
         None => "Unassigned".to_owned(),
     };
-    let is_obvious = move || page.is_alone() && card.read().owner.is_some();
+    let is_obvious =
+        move || page.is_alone() && card.read().owner.as_ref().is_none_or(|it| it.is_me);
     view! {
         <div class="cluster push">
             <span class="meta" hidden=is_obvious>"Owner"</span>

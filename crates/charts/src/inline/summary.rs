@@ -97,7 +97,9 @@ fn describe_last_value(chart: &TimeChart<'_>) -> Option<(String, String)> {
             .then(rank(one).partial_cmp(&rank(other)).unwrap_or(Ordering::Equal))
     })?;
     let (at, value) = line.samples().max_by_key(|(at, _)| *at)?;
-    let time = if chart.axis.x(at) >= CURRENT_PERCENT {
+    let previous = line.samples().rev().nth(1);
+    let has_ended = previous.is_some_and(|(before, _)| chart.axis.end - at > 2 * (at - before));
+    let time = if chart.axis.x(at) >= CURRENT_PERCENT && !has_ended {
         "latest".to_owned()
     } else {
         format!("at {}", Micros::from_secs(at / 1_000).short())

@@ -68,6 +68,8 @@ fn a_gap_breaks_the_line_and_an_old_value_is_dated() {
     let summary = summarize("a", &json!([[0, 2.0], [30_000, null], [60_000, 0.25]]));
     assert!(summary.html.contains("h0M60.00 "), "{}", summary.html);
     assert_eq!([summary.figure, summary.detail], ["250 ms", "at 1 Jan 00:01, peak 2 s"]);
+    let ended = summarize("a", &json!([[92_000, 1.0], [93_000, 2.0]]));
+    assert_eq!(ended.detail, "at 1 Jan 00:01, peak 2 s");
 }
 
 #[test]

@@ -17,7 +17,8 @@ use ledger::rules::{
     Verdict, absence_of, current_verdict, other_results, supporting_results, symptom_results,
 };
 use ledger::state::{Evidence, EvidenceKind, State};
-use ledger::text::{escape_html, one_line};
+use ledger::text::{escape_html, headline};
+use ledger::view::action_list::{ActionStatus, action_status};
 use ledger::view::chip::chip;
 use ledger::view::describe_result;
 
@@ -213,7 +214,13 @@ fn list_actions(
     });
     let latest = shown.rev().take(MAX_ACTIONS).map(|action| {
         let title = state.title(action.id).unwrap_or(&action.text);
-        (action.id, one_line(title, MAX_ACTION_CHARS), current_verdict(state, action))
+        let verdict = match (current_verdict(state, action), action_status(state, action).0) {
+            (Some(Verdict::StatedAfterwards), ActionStatus::Improved) => Some(Verdict::Improved),
+            (Some(Verdict::StatedAfterwards), ActionStatus::NoEffect) => Some(Verdict::None),
+            (Some(Verdict::StatedAfterwards), ActionStatus::Worse) => Some(Verdict::Worse),
+            (verdict, _) => verdict,
+        };
+        (action.id, headline(title, MAX_ACTION_CHARS), verdict)
     });
     let mut actions: Vec<_> = latest.collect();
     actions.reverse();
