@@ -84,6 +84,8 @@ fn list_facts(state: &State, incident: &Incident, profile: Profile) -> Vec<(Stri
     }
     if profile == Profile::Internal {
         facts.extend(incident.labels.clone());
+        // A hash by which later notifications find the incident.
+        facts.retain(|(name, _)| name != "alertmanager_group");
     }
     facts
 }
