@@ -245,11 +245,15 @@ impl WhatChanged {
     }
 }
 
-/// The latest deploy and the latest alert go last: they are often the rollback and the page.
+/// The latest deploy and the alert nearest the onset go last: often the rollback and the page.
 fn drop_change(changes: &mut Vec<SystemChange>) -> Option<SystemChange> {
     let is_kept = |change: &SystemChange| {
-        matches!(change.kind, ChangeKind::Deploy | ChangeKind::Alert)
-            && changes.iter().all(|it| it.kind != change.kind || it.at <= change.at)
+        let mut alike = changes.iter().filter(|it| it.kind == change.kind);
+        match change.kind {
+            ChangeKind::Deploy => alike.all(|it| it.at <= change.at),
+            ChangeKind::Alert => alike.next().is_some_and(|it| it.at == change.at),
+            _ => false,
+        }
     };
     // The first is the best.
     match changes.iter().rposition(|change| !is_kept(change)) {
@@ -394,7 +398,7 @@ mod tests {
     #[test]
     fn the_best_change_the_rollback_and_the_page_are_dropped_last() {
         use ChangeKind::{Alert, Deploy, Restart};
-        let ranked = [(Deploy, "2"), (Restart, "3"), (Deploy, "6"), (Alert, "4"), (Alert, "1")];
+        let ranked = [(Deploy, "2"), (Restart, "3"), (Deploy, "6"), (Alert, "4"), (Alert, "7")];
         let mut changes = Vec::from(ranked.map(|(kind, at)| SystemChange {
             kind,
             at: at.to_owned(),
@@ -404,6 +408,6 @@ mod tests {
         }));
         let dropped: String =
             std::iter::from_fn(|| drop_change(&mut changes)).map(|it| it.at).collect();
-        assert_eq!(dropped, "13462");
+        assert_eq!(dropped, "73462");
     }
 }
