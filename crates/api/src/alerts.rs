@@ -33,7 +33,6 @@ pub trait Alerts: Send + Sync {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct AlertView {
-    pub name: String,
     /// An HTTP or HTTPS URL.
     pub runbook: Option<String>,
     /// When the impact began and how that is known, until a person corrects it.

@@ -8,7 +8,7 @@ use crate::{Engine, failed, ids};
 use api::alerts::{AlertView, Alerts};
 use api::analyses::{Analyses, Params};
 use api::backend::Session;
-use api::changes::{ChangesView, NAME, Service, ServiceState, ServicesView};
+use api::changes::{ChangesView, EventKind, NAME, Service, ServiceState, ServicesView};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::paste::{Context, read_alert};
@@ -101,20 +101,22 @@ impl Alerts for Engine {
             view.leads = changed.take(MAX_LEADS).map(|it| describe_service(it, onset)).collect();
             view.skipped = alert.skipped;
         }
-        view.name = alert.name;
         Ok(Some(view))
     }
 }
 
-/// Its strongest signal and its last change before the onset, or else its first.
+/// Its strongest signal and its last deploy or other change before the onset.
 fn describe_service(service: &Service, onset: Option<Micros>) -> String {
-    let signal = service.signals.iter().max_by(|one, other| one.weigh().total_cmp(&other.weigh()));
+    let signals = service.signals.iter().chain(service.overall.iter().flatten());
+    let signal = signals.max_by(|one, other| one.weigh().total_cmp(&other.weigh()));
     let signal = signal
         .map(|it| format!("{} {} → {}", it.shift.title, it.shift.before_text, it.shift.after_text));
     let earlier =
-        service.events.iter().rfind(|it| Some(it.at.plus_secs(-it.uncertainty_secs)) <= onset);
-    let event =
-        earlier.or(service.events.first()).map(|it| format!("{} at {}", it.title, it.at.clock()));
+        service.events.iter().filter(|it| Some(it.at.plus_secs(-it.uncertainty_secs)) <= onset);
+    let event = earlier.max_by_key(|it| (it.kind == EventKind::Deploy, it.at)).map(|it| {
+        let what = it.title.strip_prefix(service.name.as_str()).unwrap_or(&it.title);
+        format!("{} at {}", what.trim_start_matches([':', ' ']), it.at.clock())
+    });
     let facts = Vec::from_iter(signal.into_iter().chain(event)).join("; ");
     format!("{}: {facts}", service.name).trim_end_matches(": ").to_owned()
 }

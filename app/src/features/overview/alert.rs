@@ -35,7 +35,7 @@ pub(super) fn follow_alert(page: PageContext, initial: AlertView, seq: u64) -> A
 }
 
 fn render(page: PageContext, alert: AlertView) -> AnyView {
-    let AlertView { name, runbook, onset, is_running, headline, leads, skipped, .. } = alert;
+    let AlertView { runbook, onset, is_running, headline, leads, skipped, .. } = alert;
     let runbook =
         runbook.map(|url| view! { <a href=url rel="external noopener noreferrer">"Runbook"</a> });
     let correct = (onset.is_some() && page.can_write())
@@ -54,7 +54,7 @@ fn render(page: PageContext, alert: AlertView) -> AnyView {
     view! {
         <section class="card card-body stack tight overview-alert" aria-label="Alert">
             <header class="cluster">
-                <h2>{name}</h2> {runbook} <span class="meta push">{onset}</span> {correct}
+                <h2>"Alert"</h2> {runbook} <span class="meta push">{onset}</span> {correct}
             </header>
             {status} {leads} {skipped}
         </section>

@@ -46,8 +46,10 @@ fn without_a_clear_change_there_is_no_estimate() {
 }
 
 #[test]
-fn the_healthy_time_avoids_an_earlier_incident() {
-    let found = estimate(|minute| f64::from((36..=42).contains(&minute) || minute > 46));
+fn other_incidents_are_kept_apart() {
+    let found =
+        estimate(|minute| f64::from((36..=42).contains(&minute) || (47..55).contains(&minute)));
     let healthy = Window { start: at(23), end: at(33) };
     assert_eq!(found.map(|it| (it.at, it.healthy)), Some((at(46), Some(healthy))));
+    assert_eq!(found.and_then(|it| it.ended), Some(at(55)));
 }

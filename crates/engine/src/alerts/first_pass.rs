@@ -4,7 +4,7 @@ use crate::analyses::StoredEvidence;
 use crate::commands::execute::system_actor;
 use crate::refusal::refuse;
 use crate::{Engine, ids, series_of};
-use analysis::changes::{estimate_onset, suggest_matchers};
+use analysis::changes::{Onset, estimate_onset, suggest_matchers};
 use analysis::registry::{EvidenceStore, Source};
 use api::analyses::{Params, QueryRequest};
 use api::changes::NAME;
@@ -31,6 +31,7 @@ const MAX_WAIT: Duration = Duration::from_secs(60);
 /// The chart spans an hour, which every source allows.
 const SECS_BEFORE: i64 = 3_000;
 const SECS_AFTER: i64 = 600;
+const MIN_SECS_AFTER: i64 = 120;
 const MAX_POINTS: u32 = 750;
 
 pub(super) struct FirstPass {
@@ -60,12 +61,15 @@ impl FirstPass {
     }
 
     async fn work(&mut self) -> Result<(), ApiError> {
-        let healthy = self.chart().await.unwrap_or_else(|error| {
-            self.alert.skipped.push(explain("No onset was estimated", &error));
-            None
-        });
+        let estimate = self.chart().await;
+        let problem = estimate.as_ref().err().map(|error| explain("No onset was estimated", error));
+        self.alert.skipped.extend(problem);
         let (state, mut options) = (self.engine.state(&self.ledger).await?, Params::default());
-        if let Some(Window { start, end }) = healthy.filter(|_| state.qualify_onset().is_some()) {
+        let estimate = estimate.ok().filter(|_| state.qualify_onset().is_some());
+        // A past alert must not be mixed with the next incident.
+        let earliest = self.alert.started.plus_secs(MIN_SECS_AFTER);
+        let to = estimate.and_then(|it| it.ended).map(|at| at.max(earliest).rfc3339());
+        if let Some(Window { start, end }) = estimate.and_then(|it| it.healthy) {
             options.0.insert("healthy_from".to_owned(), start.rfc3339());
             options.0.insert("healthy_to".to_owned(), end.rfc3339());
         }
@@ -77,7 +81,14 @@ impl FirstPass {
             let has_traces = kind.find_language(api::traces::NAME).is_some();
             if kind.has_metrics() || kind.has_documents() || has_traces {
                 names.push(config.name.clone());
-                scans.push(self.scan(&state, &stream.key, &config.name, options.clone()));
+                let request = QueryRequest {
+                    stream: stream.key.clone(),
+                    from: String::new(),
+                    to: to.clone().unwrap_or_default(),
+                    matchers: suggest_matchers(&state).0,
+                    options: options.clone(),
+                };
+                scans.push(self.scan(&state, &config.name, request));
             }
         }
         let results = futures::future::join_all(scans).await;
@@ -88,8 +99,8 @@ impl FirstPass {
         Ok(())
     }
 
-    /// Pins the chart and moves the onset. Returns the healthy time that the chart shows.
-    async fn chart(&mut self) -> Result<Option<Window>, ApiError> {
+    /// Pins the chart and moves the onset.
+    async fn chart(&mut self) -> Result<Onset, ApiError> {
         let state = self.engine.state(&self.ledger).await?;
         let (stream, name, condition) = self.find_rule(&state).await?;
         let (actor, command_id, started) = (system_actor(), ids::command(), self.alert.started);
@@ -146,7 +157,7 @@ impl FirstPass {
             events
         })
         .await?;
-        estimate.map(|it| it.healthy).ok_or_else(|| skip("the chart shows no clear change"))
+        estimate.ok_or_else(|| skip("the chart shows no clear change"))
     }
 
     /// The stream, source and expression of the alert's rule. No URL from the alert is fetched.
@@ -177,18 +188,11 @@ impl FirstPass {
         series.labels.iter().all(|(name, value)| self.firing.allows(name, value))
     }
 
-    async fn scan(
-        &self,
-        state: &State,
-        stream: &StreamKey,
-        name: &str,
-        options: Params,
-    ) -> Result<(), ApiError> {
+    async fn scan(&self, state: &State, name: &str, request: QueryRequest) -> Result<(), ApiError> {
         let (engine, actor, command_id) = (&self.engine, system_actor(), ids::command());
         engine.authorize_source(&self.opener, name).await?;
+        let stream = &request.stream.clone();
         let source = engine.open_source(&actor, (&self.ledger, state), &command_id, stream).await?;
-        let (from, to, matchers) = (String::new(), String::new(), suggest_matchers(state).0);
-        let request = QueryRequest { stream: stream.clone(), from, to, matchers, options };
         let analysis = engine.registry().find(NAME).ok_or(ApiError::Missing)?;
         let source = source.for_analysis(NAME);
         for started in analysis.run_queries(&source, request).await? {
