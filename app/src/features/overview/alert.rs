@@ -30,7 +30,7 @@ pub(super) fn follow_alert(page: PageContext, initial: AlertView, seq: u64) -> A
             on_cleanup(move || timer.clear());
         }
     });
-    let alert = Memo::new(move |_| loaded.get());
+    let alert = Memo::new(move |_| loaded.get().filter(|alert| *alert != AlertView::default()));
     (move || alert.get().map(|alert| render(page, alert))).into_any()
 }
 
@@ -47,7 +47,7 @@ fn render(page: PageContext, alert: AlertView) -> AnyView {
         let rows = leads.into_iter().map(|lead| view! { <li>{lead}</li> }).collect_view();
         view! {
             <p><b>{headline}</b> " " <a href=page.path("changes")>"What changed"</a></p>
-            <ul>{rows}</ul>
+            <ul class="stack tight">{rows}</ul>
         }
     });
     let skipped = (!skipped.is_empty()).then(|| view! { <p class="meta">{skipped.join(" ")}</p> });

@@ -4,7 +4,7 @@ use charts::{Annotation, Marker};
 use evidence::time::{Micros, Window};
 use ledger::event::MomentKind;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::rules::explanations;
+use ledger::rules::{explanations, milestone_times};
 use ledger::state::State;
 use ledger::text::citations;
 use ledger::view::timeline_list::timeline_strip;
@@ -52,7 +52,11 @@ pub(super) fn list_markers(
         until: moment.occurred.until,
         series: moment.told.series.clone(),
     });
-    let places = moments.filter(|mark| is_active(mark.id)).chain(shown);
+    let [_, detected, ..] = milestone_times(state);
+    let alert = detected.moment.map(AnyId::from).zip(detected.at);
+    let alert = alert.filter(|it| state.find_alert_chart() == Some(id) && !cites(it.0));
+    let alert = alert.map(|(entry, at)| mark(entry, at, None));
+    let places = moments.filter(|mark| is_active(mark.id)).chain(alert).chain(shown);
     let mut markers: Vec<Marker> = places.map(|place| Marker::new(state, place)).collect();
     // A change that has nothing to do with the explanation must not name a cluster.
     if !markers.is_empty() && !explanations(state).is_empty() {
