@@ -345,6 +345,7 @@ const queries = [
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
   ...["overview-page", "overview-steps", "overview-alert", "ticket-template"].map((name) => [name, "", MEMBERS]),
   ["steps", "id=H-1", MEMBERS],
+  ["steps-of-explanation", "", MEMBERS],
   ["hypothesis-board", "", MEMBERS],
   ["hypothesis-reviews", "", MEMBERS],
   ["timeline-view", "", MEMBERS],

@@ -79,8 +79,9 @@ test("a result is disputed, answered again from an earlier finding, and becomes 
 });
 
 test("a finding in a drawer rules out a typed hypothesis, and is confirmed there", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-metrics", `${path}?dialog=item&item=E-72`);
-  const drawer = dialog(page, "E-72");
+  const { context, page, complaints } = await demo.open(browser, "demo-metrics", path);
+  await page.getByRole("link", { name: "E-55" }).first().click();
+  const drawer = dialog(page, "E-55");
   await drawer.getByRole("textbox", { name: "Finding" }).fill("The network was idle.");
   await drawer.getByLabel("Meaning").selectOption("supports");
   await drawer.getByText("not a passed test").waitFor();
@@ -89,7 +90,7 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await drawer.getByRole("button", { name: "Record finding" }).click();
   await drawer.getByText(/F-\d+ saved/).waitFor();
   await page.keyboard.press("Escape");
-  const ruledOut = page.getByRole("region", { name: "Ruled out" }).getByRole("article", { name: "H-8" });
+  const ruledOut = page.getByRole("region", { name: "Ruled out" }).getByRole("article").filter({ hasText: "A saturated link" });
   assert.match(await ruledOut.innerText(), /A saturated link.*The network was idle\./s);
   await context.close();
   assert.deepEqual(complaints, []);

@@ -23,18 +23,30 @@ use ledger::{
     view::steps::{main_hypothesis, steps_view},
 };
 
-/// The steps with their evidence. An empty `id` stands for the main hypothesis.
+/// Like [`read_steps`]. An empty `id` stands for the main hypothesis, which may not exist.
+#[server(prefix = "/rpc", endpoint = "steps-of-explanation", input = GetUrl, output = Text)]
+pub async fn load_steps(
+    slug: Slug,
+    #[server(default)] id: String,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Option<StepsView>, ApiError> {
+    let state = super::load_snapshot(&slug, at).await?.state;
+    let id = if id.is_empty() { main_hypothesis(&state).map(String::from) } else { Some(id) };
+    let Some(id) = id else { return Ok(None) };
+    Ok(Some(read_steps(slug, id, at).await?.view))
+}
+
+/// The steps with their evidence.
 #[server(prefix = "/rpc", endpoint = "steps", input = GetUrl, output = Text)]
 pub async fn read_steps(
     slug: Slug,
-    #[server(default)] id: String,
+    id: String,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<StepsView>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let state = &snapshot.state;
-    let id = if id.is_empty() { main_hypothesis(state) } else { id.parse().ok() };
-    let id = id.ok_or(ApiError::Missing)?;
+    let id: HypothesisId = id.parse().map_err(|_| ApiError::Missing)?;
     let view = if state.steps(id).is_empty() {
         steps_view(state, id).ok_or(ApiError::Missing)?
     } else {

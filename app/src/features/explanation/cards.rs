@@ -1,6 +1,6 @@
 //! The leading explanation as steps, beside what is still to test and what was ruled out.
 
-use crate::api::steps::read_steps;
+use crate::api::steps::load_steps;
 use crate::features::charts::refresh::keep_current;
 use crate::features::hypotheses::list::{HypothesisList, Row, next_view, render_status};
 use crate::features::steps::list::render_chain;
@@ -11,9 +11,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
-use api::error::ApiError;
-use evidence::time::Micros;
-use ledger::id::{HypothesisId, Slug};
+use ledger::id::HypothesisId;
 use ledger::view::hypothesis::NextQuestion;
 use ledger::view::hypothesis_board::HypothesisCard;
 use ledger::view::hypothesis_review::HypothesisReviews;
@@ -25,19 +23,6 @@ use leptos::prelude::*;
 pub(super) struct Featured {
     id: Memo<Option<HypothesisId>>,
     steps: Memo<Option<StepsView>>,
-}
-
-/// An empty `id` stands for the main hypothesis, which may not exist.
-pub(super) async fn load_steps(
-    slug: Slug,
-    id: String,
-    at: Option<Micros>,
-) -> Result<Option<StepsView>, ApiError> {
-    let is_optional = id.is_empty();
-    match read_steps(slug, id, at).await {
-        Err(ApiError::Missing) if is_optional => Ok(None),
-        page => page.map(|page| Some(page.view)),
-    }
 }
 
 impl Featured {

@@ -1,7 +1,8 @@
 //! The hypotheses page and its tabs.
 
-use super::cards::{Explanation, Featured, load_steps};
+use super::cards::{Explanation, Featured};
 use crate::api::hypotheses::read_reviewed_board;
+use crate::api::steps::load_steps;
 use crate::features::findings::contradictions::ContradictionList;
 use crate::features::findings::retractions::RetractionTable;
 use crate::features::hypotheses::list::HypothesisList;

@@ -262,8 +262,9 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
     onset.into_iter().chain(changes).collect()
 }
 
-/// The timed steps of the explanations, except those that a recorded entry already tells.
-pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
+/// The steps of the explanations, except those that a recorded entry already tells. One without a
+/// time appears as a discovery, when its finding was recorded.
+fn step_entries(state: &State) -> Vec<EntryRow> {
     let mut entries = Vec::new();
     for hypothesis in explanations(state) {
         let Some(written) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps)
@@ -271,7 +272,13 @@ pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
             continue;
         };
         for (step, row) in state.steps(hypothesis.id).iter().zip(list_steps(state, hypothesis)) {
-            let Some(at) = step.at.filter(|_| !row.is_flagged) else { continue };
+            let finding = step.finding.and_then(|id| state.findings.get(&id));
+            let at = step.at.or(finding.map(|finding| finding.recorded.at));
+            let Some(at) = at.filter(|_| !row.is_flagged) else { continue };
+            let (category, verb) = match step.at {
+                Some(_) => (Category::Event, ""),
+                None => (Category::Typed(EntryType::Investigation), " found"),
+            };
             let is_told = state.timeline_entries().any(|entry| {
                 entry.occurred.at.secs() == at.secs()
                     && state.retraction_of(entry.id).is_none()
@@ -279,9 +286,9 @@ pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
             });
             let note = if step.is_inferred { " (inferred)" } else { "" };
             entries.extend((!is_told).then(|| EntryRow {
-                text: Prose(format!("{}{note}: {}", row.label, row.text.0)),
+                text: Prose(format!("{}{verb}{note}: {}", row.label, row.text.0)),
                 evidence: Vec::from_iter(row.source),
-                category: Category::Event,
+                category,
                 ..EntryRow::automatic(at, written.stamp.at, EntryType::Impact, "")
             }));
         }
