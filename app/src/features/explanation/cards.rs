@@ -2,6 +2,7 @@
 
 use crate::api::steps::load_steps;
 use crate::features::charts::refresh::keep_current;
+use crate::features::findings::meaning::render_unused_findings;
 use crate::features::hypotheses::list::{HypothesisList, Row, next_view, render_status};
 use crate::features::steps::list::render_chain;
 use crate::live::live_view;
@@ -78,7 +79,7 @@ pub(super) fn Explanation(
         }
     };
     let no_story = move || {
-        let text = "When you record a finding, give it a meaning such as Cause or Impact.";
+        let text = "Use your findings as steps, such as Cause or Impact.";
         let is_empty = featured.id.read().is_none();
         is_empty.then(|| empty_state(Icon::Flask, "No explanation yet", text, None))
     };
@@ -96,6 +97,7 @@ pub(super) fn Explanation(
             <section class="card steps-in-full" aria-label="Explanation">
                 <For each=move || featured.id.get() key=|id| *id children=story/>
                 {no_story}
+                <Show when=move || page.can_write()>{render_unused_findings()}</Show>
             </section>
             <div class="stack">
                 <section class="card" aria-label="Still to test">

@@ -1,7 +1,7 @@
 //! A finding in full.
 
 use super::list::list_actions;
-use super::meaning::render_meanings;
+use super::meaning::{OFFER, render_meanings};
 use super::retractions::render_save_trap;
 use crate::ui::absence::explain_absence;
 use crate::ui::chip::chip_list;
@@ -69,7 +69,7 @@ fn render_actions(finding: &FindingView) -> Option<AnyView> {
         view! {
             <div class="cluster">
                 {render_meanings(finding.id)}
-                <a class="button" href=url("add-meaning")>"Add meaning"</a>
+                <a class="button" href=url("add-meaning")>{OFFER}</a>
                 <a class="button" href=url("amend")>"Amend"</a>
                 <a class="button" href=url("retract") data-key=shortcut>"Retract"</a>
                 {menu(&format!("Actions for {}", finding.id), list_actions(finding))}

@@ -1,6 +1,6 @@
 //! Findings as rows with a menu.
 
-use super::meaning::render_meanings;
+use super::meaning::{OFFER, render_meanings};
 use crate::live::live_view;
 use crate::ui::absence::render_absence_status;
 use crate::ui::chip::Chip;
@@ -91,7 +91,7 @@ pub(super) fn list_actions(finding: &FindingView) -> Vec<MenuItem> {
         return items;
     }
     items.extend([
-        dialog("Add meaning", "add-meaning"),
+        dialog(OFFER, "add-meaning"),
         dialog("Amend", "amend"),
         dialog("Set a short title", "rename"),
         dialog("Add reasoning", "add-reasoning"),

@@ -1,15 +1,21 @@
 //! The control that makes a finding a step, or a reason for or against a hypothesis.
 
 use crate::live::live_view;
+use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_button;
 use crate::ui::field::{options, render_options};
 use crate::ui::list::CollectView;
 use ledger::id::FindingId;
-use ledger::rules::linked_findings;
+use ledger::rules::{linked_findings, root_cause};
 use ledger::state::State;
+use ledger::text::{headline, skip_cited_lines};
 use ledger::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use ledger::view::steps::main_hypothesis;
 use leptos::prelude::*;
 
+pub(super) const OFFER: &str = "Use as a step, or rule out…";
+const MAX_UNUSED: usize = 6;
+const MAX_UNUSED_CHARS: usize = 160;
 const STEPS: [(&str, &str); 4] = [
     ("trigger", "Trigger: what set it off"),
     ("cause", "Cause: what is broken"),
@@ -29,7 +35,7 @@ pub(crate) fn render_meaning_fields(form: &str, required: bool) -> AnyView {
         move || names.get().1.map(|name| format!("Unless you name another, it joins {name}"));
     view! {
         <select class="input" name="meaning[kind]" aria-label="Meaning" required=required>
-            <option value="">"Add meaning"</option>
+            <option value="">{OFFER}</option>
             <optgroup label="A step in the explanation">{render_options(options(&STEPS), "")}</optgroup>
             <optgroup label="A hypothesis">{render_options(options(&VERDICTS), "")}</optgroup>
         </select>
@@ -70,21 +76,53 @@ fn name_hypotheses(state: &State) -> (Vec<String>, Option<String>) {
     (names, default)
 }
 
-/// For example, `Cause in H-1, Rules out H-2`. Follows live updates.
-pub(super) fn render_meanings(id: FindingId) -> AnyView {
-    let meanings = live_view(Vec::new(), move |live| {
-        let state = &live.state;
-        let described = state.hypotheses.keys().filter_map(|hypothesis| {
-            let step = state.steps(*hypothesis).into_iter().find(|step| step.finding == Some(id));
-            let link = linked_findings(state, *hypothesis).find(|(found, _)| found.id == id);
-            Some(match (step, link) {
-                (_, Some((_, true))) => format!("Rules out {hypothesis}"),
-                (Some(step), _) => format!("{} in {hypothesis}", step.role.label()),
-                (None, link) => link.map(|_| format!("Supports {hypothesis}"))?,
-            })
-        });
-        Some(described.collect::<Vec<String>>())
+/// For example, `Cause in H-1` and `Rules out H-2`.
+fn list_meanings(state: &State, id: FindingId) -> Vec<String> {
+    let described = state.hypotheses.keys().filter_map(|hypothesis| {
+        let step = state.steps(*hypothesis).into_iter().find(|step| step.finding == Some(id));
+        let link = linked_findings(state, *hypothesis).find(|(found, _)| found.id == id);
+        Some(match (step, link) {
+            (_, Some((_, true))) => format!("Rules out {hypothesis}"),
+            (Some(step), _) => format!("{} in {hypothesis}", step.role.label()),
+            (None, link) => link.map(|_| format!("Supports {hypothesis}"))?,
+        })
     });
+    described.collect()
+}
+
+/// Follows live updates.
+pub(super) fn render_meanings(id: FindingId) -> AnyView {
+    let meanings = live_view(Vec::new(), move |live| Some(list_meanings(&live.state, id)));
     let text = move || Some(meanings.read().join(", ")).filter(|text| !text.is_empty());
     (move || text().map(|text| view! { <span class="badge info">{text}</span> })).into_any()
+}
+
+/// The latest findings without a meaning, until a root cause is marked.
+fn list_unused(state: &State) -> Vec<(FindingId, String)> {
+    if root_cause(state).is_some() {
+        return Vec::new();
+    }
+    let unused = state.findings.values().rev().filter(|finding| {
+        state.retraction_of(finding.id).is_none() && list_meanings(state, finding.id).is_empty()
+    });
+    unused
+        .take(MAX_UNUSED)
+        .map(|finding| (finding.id, headline(skip_cited_lines(&finding.text), MAX_UNUSED_CHARS)))
+        .collect()
+}
+
+pub(crate) fn render_unused_findings() -> AnyView {
+    let unused = live_view(Vec::new(), |live| Some(list_unused(&live.state)));
+    let rows = move || {
+        let rows = unused.get().into_iter().map(|(id, text): (FindingId, String)| {
+            let button = dialog_button(OFFER, "link", "add-meaning", &[("item", &id.to_string())]);
+            view! { <li class="row">{id_chip(id)} <span class="grow">{text}</span> {button}</li> }
+        });
+        let rows = rows.collect_view();
+        (!rows.is_empty()).then(|| {
+            view! { <h3 class="group-header">"Findings not used yet"</h3> <ul>{rows}</ul> }
+                .into_any()
+        })
+    };
+    rows.into_any()
 }

@@ -81,7 +81,7 @@ fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
 fn TestFields(page: PageContext) -> impl IntoView {
     view! {
         <label class="field">
-            <b>"Refuted if"</b>
+            <b>"Refuted if (required)"</b>
             <input
                 class="input"
                 name="observation"

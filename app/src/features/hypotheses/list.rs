@@ -125,12 +125,16 @@ pub(crate) fn render_row(
         _ => "row hypothesis",
     };
     let has_buttons = matches!(status, HypothesisStatus::Leading | HypothesisStatus::Hunch);
+    let is_open = !has_buttons && review.role.is_none() && status > HypothesisStatus::Leading;
+    let rule_out = (can_write && is_open && !status.is_eliminated())
+        .then(|| dialog_button("Rule out", "link", "rule-out", &[("item", &id.to_string())]));
     view! {
         <article class=class id=id.to_string() aria-label=id.to_string()>
             {id_chip(id)}
             <div>
                 {render_statement(card, review, chips)}
                 {(can_write && has_buttons).then(|| render_buttons(card))}
+                {rule_out}
             </div>
             {render_tests(card, review, chips, can_write)}
             {can_write.then(|| render_menu(card, review))}
