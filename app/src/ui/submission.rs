@@ -79,10 +79,14 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Submission<Out> {
     }
 
     pub fn send(self, fields: &[(&str, &str)]) {
+        self.send_then(fields, |_| ());
+    }
+
+    pub(crate) fn send_then(self, fields: &[(&str, &str)], then: impl FnOnce(&Out) + 'static) {
         let encode = |text: &str| String::from(js_sys::encode_uri_component(text));
         let pairs: Vec<String> =
             fields.iter().map(|(name, value)| format!("{name}={}", encode(value))).collect();
-        self.send_encoded(pairs.join("&"), |_| ());
+        self.send_encoded(pairs.join("&"), then);
     }
 
     /// Disconnects the pending call, which the server may already have finished.

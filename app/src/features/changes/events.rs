@@ -144,8 +144,12 @@ pub(super) fn render_event(leads: Leads, opened: OpenLists, change: &Event, axis
 
 /// For a timeline entry or an action.
 fn name_event(change: &Event) -> String {
-    let version = (!change.after.is_empty()).then(|| format!(": {}", quote(&change.after)));
-    format!("{}{}", escape_markdown(&change.title), version.unwrap_or_default())
+    let title = escape_markdown(&change.title);
+    match find_versions(change) {
+        Some((old, new)) => format!("{title} from {} to {}", quote(old), quote(new)),
+        None if change.after.is_empty() => title,
+        None => format!("{title}: {}", quote(&change.after)),
+    }
 }
 
 /// A release during the impact is a rollback or a fix.

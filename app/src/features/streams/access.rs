@@ -69,7 +69,7 @@ pub(super) fn render_access(
         )
             .into_any(),
         QueryAccess::Coordinates if !page.header.read().solo => view! {
-            {dialog_button("Assign owner", "button", "assign-stream", &params)}
+            {(!page.is_alone()).then(|| dialog_button("Assign owner", "button", "assign-stream", &params))}
             <Show when=move || can_start_solo>
                 <CommandForm action={Submission::to::<StartSolo>()} name="start-solo">
                     <button class="button primary">"Investigate solo"</button>

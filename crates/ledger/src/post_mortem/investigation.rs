@@ -169,6 +169,9 @@ fn describe_effect(state: &State, action: &Action) -> String {
             describe_change(before, after),
             cite([before.evidence, after.evidence])
         ));
+        if let Some((_, effect)) = &action.expects {
+            text.push_str(&format!("\nMetric: {}", code_span(effect.ask.text())));
+        }
     }
     let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
     text.extend(note.map(|note| format!("\n{}", single_line(note))));
