@@ -116,7 +116,12 @@ fn render_service(
     let is_changed = service.state != ServiceState::Unchanged;
     let has_values = |it: &&Measured| it.shift.before.or(it.shift.after).is_some();
     let overall = service.overall.iter().map(|it| it.as_ref().filter(has_values));
+    // The row also states its strongest signal, which may measure only part of a column's.
+    let has_part = |whole: &Measured| {
+        service.signals.first().is_some_and(|it| it.kind == whole.kind && it != whole)
+    };
     let columns = COLUMNS.into_iter().zip(overall).map(|(name, signal)| match signal {
+        Some(signal) if signal.service == service.name && has_part(signal) => render_signal(leads, signal, axis, name, "overall"),
         Some(signal) if signal.service == service.name => render_signal(leads, signal, axis, name, ""),
         Some(signal) => render_signal(leads, signal, axis, name, &format!("seen by {}", signal.service)),
         None => view! { <p class="vital meta"><span class="vital-name">{name} " "</span> "Not measured"</p> }.into_any(),
