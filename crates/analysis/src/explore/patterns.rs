@@ -16,6 +16,8 @@ use std::time::Duration;
 pub(super) const TREND_BUCKETS: u8 = 20;
 /// With fewer lines, a late first line may be chance.
 const MIN_LINES_TO_TRIM: u64 = 100;
+/// A shorter time without lines may be a pause.
+const MIN_SILENCE_SECS: i64 = 300;
 
 /// The lines that pass a pattern's filters, according to the source.
 #[derive(Clone, Debug, Default)]
@@ -90,7 +92,9 @@ pub(super) fn mine(
         });
         Some(PatternRow { ratio: comparison.ratio, ..row })
     };
-    let comparisons = mined.compare(measure(current.window), measure(covered), &confirmed);
+    let end = find_early_end(current).unwrap_or(current.window.end);
+    let active = Window { end, ..current.window };
+    let comparisons = mined.compare(measure(active), measure(covered), &confirmed);
     PatternsView {
         patterns: comparisons.iter().filter_map(judge).collect(),
         sample: current.size(),
@@ -165,6 +169,14 @@ pub(super) fn to_entry(line: &LogLine, weight: f64, period: Period) -> Entry<'_>
 
 pub(super) fn measure(window: Window) -> Duration {
     Duration::from_micros(window.end.0.saturating_sub(window.start.0).try_into().unwrap_or(0))
+}
+
+/// When the lines end, if that is long before the window does. The time after it would make every
+/// rate seem to have fallen.
+pub(super) fn find_early_end(sample: &Sample) -> Option<Micros> {
+    let end = sample.lines.iter().filter_map(|(line, _)| line.at).max()?.plus_secs(1);
+    let silence = MIN_SILENCE_SECS.max(sample.window.secs() / 5);
+    (sample.total >= MIN_LINES_TO_TRIM && end.plus_secs(silence) < sample.window.end).then_some(end)
 }
 
 /// Leaves out the time before the logs begin, which would make every rate seem to have grown.

@@ -5,7 +5,7 @@ use super::counts::{find_gap, read_counts};
 use super::differences::{compare_groups, compare_slowest, compare_windows};
 use super::levels::read_histogram;
 use super::lines::summarize_lines;
-use super::patterns::{PatternCount, mine};
+use super::patterns::{PatternCount, find_early_end, mine};
 use super::plan::{MAX_LINES, PAGE_LINES};
 use super::sample::Sample;
 use super::selector::{Matcher, Matching};
@@ -276,6 +276,12 @@ impl Reader<'_> {
             self.accept(loaded, "The baseline")
         };
         let compared = baseline.as_ref().map(|baseline| baseline.window);
+        if let Some(end) = compared.and(find_early_end(&current)) {
+            let end = end.day_time();
+            self.note(&format!(
+                "The lines end at about {end} UTC, so rates are compared up to then."
+            ));
+        }
         let (counts, windows) = self.load_counts(compared).await;
         let roles = self.annotation.roles.clone();
         let view = self.store.compute(move || mine(&current, baseline.as_ref(), &counts, &roles));

@@ -156,6 +156,19 @@ fn a_pattern_that_a_sample_lacks_is_not_yet_new() {
 }
 
 #[test]
+fn the_time_after_the_last_line_does_not_lower_a_rate() {
+    let sample = |window: Window| {
+        let create = |index: i64| {
+            let at = Some(window.start.plus_secs(3 * index));
+            (LogLine { at, ..line("sale done", &[("level", "info")]) }, 1.0)
+        };
+        Sample { window, total: 200, lines: (0..200).map(create).collect() }
+    };
+    let view = find_patterns(&sample(minutes(10, 70)), Some(&sample(minutes(0, 10))), &[]);
+    assert_eq!(view.patterns[0].change, Some(Change::Unchanged));
+}
+
+#[test]
 fn the_filters_of_a_pattern_select_only_its_lines() {
     let kinds = [
         ("request failed", "cart"),
