@@ -107,7 +107,7 @@ test("a published version can be signed and compared, and later edits do not cha
   assert.match(published, /Version 1[^]*A lock was held[^]*one server/);
   await chooseFromMenu(page, "Actions for version 1", "Sign off");
   await page.getByText("Signed by Ada").waitFor();
-  await send("write-section", { part: "hypotheses", text: "A disk failed." });
+  await send("accept-for-customers", { title: "Under test", text: "A disk failed." });
   await chooseFromMenu(page, "Actions for version 1", "Compare");
   await page.getByRole("insertion").getByText("A disk failed.").waitFor();
   await page.keyboard.press("Escape");

@@ -98,9 +98,9 @@ async function investigate(page, act) {
   await open(LOGS);
   await press("Run");
   await act(main.getByRole("tab", { name: "Patterns" }), "click");
-  const pattern = main.locator("li.pattern", { hasText: "seating unavailable" }).first();
-  await pattern.waitFor();
-  await record(main, STEPS.impact, "impact", { cite: pattern.getByRole("button", { name: /^Cite/ }) });
+  // A pattern can be cited once the counts are final.
+  await main.locator("li.pattern").getByRole("button", { name: /^Cite/ }).first().waitFor();
+  await record(main, STEPS.impact, "impact");
 
   await open("What changed");
   await follow(/^Measure effect: pricing/);
@@ -142,15 +142,16 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   const body = await read("main");
   for (const text of [CAUSE, ...Object.values(STEPS), "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
   assert.doesNotMatch(body, /Not confirmed|No evidence yet/);
+  assert.match(await read("#root-cause"), /has not passed a test/);
   assert.equal(await file.locator("#root-cause tbody tr").count(), 4);
   for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}.*${reason}`));
   assert.match(await read("#key-times"), new RegExp(`Detected\\s+26 Dec ${alert.time.slice(11, 19)}\\s`));
 
   assert.match(await read("#proof"), /stop reading voucher codes in clear text.*\nservices\/pricing\/main\.js\n/);
   assert.match(await read("#proof ins:last-of-type"), /^25: \+ {2}return rows\.find/);
-  assert.match(await read("#proof"), /× .*seating unavailable/);
+  assert.match(await read("#proof"), /× .*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
-  assert.match(await read("#resolution"), /pricing deployed.*3\.5\.1.*Improved/);
+  assert.match(await read("#resolution"), /pricing deployed.*3\.5\.1.*Improved.*a median of [\d.]+% before/);
 });
 
 test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {

@@ -46,6 +46,13 @@ fn tabulate(rows: Vec<[String; 3]>) -> Vec<Block> {
 
 fn build_row(state: &State, record: &Evidence) -> [String; 3] {
     let content = match &record.what {
+        // The explorer's own request says less than its title.
+        EvidenceKind::Run(run)
+            if run.query.ask.exploration().is_some()
+                && run.query.ask.entered_text().starts_with('{') =>
+        {
+            title_of(state, record)
+        }
         EvidenceKind::Run(run) => {
             let mut query =
                 run.query.ask.entered_text().split_whitespace().collect::<Vec<_>>().join(" ");

@@ -11,7 +11,7 @@ use crate::state::{Action, Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::action_list::{ActionStatus, action_status, describe_status};
 use crate::view::context::describe_result;
-use evidence::reading::Summary;
+use evidence::reading::{Headline, Summary};
 
 /// The chart on page one: a pinned chart, or else an action that helped, or else the symptom.
 pub(super) fn lead_chart(state: &State) -> Option<Block> {
@@ -54,7 +54,10 @@ pub(super) fn is_quoted(state: &State, id: EvidenceId) -> bool {
             raw.is_some() && !matches!(material, Material::File { .. } | Material::Picture { .. })
         }
         EvidenceKind::Run(_) => record.summary().is_some_and(|summary| {
-            summary.series == 0 && summary.items > 0 && !is_pinned(state, id)
+            let has_lines = summary.items > 0 && !is_pinned(state, id);
+            // Patterns are stored rows, and no lines of the response.
+            let has_rows = summary.items == 0 && state.find_stored_rows(id).is_some();
+            summary.series == 0 && (has_lines || has_rows)
         }),
     })
 }
@@ -103,6 +106,19 @@ fn plot_action(state: &State, action: &Action) -> Block {
             action.id
         ),
     )
+}
+
+/// The metric of an action and its medians, as a sentence. `None` if it has several series.
+pub(super) fn describe_medians(state: &State, action: &Action) -> Option<String> {
+    let (_, before, after) = action.measured.as_ref()?;
+    let record = state.evidence.get(&after.evidence)?;
+    let unit = describe_result(state, record).headline.unit;
+    let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
+    let is_known =
+        before.series.len() <= 1 && !before.median.is_empty() && !after.median.is_empty();
+    let (title, from, to) =
+        (title_of(state, record), format(&before.median), format(&after.median));
+    is_known.then(|| format!(" {title}: a median of {from} before, and {to} after."))
 }
 
 fn chart(of: impl Into<AnyId>, caption: String) -> Block {

@@ -1,6 +1,6 @@
 //! Renders a document as Markdown (CommonMark with tables).
 
-use super::{Attachments, Block, Document, ExportOptions, LEAD_CHART, OPEN_POINTS, drawing_file};
+use super::{Attachments, Block, Document, ExportOptions, OPEN_POINTS, drawing_file};
 use crate::id::{AnyId, EvidenceId};
 use crate::text::tokens::{Token, tokenize_line};
 use crate::text::{
@@ -23,9 +23,12 @@ pub fn markdown_with_attachments(
         document.facts.iter().map(|(name, value)| format!("{name}: {value}")).collect();
     let mut blocks = vec![format!("# {}", escape_markdown(&document.title)), render_list(&facts)];
     let has_charts = !options.charts.is_empty();
-    for section in
-        document.sections.iter().filter(|section| has_charts || section.anchor != LEAD_CHART)
-    {
+    // Without charts, a section of nothing but their captions is left out.
+    let is_shown = |block: &Block| match block {
+        Block::Chart { of, .. } => has_charts || attachments.excerpts.contains_key(of),
+        _ => true,
+    };
+    for section in document.sections.iter().filter(|section| section.blocks.iter().any(is_shown)) {
         writer.retracted = document.retracted_in(section);
         blocks.push(format!("## {}", escape_markdown(&section.heading)));
         blocks.extend(section.blocks.iter().map(|block| writer.render_block(block)));

@@ -7,6 +7,7 @@ use super::{
 };
 use crate::actor::Names;
 use crate::event::{Attribute, Part, Profile};
+use crate::rules::{explanations, passed_tests};
 use crate::state::{Incident, Published, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
@@ -124,7 +125,9 @@ fn build_internal(
         sections.push(section("description", "Initial report", description));
     }
     let proof = proof::prove_explanations(state, &sections);
-    sections.push(section("proof", "Proof of the cause", proof));
+    let is_tested = explanations(state).into_iter().all(|cause| passed_tests(state, cause) > 0);
+    let heading = if is_tested { "Proof of the cause" } else { "Evidence for the cause" };
+    sections.push(section("proof", heading, proof));
     if !appendices.is_empty() {
         let introduction = introduce_appendix(points.len() + numbers.list().count());
         sections.push(section(APPENDIX, "Appendix", vec![introduction]));

@@ -5,7 +5,10 @@ use super::sections::{bullets, heading, prose, section, table};
 use super::timeline::format_moment;
 use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures, proof};
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use crate::rules::{contributing_factors, explain_ruling_out, milestone_times, state_since};
+use crate::rules::{
+    contributing_factors, explain_ruling_out, milestone_times, passed_tests, root_causes,
+    state_since,
+};
 use crate::state::{Action, Hypothesis, Incident, State};
 use crate::steps::StepRole;
 use crate::text::{escape_markdown, skip_cited_lines};
@@ -28,6 +31,13 @@ pub(super) fn first_page(state: &State, incident: &Incident, profile: Profile) -
     // An author's own account of the cause needs no stand-in.
     let may_derive = profile == Profile::Internal && written(Part::Hypotheses).is_none();
     cause.extend(proof::list_all_steps(state, may_derive));
+    for untested in root_causes(state).into_iter().filter(|it| passed_tests(state, it) == 0) {
+        cause.push(prose(format!(
+            "The root cause ({}) fits the evidence, but **has not passed a test** that could have \
+             proved it wrong.",
+            untested.id
+        )));
+    }
     let done = completed_actions(state);
     let list_done = |is_wanted: fn(ActionStatus) -> bool| {
         let wanted = done.iter().filter(|action| is_wanted(action_status(state, action).0));
@@ -196,7 +206,8 @@ fn list_actions<'a>(state: &State, actions: impl Iterator<Item = &'a Action>) ->
         let time = action.done.as_ref().map(|done| format!("**{}:** ", format_moment(done.at)));
         let (text, outcome) = (single_line(&action.text), describe_status(state, action));
         let text = text.trim_end_matches('.');
-        format!("{}{text} ({}). {outcome}.", time.unwrap_or_default(), action.id)
+        let medians = figures::describe_medians(state, action).unwrap_or_default();
+        format!("{}{text} ({}). {outcome}.{medians}", time.unwrap_or_default(), action.id)
     });
     bullets(items.collect(), MAX_LISTED)
 }

@@ -10,6 +10,7 @@ use crate::rules::{incident_start, milestone_times};
 use crate::state::{Moment, State};
 use crate::text::{Prose, escape_markdown};
 use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, extent, items, layout, svg_for};
+use crate::view::timeline_list::step_entries;
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
@@ -90,7 +91,8 @@ pub(super) fn list_public_entries(state: &State) -> Vec<String> {
     sort_rows(rows)
 }
 
-/// The pinned entries, or all entries if none is pinned, with status changes and completed actions.
+/// The pinned entries, or all entries if none is pinned, with the onset, the timed steps, status
+/// changes and completed actions.
 pub(super) fn list_entries(state: &State) -> Vec<Block> {
     let has_pins = active_entries(state).any(|entry| is_pinned(state, entry));
     let (shown, omitted): (Vec<_>, Vec<_>) =
@@ -113,10 +115,19 @@ pub(super) fn list_entries(state: &State) -> Vec<Block> {
         let text = format!("{} ({})", single_line(&action.text), action.id);
         Some((at, [String::new(), format_moment(at), text]))
     });
+    let [onset, ..] = milestone_times(state);
+    let began = onset.at.filter(|_| onset.moment.is_none());
+    let began = began.map(|at| (at, onset.milestone.label().to_owned()));
+    let steps =
+        step_entries(state).into_iter().map(|step| (step.occurred.at, single_line(&step.text.0)));
+    let derived = began
+        .into_iter()
+        .chain(steps)
+        .map(|(at, text)| (at, [String::new(), format_moment(at), text]));
     let mut blocks = draw(state, &shown.iter().map(|entry| entry.id.into()).collect());
     blocks.extend(table(
         ["ID", "Time", "Event"],
-        sort_rows(recorded.chain(automatic).chain(actions).collect()),
+        sort_rows(recorded.chain(derived).chain(automatic).chain(actions).collect()),
     ));
     if !omitted.is_empty() {
         let subject = if omitted.len() == 1 { "entry is" } else { "entries are" };

@@ -264,7 +264,7 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
 
 /// The steps of the explanations, except those that a recorded entry already tells. One without a
 /// time appears as a discovery, when its finding was recorded.
-fn step_entries(state: &State) -> Vec<EntryRow> {
+pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
     let mut entries = Vec::new();
     for hypothesis in explanations(state) {
         let Some(written) = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps)
