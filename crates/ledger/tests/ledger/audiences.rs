@@ -190,7 +190,7 @@ fn resolving_dates_an_outdated_status_and_reaches_the_timeline() {
         "The incident was resolved on",
         "said:\n\nRolling back.",
         "Time to resolve",
-        "13:10: Resolved",
+        "13:10:02: Resolved",
     ] {
         assert_contains(&text, expected);
     }
