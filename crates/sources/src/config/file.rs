@@ -73,8 +73,6 @@ struct SourceTable {
     #[serde(default)]
     ui_url: OneOrMore,
     check_syntax: Option<bool>,
-    #[serde(default)]
-    notes: String,
     auth: Option<AuthTable>,
     ca_file: Option<String>,
     #[serde(default)]
@@ -190,7 +188,8 @@ pub(super) fn read(
         let location = &keys.location;
         let Some(connector) = keys.find_connector(&table.kind, &line_of)? else {
             if let Some(options) = &mut options {
-                let own = SourceOptions { notes: table.notes.clone(), ..SourceOptions::default() };
+                let notes = keys.get::<String>("notes")?.unwrap_or_default();
+                let own = SourceOptions { notes, ..SourceOptions::default() };
                 options.0.insert(table.name.clone(), own);
             }
             sources.push(read_source(table, None, location, environment)?);
@@ -203,8 +202,12 @@ pub(super) fn read(
         let shared = OptionsReader { table: &table, location, environment, aws_service }.read()?;
         let mut source = read_source(table, Some(connector), location, environment)?;
         let client = Some(connector.configure(&keys, &mut source)?);
+        // A connector may have its own key of this name.
+        let is_own = connector.config_keys().contains(&"notes");
+        let notes =
+            if is_own { String::new() } else { keys.get::<String>("notes")?.unwrap_or_default() };
         if let Some(options) = &mut options {
-            options.0.insert(source.name.clone(), SourceOptions { client, ..shared });
+            options.0.insert(source.name.clone(), SourceOptions { client, notes, ..shared });
         }
         sources.push(source);
     }

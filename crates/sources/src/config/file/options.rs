@@ -54,7 +54,7 @@ impl OptionsReader<'_> {
                 .timeout_secs
                 .or(Some(Policy::default().timeout.as_secs())),
             roles: self.read_roles()?,
-            notes: table.notes.clone(),
+            notes: String::new(),
             client: None,
         })
     }
