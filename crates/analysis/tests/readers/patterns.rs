@@ -53,7 +53,7 @@ fn headers_of_any_format_are_removed() {
         "2026-03-01 10:00:01.123 UTC [17] cart@shop ERROR:  MSG",
         "api.log.1 2026-03-01 10:00:01.008 17 INFO shop.cart [req-1 - -] [user: 7] MSG",
         r#"ts=2026-03-01T10:00:01Z level=info msg="MSG" user=ada"#,
-        r#"{"level":30,"err":{"message":"other"},"msg":"MSG"}"#,
+        r#"{"level":30,"time":1772359201000,"err":{"message":"other"},"msg":"MSG"}"#,
         r#"2026-03-01T10:00:01Z stdout F {"message": "MSG", "user": "ada"}"#,
     ] {
         let line = format.replace("MSG", "Saved cart 17 for later");
@@ -72,7 +72,9 @@ fn an_attached_error_continues_the_message_unless_that_names_it() {
         record("request errored", "connection refused"),
         record("failed: disk full", "disk full"),
     ];
-    let wrapped = records.clone().map(|record| serde_json::json!({ "log": record }).to_string());
+    let wrapped = records.clone().map(|record| {
+        serde_json::json!({ "time": "2026-03-01T10:00:01Z", "log": record }).to_string()
+    });
     let expected = [
         "1 failed: disk full",
         "1 request errored — connection refused",
