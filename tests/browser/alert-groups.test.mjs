@@ -53,7 +53,7 @@ const LARGEST = {
   "long labels": (key) => fillAlerts(key, () => alert({ alertname: randomText(20_000), [randomText(20_000)]: randomText(random(40_000)) })),
   "many labels": (key) => fillBody({ groupKey: key, alerts: [alert({ last: "ITEMS" })] }, (index) => (index ? `"l${index}":"${random(10)}"` : '""')),
   "deep JSON beside the alerts": (key) => fillBody({ groupKey: key, alerts: [alert()], extra: ["ITEMS"] }, () => nest(100 + random(20))),
-  "deep JSON in the alerts": (key) => fillAlerts(key, (index) => alert({ n: String(index) }, { extra: repeat(500, () => JSON.parse(nest(100))) })),
+  "deep JSON in the alerts": (key) => fillAlerts(key, (index) => alert({ n: String(index) }, { annotations: { extra: repeat(500, () => JSON.parse(nest(100))) } })),
   "a long name that alerts mention": (key) => {
     const named = alert({}, { user: "U", user_profile: { real_name: "n".repeat(3_900_000) } });
     return JSON.stringify({ groupKey: key, alerts: [named, ...repeat(20, (index) => alert({ n: String(index) }, { text: "<@U>".repeat(2_000) }))] });

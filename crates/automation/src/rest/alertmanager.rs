@@ -104,9 +104,9 @@ async fn process_notification(
         }
         _ => return Ok(AlertReceipt::default()),
     };
-    let opening = opened.then(|| payload.clone());
     let receipt = record_alerts(caller, &slug, payload).await?;
-    if let Some(json) = opening {
+    if opened {
+        let json = group.write_alerts()?;
         caller
             .engine
             .start_from_alert(&caller.session, &slug, json, client.runs_first_pass)

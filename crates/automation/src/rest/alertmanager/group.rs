@@ -5,7 +5,7 @@ use crate::problem::Problem;
 use crate::rest::idempotency::digest;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::text::printable;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
@@ -26,7 +26,7 @@ pub(crate) struct AlertGroup {
     common_annotations: Option<BTreeMap<String, String>>,
 }
 
-#[derive(Deserialize, ToSchema)]
+#[derive(Deserialize, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct Alert {
     status: AlertStatus,
@@ -34,14 +34,17 @@ struct Alert {
     annotations: Option<AlertAnnotations>,
     #[schema(format = DateTime)]
     starts_at: String,
+    #[serde(rename = "generatorURL")]
+    generator_url: Option<String>,
 }
 
-#[derive(Deserialize, ToSchema)]
+#[derive(Deserialize, Serialize, ToSchema)]
 struct AlertAnnotations {
     summary: Option<String>,
+    runbook_url: Option<String>,
 }
 
-#[derive(PartialEq, Deserialize, ToSchema)]
+#[derive(PartialEq, Deserialize, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 enum AlertStatus {
     Firing,
@@ -67,6 +70,12 @@ impl AlertGroup {
             "" => digest(&[self.group_key.as_bytes()]),
             _ => digest(&[self.group_key.as_bytes(), sender.as_bytes()]),
         }
+    }
+
+    /// The alerts with only their known fields. Others could take a hundred times their size when
+    /// they are parsed.
+    pub fn write_alerts(&self) -> Result<String, Problem> {
+        serde_json::to_string(&self.alerts).map_err(Problem::internal)
     }
 
     fn firing(&self) -> impl Iterator<Item = &Alert> {
