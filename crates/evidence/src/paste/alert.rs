@@ -3,7 +3,6 @@
 use super::{Context, DEFAULT_POINTS, Pasted, Translation, translate_url};
 use crate::query::{Ask, Query};
 use crate::time::{Micros, Window, default_step, parse_timestamp};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use url::Url;
 
@@ -31,28 +30,9 @@ impl FiringAlert {
     }
 }
 
-/// The fields of an alert or a group that [`read_alert`] uses. Others are skipped, because nested
-/// JSON takes over a hundred times its size as a [`Value`].
-#[derive(Serialize, Deserialize)]
-struct UsedFields {
-    alerts: Option<Vec<UsedFields>>,
-    status: Option<Value>,
-    labels: Option<Value>,
-    annotations: Option<Value>,
-    #[serde(rename = "startsAt")]
-    starts_at: Option<Value>,
-    #[serde(rename = "generatorURL")]
-    generator_url: Option<Value>,
-}
-
 /// `None` unless the text is Alertmanager JSON.
 pub fn read_alert(text: &str, context: &Context<'_>) -> Option<FiringAlert> {
-    let used = if text.trim_start().starts_with('[') {
-        serde_json::from_str::<Vec<UsedFields>>(text).and_then(serde_json::to_value)
-    } else {
-        serde_json::from_str::<UsedFields>(text).and_then(serde_json::to_value)
-    };
-    let json: Value = used.ok()?;
+    let json: Value = serde_json::from_str(text).ok()?;
     let find = |alert: &Value, pointer: &str| {
         alert.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned()
     };
