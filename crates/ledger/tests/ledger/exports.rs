@@ -7,7 +7,7 @@ use ledger::apply::fold;
 use ledger::command::Command;
 use ledger::event::{Event, Profile};
 use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
-use ledger::record::{LedgerEvent, decode};
+use ledger::record::decode;
 use ledger::state::State;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
 use serde_json::Value;
