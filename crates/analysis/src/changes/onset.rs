@@ -4,7 +4,7 @@ use evidence::reading::Series;
 use evidence::statistics::median;
 use evidence::time::{Micros, Window};
 
-/// A series that returns after a longer gap starts anew.
+/// Samples before a longer gap are ignored.
 const MAX_GAP_SECS: i64 = 300;
 const MIN_POINTS: usize = 20;
 /// In median absolute deviations, about three standard deviations.
