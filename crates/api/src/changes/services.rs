@@ -1,11 +1,10 @@
 //! "What changed" by service: what scans measured, and the rows that are made from it.
 
-use super::{Change, ChangesView, LabelChange, MetricShift, ScanStatus, Windows};
+use super::{Change, ChangeKind, ChangesView, LabelChange, MetricShift, ScanStatus, Windows};
 use evidence::code::{find_revision, name_release};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, MomentId, StreamKey};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 /// The score at which a signal stands out: three times the worst level of its baseline.
@@ -251,10 +250,17 @@ pub enum EventKind {
     Timeline,
 }
 
-/// Converts between [`Event`] and [`Change`], whose shared fields and kinds have the same JSON.
-fn convert<T: DeserializeOwned>(value: &impl Serialize) -> Option<T> {
-    serde_json::to_value(value).and_then(serde_json::from_value).ok()
-}
+const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
+    (EventKind::Deploy, ChangeKind::Deploy),
+    (EventKind::Rollout, ChangeKind::Rollout),
+    (EventKind::Restart, ChangeKind::Restart),
+    (EventKind::OomKill, ChangeKind::OomKill),
+    (EventKind::TargetAppeared, ChangeKind::TargetAppeared),
+    (EventKind::TargetVanished, ChangeKind::TargetVanished),
+    (EventKind::TargetDown, ChangeKind::TargetDown),
+    (EventKind::Alert, ChangeKind::Alert),
+    (EventKind::Timeline, ChangeKind::Timeline),
+];
 
 fn cite(evidence: Option<EvidenceId>, row: Option<usize>) -> Option<String> {
     Some(format!("{}{}", evidence?, row.map(|row| format!(":{row}")).unwrap_or_default()))
@@ -280,20 +286,51 @@ impl Event {
 
     /// `None` for a kind that [`Change`] cannot express.
     pub fn to_change(&self) -> Option<Change> {
-        convert(self)
+        let (_, kind) = RELEASED_KINDS.into_iter().find(|(kind, _)| *kind == self.kind)?;
+        let Self { at, subject, title, detail, before, after, labels, query, .. } = self.clone();
+        let (evidence, entry) = (self.evidence, self.entry);
+        Some(Change {
+            kind,
+            at,
+            subject,
+            title,
+            detail,
+            before,
+            after,
+            labels,
+            evidence,
+            query,
+            entry,
+        })
     }
 }
 
 impl From<Change> for Event {
     fn from(change: Change) -> Self {
-        convert(&change).unwrap_or_default()
+        let found = RELEASED_KINDS.into_iter().find(|(_, kind)| *kind == change.kind);
+        let (kind, evidence, entry) =
+            (found.map(|it| it.0).unwrap_or_default(), change.evidence, change.entry);
+        let Change { at, subject, title, detail, before, after, labels, query, .. } = change;
+        Self {
+            kind,
+            at,
+            subject,
+            title,
+            detail,
+            before,
+            after,
+            labels,
+            evidence,
+            query,
+            entry,
+            ..Self::default()
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Change, Event, EventKind, EvidenceId, Micros};
-    use crate::changes::ChangeKind;
+    use super::{Change, ChangeKind, Event, EventKind, EvidenceId, Micros};
 
     #[test]
     fn a_change_survives_conversion_to_an_event() {
