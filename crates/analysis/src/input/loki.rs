@@ -15,7 +15,7 @@ pub(super) fn read_start(
     is_verbatim: bool,
 ) -> io::Result<(Option<String>, u32)> {
     let first = decoder.read_chunk()?;
-    let format = first.as_deref().and_then(|chunk| LokiExport::detect(strip_framing(chunk)));
+    let format = first.as_deref().and_then(|chunk| LokiExport::detect(find_export(chunk)));
     let Some(format) = format else { return Ok((first, 0)) };
     let mut text = first.unwrap_or_default();
     let mut fits = true;
@@ -23,7 +23,7 @@ pub(super) fn read_start(
         fits = append_bounded(&mut text, &chunk);
     }
     let mut entries = String::new();
-    if !format.convert(strip_framing(&text), &mut entries) || !fits {
+    if !format.convert(find_export(&text), &mut entries) || !fits {
         let problem = match fits {
             true => "The export is cut off, invalid or too large, so entries may be missing.",
             false => "Only the first 64 MiB of this format are read. Export a shorter time range.",
@@ -51,4 +51,13 @@ pub(super) fn read_start(
         let lines = u32::try_from(split_lines(&text).count()).unwrap_or(u32::MAX);
         Ok((decoder.read_chunk()?, lines))
     }
+}
+
+/// Skips the prompts, fences and comments above an export.
+fn find_export(text: &str) -> &str {
+    let mut rest = strip_framing(text);
+    while rest.starts_with('#') || rest.starts_with("//") {
+        rest = rest.split_once('\n').map_or("", |(_, later)| later.trim_start());
+    }
+    rest
 }

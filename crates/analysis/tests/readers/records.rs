@@ -193,6 +193,10 @@ pub(crate) fn list_loki_files() -> Vec<String> {
             r#"{{"line":{text},"timestamp":"{millis}000000","date":"{time}","fields":{labels}}}"#
         )
     });
+    let reordered = print(&|millis, time, app, text| {
+        let nanos = format!("{millis}000000");
+        json!({ "date": time, "fields": labels(app), "line": text, "timestamp": nanos }).to_string()
+    });
     let rows = |separator: char| {
         print(&|millis, time, app, text| {
             let (millis, nanos) = (millis.to_string(), format!("{millis}000000"));
@@ -224,6 +228,9 @@ pub(crate) fn list_loki_files() -> Vec<String> {
             json!(streams)
         ),
         format!("sep=;\nDate;Time;Line;tsNs;id;app;zone\n{}", rows(';').concat()),
+        format!("# saved at night\n// from Explore\n[{}]", items.join(",\n")),
+        format!("[{}]", jsonl.join(",")),
+        format!("[{}]", reordered.join(",")),
     ]
 }
 

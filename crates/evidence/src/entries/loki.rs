@@ -95,11 +95,16 @@ impl LokiExport {
         let starts_like_response = [r#"{"status":"success","#, r#"{"data":{"#];
         // Warnings may precede the data, and a tool may have sorted the keys.
         let streams = [r#""resultType":"streams""#, r#""result":[{"stream":{"#];
+        let has = |key: &str| compact.contains(key);
+        // A tool may also have collected the lines of `logcli` in an array.
+        let has_entry = has(r#""line":""#)
+            && has(r#""timestamp":""#)
+            && (has(r#""fields":{"#) || has(r#""labels":{"#));
         if starts_like_response.iter().any(|it| compact.starts_with(it))
-            && streams.iter().any(|it| compact.contains(it))
+            && streams.into_iter().any(has)
         {
             Some(Self::ApiResponse)
-        } else if compact.starts_with(r#"[{"line":""#) {
+        } else if compact.starts_with(r#"[{"line":""#) || (compact.starts_with("[{") && has_entry) {
             Some(Self::GrafanaJson)
         } else {
             find_table(head).map(|_| Self::GrafanaCsv)
