@@ -7,7 +7,7 @@ use crate::live::live_view;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
-use crate::ui::item::annotations::render_corroboration;
+use crate::ui::item::annotations::render_support;
 use crate::ui::item::details::render_cited_by;
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::list::CollectView;
@@ -261,7 +261,7 @@ pub fn hypothesis_page(page: HypothesisPage, context: StreamContext) -> AnyView 
     };
     view! {
         {details}
-        {render_corroboration(page.corroboration)}
+        {render_support(page.corroboration, "No passed test")}
         {render_cited_by(page.cited_by, context.chips)}
     }
     .into_any()

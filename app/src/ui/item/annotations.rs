@@ -13,9 +13,17 @@ use server_fn::ServerFn;
 
 /// The streams that support a claim, and those that contradict it.
 pub fn render_corroboration(corroboration: CorroborationView) -> impl IntoView {
+    render_support(corroboration, "No supporting evidence")
+}
+
+/// Like [`render_corroboration`], with `none` as the text for a claim that no stream supports.
+pub(crate) fn render_support(
+    corroboration: CorroborationView,
+    none: &'static str,
+) -> impl IntoView {
     let CorroborationView { carry, sources, against } = corroboration;
     let support = match sources {
-        0 => "No supporting evidence".to_owned(),
+        0 => none.to_owned(),
         1 => "1 source: ".to_owned(),
         _ => format!("{sources} independent sources: "),
     };
