@@ -13,6 +13,16 @@ use api::numbers::Numbers;
 use api::records::Me;
 use api::services::Services;
 use evidence::time::{Micros, Zone};
+use std::sync::Arc;
+
+impl Engine {
+    /// The engine as pages and server functions use it.
+    // Inlining would compile the services again in the calling crate.
+    #[inline(never)]
+    pub fn to_services(&self) -> Arc<dyn Services> {
+        Arc::new(self.clone())
+    }
+}
 
 impl Services for Engine {
     fn now(&self) -> Micros {

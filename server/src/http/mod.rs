@@ -20,7 +20,6 @@ mod upload;
 pub use crate::compat::http::*;
 pub use assets::build_id;
 
-use api::services::Services;
 use app::App;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
@@ -33,7 +32,6 @@ use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
 use leptos_axum::{LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context};
 use sources::config::AutomationConfig;
-use std::sync::Arc;
 use tokio::sync::watch;
 use tower_http::CompressionLevel;
 use tower_http::compression::{CompressionLayer, DefaultPredicate, Predicate};
@@ -96,7 +94,7 @@ pub(crate) fn build_router(
     let tickets = app::api::post_mortem::TicketTemplate(config.ticket_url.clone());
     let context = move || {
         provide_context(tickets.clone());
-        provide_context(Arc::new(engine.clone()) as Arc<dyn Services>);
+        provide_context(engine.to_services());
         crate::compat::provide_released_backend(&engine);
         provide_context(parts.clone());
     };
