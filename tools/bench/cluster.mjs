@@ -18,6 +18,8 @@ import { findProgram, psql } from "../../tests/browser/postgres.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startCluster>>} Cluster */
 
+/** A write also reads the session and the incident. */
+const MAX_COMMITS = 9;
 const PAUSE_MS = 100;
 const BLOCKS = 11;
 const WRITES_PER_BLOCK = 50;
@@ -141,7 +143,7 @@ export async function measureCluster(report, readers = 1000, writes = 300) {
   try {
     const slug = await openIncident(cluster.ada, "Benchmark");
     const [mean, bare] = await compareWithBareCommit(cluster, slug);
-    report(`a write over HTTP on Postgres (${mean.toFixed(2)} ms) beside a bare commit (${bare.toFixed(2)} ms), mean`, mean / bare, "times", "<= 4", mean <= 4 * bare);
+    report(`a write over HTTP on Postgres (${mean.toFixed(2)} ms) beside a bare commit (${bare.toFixed(2)} ms), mean`, mean / bare, "times", `<= ${MAX_COMMITS}`, mean <= MAX_COMMITS * bare);
     if (readers === 0) return;
     const p99 = quantile(await measureDelivery(cluster, slug, readers, writes), 0.99);
     report(`a write reaches ${readers} readers on two servers, p99`, p99, "ms", "<= 100", p99 <= 100);

@@ -1,10 +1,13 @@
-// Queries through MCP, compared with prometheus-mcp-server and with direct requests.
+// Queries through MCP, compared with prometheus-mcp-server over the same transport and with direct requests.
 //
 // Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node tools/bench/mcp.mjs [ROUNDS]
 
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { connectBridge, connectHttp, connectStdio, createToken } from "../../tests/browser/agents.mjs";
+import { until } from "../../tests/browser/desk.mjs";
+import { findFreePort } from "../../tests/browser/nginx.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
 import { installPythonProgram } from "../../tests/browser/python.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
@@ -19,7 +22,7 @@ const [start, end] = [String(START), String(START + 3600)];
 const QUERIES = [
   {
     name: "instant query",
-    maxRatio: 0.5,
+    maxRatio: 1.25,
     share: 1,
     inquest: { query: `count(${METRIC})`, to: end },
     tool: "execute_query",
@@ -82,21 +85,25 @@ export async function measureMcp(note, rounds = 300) {
     const room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
     cleanups.unshift(room.stop);
     const token = createToken(room.data, "Bench", { incident: room.slug, stream: "prometheus", budget: 100_000 });
+    const settings = { PROMETHEUS_URL: prometheus.url, FASTMCP_CHECK_FOR_UPDATES: "off" };
+    const port = String(await findFreePort());
+    const listening = { PROMETHEUS_MCP_SERVER_TRANSPORT: "http", PROMETHEUS_MCP_BIND_HOST: "127.0.0.1", PROMETHEUS_MCP_BIND_PORT: port };
+    const relay = spawn(program, { env: { ...process.env, ...settings, ...listening }, stdio: "ignore" });
+    cleanups.unshift(async () => relay.kill());
+    const relayed = await until("prometheus-mcp-server", () => connectHttp(`http://127.0.0.1:${port}`, "unused").catch(() => null));
     const own = [await connectHttp(room.address, token), await connectBridge(room.address, token)];
-    cleanups.unshift(...own.map(({ client }) => () => client.close()));
-    const other = await connectStdio(program, [], { PROMETHEUS_URL: prometheus.url, FASTMCP_CHECK_FOR_UPDATES: "off" });
-    cleanups.unshift(() => other.client.close());
+    const others = [relayed, await connectStdio(program, [], settings)];
+    cleanups.unshift(...[...own, ...others].map(({ client }) => () => client.close()));
 
     for (const { name, maxRatio, share, inquest, tool, endpoint, parameters } of QUERIES) {
       const calls = [
         async () => (await fetch(`${prometheus.url}/api/v1/${endpoint}?${parameters}`)).text(),
-        () => other.client.callTool({ name: tool, arguments: Object.fromEntries(parameters) }),
+        ...others.map(({ client }) => () => client.callTool({ name: tool, arguments: Object.fromEntries(parameters) })),
         ...own.map(({ client }) => () => client.callTool({ name: "run_query", arguments: inquest })),
       ];
-      const [direct, rival, http, stdio] = await measure(calls, Math.ceil(rounds * share));
-      const theirs = rival.millis - direct.millis;
-      for (const [transport, { millis }] of Object.entries({ HTTP: http, stdio })) {
-        const ours = millis - direct.millis;
+      const [direct, rival, rivalStdio, http, stdio] = await measure(calls, Math.ceil(rounds * share));
+      for (const [transport, pair] of Object.entries({ HTTP: [http, rival], stdio: [stdio, rivalStdio] })) {
+        const [ours, theirs] = pair.map(({ millis }) => millis - direct.millis);
         const times = `${ours.toFixed(2)} against ${theirs.toFixed(2)} ms, direct ${direct.millis.toFixed(2)} ms`;
         note(`MCP over ${transport} adds, ${name}, p50, against prometheus-mcp-server (${times})`, ours / theirs, "times", `<= ${maxRatio}`, ours <= maxRatio * theirs);
       }

@@ -2,7 +2,10 @@
 //
 // Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node tools/bench/scale.mjs
 
+import { once } from "node:events";
+import { get } from "node:http";
 import process from "node:process";
+import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { startDemo } from "../../tests/browser/demo.mjs";
 import {
@@ -99,6 +102,17 @@ async function measureGrowth(small, large, report) {
 }
 
 /**
+ * Uses node:http, because `fetch` decompresses.
+ * @param {Room} room
+ * @returns {Promise<number>} the compressed kilobytes of the state, which a page fetches at its first live event
+ */
+async function measureState({ address, slug, ada }) {
+  const [response] = await once(get(`${address}/i/${slug}/state`, { headers: { cookie: ada.cookie, "accept-encoding": "br" } }), "response");
+  if (response.statusCode !== 200) throw new Error(`the state's status is ${response.statusCode}`);
+  return (await buffer(response)).length / 1000;
+}
+
+/**
  * @param {Room} room
  * @param {Report} report
  * @returns {Promise<void>}
@@ -107,11 +121,13 @@ async function measureDownload(room, report) {
   const browser = await launchBrowser();
   try {
     await runQueries(room, 1, 500);
-    const before = await measureOpeningData(browser, room);
+    const [before, small] = [await measureOpeningData(browser, room), await measureState(room)];
     await runQueries(room, 501, 5000);
-    const after = await measureOpeningData(browser, room);
+    const [after, large] = [await measureOpeningData(browser, room), await measureState(room)];
     const sizes = `${(after / 1000).toFixed(0)} and ${(before / 1000).toFixed(0)} kB uncompressed`;
     report(`data to open an incident, 5,000 against 500 queries (${sizes})`, after / before, "times", "<= 1.5", after <= 1.5 * before);
+    const states = `${large.toFixed(0)} and ${small.toFixed(0)} kB`;
+    report(`state at the first live event, 5,000 against 500 queries (${states})`, large / small, "times", "<= 2", large <= 2 * small);
   } finally {
     await browser.close();
   }
