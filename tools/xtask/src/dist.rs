@@ -133,7 +133,7 @@ fn pack_debian(root: &Path, tree: &Path, output: &Path) -> Result<(), Failure> {
 fn copy(source: &Path, destination: &Path) -> Result<(), Failure> {
     create_parent(destination)?;
     step::read(
-        Command::new("cp").arg("-R").arg(source).arg(destination),
+        Command::new("cp").args(["-R", "--"]).arg(source).arg(destination),
         "check that the file exists",
     )
     .map(drop)
