@@ -1,5 +1,5 @@
 //! A JSON tree that preserves number literals: 64-bit integers keep all digits and `99.0` stays
-//! `99.0`. Tokenizing and validation are left to `serde_json`.
+//! `99.0`. Strings and validation are left to `serde_json`.
 
 use crate::number::Number;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
@@ -37,7 +37,7 @@ impl From<serde_json::Error> for ParseError {
 
 pub(crate) fn parse(body: &[u8]) -> Result<Json, ParseError> {
     let raw: &RawValue = serde_json::from_slice(strip_bom(body))?;
-    Ok(read(raw.get(), 0)?)
+    Ok(read(&mut raw.get(), 0)?)
 }
 
 /// Splits an object into its entries without parsing the values.
@@ -51,38 +51,58 @@ fn strip_bom(body: &[u8]) -> &[u8] {
     body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body)
 }
 
-fn read(text: &str, depth: usize) -> Result<Json, serde_json::Error> {
+/// Reads the next value of validated JSON and advances past it, so that each byte is read once
+/// however deep it is.
+fn read(rest: &mut &str, depth: usize) -> Result<Json, serde_json::Error> {
     if depth > MAX_DEPTH {
         return Err(serde_json::Error::custom(format!("nested deeper than {MAX_DEPTH} levels")));
     }
-    Ok(match text.bytes().next() {
-        Some(b'{') => {
-            let entries: Entries<'_> = serde_json::from_str(text)?;
-            let read_entry = |(key, raw): (Cow<'_, str>, &RawValue)| {
-                Ok((key.into_owned(), read(raw.get(), depth + 1)?))
-            };
-            Json::Object(
-                entries.0.into_iter().map(read_entry).collect::<Result<_, serde_json::Error>>()?,
-            )
+    if accept(rest, '{') {
+        let mut entries = Vec::new();
+        while !accept(rest, '}') {
+            entries.push((read_text(rest)?, read(rest, depth + 1)?));
         }
-        Some(b'[') => {
-            let items: Vec<&RawValue> = serde_json::from_str(text)?;
-            Json::List(
-                items
-                    .into_iter()
-                    .map(|raw| read(raw.get(), depth + 1))
-                    .collect::<Result<_, _>>()?,
-            )
+        return Ok(Json::Object(entries));
+    }
+    if accept(rest, '[') {
+        let mut items = Vec::new();
+        while !accept(rest, ']') {
+            items.push(read(rest, depth + 1)?);
         }
-        Some(b'"') => Json::Text(serde_json::from_str(text)?),
-        Some(b't') => Json::Bool(true),
-        Some(b'f') => Json::Bool(false),
-        Some(b'n') => Json::Null,
+        return Ok(Json::List(items));
+    }
+    if rest.starts_with('"') {
+        return read_text(rest).map(Json::Text);
+    }
+    let end = rest.find(|ch| is_separator(ch) || ch == ']' || ch == '}');
+    let (literal, after) = rest.split_at(end.unwrap_or(rest.len()));
+    *rest = after;
+    Ok(match literal {
+        "true" => Json::Bool(true),
+        "false" => Json::Bool(false),
+        "null" => Json::Null,
         _ => Json::Number(
-            Number::parse(text)
-                .ok_or_else(|| serde_json::Error::custom(format!("not a number: {text}")))?,
+            Number::parse(literal)
+                .ok_or_else(|| serde_json::Error::custom(format!("not a number: {literal}")))?,
         ),
     })
+}
+
+fn read_text(rest: &mut &str) -> Result<String, serde_json::Error> {
+    let mut texts = serde_json::Deserializer::from_str(rest).into_iter();
+    let text = texts.next().unwrap_or_else(|| Err(serde_json::Error::custom("no string")));
+    *rest = rest.get(texts.byte_offset()..).unwrap_or_default();
+    text
+}
+
+/// Skips separators, and then `bracket` if it is next.
+fn accept(rest: &mut &str, bracket: char) -> bool {
+    *rest = rest.trim_start_matches(is_separator);
+    rest.strip_prefix(bracket).map(|after| *rest = after).is_some()
+}
+
+fn is_separator(ch: char) -> bool {
+    ch.is_ascii_whitespace() || ch == ',' || ch == ':'
 }
 
 /// An object's entries in order, borrowed from the text.
@@ -192,4 +212,27 @@ impl fmt::Display for Json {
 
 fn quote(text: &str) -> String {
     serde_json::Value::from(text).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{ParseError, parse};
+
+    #[test]
+    fn brackets_and_separators_in_strings_are_text() {
+        let compact = r#"{"a\"}":[1.50,-2e3,{},[]],":":{"":"],\\"},"c":[true,false,null]}"#;
+        let spaced = r#" { "a\"}" : [ 1.50 , -2e3 , { } , [ ] ] , ":" : { "" : "],\\" } ,
+            "c" : [ true , false , null ] } "#;
+        for text in [compact, spaced] {
+            assert_eq!(parse(text.as_bytes()).map(|json| json.to_string()), Ok(compact.to_owned()));
+        }
+    }
+
+    #[test]
+    fn separators_are_validated() {
+        for text in ["[1 2]", "[1,]", r#"{"a",1}"#] {
+            assert!(matches!(parse(text.as_bytes()), Err(ParseError::Malformed(_))), "{text}");
+        }
+        assert_eq!(parse(b"[1,"), Err(ParseError::Truncated));
+    }
 }
