@@ -4,19 +4,26 @@ use super::{BlobError, BlobMetadata, BlobStore};
 use futures::StreamExt;
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
-use sha2::{Digest, Sha256};
+use ring::digest::{Context, SHA256};
+
+/// On processors without SHA instructions, `ring` is about twice as fast as `sha2`.
+fn start_sha256(prefix: &[u8]) -> Context {
+    let mut hash = Context::new(&SHA256);
+    hash.update(prefix);
+    hash
+}
 
 /// Measures a blob while it is written.
 pub(super) struct Digests {
     salt: [u8; 32],
-    plain: Sha256,
-    salted: Sha256,
+    plain: Context,
+    salted: Context,
     size_bytes: u64,
 }
 
 impl Digests {
     pub fn new(salt: [u8; 32]) -> Self {
-        Self { salt, plain: Sha256::new(), salted: Sha256::new_with_prefix(salt), size_bytes: 0 }
+        Self { salt, plain: start_sha256(&[]), salted: start_sha256(&salt), size_bytes: 0 }
     }
 
     pub fn update(&mut self, bytes: &[u8]) {
@@ -27,7 +34,7 @@ impl Digests {
 
     pub fn finish(self, body: BodyId, media_type: String, cut: bool) -> (BodyRef, BlobMetadata) {
         let (size_bytes, salt) = (self.size_bytes, hex::encode(self.salt));
-        let [sha256, digest] = [self.plain, self.salted].map(|hash| hex::encode(hash.finalize()));
+        let [sha256, digest] = [self.plain, self.salted].map(|hash| hex::encode(hash.finish()));
         let raw = BodyRef { body, digest, size_bytes, media_type: media_type.clone(), cut };
         (raw, BlobMetadata { sha256, size_bytes, media_type, cut, salt })
     }
@@ -36,7 +43,7 @@ impl Digests {
 /// Checks a blob while it is read.
 pub(super) struct Verifier {
     body: BodyId,
-    hash: Sha256,
+    hash: Context,
     bytes_read: u64,
     size_bytes: u64,
     digest: String,
@@ -45,7 +52,7 @@ pub(super) struct Verifier {
 impl Verifier {
     pub fn against_metadata(body: &BodyId, metadata: &BlobMetadata) -> Self {
         let (size_bytes, digest) = (metadata.size_bytes, metadata.sha256.clone());
-        Self { body: body.clone(), hash: Sha256::new(), bytes_read: 0, size_bytes, digest }
+        Self { body: body.clone(), hash: start_sha256(&[]), bytes_read: 0, size_bytes, digest }
     }
 
     pub fn update(&mut self, chunk: &[u8]) {
@@ -63,7 +70,7 @@ impl Verifier {
             let what = format!("{size_bytes} bytes were written, {bytes_read} can be read");
             return Err(damaged(&self.body, what));
         }
-        if hex::encode(self.hash.clone().finalize()) != self.digest {
+        if hex::encode(self.hash.clone().finish()) != self.digest {
             return Err(damaged(&self.body, "its SHA-256 does not match"));
         }
         Ok(())
@@ -79,17 +86,17 @@ pub(super) async fn check(
     let BlobMetadata { salt, size_bytes, .. } = store.facts(ledger, &raw.body).await?;
     let salt = hex::decode(salt)
         .map_err(|error| damaged(&raw.body, format!("its salt cannot be read ({error})")))?;
-    let mut hash = Sha256::new_with_prefix(salt);
+    let mut hash = start_sha256(&salt);
     let mut chunks = store.stream(ledger, &raw.body).await?;
     while let Some(chunk) = chunks.next().await {
-        hash.update(chunk.map_err(|error| error.downcast().unwrap_or(BlobError::GivenUp))?);
+        hash.update(&chunk.map_err(|error| error.downcast().unwrap_or(BlobError::GivenUp))?);
     }
     if size_bytes != raw.size_bytes {
         let what =
             format!("the ledger records {} bytes, but {size_bytes} are stored", raw.size_bytes);
         return Err(damaged(&raw.body, what));
     }
-    if hex::encode(hash.finalize()) != raw.digest {
+    if hex::encode(hash.finish()) != raw.digest {
         return Err(damaged(&raw.body, "its digest does not match the ledger"));
     }
     Ok(())
