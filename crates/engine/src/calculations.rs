@@ -224,8 +224,7 @@ impl Engine {
             });
         };
         let command = [build_command(stream, query, rerun_of)];
-        let executed =
-            self.execute_amended(actor, &incident, command_id, &command, &add_answer).await;
+        let executed = self.execute_all(actor, &incident, command_id, &command, &add_answer).await;
         self.remove_if_unused(ledger, &raw, &executed).await;
         find_evidence(&executed?.made.ids)
     }

@@ -168,16 +168,16 @@ impl Source for StreamSource<'_> {
             "" => self.command_id.clone(),
             key => ids::derive_command(self.command_id, key),
         };
-        let request = RunRequest::new(self.stream.clone(), self.name.clone(), query);
+        let mut request = RunRequest::new(self.stream.clone(), self.name.clone(), query);
         let mut first_query = self.first_query.lock().await;
-        let (analysis, first, part) = (self.analysis.clone(), *first_query, key.to_owned());
-        let link = move |query: EvidenceId| {
-            let run = AnalysisRun::new(analysis.as_deref()?, first.unwrap_or(query), &part);
-            Some(run.to_event(query))
-        };
+        if let Some(analysis) = self.analysis.clone() {
+            let (first, part) = (*first_query, key.to_owned());
+            request.describe = Some(Box::new(move |query: EvidenceId| {
+                AnalysisRun::new(&analysis, first.unwrap_or(query), &part).to_event(query)
+            }));
+        }
         let incident = (self.ledger, self.state);
-        let started =
-            self.engine.enqueue_with(self.actor, incident, &command_id, request, link).await?;
+        let started = self.engine.enqueue(self.actor, incident, &command_id, request).await?;
         if let RunStarted::InLine { evidence, .. } = &started {
             first_query.get_or_insert(*evidence);
         }

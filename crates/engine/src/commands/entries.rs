@@ -296,9 +296,9 @@ impl Engine {
         for (index, commands) in writes.iter().enumerate() {
             // Counted from the end, because a retry has only the remaining writes.
             let id = ids::derive_command(command_id, &format!("batch-{}", writes.len() - index));
-            self.execute_all(actor, &incident, &id, commands).await?;
+            self.execute_all(actor, &incident, &id, commands, &|_| ()).await?;
         }
-        let done = self.execute_all(actor, &incident, command_id, &last).await?;
+        let done = self.execute_all(actor, &incident, command_id, &last, &|_| ()).await?;
         let summary =
             if done.repeated { "These entries were already imported.".to_owned() } else { summary };
         Ok(CommandResult { hint: Some(summary), ..done.made })

@@ -125,22 +125,12 @@ impl Engine {
         command: &Command,
     ) -> Result<Executed, ApiError> {
         let incident = self.load_incident(ledger).await?;
-        self.execute_all(actor, &incident, command_id, std::slice::from_ref(command)).await
+        self.execute_all(actor, &incident, command_id, std::slice::from_ref(command), &|_| ()).await
     }
 
     /// Executes all commands in one write, or none. Each sees the changes of those before it.
+    /// `amend` adds the server's own events to the write.
     pub(crate) async fn execute_all(
-        &self,
-        actor: &Actor,
-        incident: &CachedIncident,
-        command_id: &CommandId,
-        commands: &[Command],
-    ) -> Result<Executed, ApiError> {
-        self.execute_amended(actor, incident, command_id, commands, &|_| ()).await
-    }
-
-    /// Like [`execute_all`](Self::execute_all). `amend` adds the server's own events to the write.
-    pub(crate) async fn execute_amended(
         &self,
         actor: &Actor,
         incident: &CachedIncident,

@@ -316,9 +316,7 @@ impl Engine {
         };
         let commands = std::slice::from_ref(command);
         let executed = match self.load_incident(ledger).await {
-            Ok(incident) => {
-                self.execute_amended(actor, &incident, command_id, commands, &amend).await
-            }
+            Ok(incident) => self.execute_all(actor, &incident, command_id, commands, &amend).await,
             Err(error) => Err(error),
         };
         if let Command::AddEvidence { raw: Some(raw), .. } = command {

@@ -41,7 +41,7 @@ impl Engine {
         }
         let command_id = CommandId(format!("playbook-{}-0", playbook.id));
         let incident = self.load_incident(&ledger).await?;
-        Ok(self.execute_all(actor, &incident, &command_id, &commands).await?.made)
+        Ok(self.execute_all(actor, &incident, &command_id, &commands, &|_| ()).await?.made)
     }
 
     /// Returns `None` if the incident has no stream.

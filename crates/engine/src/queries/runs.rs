@@ -102,6 +102,8 @@ pub(crate) struct RunRequest {
     /// Runs once the outcome is recorded.
     pub then: Option<PendingImport>,
     pub link: Option<RunLink>,
+    /// Adds an event about the query to its write.
+    pub describe: Option<Box<dyn Fn(EvidenceId) -> Event + Send + Sync>>,
 }
 
 impl RunRequest {
@@ -116,6 +118,7 @@ impl RunRequest {
             expects: None,
             then: None,
             link: None,
+            describe: None,
         }
     }
 
@@ -153,29 +156,7 @@ impl Engine {
         command_id: &CommandId,
         request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
-        self.enqueue_with(actor, (ledger, state), command_id, request, |_| None).await
-    }
-
-    /// Like [`enqueue`](Self::enqueue). `describe` adds an event about the query to its write.
-    pub(crate) async fn enqueue_with(
-        &self,
-        actor: &Actor,
-        (ledger, state): (&LedgerId, &State),
-        command_id: &CommandId,
-        query_request: RunRequest,
-        describe: impl Fn(EvidenceId) -> Option<Event> + Send + Sync + 'static,
-    ) -> Result<RunStarted, ApiError> {
-        let RunRequest {
-            stream,
-            source,
-            query,
-            question,
-            rerun_of,
-            control_of,
-            expects,
-            then,
-            link,
-        } = query_request;
+        let RunRequest { stream, source, query, question, then, link, describe, .. } = request;
         self.sources.refresh_modes().await;
         let policy = self
             .find_source(&source)?
@@ -190,9 +171,9 @@ impl Engine {
             query: query.clone(),
             policy,
             question,
-            rerun_of,
-            control_of,
-            expects,
+            rerun_of: request.rerun_of,
+            control_of: request.control_of,
+            expects: request.expects,
         };
         // Authorize first, because a policy refusal reveals the source's limits.
         may(state, actor, Act::Write(&ask))?;
@@ -228,10 +209,10 @@ impl Engine {
                 if let Some(link) = link {
                     events.insert(0, Event::QueryLinked { evidence, link });
                 }
-                events.extend(describe(evidence));
+                events.extend(describe.as_ref().map(|describe| describe(evidence)));
             };
             let Executed { made, repeated } =
-                engine.execute_amended(&actor, &incident, &command_id, &[ask], &add_links).await?;
+                engine.execute_all(&actor, &incident, &command_id, &[ask], &add_links).await?;
             let evidence = find_evidence(&made.ids)?;
             if !repeated {
                 let request = QueryRequest {
