@@ -226,7 +226,3 @@ pub async fn load_citable(
         None => Ok(None),
     }
 }
-
-pub fn is_read_whole(state: &State, id: EvidenceId) -> bool {
-    View::find(state, id).is_some_and(|view| view.is_read_whole)
-}

@@ -49,20 +49,16 @@ pub async fn read(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Explorati
         .filter(|(annotation, _)| annotation.part.is_result())
         .map(|(annotation, id)| (annotation.task, id))
         .collect();
-    let stored = match state.find_stored_rows(id) {
-        Some(rows) => Some(read_stored::<Exploration>(store, rows).await),
-        None => None,
-    };
-    let is_redacted = matches!(stored, Some(Err(ApiError::Missing)));
-    if let Some(stored) = stored.filter(|_| !is_redacted) {
-        return Ok(Exploration { supporting, ..stored? });
-    }
     let notices = annotation.unknown_fields.iter().map(|field| describe_unknown(field)).collect();
     let mut reader = Reader { store, id, window, annotation, notices, status: Status::Complete };
-    let content = if is_redacted {
-        Err(Status::Failed(format!("the rows of {id} were redacted")))
-    } else {
-        reader.read_content(&supporting).await
+    let content = match state.find_stored_rows(id) {
+        Some(rows) => match read_stored::<Exploration>(store, rows).await {
+            Err(ApiError::Missing) => {
+                Err(Status::Failed(format!("the rows of {id} were redacted")))
+            }
+            stored => return Ok(Exploration { supporting, ..stored? }),
+        },
+        None => reader.read_content(&supporting).await,
     };
     let Reader { annotation: Annotation { search, task, .. }, notices, status, .. } = reader;
     let (status, content) = match content {

@@ -12,9 +12,6 @@ use ledger::id::EvidenceId;
 use ledger::state::Evidence;
 use serde_json::json;
 
-/// The text and the fields of a row.
-type Row = (String, Vec<(String, String)>);
-
 #[async_trait]
 impl ResultView for Exploration {
     async fn read(store: &dyn EvidenceStore, id: EvidenceId) -> Result<Self, ApiError> {
@@ -28,7 +25,7 @@ impl ResultView for Exploration {
     }
 
     fn list_rows(&self) -> Vec<Line> {
-        let rows: Vec<Row> = match &self.content {
+        let rows: Vec<Line> = match &self.content {
             Content::Patterns(view) => {
                 view.patterns.iter().map(|it| list_pattern(it, view.baseline.is_some())).collect()
             }
@@ -38,9 +35,7 @@ impl ResultView for Exploration {
                 .collect(),
             _ => Vec::new(),
         };
-        let number =
-            |(index, (message, fields)): (u32, Row)| Line { fields, ..to_line(index, message) };
-        (1..).zip(rows).map(number).collect()
+        (1..).zip(rows).map(|(index, row)| Line { index, ..row }).collect()
     }
 
     fn list_numbers(&self) -> Numbers {
@@ -69,19 +64,19 @@ pub fn summarize_line(source: &Evidence, line: Line, is_cited: bool) -> Line {
     Line { at: line.at, fields: line.fields, ..to_line(line.id.index, parts.join(" ")) }
 }
 
-fn list_pattern(row: &PatternRow, has_baseline: bool) -> Row {
+fn list_pattern(row: &PatternRow, has_baseline: bool) -> Line {
     let count = |it: Tally| format!("{}{}", if it.is_estimate { "~" } else { "" }, it.count);
     let baseline = has_baseline.then(|| format!(" (baseline {})", count(row.baseline)));
     let text = format!("{}{} × {}", count(row.current), baseline.unwrap_or_default(), row.template);
     // Patterns with one message can differ in their frame.
     let frame = (!row.frame.is_empty()).then(|| ("frame".to_owned(), row.frame.clone()));
-    (text, Vec::from_iter(frame))
+    Line { fields: Vec::from_iter(frame), ..to_line(0, text) }
 }
 
-fn list_value(value: &FieldValue) -> Row {
+fn list_value(value: &FieldValue) -> Line {
     let shares = [("share", value.selection_share), ("other_share", value.others_share)];
     let fields = shares.map(|(name, share)| (name.to_owned(), format!("{share:.4}")));
-    (value.filter.label(), fields.to_vec())
+    Line { fields: fields.to_vec(), ..to_line(0, value.filter.label()) }
 }
 
 pub(crate) fn list_numbers(content: &Content) -> Numbers {

@@ -18,7 +18,7 @@ use crate::context::{Context, MAX_WAIT_SECS, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
 use crate::problem::Problem;
-use analysis::views::is_read_whole;
+use analysis::views::View;
 use api::error::ApiError;
 use attachment::{Attachment, describe_attachment};
 use data::{DataPage, page_data};
@@ -171,7 +171,7 @@ async fn describe_selection(
     let state = &context.state;
     let run = state.find_run(id).ok_or_else(|| Problem::missing_item(id))?;
     let mut result = Evidence::new(state, id)?;
-    let is_whole = is_read_whole(state, id);
+    let is_whole = View::find(state, id).is_some_and(|view| view.is_read_whole);
     result.add_run(run, is_whole);
     result.diagnosis = state.find_diagnosis(id).map(Diagnosis::from);
     result.hints.extend(explain_absence(state, run.control_of.unwrap_or(id)));

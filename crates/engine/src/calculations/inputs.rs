@@ -91,13 +91,9 @@ impl Engine {
                     if let Data::Lines { lines, .. } = &mut reading.data {
                         apply_roles(lines, &record, bytes, &roles);
                     }
-                    let own = payload.and_then(|payload| payload.to_table());
-                    read_response(
-                        id,
-                        (query, &summary),
-                        own.map_or(reading.data, Data::Table),
-                        bytes,
-                    )
+                    let data =
+                        payload.and_then(|it| it.to_table()).map_or(reading.data, Data::Table);
+                    read_response(id, (query, &summary), data, bytes)
                 };
                 parse_body(self.bodies.as_ref(), ledger, raw, read).await?
             }

@@ -85,8 +85,16 @@ impl Engine {
             })
             .await?;
             if own.is_some_and(|view| view.rows == Rows::Stored || view.name == SCAN) {
-                view.holds =
-                    self.list_stored_rows(ledger, state, evidence).await?.unwrap_or(view.holds);
+                match self.load_view(ledger, state, evidence).await {
+                    Err(ApiError::Missing) => view.holds = ResultContent::TakenOut,
+                    loaded => {
+                        let lines = loaded?.map(|payload| payload.list_rows()).unwrap_or_default();
+                        if !lines.is_empty() {
+                            let total = Total::Exact(lines.len() as u64);
+                            view.holds = ResultContent::Lines { lines, total, zoned: true };
+                        }
+                    }
+                }
             }
             if let (ResultContent::Lines { lines, .. }, false) = (&mut view.holds, is_whole) {
                 keep_first_rows(lines);
@@ -100,20 +108,6 @@ impl Engine {
     /// The field names that the configuration of a query's source gives today.
     pub(crate) fn find_roles(&self, record: &Evidence) -> Roles {
         record.run().map(|run| self.sources.roles(&run.source)).unwrap_or_default()
-    }
-
-    async fn list_stored_rows(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        evidence: EvidenceId,
-    ) -> Result<Option<ResultContent>, ApiError> {
-        let lines = match self.load_view(ledger, state, evidence).await {
-            Err(ApiError::Missing) => return Ok(Some(ResultContent::TakenOut)),
-            loaded => loaded?.map(|payload| payload.list_rows()).unwrap_or_default(),
-        };
-        let total = Total::Exact(lines.len() as u64);
-        Ok((!lines.is_empty()).then_some(ResultContent::Lines { lines, total, zoned: true }))
     }
 }
 

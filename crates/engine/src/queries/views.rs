@@ -63,43 +63,30 @@ impl Engine {
             let entry = Entry { seq, at, wall: at, actor: system_actor().id, event };
             apply(Arc::make_mut(&mut state), &entry);
         }
-        let summary = state.evidence.get(&id).and_then(|record| record.summary());
-        if summary.is_none_or(|summary| summary.reason.is_some()) {
+        let Some(record) = state.evidence.get(&id) else { return Ok(()) };
+        if record.summary().is_none_or(|summary| summary.reason.is_some()) {
             return Ok(());
         }
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state: &state };
         let Some(payload) = require_reads(view.load(&stored)).await? else { return Ok(()) };
         let json = payload.to_json().map_err(failed)?;
-        self.store_rows(ledger, &state, id, view.name, json).await
-    }
-
-    /// Records a payload that was computed from `result` as of `read`. Does nothing if the result
-    /// has rows already, or if a redaction came in between.
-    async fn store_rows(
-        &self,
-        ledger: &LedgerId,
-        read: &State,
-        result: EvidenceId,
-        view: &str,
-        json: String,
-    ) -> Result<(), ApiError> {
-        let record = read.evidence.get(&result).ok_or(ApiError::Missing)?;
         let mut writer = self.bodies.begin(ledger, "application/json").await.map_err(failed)?;
         writer.write(json.as_bytes()).await.map_err(failed)?;
         let raw = writer.finish(false).await.map_err(failed)?.0;
         let now = self.clock.now();
-        let mut statement = Statement::new(STORED_ROWS, &format!("Rows of {result}"));
-        (statement.view, statement.is_timeless) = (view.to_owned(), true);
+        let mut statement = Statement::new(STORED_ROWS, &format!("Rows of {id}"));
+        (statement.view, statement.is_timeless) = (view.name.to_owned(), true);
         let query = Query { ask: statement.into(), window: Window { start: now, end: now } };
         let headline = Headline::new("stored rows", "");
         let summary = Reading::succeeded(Outcome::Value, headline, Data::Nothing).summary();
-        let derive = |state: &State| {
-            if state.redactions.len() != read.redactions.len()
-                || state.find_stored_rows(result).is_some()
+        let derive = |latest: &State| {
+            // A redaction or another write of these rows may have come in between.
+            if latest.redactions.len() != state.redactions.len()
+                || latest.find_stored_rows(id).is_some()
             {
                 return Vec::new();
             }
-            let evidence = EvidenceId::next(&state.evidence);
+            let evidence = EvidenceId::next(&latest.evidence);
             let asked = Event::QueryAsked {
                 evidence,
                 stream: record.stream.clone(),
@@ -120,7 +107,7 @@ impl Engine {
                 source_build: None,
                 replayed: None,
             };
-            vec![Event::QueryLinked { evidence, link: RunLink::ProbeOf(result) }, asked, answered]
+            vec![Event::QueryLinked { evidence, link: RunLink::ProbeOf(id) }, asked, answered]
         };
         self.record_events(ledger, &system_actor().id, derive).await?;
         let state = self.state(ledger).await?;
