@@ -36,22 +36,13 @@ pub(crate) fn render_code_result(
 ) -> Option<AnyView> {
     let ResultContent::Lines { lines, .. } = &result.holds else { return None };
     let sentence = result.sentence.clone();
-    let origin = (!sentence.is_empty()).then(|| view! { <p class="meta">{sentence}</p> });
-    Some((render_code(result.evidence, lines, stream, cite), origin).into_any())
-}
-
-fn render_code(
-    evidence: EvidenceId,
-    lines: &[Line],
-    stream: Option<StreamKey>,
-    cite: Option<Callback<String>>,
-) -> AnyView {
+    let note = (!sentence.is_empty()).then(|| view! { <p class="meta">{sentence}</p> });
     if lines.is_empty() {
-        return ().into_any();
+        return Some(note.into_any());
     }
     let links = use_context::<PageContext>().zip(stream);
     let listing = Listing {
-        evidence,
+        evidence: result.evidence,
         cite,
         links: links.map(|(page, stream)| CodeLinks::new(page, stream, None)),
         marked: RwSignal::new(None),
@@ -89,13 +80,13 @@ fn render_code(
     let hint = cite.filter(|_| !listing.is_log).map(
         |_| view! { <p class="meta needs-script">"To cite a range, hold Shift for its last line."</p> },
     );
-    view! {
+    let code = view! {
         <div class="code-listing" role="group" aria-label="Code" tabindex="0" node_ref=list>
             {rows}
         </div>
         {hint}
-    }
-    .into_any()
+    };
+    Some((code.into_any(), note).into_any())
 }
 
 /// The first and last changed line of the hunk that `lines` start with.

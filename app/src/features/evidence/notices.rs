@@ -10,7 +10,7 @@ use crate::ui::item::context::can_write;
 use crate::ui::item::retraction::render_retraction;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
-use evidence::query::Ask;
+use evidence::query::{Ask, SCAN};
 use evidence::reading::RemarkLevel;
 use ledger::linked_runs::RunLink;
 use ledger::view::chip::Chips;
@@ -44,7 +44,7 @@ pub(super) fn render_notices(
         notices.extend(
             run.control_of.map(|id| notice(Tone::Info, view! { "Control for " <Chip id chips/> })),
         );
-        if run.query.ask.is_scan()
+        if run.query.ask.language_key() == SCAN
             && let Some(slug) = use_context::<ledger::id::Slug>()
         {
             let link = view! { <a href=format!("/i/{slug}/changes")>"What changed"</a> };

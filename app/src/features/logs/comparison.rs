@@ -13,7 +13,7 @@ use crate::ui::count::grouped;
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
-use api::explore::{Content, Exploration, SampleSize, Status};
+use api::explore::{Content, SampleSize, Status};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::text::one_line;
@@ -91,7 +91,16 @@ pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place:
     let table = move || {
         let outcome = outcome.get();
         let result = outcome.ready()?;
-        let rows = Rows::new(context, result, place, cited, is_stored);
+        let rows = Rows {
+            context,
+            place,
+            window: result.window,
+            baseline: find_baseline(result),
+            cited,
+            evidence: result.evidence,
+            is_complete: result.status == Status::Complete,
+            is_stored,
+        };
         match &result.content {
             Content::Patterns(view) => Some(render_patterns(rows, view)),
             Content::Fields(view) => Some(render_differences(rows, view)),
@@ -118,25 +127,6 @@ pub(super) struct Rows {
 }
 
 impl Rows {
-    fn new(
-        context: LogContext,
-        result: &Exploration,
-        place: Place,
-        cited: Signal<Option<u32>>,
-        is_stored: Memo<Option<bool>>,
-    ) -> Self {
-        Self {
-            context,
-            place,
-            window: result.window,
-            baseline: find_baseline(result),
-            cited,
-            evidence: result.evidence,
-            is_complete: result.status == Status::Complete,
-            is_stored,
-        }
-    }
-
     /// A list item that is marked and scrolled into view while it is the cited row.
     pub(super) fn render_item(self, number: u32, class: &'static str, content: AnyView) -> AnyView {
         let (item, is_cited) =

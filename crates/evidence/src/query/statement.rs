@@ -66,10 +66,6 @@ impl Ask {
         (self.language_key() == language).then(|| self.statement())?
     }
 
-    pub fn is_scan(&self) -> bool {
-        self.language_key() == SCAN
-    }
-
     pub fn is_esql(&self) -> bool {
         self.language_key() == "esql"
     }
