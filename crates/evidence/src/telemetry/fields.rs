@@ -297,14 +297,7 @@ impl FieldRole {
             "level" | "log.level" | "lvl" | "severity" | "levelname" | "loglevel" | "LogLevel"
             | "Level" | "severityText" | "SeverityText" | "@l" | "@level" | "L" => (Self::Level, 0),
             "service" | "service.name" | "service_name" | "app" => (Self::Service, 0),
-            "stack"
-            | "stack_trace"
-            | "stacktrace"
-            | "error.stack_trace"
-            | "exception"
-            | "exception.stacktrace"
-            | "exc_info"
-            | "@x" => (Self::StackTrace, 0),
+            _ if key != "err.stack" && STACK_TRACES.contains(&key) => (Self::StackTrace, 0),
             _ => return None,
         })
     }

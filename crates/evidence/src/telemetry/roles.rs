@@ -43,16 +43,17 @@ impl Roles {
         *self == Self::default()
     }
 
-    /// What is wrong with a configuration, if anything.
-    pub fn find_fault(&self) -> Option<&'static str> {
-        let Self { service, pod, version, message, level, trace_id, duration, duration_unit } =
-            self;
+    /// Returns the roles, or what is wrong with them as a configuration.
+    pub fn validate(self) -> Result<Self, &'static str> {
+        let Self { service, pod, version, message, level, trace_id, duration, .. } = &self;
         let names = [service, pod, version, message, level, trace_id, duration];
         if names.into_iter().flatten().any(|name| name.is_empty() || name.trim() != name.as_str()) {
-            return Some("has a name that is empty or surrounded by spaces");
+            return Err("has a name that is empty or surrounded by spaces");
         }
-        (duration_unit.is_some() && duration.is_none())
-            .then_some("has duration_unit without duration")
+        if self.duration_unit.is_some() && duration.is_none() {
+            return Err("has duration_unit without duration");
+        }
+        Ok(self)
     }
 
     /// The labels with this role, in order of preference.

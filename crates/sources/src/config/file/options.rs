@@ -5,7 +5,6 @@ use crate::config::options::{
     ClientIdentity, DynamicAuth, ProxyConfig, SigV4Config, SourceOptions,
 };
 use crate::config::{ConfigError, Policy, Secret};
-use evidence::telemetry::Roles;
 use reqwest::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, HOST, HeaderName, PROXY_AUTHORIZATION,
 };
@@ -42,7 +41,7 @@ pub(super) struct OptionsReader<'a> {
 
 impl OptionsReader<'_> {
     pub fn read(&self) -> Result<SourceOptions, ConfigError> {
-        let table = self.table;
+        let (table, roles) = (self.table, self.table.roles.clone().validate());
         Ok(SourceOptions {
             auth: self.read_auth()?,
             identity: self.read_identity()?,
@@ -53,18 +52,10 @@ impl OptionsReader<'_> {
                 .policy
                 .timeout_secs
                 .or(Some(Policy::default().timeout.as_secs())),
-            roles: self.read_roles()?,
+            roles: roles.map_err(|why| self.location.invalid("roles", why))?,
             notes: String::new(),
             client: None,
         })
-    }
-
-    fn read_roles(&self) -> Result<Roles, ConfigError> {
-        let roles = &self.table.roles;
-        match roles.find_fault() {
-            Some(why) => Err(self.location.invalid("roles", why)),
-            None => Ok(roles.clone()),
-        }
     }
 
     fn read_secret(&self, key: &'static str, variable: &str) -> Result<Secret, ConfigError> {
