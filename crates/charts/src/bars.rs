@@ -71,10 +71,8 @@ pub(super) fn paired_chart(table: &Table, params: &ChartParams<'_>) -> Option<Ch
         Some(Panel::new(&table.columns.get(column)?.name, values))
     });
     let plot = BarPlot { rows: rows.collect(), panels: panels.collect(), is_ranking: false };
-    Some(Chart {
-        omissions: Omissions { rows: table.rows.len() - drawn.len(), ..Omissions::default() },
-        ..Chart::new(Plot::Bars(plot), params.unit, params.description)
-    })
+    let rows = table.rows.len() - drawn.len();
+    Some(params.to_chart(Plot::Bars(plot), Omissions { rows, ..Omissions::default() }))
 }
 
 /// Plots one bar per series, in source order. `None` if no value is finite.
@@ -100,10 +98,7 @@ fn bar_chart(title: &str, all: Vec<(String, Option<f64>)>, params: &ChartParams<
     let panel = Panel { caption: caption.join(", "), ..Panel::new(title, values.clone()) };
     let plot = BarPlot { rows: rows.collect(), panels: vec![panel], is_ranking: false };
     let (values, rows) = (count_not_finite(values.flatten()), all.len() - drawn.len());
-    Chart {
-        omissions: Omissions { values, rows, ..Omissions::default() },
-        ..Chart::new(Plot::Bars(plot), params.unit, params.description)
-    }
+    params.to_chart(Plot::Bars(plot), Omissions { values, rows, ..Omissions::default() })
 }
 
 /// Plots counts as bars, since each covers a whole bucket, and other values as a line.
@@ -131,10 +126,7 @@ fn time_chart(
         ..TimePlot::new(Window { start, end }, describe_window(window, step_secs), vec![line])
     };
     let values = count_not_finite(values.iter().flatten().copied());
-    Chart {
-        omissions: Omissions { values, ..Omissions::default() },
-        ..Chart::new(Plot::Time(plot), params.unit, params.description)
-    }
+    params.to_chart(Plot::Time(plot), Omissions { values, ..Omissions::default() })
 }
 
 /// Describes the time a result covers. Empty if the query has its own time filter.

@@ -16,12 +16,10 @@ pub(crate) fn find_gaps(series: &[Series], window: Window, step_secs: Option<u32
     let mut times = vec![window.start.0 - step_us, window.end.0 + step_us];
     times.extend(series.iter().flat_map(|one| &one.points).map(|point| point.at.0));
     times.sort_unstable();
-    times.dedup();
-    let is_gap = |pair: &&[i64]| matches!(pair, [from, to] if (to - from) * 2 > step_us * 5);
-    let bands = times.windows(2).filter(is_gap).filter_map(|pair| {
-        let (start, end) =
-            (Micros(*pair.first()?).max(window.start), Micros(*pair.last()?).min(window.end));
-        Some(Band::new_gap("no sample", Window { start, end }))
+    let pairs = times.iter().copied().zip(times.iter().copied().skip(1));
+    let bands = pairs.filter(|(from, to)| (to - from) * 2 > step_us * 5).map(|(from, to)| {
+        let (start, end) = (Micros(from).max(window.start), Micros(to).min(window.end));
+        Band::new_gap("no sample", Window { start, end })
     });
     bands.collect()
 }

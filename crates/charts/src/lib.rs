@@ -33,6 +33,7 @@ use evidence::display::format_duration;
 use evidence::query::Query;
 use evidence::reading::{Data, Series};
 use evidence::time::Window;
+use model::{Omissions, Plot};
 use std::collections::BTreeSet;
 
 pub const MAX_SERIES: usize = 200;
@@ -94,6 +95,12 @@ pub struct ChartParams<'a> {
     pub unit: &'a str,
     /// The text alternative for screen readers.
     pub description: &'a str,
+}
+
+impl ChartParams<'_> {
+    fn to_chart(self, plot: Plot, omissions: Omissions) -> Chart {
+        Chart { omissions, ..Chart::new(plot, self.unit, self.description) }
+    }
 }
 
 impl Chart {

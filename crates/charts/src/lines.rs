@@ -29,7 +29,7 @@ const PROMINENT_LINES: usize = 3;
 /// Plots up to [`MAX_SERIES`] lines in source order, with at most two points per pixel and 40,000
 /// in total. A zoomed chart adds up to 50% for the points outside the visible range.
 pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart {
-    let ChartParams { query, step_secs, unanswered, near, unit, description } = *params;
+    let ChartParams { query, step_secs, unanswered, near, unit, .. } = *params;
     let window = query.window;
     let drawn = series.get(..MAX_SERIES).unwrap_or(series);
     let width = width_per_line(drawn);
@@ -79,10 +79,7 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
         ..TimePlot::new(window, caption, lines.collect())
     };
     let (samples, series) = (count_not_finite(list_values(drawn)), series.len() - drawn.len());
-    Chart {
-        omissions: Omissions { samples, series, ..Omissions::default() },
-        ..Chart::new(Plot::Time(plot), unit, description)
-    }
+    params.to_chart(Plot::Time(plot), Omissions { samples, series, ..Omissions::default() })
 }
 
 pub(super) fn choose_dashes(index: usize) -> &'static [u8] {
@@ -96,11 +93,8 @@ pub(super) fn list_values(series: &[Series]) -> impl Iterator<Item = f64> {
 /// Whether a zero-based axis would show a flat line. All other charts start at zero to preserve
 /// proportions.
 fn is_nearly_flat(series: &[Series]) -> bool {
-    let values = list_values(series).filter(|value| value.is_finite());
-    let range = values.fold(None, |range: Option<(f64, f64)>, value| {
-        let (low, high) = range.unwrap_or((value, value));
-        Some((low.min(value), high.max(value)))
-    });
+    let values = || list_values(series).filter(|value| value.is_finite());
+    let range = values().reduce(f64::min).zip(values().reduce(f64::max));
     range.is_some_and(|(low, high)| low < high && low > 0.7 * high)
 }
 

@@ -83,19 +83,12 @@ fn summarize_lines(plot: &TimePlot, unit: &str, description: &str) -> Option<Cha
 /// The latest value of the line that varies most, with its name and its extreme.
 fn describe_last_value(chart: &TimeChart<'_>) -> Option<(String, String)> {
     let measured = chart.lines.iter().copied().filter(|line| line.kind != LineKind::Reference);
-    let rank = |line: &Line| {
-        let peak = find_peak(line);
-        (peak - find_low(line), peak)
-    };
     let drawn = measured.filter(|line| line.samples().next().is_some());
     // Before and after an action, the later line has the result.
     let is_effect = chart.markers.iter().any(|marker| marker.kind == MarkerKind::Action);
     let end = |line: &Line| line.samples().next_back().filter(|_| is_effect).map(|(at, _)| at);
-    let line = drawn.max_by(|one, other| {
-        end(one)
-            .cmp(&end(other))
-            .then(rank(one).partial_cmp(&rank(other)).unwrap_or(Ordering::Equal))
-    })?;
+    let rank = |line: &Line| (end(line), find_peak(line) - find_low(line), find_peak(line));
+    let line = drawn.max_by(|a, b| rank(a).partial_cmp(&rank(b)).unwrap_or(Ordering::Equal))?;
     let (at, value) = line.samples().max_by_key(|(at, _)| *at)?;
     let previous = line.samples().rev().nth(1);
     let has_ended = previous.is_some_and(|(before, _)| chart.axis.end - at > 2 * (at - before));
