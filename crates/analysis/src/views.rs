@@ -123,21 +123,17 @@ struct Entry {
 
 impl Entry {
     fn of<T: ResultView + Serialize + DeserializeOwned>(name: &'static str) -> Self {
-        Self { name, is_stored: T::is_stored, is_read_whole: T::is_read_whole(), load: load::<T> }
-    }
-}
-
-fn load<T: ResultView + Serialize + DeserializeOwned>(
-    store: &dyn EvidenceStore,
-    id: EvidenceId,
-) -> Loading<'_> {
-    Box::pin(async move {
-        let payload: T = match store.state().find_stored_rows(id) {
-            Some(rows) => read_stored(store, rows).await?,
-            None => T::read(store, id).await?,
+        let load: Loader = |store, id| {
+            Box::pin(async move {
+                let payload: T = match store.state().find_stored_rows(id) {
+                    Some(rows) => read_stored(store, rows).await?,
+                    None => T::read(store, id).await?,
+                };
+                Ok(Box::new(payload) as Box<dyn Payload>)
+            })
         };
-        Ok(Box::new(payload) as Box<dyn Payload>)
-    })
+        Self { name, is_stored: T::is_stored, is_read_whole: T::is_read_whole(), load }
+    }
 }
 
 /// `Missing` after a redaction.
@@ -203,26 +199,24 @@ impl View {
         };
         Some(Self { name, is_read_whole, rows, id, load })
     }
+}
 
-    /// `None` if there is nothing to show, and `Missing` if stored rows were redacted.
-    pub async fn load(
-        self,
-        store: &dyn EvidenceStore,
-    ) -> Result<Option<Box<dyn Payload>>, ApiError> {
-        match (self.load)(store, self.id).await {
-            Err(ApiError::Missing) if self.rows != Rows::Stored => Ok(None),
-            loaded => loaded.map(Some),
-        }
+/// `None` if there is no view or nothing to show, and `Missing` if stored rows were redacted.
+pub async fn load(
+    store: &dyn EvidenceStore,
+    view: Option<View>,
+) -> Result<Option<Box<dyn Payload>>, ApiError> {
+    let Some(view) = view else { return Ok(None) };
+    match (view.load)(store, view.id).await {
+        Err(ApiError::Missing) if view.rows != Rows::Stored => Ok(None),
+        loaded => loaded.map(Some),
     }
 }
 
-/// Like [`View::load`], but only if a citation of a row is safe.
+/// Like [`load`], but only if a citation of a row is safe.
 pub async fn load_citable(
     store: &dyn EvidenceStore,
     id: EvidenceId,
 ) -> Result<Option<Box<dyn Payload>>, ApiError> {
-    match View::find(store.state(), id).filter(|view| view.rows != Rows::Unstored) {
-        Some(view) => view.load(store).await,
-        None => Ok(None),
-    }
+    load(store, View::find(store.state(), id).filter(|view| view.rows != Rows::Unstored)).await
 }

@@ -7,7 +7,7 @@ use crate::parsing::{ParseCache, parse_body, scan_body};
 use crate::queries::results::parse_measurement;
 use analysis::explore;
 use analysis::numbers::Index;
-use analysis::views::View;
+use analysis::views::{self, View};
 use api::error::ApiError;
 use ledger::event::BodyRef;
 use ledger::id::EvidenceId;
@@ -125,10 +125,7 @@ impl Checker<'_> {
         let Self { engine, ledger, state } = self;
         let record = state.evidence.get(&id).ok_or(ApiError::Missing)?.clone();
         let stored = StoredEvidence { bodies: engine.bodies.as_ref(), ledger, state };
-        let payload = match View::find(state, id) {
-            Some(view) => view.load(&stored).await?,
-            None => None,
-        };
+        let payload = views::load(&stored, View::find(state, id)).await?;
         let index = parse_body(stored.bodies, ledger, body, move |bytes| {
             let (query, reading) = parse_measurement(&record, bytes)?;
             Some(Index::of_result(id, query, &reading, payload.map(|it| it.list_numbers())))

@@ -68,7 +68,8 @@ impl Engine {
             return Ok(());
         }
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state: &state };
-        let Some(payload) = require_reads(view.load(&stored)).await? else { return Ok(()) };
+        let payload = require_reads(views::load(&stored, Some(view))).await?;
+        let Some(payload) = payload else { return Ok(()) };
         let json = payload.to_json().map_err(failed)?;
         let mut writer = self.bodies.begin(ledger, "application/json").await.map_err(failed)?;
         writer.write(json.as_bytes()).await.map_err(failed)?;
