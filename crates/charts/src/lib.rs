@@ -74,11 +74,7 @@ pub fn has_chart(data: &Data) -> bool {
         Data::Table(table) => {
             bars::drawn_columns(table).is_some() || bars::paired_columns(table).is_some()
         }
-        Data::Nothing
-        | Data::Total(_)
-        | Data::Lines { .. }
-        | Data::Names { .. }
-        | Data::Text { .. } => false,
+        _ => false,
     }
 }
 

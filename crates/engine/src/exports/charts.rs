@@ -94,27 +94,17 @@ async fn build_chart(
         AnyId::EvidenceId(id) => {
             let unit = state.find_unit(id).map(str::to_owned);
             parse_evidence(bodies, ledger, state, id, move |record, bytes| {
-                evidence_chart(record, bytes, zoom, unit.as_deref())
+                if let EvidenceKind::Material { .. } = record.what {
+                    return preview::build_chart(bytes);
+                }
+                let (query, reading) = parse_response(record, bytes)?;
+                result_chart(query, reading, zoom, unit.as_deref())
             })
             .await
         }
         AnyId::ActionId(id) => effect_chart(bodies, ledger, state, id, None).await,
         _ => Err(ApiError::Missing),
     }
-}
-
-/// Charts a query result or a recognized file.
-fn evidence_chart(
-    record: &Evidence,
-    bytes: &[u8],
-    zoom: Option<Window>,
-    set_unit: Option<&str>,
-) -> Option<Chart> {
-    if let EvidenceKind::Material { .. } = record.what {
-        return preview::build_chart(bytes);
-    }
-    let (query, reading) = parse_response(record, bytes)?;
-    result_chart(query, reading, zoom, set_unit)
 }
 
 fn result_chart(
