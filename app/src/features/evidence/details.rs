@@ -88,8 +88,7 @@ fn list_run(list: &mut Properties, run: &RunView) {
     }
     if let Some(statement) = run.query.ask.statement() {
         for name in FieldName::ALL {
-            let Some(value) = statement.field(name) else { continue };
-            list.add(&name.as_str().replace('_', " "), value);
+            list.add(&name.as_str().replace('_', " "), statement.field(name).unwrap_or_default());
         }
     }
     if let Some(time_field) = run.query.ask.time_field() {

@@ -103,13 +103,12 @@ impl Filter {
     pub fn label(&self) -> String {
         let Self { field, value, .. } = self;
         let not = if self.is_negated { "NOT " } else { "" };
+        let bound = || self.format_bound(&Roles::default());
         match self.condition {
             Condition::Equals => format!("{not}{field}: {value}"),
             Condition::Contains => format!("{not}{field} contains {value}"),
-            Condition::AtLeast => {
-                format!("{not}{field} ≥ {}", self.format_bound(&Roles::default()))
-            }
-            Condition::Below => format!("{not}{field} < {}", self.format_bound(&Roles::default())),
+            Condition::AtLeast => format!("{not}{field} ≥ {}", bound()),
+            Condition::Below => format!("{not}{field} < {}", bound()),
             Condition::Exists => format!("{not}{field} exists"),
         }
     }

@@ -254,11 +254,8 @@ impl FieldRole {
     /// `None` unless the dotted name is usual for this role. Among several, the lowest rank wins.
     pub fn rank(self, field: &str) -> Option<usize> {
         let inner = std::iter::successors(Some(field), |path| strip_wrapper(path)).last()?;
-        let find = |names: &[&str]| names.iter().position(|name| *name == inner);
-        let find_normalized = |names: &[&str]| {
-            let field = normalize(inner);
-            names.iter().position(|name| *name == field)
-        };
+        let find_in = |names: &[&str], field: &str| names.iter().position(|name| *name == field);
+        let find = |names: &[&str]| find_in(names, inner);
         match self {
             Self::Service => find(&SERVICES).or_else(|| Some(SERVICES.len() + find(&PROGRAMS)?)),
             Self::Origin => find(&ORIGINS),
@@ -268,8 +265,8 @@ impl FieldRole {
             Self::HttpMethod => find(&HTTP_METHODS),
             Self::HttpRoute => find(&HTTP_ROUTES),
             Self::HttpStatus => find(&HTTP_STATUSES),
-            Self::Pod => find_normalized(&PODS),
-            Self::Version => find_normalized(&VERSION_NAMES),
+            Self::Pod => find_in(&PODS, &normalize(inner)),
+            Self::Version => find_in(&VERSION_NAMES, &normalize(inner)),
             Self::Duration => {
                 let lower = field.to_ascii_lowercase();
                 DURATION_NAMES.iter().position(|part| lower.contains(part))

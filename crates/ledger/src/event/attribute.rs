@@ -158,9 +158,7 @@ impl Attribute {
             | Self::TimeZone
             | Self::Unit
             | Self::FileView
-            | Self::AnalysisRun => {
-                matches!(item, Some(AnyId::EvidenceId(_)))
-            }
+            | Self::AnalysisRun => matches!(item, Some(AnyId::EvidenceId(_))),
         }
     }
 

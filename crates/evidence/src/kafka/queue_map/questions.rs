@@ -25,11 +25,9 @@ pub struct Check {
 impl Check {
     /// Whether `ask` is one of the questions that thread dumps answer, however it is worded.
     pub fn needs_dumps(ask: &str) -> bool {
-        let templates = [HANDLER_DUMPS, NETWORK_DUMPS].map(|text| text.split_once("{broker}"));
-        templates
-            .iter()
-            .flatten()
-            .any(|(start, end)| ask.starts_with(*start) && ask.ends_with(*end))
+        let is_worded = |(start, end): (&str, &str)| ask.starts_with(start) && ask.ends_with(end);
+        let templates = [HANDLER_DUMPS, NETWORK_DUMPS].into_iter();
+        templates.filter_map(|text| text.split_once("{broker}")).any(is_worded)
     }
 }
 
