@@ -24,7 +24,6 @@ use evidence::calculation::SOURCE;
 use evidence::query::{Ask, Query};
 use evidence::reading::Reading;
 use evidence::time::{Micros, Window};
-use inputs::is_pending;
 use lane::Lane;
 use ledger::actor::Actor;
 use ledger::command::Command;
@@ -114,7 +113,7 @@ impl Calculations for Engine {
     ) -> Result<Catalog, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let ids = evidence.get(..MAX_TABLES).unwrap_or(evidence);
-        let is_ready = |state: &State| !ids.iter().any(|id| is_pending(state, *id));
+        let is_ready = |state: &State| !ids.iter().any(|id| state.is_pending(*id));
         self.wait_until(&ledger, &is_ready, tokio::time::sleep(MAX_QUERY_WAIT)).await?;
         // Access may have changed meanwhile.
         let (ledger, state) = self.authorize_incident(session, slug).await?;

@@ -6,7 +6,7 @@ pub use analysis::{AnalysisRequest, AnalysisRun};
 
 use crate::event::BodyRef;
 use crate::id::EvidenceId;
-use crate::state::{Evidence, Run, State};
+use crate::state::{Evidence, Progress, Run, State};
 use evidence::query::Query;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -38,6 +38,11 @@ pub struct Diagnosis {
 impl State {
     pub fn find_run(&self, id: EvidenceId) -> Option<&Run> {
         self.evidence.get(&id)?.run()
+    }
+
+    /// Whether it is a query that has not ended yet.
+    pub fn is_pending(&self, id: EvidenceId) -> bool {
+        self.find_run(id).is_some_and(|run| run.progress == Progress::Pending)
     }
 
     /// The stored content of evidence. `None` if it has none, or it was redacted.

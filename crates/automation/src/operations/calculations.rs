@@ -1,6 +1,6 @@
 //! Runs SQL over stored evidence.
 
-use super::queries::{is_pending, require_queued};
+use super::queries::require_queued;
 use super::results::{Evidence, describe_run};
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
@@ -86,7 +86,7 @@ async fn fetch_all_lines(mut context: Context, input: FetchAllLines) -> Result<E
     let started =
         context.engine().fetch_all_lines(context.session(), slug, command_id, input.id).await?;
     let id = started.map_or(Ok(input.id), require_queued)?;
-    let is_finished = |state: &State| state.find_run(id).is_some() && !is_pending(state, id);
+    let is_finished = |state: &State| state.find_run(id).is_some() && !state.is_pending(id);
     context.wait_until(MAX_WAIT_SECS, &is_finished).await?;
     let mut result = describe_run(&context, id, None, Vec::new()).await?;
     if id == input.id {

@@ -1,6 +1,6 @@
 //! Compares a result with another window or with a rerun.
 
-use super::queries::{is_pending, require_queued};
+use super::queries::require_queued;
 use super::results::TimeRange;
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
@@ -155,7 +155,7 @@ async fn describe(
     baseline: EvidenceId,
 ) -> Result<ResultComparison, Problem> {
     context
-        .wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id) && !is_pending(state, baseline))
+        .wait_until(MAX_WAIT_SECS, &|state| !state.is_pending(id) && !state.is_pending(baseline))
         .await?;
     let comparison =
         context.engine().compare_results(&context.ledger, &context.state, id, baseline).await?;

@@ -1,6 +1,6 @@
 //! Summarizes the logs of a search source or of an uploaded file.
 
-use super::queries::{is_pending, require_queued};
+use super::queries::require_queued;
 use super::results::{Evidence, describe_file_summary, describe_run};
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
@@ -183,7 +183,7 @@ async fn explore_source(
             Problem::new(ProblemCode::SourceBusy, "the source is slow", "Try again later.")
         })?,
     };
-    context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
+    context.wait_until(MAX_WAIT_SECS, &|state| !state.is_pending(id)).await?;
     describe_run(&context, id, None, Vec::new()).await
 }
 

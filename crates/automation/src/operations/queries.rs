@@ -11,7 +11,6 @@ use api::records::{Offer, RunForm, RunStarted};
 use evidence::connector::{self, FieldName};
 use ledger::command::Expectation;
 use ledger::id::{EvidenceId, QuestionId};
-use ledger::state::{Progress, State};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sources::connectors::list_language_keys;
@@ -218,7 +217,7 @@ async fn submit(
     let started =
         context.engine().run(context.actor()?, incident, &context.command_id, form).await?;
     let id = require_queued(started)?;
-    context.wait_until(wait_secs, &|state| !is_pending(state, id)).await?;
+    context.wait_until(wait_secs, &|state| !state.is_pending(id)).await?;
     describe_run(&context, id, None, fields).await
 }
 
@@ -242,8 +241,4 @@ fn describe_offer(offer: Offer) -> QueryOffer {
     let mut arguments = json!(QuerySpec::from(&offer.query));
     remove_nulls(&mut arguments);
     QueryOffer { change: offer.words, arguments }
-}
-
-pub(super) fn is_pending(state: &State, id: EvidenceId) -> bool {
-    state.find_run(id).is_some_and(|run| run.progress == Progress::Pending)
 }

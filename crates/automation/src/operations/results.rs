@@ -12,7 +12,6 @@ pub(super) use logs::{LogPattern, describe_file_summary};
 pub(super) use query::{Outcome, QuerySpec, TimeRange};
 
 use super::diagnosis::Diagnosis;
-use super::queries::is_pending;
 use super::traps::{TrapWarning, list_warnings};
 use crate::context::{Context, MAX_WAIT_SECS, non_empty};
 use crate::operation::{Access, Operation, Route};
@@ -121,7 +120,7 @@ async fn get_evidence(mut context: Context, input: GetEvidence) -> Result<Eviden
     let id = input.id;
     match (context.state.find_run(id).is_some(), input.series, input.contains) {
         (true, series, None) => {
-            context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
+            context.wait_until(MAX_WAIT_SECS, &|state| !state.is_pending(id)).await?;
             let fields = input.fields.unwrap_or_else(|| vec!["*".to_owned()]);
             let (from, to) = (input.from.as_deref(), input.to.as_deref());
             let selection = SeriesSelection {

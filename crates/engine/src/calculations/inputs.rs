@@ -15,7 +15,7 @@ use evidence::query::Query;
 use evidence::reading::Data;
 use ledger::actor::Actor;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Progress, State};
+use ledger::state::State;
 
 /// The table of a body up to this size takes a few MiB at most.
 const SMALL_INPUT_BYTES: u64 = 1024 * 1024;
@@ -64,7 +64,7 @@ impl Engine {
         let record = state.evidence.get(&id).ok_or_else(|| unusable("is not in this incident"))?;
         let table = match (raw_of(record), record.summary()) {
             _ if state.retraction_of(id).is_some() => return Err(unusable("was retracted")),
-            _ if is_pending(state, id) => {
+            _ if state.is_pending(id) => {
                 return Err(refuse(
                     FAILED,
                     format!("{id} is still running"),
@@ -129,8 +129,4 @@ impl Engine {
         let query = run.query.ask.with_page_size(size).map(|ask| Query { ask, ..run.query });
         query.map(|query| RunRequest::beside(state, id, query)).transpose()
     }
-}
-
-pub(super) fn is_pending(state: &State, id: EvidenceId) -> bool {
-    state.find_run(id).is_some_and(|run| run.progress == Progress::Pending)
 }

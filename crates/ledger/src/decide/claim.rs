@@ -7,7 +7,6 @@ use crate::command::FixCommand;
 use crate::event::{Amendment, CitationKind, Cite, Event, Observed};
 use crate::id::{AnyId, EvidenceId, FindingId, QuestionId, StreamKey};
 use crate::refusal::Refusal;
-use crate::state::{EvidenceKind, Progress};
 use crate::text::citations;
 
 pub(super) struct NewFinding<'a> {
@@ -47,7 +46,7 @@ pub(super) fn record(
         // A pending run could still contradict the claim. A run that ended without a result may be
         // mentioned if other evidence supports the claim.
         if let AnyId::EvidenceId(id) = cite.id
-            && (!is_supported || is_pending(context, id))
+            && (!is_supported || context.state.is_pending(id))
         {
             context.usable_evidence(id)?;
         }
@@ -169,11 +168,6 @@ fn add_cite(cites: &mut Vec<Cite>, cite: Cite) {
         Some(_) => {}
         None => cites.push(cite),
     }
-}
-
-fn is_pending(context: &Context<'_>, id: EvidenceId) -> bool {
-    let what = context.state.evidence.get(&id).map(|found| &found.what);
-    matches!(what, Some(EvidenceKind::Run(run)) if run.progress == Progress::Pending)
 }
 
 fn supporting_evidence(cites: &[Cite]) -> Vec<EvidenceId> {

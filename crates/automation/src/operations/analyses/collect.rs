@@ -2,7 +2,7 @@
 
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
-use crate::operations::queries::{is_pending, require_queued};
+use crate::operations::queries::require_queued;
 use crate::operations::results::Outcome;
 use crate::operations::source::find_source;
 use crate::problem::Problem;
@@ -140,7 +140,7 @@ async fn run(
         !state
             .evidence
             .values()
-            .any(|record| record.recorded.by == actor.id && is_pending(state, record.id))
+            .any(|record| record.recorded.by == actor.id && state.is_pending(record.id))
     };
     context.wait_until(MAX_WAIT_SECS, &is_done).await?;
     let recorded = context.state.evidence.values().filter(|record| {
