@@ -90,25 +90,19 @@ impl Entry {
 
     fn into_number(self) -> TracedNumber {
         let Self { measurement, verdict, unsearched } = self;
-        let (status, reason, offers) = match verdict {
-            Verdict::Confirmed { status, .. } => (status, None, Vec::new()),
+        let (offset, text) = (measurement.quantity.start, measurement.text);
+        let to_number = |status: NumberStatus| CheckedNumber { text, offset, status };
+        match verdict {
+            Verdict::Confirmed { status, .. } => to_number(status).into(),
             Verdict::Ambiguous(offers) => {
                 let nearest = offers.first().map(|offer| offer.origin.clone());
                 let status = NumberStatus::NotFound { nearest, elsewhere: Vec::new(), unsearched };
-                (status, Some(Reason::Ambiguous), offers)
+                TracedNumber::new(to_number(status), Some(Reason::Ambiguous), offers)
             }
             Verdict::Missing { nearest, elsewhere } => {
-                let reason =
-                    if unsearched.is_empty() { Reason::Absent } else { Reason::Unsearched };
-                (
-                    NumberStatus::NotFound { nearest, elsewhere, unsearched },
-                    Some(reason),
-                    Vec::new(),
-                )
+                to_number(NumberStatus::NotFound { nearest, elsewhere, unsearched }).into()
             }
-        };
-        let (offset, text) = (measurement.quantity.start, measurement.text);
-        TracedNumber::new(CheckedNumber { text, offset, status }, reason, offers)
+        }
     }
 }
 

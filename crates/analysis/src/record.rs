@@ -170,11 +170,6 @@ pub(crate) fn find_message_field<'a>(line: &'a LogLine, roles: &Roles) -> Option
     }
 }
 
-/// The fields from which the message of an access log was composed.
-pub(crate) fn list_request_fields(line: &LogLine) -> Vec<(&str, &str)> {
-    evidence::entries::list_request_fields(&line.fields)
-}
-
 /// A shipper may have added a level that is `unknown`.
 fn find_level<'a>(fields: &'a [(String, String)], roles: &Roles) -> Option<(&'a str, &'a str)> {
     let set = fields.iter().filter(|(_, value)| !matches!(value.as_str(), "" | "null"));

@@ -30,7 +30,7 @@ use evidence::query::{Query, Statement};
 use evidence::time::Window;
 use evidence::traces::{BASELINE_SETTING, Search, Trace};
 use ledger::id::EvidenceId;
-use ledger::state::Evidence;
+use ledger::state::{Evidence, Progress};
 use overview::Selection;
 use waterfall::Layout;
 
@@ -80,8 +80,10 @@ impl Analysis for TracesAnalysis {
         let Some(id) = chosen.or(latest) else { return report_absence(&page, NO_TRACES) };
         let record = store.state().evidence.get(&id).ok_or(ApiError::Missing)?;
         page.origin = Some((id, record.stream.clone()));
-        if let Some(result) = report_unanswered(record, &page) {
-            return result;
+        if let Some(headline) = explain_unanswered(record) {
+            let mut result = report_absence(&page, &headline)?;
+            result.is_pending = store.state().is_pending(id);
+            return Ok(result);
         }
         let dataset = Dataset::load(store, id).await?;
         let healthy = match parse_evidence_id(&params.get("healthy"), NAME)? {
@@ -154,7 +156,7 @@ impl Analysis for TraceAnalysis {
             let record = store.state().evidence.get(&id).ok_or(ApiError::Missing)?;
             let origin = Some((id, record.stream.clone()));
             let page = TracesPage { origin, ..TracesPage::default() };
-            if report_unanswered(record, &page).is_some() {
+            if explain_unanswered(record).is_some() {
                 continue;
             }
             let (dataset, wanted) = (Dataset::load(store, id).await?, search.trace);
@@ -211,9 +213,7 @@ async fn list_choices(context: &dyn Context) -> Vec<Choice> {
         files.filter(|(_, file)| file.reader.name == NAME).map(|(id, _)| id).collect();
     let state = context.evidence().state();
     let stands = |record: &Evidence| {
-        let body = record.run().and_then(|run| run.answer()?.raw.as_ref());
-        let is_redacted =
-            body.is_some_and(|raw| state.redactions.iter().any(|it| it.bodies.contains(&raw.body)));
+        let is_redacted = record.body().is_some() && state.find_body(record.id).is_none();
         !is_redacted && state.retraction_of(record.id).is_none()
     };
     (state.evidence.values().rev())
@@ -229,21 +229,13 @@ fn report_absence(page: &TracesPage, headline: &str) -> Result<AnalysisResult, A
 }
 
 /// `None` for a file, and for a search that returned a result.
-fn report_unanswered(
-    record: &Evidence,
-    page: &TracesPage,
-) -> Option<Result<AnalysisResult, ApiError>> {
+fn explain_unanswered(record: &Evidence) -> Option<String> {
     let run = record.run()?;
-    let is_pending = run.progress == ledger::state::Progress::Pending;
-    let headline = match run.answer() {
+    Some(match run.answer() {
         Some(answer) => format!("The search failed: {}.", answer.summary.reason.as_ref()?.what),
-        None if is_pending => "The search is still running.".to_owned(),
+        None if run.progress == Progress::Pending => "The search is still running.".to_owned(),
         None => "The search ended without a result.".to_owned(),
-    };
-    Some(report_absence(page, &headline).map(|mut result| {
-        result.is_pending = is_pending;
-        result
-    }))
+    })
 }
 
 fn report_trace(

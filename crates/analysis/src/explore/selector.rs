@@ -7,6 +7,7 @@ use super::filter::list_values;
 use crate::patterns::{Pattern, PatternId};
 use crate::record;
 use api::explore::{Condition, Filter, LogLine};
+use evidence::entries::list_request_fields;
 use evidence::telemetry::{FieldRole, Roles};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
@@ -189,7 +190,7 @@ impl<'a> Selector<'a> {
             };
             return phrases.into_iter().map(locate).collect();
         }
-        let parts = record::list_request_fields(line);
+        let parts = list_request_fields(&line.fields);
         let locate = |word: &str| {
             let (name, value) = parts.iter().find(|(_, value)| value.contains(word))?;
             let field = record::find_carrier(line, name).map_or(*name, |(carrier, _)| carrier);
