@@ -199,6 +199,11 @@ impl View {
         };
         Some(Self { name, is_read_whole, rows, id, load })
     }
+
+    /// Whether a citation of a row is safe.
+    pub fn is_citable(&self) -> bool {
+        self.rows != Rows::Unstored
+    }
 }
 
 /// `None` if there is no view or nothing to show, and `Missing` if stored rows were redacted.
@@ -211,12 +216,4 @@ pub async fn load(
         Err(ApiError::Missing) if view.rows != Rows::Stored => Ok(None),
         loaded => loaded.map(Some),
     }
-}
-
-/// Like [`load`], but only if a citation of a row is safe.
-pub async fn load_citable(
-    store: &dyn EvidenceStore,
-    id: EvidenceId,
-) -> Result<Option<Box<dyn Payload>>, ApiError> {
-    load(store, View::find(store.state(), id).filter(|view| view.rows != Rows::Unstored)).await
 }

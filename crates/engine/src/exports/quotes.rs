@@ -113,7 +113,7 @@ async fn quote_run(
     if is_scan && quote.lines.is_empty() {
         return Err(ApiError::Missing);
     }
-    let payload = views::load_citable(&stored, id).await?;
+    let payload = views::load(&stored, view.filter(View::is_citable)).await?;
     let mut lines = payload.map(|payload| payload.quote(&quote.lines)).unwrap_or_default();
     let cited_rows = view.filter(|_| !quote.lines.is_empty()).map(|view| view.rows);
     // The number of a stored row is no position in the response.

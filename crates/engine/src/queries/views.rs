@@ -30,7 +30,7 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<Option<Box<dyn Payload>>, ApiError> {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
-        require_reads(views::load_citable(&stored, id)).await
+        require_reads(views::load(&stored, View::find(state, id).filter(View::is_citable))).await
     }
 
     /// Stores the rows of a result unless they are stored or need not be. `answer` is recorded
