@@ -67,10 +67,8 @@ impl EffectChart<'_> {
             has_legend: true,
             ..TimePlot::new(range, caption, self.list_lines())
         };
-        Some(Chart {
-            omissions: Omissions { samples: count_not_finite(values()), ..Omissions::default() },
-            ..Chart::new(Plot::Time(plot), self.unit, self.description)
-        })
+        let omissions = Omissions { samples: count_not_finite(values()), ..Omissions::default() };
+        Some(Chart { omissions, ..Chart::new(Plot::Time(plot), self.unit, self.description) })
     }
 
     /// Multiple series keep their styles across both windows.

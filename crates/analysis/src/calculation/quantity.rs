@@ -52,11 +52,8 @@ impl Unit {
         });
         own.or_else(|| {
             let Measure { is_time, scale, symbol, .. } = Measure::parse(word)?;
-            Some(Self {
-                dimension: if is_time { TIME } else { "size" },
-                symbol: symbol.trim_start(),
-                scale,
-            })
+            let dimension = if is_time { TIME } else { "size" };
+            Some(Self { dimension, symbol: symbol.trim_start(), scale })
         })
     }
 

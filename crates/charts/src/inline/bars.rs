@@ -110,11 +110,9 @@ impl BarChart {
         let width = CARD_WIDTH / self.bars.len() as f64 - LABEL_GAP;
         let name_width = width - measure("■ ");
         let labels = strip_shared_words(names(), name_width);
+        let value_fits = |bar: &Bar| bar.value.is_none() || measure(&self.format(bar)) <= width;
         let fit = labels.iter().all(|label| measure(label) <= name_width)
-            && self
-                .bars
-                .iter()
-                .all(|bar| bar.value.is_none() || measure(&self.format(bar)) <= width);
+            && self.bars.iter().all(value_fits);
         if fit && labels.len() <= MAX_COLUMNS && self.range().0 >= 0.0 {
             return self.to_columns(&labels);
         }
