@@ -122,12 +122,11 @@ impl<'a> Record<'a> {
 /// Returns the offset after the string that opens at `start`, or the end of a line that was cut.
 fn find_string_end(line: &[u8], start: usize) -> usize {
     let mut offset = start + 1;
-    while let Some(byte) = line.get(offset) {
-        match byte {
-            b'"' => return offset + 1,
-            b'\\' => offset += 2,
-            _ => offset += 1,
+    while let Some(found) = line.get(offset..).and_then(|rest| memchr::memchr2(b'"', b'\\', rest)) {
+        if line.get(offset + found) == Some(&b'"') {
+            return offset + found + 1;
         }
+        offset += found + 2;
     }
     line.len()
 }

@@ -212,6 +212,10 @@ impl Word<'_> {
     /// Whether punctuation sets the word apart, as in `[Warning]`, `[core:error]` or `daemon.err`.
     fn is_marked(self) -> bool {
         let Self { previous, gap, rest, .. } = self;
+        // Most words are in the middle of a sentence.
+        if gap == " " && !self.follows_time() {
+            return false;
+        }
         let is_closed = || rest.trim_start_matches(' ').starts_with([']', '>', '|', '\t']);
         let opening = gap.trim_end_matches(' ');
         opening.ends_with(['[', '<', '|', '\t']) && is_closed()
