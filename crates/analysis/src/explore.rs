@@ -6,7 +6,7 @@
 
 mod annotation;
 mod counts;
-mod differences;
+pub(crate) mod differences;
 mod file;
 mod filter;
 mod levels;
@@ -23,10 +23,10 @@ mod windows;
 
 pub(crate) use annotation::find_comparison;
 pub use annotation::{counts_patterns, find_quoted_line, find_search};
-pub use differences::{compare_selection, compare_windows};
+pub use differences::compare_windows;
 pub use file::{FileExplorer, FileRequest, find_entry, find_span};
 pub use filter::passes;
-pub use lines::{build_lines_view, to_log_line};
+pub use lines::build_lines_view;
 pub use patterns::{PatternCount, find_patterns};
 pub use plan::{Plan, Planner, shrink_sample};
 pub use read::read;
@@ -35,4 +35,6 @@ pub use schema::Schema;
 pub use stored::list_supporting;
 pub use windows::{choose_windows, find_active_window};
 
+#[doc(hidden)]
+pub use crate::compat::released_explore::{compare_selection, to_log_line};
 pub(crate) use file::visit_entries;

@@ -5,7 +5,7 @@ use super::sample::Sample;
 use crate::fields::{self, Document, find_differences};
 use crate::record;
 use api::explore::{
-    Condition, FieldDifference, FieldValue, FieldsView, Filter, LogLine, Selection, Severity,
+    Condition, FieldDifference, FieldValue, FieldsView, Filter, LogLine, Selection,
 };
 use evidence::telemetry::{FieldRole, Roles};
 
@@ -21,25 +21,8 @@ pub fn compare_windows(current: &Sample, baseline: &Sample) -> FieldsView {
     }
 }
 
-/// Compares some lines of a sample with its other lines.
-///
-/// # Errors
-/// Why the lines cannot be selected.
-pub fn compare_selection(sample: &Sample, selection: &Selection) -> Result<FieldsView, String> {
-    let roles = Roles::default();
-    let groups = match selection {
-        Selection::Window(_) => return Err("a window is compared with a baseline".to_owned()),
-        Selection::Slowest(field) => return compare_slowest(sample, field, &roles),
-        Selection::Severe => split(sample, &|line| line.severity <= Severity::Warn),
-        Selection::Matching(filters) => {
-            split(sample, &|line| filters.iter().all(|it| passes(line, it)))
-        }
-    };
-    Ok(compare_groups(&groups, selection, &roles))
-}
-
 /// An empty `field` stands for the most likely duration.
-pub(super) fn compare_slowest(
+pub(crate) fn compare_slowest(
     sample: &Sample,
     field: &str,
     roles: &Roles,
@@ -51,12 +34,12 @@ pub(super) fn compare_slowest(
     Ok(compare(&selected, &others, label, &[&slow.field]))
 }
 
-fn split(sample: &Sample, is_selected: &dyn Fn(&LogLine) -> bool) -> [Sample; 2] {
+pub(crate) fn split(sample: &Sample, is_selected: &dyn Fn(&LogLine) -> bool) -> [Sample; 2] {
     [sample.select(is_selected), sample.select(&|line| !is_selected(line))]
 }
 
 /// Compares selected lines with the others, ignoring the fields that select them.
-pub(super) fn compare_groups(
+pub(crate) fn compare_groups(
     [selected, others]: &[Sample; 2],
     selection: &Selection,
     roles: &Roles,

@@ -5,20 +5,13 @@ pub(super) use crate::record::{to_severity, to_text};
 use crate::readers::log::Level;
 use crate::record;
 use api::explore::{FieldSummary, LinesView, LogLine, Severity, ValueCount};
-use evidence::reading::{Line, Total};
+use evidence::reading::Total;
 use evidence::telemetry::{FieldRole, Roles, is_shipper_metadata};
-use ledger::id::EvidenceId;
 use serde_json::Value;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 const MAX_TOP_VALUES: usize = 5;
-
-/// Finds the message, level and service under their usual names, or in the text. Each item of an
-/// array becomes a value of its field.
-pub fn to_log_line(evidence: EvidenceId, line: Line) -> LogLine {
-    record::read_line(evidence, line, &Roles::default())
-}
 
 pub(super) fn classify(level: &str) -> Severity {
     to_severity(Level::parse_value(level))

@@ -2,7 +2,7 @@
 
 use super::Collector;
 use super::entries::{shrink, weigh};
-use crate::explore::differences::{compare_groups, compare_selection, compare_windows};
+use crate::explore::differences::{compare_groups, compare_slowest, compare_windows};
 use crate::explore::filter::passes;
 use crate::explore::sample::Sample;
 use api::explore::{Content, LogLine, Selection, Severity};
@@ -118,9 +118,9 @@ impl Collector for Samples {
         let Self { selection, window, baseline, selected, others } = *self;
         let selected = to_sample(selected, window);
         let others = to_sample(others, baseline.unwrap_or(window));
-        Ok(Content::Fields(match selection {
+        Ok(Content::Fields(match &selection {
             Selection::Window(_) => compare_windows(&selected, &others),
-            Selection::Slowest(_) => compare_selection(&selected, &selection)?,
+            Selection::Slowest(field) => compare_slowest(&selected, field, &Roles::default())?,
             _ => compare_groups(&[selected, others], &selection, &Roles::default()),
         }))
     }
