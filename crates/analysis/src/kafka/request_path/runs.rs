@@ -19,16 +19,11 @@ pub(super) struct AnalysisRun {
 
 struct Sent<'a> {
     record: &'a Evidence,
-    /// The first query of its run, and its own part, if the ledger links them.
-    link: Option<(EvidenceId, String)>,
+    is_linked: bool,
+    /// The first query of the run whose baseline this is.
+    baseline_of: Option<EvidenceId>,
     kind: RequestQueryKind,
     window: Window,
-}
-
-impl Sent<'_> {
-    fn baseline_of(&self) -> Option<EvidenceId> {
-        self.link.as_ref().filter(|(_, part)| part == BASELINE).map(|(first, _)| *first)
-    }
 }
 
 /// The unretracted runs, newest first, whether or not their queries succeeded.
@@ -36,12 +31,11 @@ pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
     let sent = state.primary_evidence().filter_map(|record| {
         let EvidenceKind::Run(run) = &record.what else { return None };
         let kind = RequestQueryKind::classify(&run.query)?;
-        (kind != RequestQueryKind::Subset).then_some(Sent {
-            record,
-            link: state.find_analysis_run(record.id).map(|run| (run.first, run.part)),
-            kind,
-            window: run.query.window,
-        })
+        let link = state.find_analysis_run(record.id);
+        let is_linked = link.is_some();
+        let baseline_of = link.filter(|link| link.part == BASELINE).map(|link| link.first);
+        let sent = Sent { record, is_linked, baseline_of, kind, window: run.query.window };
+        (kind != RequestQueryKind::Subset).then_some(sent)
     });
     let mut sent: Vec<Sent<'_>> = sent.collect();
     sent.sort_by(|one, other| one.record.stream.0.cmp(&other.record.stream.0));
@@ -52,14 +46,14 @@ pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
         while let Some(first) = queries.next() {
             let id = first.record.id;
             if first.kind != RequestQueryKind::Complete
-                || first.baseline_of().is_some_and(|of| of != id)
+                || first.baseline_of.is_some_and(|of| of != id)
             {
                 continue;
             }
-            let healthy = match first.link {
-                Some(_) => queries.clone().find(|next| next.baseline_of() == Some(id)),
-                None if starts_with_baseline(queries.as_slice(), first) => queries.next(),
-                None => None,
+            let healthy = if first.is_linked {
+                queries.clone().find(|next| next.baseline_of == Some(id))
+            } else {
+                starts_with_baseline(queries.as_slice(), first).then(|| queries.next()).flatten()
             };
             runs.push(AnalysisRun {
                 incident: id,
@@ -77,7 +71,7 @@ pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
 fn starts_with_baseline(following: &[Sent<'_>], incident: &Sent<'_>) -> bool {
     let middle = |window: Window| window.start.0.midpoint(window.end.0);
     match following {
-        [next, ..] if next.kind != RequestQueryKind::Complete || next.link.is_some() => false,
+        [next, ..] if next.kind != RequestQueryKind::Complete || next.is_linked => false,
         [_, scrapes, ..] if scrapes.kind == RequestQueryKind::Scrapes => {
             middle(scrapes.window) == middle(incident.window)
         }
