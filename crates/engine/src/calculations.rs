@@ -28,7 +28,7 @@ use lane::Lane;
 use ledger::actor::Actor;
 use ledger::command::Command;
 use ledger::decide::decide;
-use ledger::event::Event;
+use ledger::event::{BodyRef, Event};
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::state::State;
@@ -204,28 +204,32 @@ impl Engine {
         (stream, rerun_of): (&StreamKey, Option<EvidenceId>),
         Calculated { query, reading, started }: Calculated,
     ) -> Result<EvidenceId, ApiError> {
-        let took_us = self.clock.now().0 - started.0;
+        let ran = Window { start: started, end: self.clock.now() };
         let incident = self.load_incident(ledger).await?;
-        let mut writer = self.bodies.begin(ledger, "application/json").await.map_err(failed)?;
-        writer.write(&serde_json::to_vec(&reading).map_err(failed)?).await.map_err(failed)?;
-        let raw = writer.finish(false).await.map_err(failed)?.0;
+        let json = serde_json::to_vec(&reading).map_err(failed)?;
+        let raw = self.store_bytes(ledger, "application/json", &json).await.map_err(failed)?;
         let add_answer = |events: &mut Vec<Event>| {
             let Some(&Event::QueryAsked { evidence, .. }) = events.last() else { return };
-            events.push(Event::QueryAnswered {
-                evidence,
-                summary: Box::new(reading.summary()),
-                raw: Some(raw.clone()),
-                executed_at: started,
-                took_us,
-                status: None,
-                source_build: None,
-                replayed: None,
-            });
+            events.push(to_answer(evidence, &reading, &raw, ran));
         };
         let command = [build_command(stream, query, rerun_of)];
         let executed = self.execute_all(actor, &incident, command_id, &command, &add_answer).await;
         self.remove_if_unused(ledger, &raw, &executed).await;
         find_evidence(&executed?.made.ids)
+    }
+}
+
+/// The answer to a query that Inquest computed itself.
+pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BodyRef, ran: Window) -> Event {
+    Event::QueryAnswered {
+        evidence: id,
+        summary: Box::new(reading.summary()),
+        raw: Some(raw.clone()),
+        executed_at: ran.start,
+        took_us: ran.end.0 - ran.start.0,
+        status: None,
+        source_build: None,
+        replayed: None,
     }
 }
 

@@ -132,9 +132,7 @@ impl Uploads for Engine {
         };
         // Authorize before writing anything to disk.
         may(&state, actor, Act::Write(&without_body))?;
-        let mut writer = self.bodies.begin(&ledger, media_type).await.map_err(failed)?;
-        writer.write(bytes).await.map_err(failed)?;
-        let raw = writer.finish(false).await.map_err(failed)?.0;
+        let raw = self.store_bytes(&ledger, media_type, bytes).await.map_err(failed)?;
         let command = Command::AddEvidence { stream, title, material, raw: Some(raw), question };
         self.add_stored(actor, &ledger, &command_id, &command, bytes).await
     }
@@ -323,6 +321,17 @@ impl Engine {
             self.remove_if_unused(ledger, raw, &executed).await;
         }
         Ok(executed?.made)
+    }
+
+    pub(crate) async fn store_bytes(
+        &self,
+        ledger: &LedgerId,
+        media_type: &str,
+        bytes: &[u8],
+    ) -> Result<BodyRef, BlobError> {
+        let mut writer = self.bodies.begin(ledger, media_type).await?;
+        writer.write(bytes).await?;
+        Ok(writer.finish(false).await?.0)
     }
 
     /// Deletes the blob of a command that was refused or repeated. After a failure, the next sweep

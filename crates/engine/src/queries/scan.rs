@@ -5,11 +5,9 @@ use analysis::changes::{
     self, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport,
 };
 use evidence::reading::Reason;
-use ledger::event::BodyRef;
 use ledger::id::{EvidenceId, LedgerId};
 use sources::{Answer, QueryOutcome, QueryRejection, QueryRequest, ScanStep};
 use std::time::{Duration, Instant};
-use store::blobs::BlobError;
 use store::coordination::Retention;
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
@@ -56,7 +54,7 @@ impl Engine {
         if cancel.is_cancelled() && (report.is_empty() || self.state(&ledger).await.is_err()) {
             return QueryOutcome::Cancelled;
         }
-        match self.store_scan(&ledger, &body).await {
+        match self.store_bytes(&ledger, "text/plain; charset=utf-8", &body).await {
             Ok(raw) => QueryOutcome::Answered(Box::new(Answer {
                 summary: report.to_reading().summary(),
                 raw: Some(raw),
@@ -68,12 +66,6 @@ impl Engine {
             })),
             Err(error) => fail("the scan could not be stored", &error, error.hint()),
         }
-    }
-
-    async fn store_scan(&self, ledger: &LedgerId, body: &[u8]) -> Result<BodyRef, BlobError> {
-        let mut writer = self.bodies.begin(ledger, "text/plain; charset=utf-8").await?;
-        writer.write(body).await?;
-        Ok(writer.finish(false).await?.0)
     }
 
     /// `None` says that the scan has ended. Progress is a courtesy, so a failure is only logged.

@@ -1,6 +1,7 @@
 //! Loads the payloads of result views, and stores those whose rows Inquest computes.
 
 use crate::analyses::StoredEvidence;
+use crate::calculations::to_answer;
 use crate::commands::execute::system_actor;
 use crate::parsing::require_reads;
 use crate::{Engine, failed, raw_of};
@@ -70,16 +71,14 @@ impl Engine {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state: &state };
         let payload = require_reads(views::load(&stored, Some(view))).await?;
         let Some(payload) = payload else { return Ok(()) };
-        let json = payload.to_json().map_err(failed)?;
-        let mut writer = self.bodies.begin(ledger, "application/json").await.map_err(failed)?;
-        writer.write(json.as_bytes()).await.map_err(failed)?;
-        let raw = writer.finish(false).await.map_err(failed)?.0;
+        let json = payload.to_json().map_err(failed)?.into_bytes();
+        let raw = self.store_bytes(ledger, "application/json", &json).await.map_err(failed)?;
         let now = self.clock.now();
         let mut statement = Statement::new(STORED_ROWS, &format!("Rows of {id}"));
         (statement.view, statement.is_timeless) = (view.name.to_owned(), true);
         let query = Query { ask: statement.into(), window: Window { start: now, end: now } };
         let headline = Headline::new("stored rows", "");
-        let summary = Reading::succeeded(Outcome::Value, headline, Data::Nothing).summary();
+        let reading = Reading::succeeded(Outcome::Value, headline, Data::Nothing);
         let derive = |latest: &State| {
             // A redaction or another write of these rows may have come in between.
             if latest.redactions.len() != state.redactions.len()
@@ -98,16 +97,7 @@ impl Engine {
                 rerun_of: None,
                 control_of: None,
             };
-            let answered = Event::QueryAnswered {
-                evidence,
-                summary: Box::new(summary.clone()),
-                raw: Some(raw.clone()),
-                executed_at: now,
-                took_us: 0,
-                status: None,
-                source_build: None,
-                replayed: None,
-            };
+            let answered = to_answer(evidence, &reading, &raw, query.window);
             vec![Event::QueryLinked { evidence, link: RunLink::ProbeOf(id) }, asked, answered]
         };
         self.record_events(ledger, &system_actor().id, derive).await?;
