@@ -1,6 +1,6 @@
 //! The names that a source's configuration gives to roles.
 
-use super::{LabelRole, rank_version_label, unit_of_field};
+use super::{LabelRole, VERSION_WORDS, unit_of_field};
 use serde::{Deserialize, Serialize};
 
 /// The labels or fields of one source that follow no convention. Each is preferred to the usual
@@ -72,7 +72,14 @@ impl Roles {
 
     /// Lower is more readable; `None` unless the label names a version.
     pub fn rank_version_label(&self, name: &str) -> Option<(usize, usize)> {
-        if self.version.as_deref() == Some(name) { Some((0, 0)) } else { rank_version_label(name) }
+        if self.version.as_deref() == Some(name) {
+            return Some((0, 0));
+        }
+        let name = name.to_ascii_lowercase();
+        // It has the tag even if the image is pinned by digest, when `image` is only a digest.
+        let (name, length) = if name == "image_spec" { ("image", 0) } else { (&*name, name.len()) };
+        let stem = name.trim_end_matches("_id").trim_end_matches("_hash");
+        Some((VERSION_WORDS.iter().position(|word| stem.ends_with(word))?, length))
     }
 
     /// The unit of a numeric field; empty if unknown.

@@ -29,17 +29,6 @@ pub(crate) const IMAGE_NAMES: [&str; 4] =
 pub const VERSION_WORDS: &[&str] =
     &["version", "release", "tag", "image", "build", "revision", "commit", "sha"];
 
-/// Lower is more readable; `None` unless the label names a version.
-pub fn rank_version_label(name: &str) -> Option<(usize, usize)> {
-    let name = name.to_ascii_lowercase();
-    // It has the tag even if the image is pinned by digest, when `image` is only a digest.
-    if name == "image_spec" {
-        return rank_version_label("image").map(|(word, _)| (word, 0));
-    }
-    let stem = name.trim_end_matches("_id").trim_end_matches("_hash");
-    Some((VERSION_WORDS.iter().position(|word| stem.ends_with(word))?, name.len()))
-}
-
 /// The form in which the lists here have a name: dots equal underscores, and case is ignored.
 pub(crate) fn normalize(name: &str) -> String {
     let name = name.to_ascii_lowercase().replace(['.', '-', '/'], "_");
