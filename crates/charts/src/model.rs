@@ -63,7 +63,7 @@ pub(crate) enum Plot {
     Bars(BarPlot),
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct TimePlot {
     pub range: Window,
     pub caption: String,
@@ -79,22 +79,13 @@ pub(crate) struct TimePlot {
 
 impl TimePlot {
     pub fn new(range: Window, caption: String, lines: Vec<Line>) -> Self {
-        Self {
-            range,
-            caption,
-            value_title: String::new(),
-            scale: Scale::FromZero,
-            lines,
-            markers: Vec::new(),
-            bands: Vec::new(),
-            has_legend: false,
-            is_thinned: false,
-        }
+        Self { range, caption, lines, ..Self::default() }
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) enum Scale {
+    #[default]
     FromZero,
     /// Covers only the values.
     Fitted,

@@ -98,7 +98,7 @@ impl Micros {
 }
 
 /// An absolute time range, inclusive at both ends. [`Window::new`] guarantees `start <= end`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Window {
     pub start: Micros,
     pub end: Micros,
