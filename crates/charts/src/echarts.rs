@@ -247,11 +247,8 @@ fn write_bars(plot: &BarPlot) -> Vec<Value> {
     let write_panel = |(side, panel): (usize, &Panel)| {
         let write_bar = |(row, value): (&Row, &Option<f64>)| {
             let fill = json!({ "color": row.colour.unwrap_or(colour(side)) });
-            if plot.is_ranking {
-                json!({ "value": value, "itemStyle": fill })
-            } else {
-                json!(value)
-            }
+            let coloured = json!({ "value": value, "itemStyle": fill });
+            if plot.is_ranking { coloured } else { json!(value) }
         };
         let reference = panel.reference.as_ref().map(|(name, at)| {
             let label = json!({ "show": true, "formatter": name, "color": INK });

@@ -27,10 +27,8 @@ impl Chart {
                 }
                 path.push_str("h0");
             }
-            paths.push_str(&format!(
-                "<path style=\"stroke:{}\" d=\"{path}\"/>",
-                escape(&line.colour)
-            ));
+            let colour = escape(&line.colour);
+            paths.push_str(&format!("<path style=\"stroke:{colour}\" d=\"{path}\"/>"));
         }
         (!paths.is_empty()).then(|| {
             format!(

@@ -43,10 +43,8 @@ fn summarize_pairs(plot: &BarPlot) -> ChartSummary {
         format!("<div><p class=\"meta truncate\">{}</p>{rows}</div>", escape(&panel.name))
     };
     let sides: String = plot.panels.iter().map(draw).collect();
-    ChartSummary {
-        html: format!("<div class=\"columns\">{sides}</div>"),
-        ..ChartSummary::default()
-    }
+    let html = format!("<div class=\"columns\">{sides}</div>");
+    ChartSummary { html, ..ChartSummary::default() }
 }
 
 fn summarize_bars(mut bars: Vec<Bar>, unit: &str) -> Option<ChartSummary> {

@@ -40,9 +40,8 @@ pub fn list_ticks(
         for at in times.filter(|at| *at >= window.start).take(MAX_TICKS) {
             let x = offset(at) / offset(window.end).max(1.0) * width;
             let tick = Tick { x, label: format_label(at, step), at };
-            if ticks.last().is_none_or(|last| at.secs() - last.at.secs() >= least_secs)
-                && fits(&tick)
-            {
+            let is_apart = ticks.last().is_none_or(|last| at.secs() - last.at.secs() >= least_secs);
+            if is_apart && fits(&tick) {
                 ticks.push(tick);
             }
         }
