@@ -14,17 +14,18 @@ use std::path::Path;
 use std::process::Command;
 
 const RECORDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/demo/recording");
-const SHOP_SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/lab/shop/record.mjs");
+const TICKETS_SCRIPT: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/lab/tickets/record.mjs");
 /// A recording is embedded, so it adds to the size of every download.
 const MAX_BYTES: usize = 2_800_000;
 const ZSTD_LEVEL: i32 = 19;
 /// The same log lines recur in responses that are up to 2^27 bytes apart.
-const SHOP_WINDOW_LOG: u32 = 27;
+const TICKETS_WINDOW_LOG: u32 = 27;
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
     record_convoy(tempfile::tempdir()?.path()).await?;
-    record_shop(tempfile::tempdir()?.path())
+    record_tickets(tempfile::tempdir()?.path())
 }
 
 /// Runs every query in the stories and extras.
@@ -39,27 +40,27 @@ async fn record_convoy(folder: &Path) -> Result<(), Box<dyn Error>> {
     save("lock-convoy.jsonl.zst", &zstd::encode_all(fs::read(&plain)?.as_slice(), ZSTD_LEVEL)?)
 }
 
-/// The shop's requests depend on earlier results, so a script makes them through a server.
-fn record_shop(folder: &Path) -> Result<(), Box<dyn Error>> {
-    println!("starting the lab with the shop");
-    let lab = Lab::start_shop(folder)?;
+/// The ticket shop's requests depend on earlier results, so a script makes them through a server.
+fn record_tickets(folder: &Path) -> Result<(), Box<dyn Error>> {
+    println!("starting the lab with the ticket shop");
+    let lab = Lab::start_tickets(folder)?;
     let config = folder.join("inquest.toml");
     fs::write(&config, lab.config_toml())?;
     let mut node = Command::new("node");
-    node.arg(SHOP_SCRIPT).arg(folder);
+    node.arg(TICKETS_SCRIPT).arg(folder);
     node.env("INQUEST_CONFIG", config).env("LAB_PROMETHEUS", &lab.prometheus_url);
     if !node.status()?.success() {
-        return Err(format!("{SHOP_SCRIPT} failed").into());
+        return Err(format!("{TICKETS_SCRIPT} failed").into());
     }
     let mut encoder = zstd::Encoder::new(Vec::new(), ZSTD_LEVEL)?;
     encoder.long_distance_matching(true)?;
-    encoder.window_log(SHOP_WINDOW_LOG)?;
-    let plain = fs::read(folder.join("shop.jsonl"))?;
+    encoder.window_log(TICKETS_WINDOW_LOG)?;
+    let plain = fs::read(folder.join("tickets.jsonl"))?;
     // With the size, a reader allocates no more than it needs.
     encoder.set_pledged_src_size(Some(plain.len() as u64))?;
     encoder.write_all(&plain)?;
-    save("shop.jsonl.zst", &encoder.finish()?)?;
-    save("shop-head.jsonl", &fs::read(folder.join("shop-head.jsonl"))?)
+    save("tickets.jsonl.zst", &encoder.finish()?)?;
+    save("tickets-head.jsonl", &fs::read(folder.join("tickets-head.jsonl"))?)
 }
 
 fn save(name: &str, bytes: &[u8]) -> Result<(), Box<dyn Error>> {

@@ -1,15 +1,17 @@
-//! The demo: a finished investigation of a Kafka cluster, and the unsolved incident of a web shop.
-//! Their scripts are replayed through the normal commands, with responses recorded from real servers.
+//! The demo: a finished investigation of a Kafka cluster, and the unsolved incident of a ticket
+//! shop. Their scripts are replayed through the normal commands, with responses recorded from real
+//! servers.
 //!
 //! The scripts and the recordings are embedded from `demo/`. Visitors' changes are appended to the
 //! incidents in their data folder.
 
 mod replay;
-mod shop;
 mod story;
+mod tickets;
 
 pub use replay::{ReplayError, ReplayedBlob, ReplayedIncident, command_id};
 pub use story::{Entry, Place, Script, SyntaxError};
+pub(crate) use tickets::deliver_alert_on_visit;
 
 #[doc(hidden)]
 pub use crate::compat::demo_names::*;
@@ -119,7 +121,7 @@ pub fn ledger() -> LedgerId {
 /// Returns the recorded sources. Those of an invalid recording are left out, which [`prepare`]
 /// reports.
 pub fn sources() -> Vec<SourceConfig> {
-    [recording(), shop::recording()].iter().flatten().flat_map(sources_of).collect()
+    [recording(), tickets::recording()].iter().flatten().flat_map(sources_of).collect()
 }
 
 /// The users a visitor can sign in as.
@@ -166,7 +168,7 @@ pub fn recording() -> Result<Arc<Recording>, DemoError> {
 
 /// Compressed size of the embedded recordings.
 pub fn recording_bytes() -> usize {
-    RECORDING.len() + shop::RESPONSES.len()
+    RECORDING.len() + tickets::RESPONSES.len()
 }
 
 /// Builds the demo incident in memory by replaying the scripts.
@@ -191,11 +193,11 @@ fn replay_scripts(
     Ok(replay::replay(ledger, entries, recording, &sources)?)
 }
 
-/// Returns a clock that continues from the shop's page, which is the later of the two stories, or
+/// Returns a clock that continues from the ticket shop's story, which is the later of the two, or
 /// from the latest stored event.
 pub(crate) async fn clock(store: &dyn Ledgers) -> Result<Clock, DemoError> {
     let mut latest =
-        parse_script(shop::SCRIPT)?.iter().map(|entry| entry.at).fold(Micros(0), Micros::max);
+        parse_script(tickets::SCRIPT)?.iter().map(|entry| entry.at).fold(Micros(0), Micros::max);
     for row in store.list_ledgers().await? {
         latest = latest.max(store.head(&row.ledger).await?.at);
     }
@@ -221,8 +223,10 @@ async fn install(engine: &Engine) -> Result<(), DemoError> {
         }
     }
     install_incident(engine, ledger(), slug(), build_incident).await?;
-    match install_incident(engine, shop::ledger(), shop::slug(), shop::build_incident).await {
-        // In a data folder from before the shop was added, a visitor may have used its slug.
+    match install_incident(engine, tickets::ledger(), tickets::slug(), tickets::build_incident)
+        .await
+    {
+        // In a data folder from before the ticket shop, a visitor may have used its slug.
         Err(DemoError::Taken(_)) => Ok(()),
         installed => installed,
     }

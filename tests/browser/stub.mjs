@@ -33,8 +33,8 @@ export async function startSource(answer) {
   };
 }
 
-/** Inquest with accounts Ada and Ben and the given sources (TOML); Ada has opened a solo incident that asks `source`. Both sign in with `password`. */
-export async function startRoom(sources, source) {
+/** Inquest with accounts Ada and Ben, the given sources (TOML) and extra variables `env`; Ada has opened a solo incident that asks `source`. Both sign in with `password`. */
+export async function startRoom(sources, source, env) {
   const data = await mkdtemp(join(tmpdir(), "inquest-room-"));
   const config = join(data, "inquest.toml");
   await writeFile(config, sources);
@@ -42,7 +42,7 @@ export async function startRoom(sources, source) {
     const added = spawnSync(process.env.INQUEST_BIN, ["user", "add", name, "--data", data], { input: password });
     if (added.status !== 0) throw new Error(String(added.stderr));
   }
-  let server = await startServer(["serve", "--config", config], { data });
+  let server = await startServer(["serve", "--config", config], { data, env });
   const ada = await signIn(server.address, "Ada", password);
   const ben = await signIn(server.address, "Ben", password);
   const slug = await ada.send("open-incident", {
@@ -70,7 +70,7 @@ export async function startRoom(sources, source) {
     },
     /** Starts it again on the same folder; answers Ada, signed in there. */
     async startAgain() {
-      server = await startServer(["serve", "--config", config], { data });
+      server = await startServer(["serve", "--config", config], { data, env });
       return signIn(server.address, "Ada", password);
     },
     async stop() {

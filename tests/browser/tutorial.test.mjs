@@ -29,10 +29,10 @@ test("the tutorial leads from the alert to a post-mortem with the true cause", a
     assert.deepEqual([...you.typed].filter((typed) => !text.includes(`\`${typed}\``)), [], `${heading}: typed, but not in the text`);
   }
 
-  // The cause is from samples/shop/TRUTH.md.
+  // The cause is from samples/tickets/TRUTH.md.
   const report = await readFile(await (await download).path(), "utf8");
-  assert.match(report, /Root cause[^]*leaks a connection for each rejected coupon[^]*ruled out[^]*The payments release/);
-  for (const proof of ["b70c870", "discountFor(conn, ctx)", "coupon rejected", "timeout exceeded when trying to connect", "<svg"]) assert.ok(report.includes(proof), proof);
+  assert.match(report, /Root cause[^]*hashes the code once per voucher[^]*ruled out[^]*The catalog release/);
+  for (const proof of ["9449386", "pbkdf2Sync", "aborted due to timeout", "GET to pricing", "<svg"]) assert.ok(report.includes(proof), proof);
   assert.doesNotMatch(report, /not in its evidence/);
   assert.deepEqual(complaints, []);
 });

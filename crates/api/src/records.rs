@@ -130,7 +130,7 @@ pub struct IncidentSummary {
 /// The demo's finished investigation.
 pub const DEMO_SLUG: &str = "lock-convoy";
 /// The demo incident that visitors solve themselves.
-pub const UNSOLVED_DEMO_SLUG: &str = "orders-fail";
+pub const UNSOLVED_DEMO_SLUG: &str = "slow-seat-maps";
 
 /// A user that a demo visitor can switch to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

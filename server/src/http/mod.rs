@@ -149,6 +149,7 @@ pub(crate) fn build_router(
         .route("/metrics", get(metrics::metrics));
 
     isolation::isolate(routes)
+        .layer(middleware::from_fn_with_state(state.clone(), crate::demo::deliver_alert_on_visit))
         .layer(middleware::from_fn_with_state(state.clone(), metrics::count))
         // Pages are compressed per request, so speed is worth a third more bytes.
         .layer(

@@ -28,7 +28,7 @@ pub fn record(steps: &mut Steps) -> Result<(), Failure> {
         let mut cargo = with_server(&workspace, workspace.cargo())?;
         step::run(
             cargo.args(["run", "--package", "server", "--example", "record_demo"]),
-            "the output above names the query; correct it in server/demo or tests/lab/shop/record.mjs, then try again",
+            "the output above names the query; correct it in server/demo or tests/lab/tickets/record.mjs, then try again",
         )
     })
 }

@@ -101,7 +101,7 @@ fn demo_card(people: &[DemoPerson], next: &str) -> Option<AnyView> {
     let unsolved = view! {
         <form class="card card-body stack welcome" method="post" action=BecomePerson::url()>
             {hidden("next", format!("/i/{UNSOLVED_DEMO_SLUG}"))}
-            <p>"You have just been paged: a web shop's orders fail, and nobody knows why."</p>
+            <p>"You have just been paged: a ticket shop's seat maps fail, and nobody knows why."</p>
             <button class="button" name="person" value=first.clone()>"Solve an incident"</button>
         </form>
     };

@@ -1,4 +1,4 @@
-// The demo's shop incident off the tutorial's path, on a machine without git. Expected values are from samples/shop/TRUTH.md.
+// The demo's ticket shop off the tutorial's path, on a machine without git. Expected values are from samples/tickets/TRUTH.md.
 
 import assert from "node:assert/strict";
 import { createHash, randomUUID } from "node:crypto";
@@ -11,13 +11,13 @@ import { startDemo } from "./demo.mjs";
 import { desk } from "./desk.mjs";
 import { inquest } from "./operator.mjs";
 
-const slug = "orders-fail";
+const slug = "slow-seat-maps";
 const demo = await startDemo({ env: { PATH: "/nonexistent" } });
 after(() => demo.stop());
 const visitor = desk(demo.address, await demo.be("demo-coordinator"));
 const token = createToken(demo.data, "Visitor", { user: "SRE lead" });
 const [api, rest] = ["", `/incidents/${slug}`].map((prefix) => restClient(demo.address, token, prefix));
-const whole = { from: "2026-12-25 21:21:39Z", to: "now" };
+const whole = { from: "2026-12-26 18:33:52Z", to: "now" };
 
 async function poll(load, isPending) {
   for (; ; await sleep(100)) {
@@ -31,13 +31,15 @@ async function search(fields) {
   return poll(async () => (await visitor.get(`/rpc/exploration?slug=${slug}&evidence=${evidence}`)).json(), ({ status }) => status === "pending");
 }
 
-test("every lead of What changed opens a recorded result", async () => {
-  await visitor.send("find-changes", { slug });
-  const { services, warnings } = await poll(() => rest.call("/analyses/changes"), ({ pending }) => pending);
-  assert.deepEqual([services[0].name, warnings], ["checkout", []]);
-  assert.doesNotMatch(await (await visitor.get(`/i/${slug}/s/metrics`)).text(), /What does this result show/, "the stream opens on the scan");
+test("the first visit starts the first pass, and every lead opens a recorded result", async () => {
+  const loadAlert = async () => (await visitor.get(`/rpc/overview-alert?slug=${slug}`)).json();
+  // Visits at the same time start only one first pass.
+  await Promise.all([loadAlert(), loadAlert()]);
+  const { leads, skipped } = await poll(loadAlert, ({ is_running }) => is_running);
+  const { scans, warnings } = await rest.call("/analyses/changes");
+  assert.deepEqual([leads[0].split(":")[0], skipped, warnings, scans.length], ["pricing", [], [], 2]);
 
-  const page = await (await visitor.get(`/i/${slug}/changes?all_metrics=true&all_logs=true`)).text();
+  const page = await (await visitor.get(`/i/${slug}/changes?all_changes=true&all_metrics=true&all_logs=true`)).text();
   const links = [...page.matchAll(/href="[^"?]*\/s\/(\w+)\?([^"]*text=[^"]*)"/g)];
   assert.deepEqual(new Set(links.map(([, stream]) => stream)), new Set(["metrics", "logs", "code"]));
   for (const [, stream, params] of links) {
@@ -48,24 +50,22 @@ test("every lead of What changed opens a recorded result", async () => {
 });
 
 test("a commit is read without git, in any time range", async () => {
-  const query = "show b70c87067102";
-  assert.match(JSON.stringify(await rest.call("/queries", { stream: "code", query, from: "now-7m" })), /discountFor\(conn, ctx\)/);
+  const query = "show 9449386a1e22";
+  assert.match(JSON.stringify(await rest.call("/queries", { stream: "code", query, from: "now-7m" })), /pbkdf2Sync/);
 });
 
 test("what was not recorded says so, and offers what was", async () => {
-  const { status } = await search({ text: '"coupon accepted"', ...whole });
-  assert.match(status.failed, /does not contain this query.*Logs matching "coupon rejected"/s);
+  const { status } = await search({ text: '"aborted due to timeouts"', ...whole });
+  assert.match(status.failed, /does not contain this query.*Logs matching "aborted due to timeout"/s);
   assert.match(await (await visitor.get(`/i/${slug}/s/logs`)).text(), /Recorded queries/);
   const refused = await rest.send("/analyses/queries", { analysis: "changes", stream: "metrics", baseline: "yesterday" });
-  assert.match(JSON.stringify(refused.body), /does not contain this scan.*21:50:24 to 21:52:24/);
+  assert.match(JSON.stringify(refused.body), /does not contain this scan.*19:03:52 to 19:07:37/);
 });
 
-/** Runs a git query, a calculation and a scan of metrics and logs, and returns the bundle. */
+/** Runs a git query and a calculation, and returns the bundle, which also has the first pass's scans. */
 async function exportNewRecords() {
-  const { id } = await rest.call("/queries", { stream: "code", query: "log HEAD" });
+  const { id } = await rest.call("/queries", { stream: "code", query: "log pricing/v3.5.0" });
   await rest.call("/calculations", { stream: "code", sql: `SELECT count(*) FROM ${id.replace("-", "_")}` });
-  await visitor.send("find-changes", { slug });
-  await poll(() => rest.call("/analyses/changes"), ({ pending }) => pending);
   return { input: id, bundle: await rest.call("/exports/bundle") };
 }
 
@@ -76,7 +76,7 @@ test("a bundle names the language of each query and keeps its settings in fields
   assert.deepEqual(bundle.records.filter(({ body }) => /\besql\b/.test(body)), []);
   const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ version, body }) => ({ version, ...JSON.parse(body).query.ask }));
   const last = (language) => queries.findLast((query) => query.language === language);
-  assert.deepEqual(last("git"), { version: 2, language: "git", text: "log HEAD", view: "code", timeless: true });
+  assert.deepEqual(last("git"), { version: 2, language: "git", text: "log pricing/v3.5.0", view: "code", timeless: true });
   assert.deepEqual(last("calculation").settings, { inputs: [input] });
   const { baseline } = last("changes").settings;
   assert.ok(baseline.start < baseline.end);
@@ -94,7 +94,7 @@ test("rewording every generated title changes nothing else", async () => {
     if (body.cause) body.title = "Reworded";
   };
   const queries = bundle.records.filter(({ kind }) => kind === "query.asked").map(({ body }) => JSON.parse(body));
-  const titled = queries.filter(({ query: { ask } }) => ask.explore || ask.language === "changes").slice(-8);
+  const titled = queries.filter(({ query: { ask } }) => ask.explore || ask.language === "changes").slice(0, 8);
   async function readCopy(name, edit) {
     const file = join(demo.data, `${name}.json`);
     await writeFile(file, JSON.stringify(rewriteBundle(bundle, edit)));
