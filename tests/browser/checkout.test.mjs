@@ -10,7 +10,7 @@ import { inquest } from "./operator.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
-import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
+import { chooseFromMenu, dialog, pickItem, replaceQuery, submitDialog } from "./ui.mjs";
 
 const DESCRIPTION = "Customers see an error page after pressing Pay.";
 const IMPACT = "About one in five payments failed for half an hour. Nobody was charged twice.";
@@ -52,7 +52,7 @@ async function submit(page, button, fields = {}) {
 
 /** Returns the result's card. */
 async function runQuery(page, query, id) {
-  await page.locator(".cm-content").fill(query);
+  await replaceQuery(page, query);
   await page.keyboard.press("Control+Enter");
   const card = page.getByRole("article", { name: `Evidence ${id}` });
   await card.getByRole("textbox", { name: "Finding" }).waitFor();

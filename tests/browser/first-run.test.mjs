@@ -11,6 +11,7 @@ import { post, signIn, until } from "./desk.mjs";
 import { inquest, scratchFolder } from "./operator.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
+import { replaceQuery } from "./ui.mjs";
 
 const password = "a long password";
 
@@ -67,7 +68,7 @@ test("the printed link creates one administrator, who gets a first chart in a fe
     // A PromQL chart is actions 3 to 5.
     const query = "count(kafka_topic_partition_leader)";
     await page.getByRole("navigation").getByRole("link", { name: "Prometheus" }).click();
-    await page.locator(".cm-content").fill(query);
+    await replaceQuery(page, query);
     await page.keyboard.press("Control+Enter");
     const ada = await signIn(link.origin, "Ada", password);
     const result = await until("the query's result", async () => {

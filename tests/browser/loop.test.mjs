@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { sample, startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
+import { chooseFromMenu, dialog, replaceQuery, submitDialog } from "./ui.mjs";
 
 let browser;
 let prometheus;
@@ -91,7 +91,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   await ada.send("propose-hypothesis", { slug, text: "A broker is down.", observation: "All brokers are up.", stream: "prometheus" });
   await ada.send("take-question", { slug, question: "Q-2" });
   const { context, page, complaints } = await open(ada, `/i/${slug}/s/prometheus`);
-  await page.locator(".cm-content").fill("up%3600");
+  await replaceQuery(page, "up%3600");
   const result = await runWithKey(page, "Control+Enter");
   await result.getByLabel("Finding", { exact: true }).fill("All eight are up.");
   assert.equal(await result.getByLabel("Question it answers").inputValue(), "Q-2");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { openIncident, recordFindings, startIdleRoom, upload } from "./load.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { replaceQuery } from "./ui.mjs";
 
 let room, browser;
 before(async () => {
@@ -27,7 +28,7 @@ test("findings and history are paginated without losing an unsent query", async 
   const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/s/prometheus`);
   const findings = () => page.getByRole("list", { name: "Findings" }).getByRole("listitem").evaluateAll((rows) => rows.map((row) => row.id));
   assert.deepEqual(await findings(), countDown("F-", 30, 25));
-  await page.locator(".cm-content").fill("up == 0");
+  await replaceQuery(page, "up == 0");
   await recordFindings(room, 31, 31);
   await page.getByRole("link", { name: "View all 31" }).click();
   await turnPage(page, "findings", "Next", "26–31 of 31");

@@ -6,7 +6,7 @@ import { until } from "./desk.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
+import { chooseFromMenu, dialog, pickItem, replaceQuery, submitDialog } from "./ui.mjs";
 
 // Seven errors from 09:00, and none from noon.
 const nine = Date.UTC(2026, 8, 10, 9) / 1000;
@@ -43,7 +43,7 @@ test("a zero is unverified until a control of the same shape finds a known event
 
 test("a prediction is submitted with its query and scored beside the result", async () => {
   const { context, page, complaints } = await open("/s/prometheus");
-  await page.locator(".cm-content").fill("vector(6)");
+  await replaceQuery(page, "vector(6)");
   const prediction = page.getByLabel("Prediction (optional)");
   await prediction.fill("above five");
   await prediction.press("Control+Enter");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers } from "./support.mjs";
-import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
+import { chooseFromMenu, dialog, replaceQuery, submitDialog } from "./ui.mjs";
 
 const INCIDENT = "/i/lock-convoy";
 
@@ -19,7 +19,7 @@ test("the server renders the trap of both misleading queries", async () => {
 test("operators are offered after a closing bracket only on request", async () => {
   const { page, context } = await demo.open(browser, "demo-metrics", `${INCIDENT}/s/metrics?e=E-71`);
   const editor = page.locator(".cm-content");
-  await editor.fill("su");
+  await replaceQuery(page, "su");
   await editor.press("m");
   await page.getByRole("listbox").waitFor();
   await page.clock.install();
@@ -36,7 +36,7 @@ test("the editor warns without blocking, and a result keeps its warning", async 
   const { page, context, complaints } = await demo.open(browser, "demo-metrics", `${INCIDENT}/s/metrics?e=E-71`);
   const form = page.getByRole("form", { name: "Query editor" });
   const editor = form.locator(".cm-content");
-  await editor.fill("sum by (job) (up == 0)");
+  await replaceQuery(page, "sum by (job) (up == 0)");
   await form.getByText("This adds up zeros").click();
   assert.ok(await form.getByRole("button", { name: "Run" }).isEnabled());
   assert.deepEqual(await findBarriers(page), []);
@@ -46,7 +46,7 @@ test("the editor warns without blocking, and a result keeps its warning", async 
 
   await page.getByRole("link", { name: "Open corrected query" }).click();
   await editor.filter({ hasText: '{pod="broker-a",container!=""}' }).waitFor();
-  await editor.fill('sum by (pod) (rate(container_cpu_usage_seconds_total{pod="broker-a"}[20m]))');
+  await replaceQuery(page, 'sum by (pod) (rate(container_cpu_usage_seconds_total{pod="broker-a"}[20m]))');
   await form.getByRole("button", { name: "Run" }).click();
   await page.getByRole("article", { name: /^Evidence E-\d{3}$/ }).getByText("doubles the usage").waitFor();
   assert.deepEqual(complaints, []);

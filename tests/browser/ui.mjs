@@ -42,3 +42,9 @@ export async function failWithPage(cause, page, complaints) {
   const content = await page.locator("main").ariaSnapshot().catch(String);
   throw new Error(`${page.url()} shows:\n${content}\nConsole: ${JSON.stringify(complaints)}`, { cause });
 }
+
+/** Replaces the text of the query editor. `fill` sometimes appends instead: CodeMirror can restore its cursor before it notices the selection. */
+export async function replaceQuery(page, text) {
+  await page.locator(".cm-content").press("ControlOrMeta+A");
+  await (text ? page.keyboard.insertText(text) : page.keyboard.press("Delete"));
+}

@@ -9,7 +9,7 @@ import { desk } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../browser/support.mjs";
-import { chooseFromMenu, dialog, failWithPage, submitDialog } from "../browser/ui.mjs";
+import { chooseFromMenu, dialog, failWithPage, replaceQuery, submitDialog } from "../browser/ui.mjs";
 import { WINDOW, at, callSearch, checkCase, createIndices, listSearchCases, metricCases, openMetrics } from "./diagnosis-cases.mjs";
 
 const { index, remove } = await createIndices(process.env.LAB_SEARCH);
@@ -162,7 +162,7 @@ async function diagnoseAndCompare(page) {
   const option = page.getByRole("option", { name: "level", exact: true });
   // Completion is refused while the source is busy, so type again as a user would.
   await retry("the completion", async () => {
-    await page.locator(".cm-content").fill("");
+    await replaceQuery(page, "");
     await page.keyboard.insertText("lev");
     await option.click({ timeout: 3_000 });
     return true;

@@ -1,6 +1,7 @@
 // The pictures that the tutorial does not pass, by file name.
 
 import { hydrated } from "../../tests/browser/demo.mjs";
+import { replaceQuery } from "../../tests/browser/ui.mjs";
 
 /** @typedef {import("./visitor.mjs").Visitor} Visitor */
 /** @typedef {import("./visitor.mjs").Locator} Locator */
@@ -28,7 +29,7 @@ export const SCREENS = {
   traps: {
     path: "/s/metrics",
     async prepare({ main }) {
-      await main.locator(".cm-content").fill("sum by (job) (up == 0)");
+      await replaceQuery(main.page(), "sum by (job) (up == 0)");
       await main.getByText("This adds up zeros").click();
     },
     frame: ({ main }) => [main.getByRole("form", { name: "Query editor" })],

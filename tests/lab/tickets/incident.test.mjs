@@ -9,7 +9,7 @@ import { createToken, restClient } from "../../browser/agents.mjs";
 import { until } from "../../browser/desk.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { launchBrowser } from "../../browser/support.mjs";
-import { dialog, failWithPage } from "../../browser/ui.mjs";
+import { dialog, failWithPage, replaceQuery } from "../../browser/ui.mjs";
 
 const [MAX_ACTIONS, MAX_PAGES] = [50, 4];
 const [METRICS, LOGS, CODE] = ["prometheus-main", "tickets-logs", "tickets-code"];
@@ -64,7 +64,7 @@ async function investigate(page, act) {
     await main.getByRole("heading", { level: 1, name }).waitFor();
   }
   async function run(query) {
-    await act(main.locator(".cm-content"), "fill", query);
+    await act({ replaceQuery }, "replaceQuery", page, query);
     const [response] = await Promise.all([page.waitForResponse(/rpc\/run-query/), press("Run")]);
     const [id] = /E-\d+/.exec(await response.text());
     return main.getByRole("article", { name: `Evidence ${id}`, exact: true });

@@ -60,7 +60,6 @@ const rest = restClient(room.address, createToken(room.data, "Recorder", { user:
 const read = async (path) => (await room.ada.get(path)).json();
 const micros = (time) => Date.parse(time) * 1000;
 const formatTime = (at) => new Date(at / 1000).toISOString().replace(".000Z", "Z");
-const toRange = ({ start, end }) => ({ from: new Date(start / 1000).toISOString(), to: new Date(end / 1000).toISOString() });
 
 const { state: { incident } } = await poll(() => sleep(500).then(() => read(`/i/${slug}/state`)), ({ state }) => !state.attributes[0][1].text.includes('"is_finished":true'));
 const { scans } = await rest.call("/analyses/changes");
