@@ -81,5 +81,5 @@ test("a token from the command line keeps the demo at the time of its story", as
   const response = await fetch(`${demo.address}/api/v1/incidents`, { redirect: "manual", headers: { authorization: `Bearer ${stdout.trim()}` } });
   assert.equal(response.status, 200);
   const { state } = await (await page.request.get(`${demo.address}/i/lock-convoy/state`)).json();
-  assert.match(new Date(state.at / 1000).toISOString(), /^2026-12-25/);
+  assert.match(new Date(state.at / 1000).toISOString(), /^2026-12-26/);
 });

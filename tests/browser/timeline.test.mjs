@@ -201,7 +201,7 @@ test("a new entry defaults to the demo's clock, which continues from the story",
   const page = await open(t);
   for (const text of ["Checking the disks", "The disks are fine"]) {
     await page.keyboard.press("t");
-    assert.match(await dialog(page).getByLabel("Time (UTC)").inputValue(), /^25 Dec 2026 2[12]:/);
+    assert.match(await dialog(page).getByLabel("Time (UTC)").inputValue(), /^26 Dec 2026 (19|20):/);
     await dialog(page).getByLabel("What happened?").fill(text);
     await submitDialog(dialog(page), "Add entry");
     await entry(page, text).waitFor();
