@@ -12,7 +12,7 @@ export const TUTORIAL = {
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
     await you.main.getByRole("region", { name: "Alert" }).getByText(/^pricing: /).waitFor({ timeout: 180_000 });
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
-    await you.takePicture("tutorial-start", you.page.locator("body"), you.main.getByRole("figure").first());
+    await you.takePicture("tutorial-start", you.page.locator("body"), you.main.getByRole("region", { name: "Timeline" }));
     await you.click("What changed", you.sidebar);
     for (const text of ["pricing", "catalog deployed"]) await you.see(text, findServices(you));
     await you.takePicture("changes", you.main, findServices(you));
