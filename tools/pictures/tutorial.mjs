@@ -25,7 +25,6 @@ export const TUTORIAL = {
     await you.see("Critical path");
     await you.takePicture("traces", you.main, you.main.getByRole("group", { name: "Attributes" }));
     await you.click("Cite trace");
-    await you.fill("Finding", "Requests queue in front of pricing, which then answers them quickly.", you.dialog);
     await you.choose("Meaning", "Effect", you.dialog);
     await recordFinding(you, "F-1", you.dialog);
   },
@@ -73,8 +72,8 @@ export const TUTORIAL = {
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
     await you.check("No, it still stands");
     await you.choose("Meaning", "Effect", you.main);
-    await recordFinding(you, "F-4");
     await you.takePicture("streams", you.main, you.main.getByRole("article"));
+    await recordFinding(you, "F-4");
   },
 
   async "Rule out the alternative"(you) {
