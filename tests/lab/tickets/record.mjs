@@ -59,14 +59,13 @@ const slug = await room.ada.send("start-incident", { title: "Recording", severit
 const rest = restClient(room.address, createToken(room.data, "Recorder", { user: "Ada" }), `/incidents/${slug}`);
 const read = async (path) => (await room.ada.get(path)).json();
 const micros = (time) => Date.parse(time) * 1000;
-const formatTime = (at) => new Date(at / 1000).toISOString().replace(".000Z", "Z");
 
-const { state: { incident } } = await poll(() => sleep(500).then(() => read(`/i/${slug}/state`)), ({ state }) => !state.attributes[0][1].text.includes('"is_finished":true'));
+await poll(() => read(`/rpc/overview-alert?slug=${slug}`), ({ is_running }) => is_running);
 const { scans } = await rest.call("/analyses/changes");
 const scan = scans.find(({ stream }) => stream === METRICS);
 assert.equal(Date.parse(scan.window.to), Date.parse(now), "the clock did not stop; install libfaketime");
 /** The default range of a stream, and the window of the first pass. */
-const [WHOLE, SCANNED] = [minutesBefore(formatTime(incident.onset), 30), scan.window];
+const [WHOLE, SCANNED] = [minutesBefore(scan.window.from, 30), scan.window];
 
 /** The lines of the recording that do not come from evidence. */
 const names = [];
@@ -118,14 +117,11 @@ const search = (...args) => explore("lines", toFields(...args));
 
 /** The first lines' context, traces and stack frames. */
 async function openLines(result, count) {
-  const { lines } = result.content.lines;
-  for (const { id, has_trace } of lines.slice(0, count)) {
+  for (const { id, has_trace, service, fields } of result.content.lines.lines.slice(0, count)) {
     await start({ surrounding: { line: id } }, { of: result.evidence });
     if (has_trace) await start({ trace: { line: id } }, { of: result.evidence });
-  }
-  for (const { service, fields } of lines.slice(0, count)) {
-    const { trace_id: id, "err.stack": stack = "", "kubernetes.container_image": image } = Object.fromEntries(fields);
-    if (id) await run(TRACES, id, WHOLE);
+    const { trace_id: trace, "err.stack": stack = "", "kubernetes.container_image": image } = Object.fromEntries(fields);
+    if (trace) await run(TRACES, trace, WHOLE);
     for (const [frame] of stack.matchAll(/\/app\/(?!node_modules)[^:]+:\d+/g)) await run(CODE, `show ${service}@${image.split(":").at(-1)}:${frame}`, WHOLE);
   }
 }
@@ -133,7 +129,6 @@ async function openLines(result, count) {
 /** The tabs of a search as they first open. */
 async function openTabs(text, range) {
   const result = await search(text, range);
-  await openLines(result, 1);
   await explore({ count: { by: [], over_time: true } }, toFields(text, range));
   for (const task of [PATTERNS, FIELDS]) await start(task, { of: result.evidence });
 }
@@ -154,7 +149,7 @@ async function openFields(text, range) {
   }
 }
 
-/** The lines of each changed pattern and of each field that differs, among all lines. */
+/** The lines of each new pattern and of each field that differs, among all lines. */
 async function openComparisons(range) {
   const of = { of: (await search("", range)).evidence };
   await start("indices", of);
