@@ -45,8 +45,7 @@ pub(crate) async fn deliver_alert_on_visit(
     next: Next,
 ) -> Response {
     let target = request.uri().path_and_query().map_or("", |target| target.as_str());
-    if engine.demo
-        && target.contains(UNSOLVED_DEMO_SLUG)
+    if target.contains(UNSOLVED_DEMO_SLUG)
         && let Err(error) = deliver_alert(&engine).await
     {
         tracing::warn!(%error, "could not deliver the demo's alert");

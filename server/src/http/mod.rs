@@ -148,8 +148,12 @@ pub(crate) fn build_router(
         .route("/readyz", get(metrics::ready))
         .route("/metrics", get(metrics::metrics));
 
-    isolation::isolate(routes)
-        .layer(middleware::from_fn_with_state(state.clone(), crate::demo::deliver_alert_on_visit))
+    let mut routes = isolation::isolate(routes);
+    if state.engine.demo {
+        let deliver_alert = crate::demo::deliver_alert_on_visit;
+        routes = routes.layer(middleware::from_fn_with_state(state.clone(), deliver_alert));
+    }
+    routes
         .layer(middleware::from_fn_with_state(state.clone(), metrics::count))
         // Pages are compressed per request, so speed is worth a third more bytes.
         .layer(
