@@ -48,11 +48,19 @@ impl Rivals {
 
     /// Adds a value in the number's unit.
     pub fn add(&mut self, value: f64) {
+        self.add_if(value, || true);
+    }
+
+    /// Like [`Self::add`], but calls `is_rival` only if the value could change the result.
+    pub fn add_if(&mut self, value: f64, is_rival: impl FnOnce() -> bool) {
         let value = value.abs();
         if self.range.contains(&value) && !self.own.contains(&value) && self.is_below_limit() {
             let width = (self.own.end - self.own.start).max(f64::MIN_POSITIVE);
             #[expect(clippy::cast_possible_truncation, reason = "far neighbours may be merged")]
-            self.found.insert(((value - self.own.start) / width).floor() as i64);
+            let step = ((value - self.own.start) / width).floor() as i64;
+            if !self.found.contains(&step) && is_rival() {
+                self.found.insert(step);
+            }
         }
     }
 

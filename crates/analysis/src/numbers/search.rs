@@ -126,10 +126,8 @@ impl<'a> Search<'a> {
         let mut rivals = Rivals::new(self.wanted, is_cited);
         let range = rivals.range.clone();
         for scope in scopes {
-            scope.visit_beside(place, &range, &mut |other| {
-                if is_rival(&other) {
-                    rivals.add(other.converted());
-                }
+            scope.visit_unrated(place, &range, &mut |value, rate| {
+                rivals.add_if(value, || is_rival(&rate()));
             });
         }
         rivals.are_few()
@@ -141,39 +139,44 @@ impl<'a> Search<'a> {
         // The number itself may be a threshold that the evidence states.
         let (low, high) = (magnitude * (1.0 - 1e-9), magnitude * (1.0 + 1e-9));
         let side = if bound.is_lower { low..f64::INFINITY } else { 0.0..high };
-        self.find_best(&side, |it| {
+        let distance = |value: f64| (value.abs() - magnitude).abs();
+        let lowest_rank = |value| (Doubt::None, i32::MIN, distance(value));
+        self.find_best(&side, lowest_rank, |it| {
             let is_result = it.column.kind.is_measured() || it.column.kind == Kind::Total;
-            let distance = (it.converted().abs() - magnitude).abs();
-            (is_result && !it.is_unrelated).then_some((it.doubt, -it.relevance, distance))
+            let rank = (it.doubt, -it.relevance, distance(it.converted()));
+            (is_result && !it.is_unrelated).then_some(rank)
         })
     }
 
     /// The value that the author most likely meant: one with the stated time and role, or else the
     /// closest. A value that has the same digits at another power of ten counts as very close.
     fn find_nearest(&self) -> Option<Origin> {
-        let nearest = self.find_best(&(0.0..f64::INFINITY), |it| {
+        let distance = |value: f64| measure_distance(self.wanted, value.abs());
+        let lowest_rank = |value| (Doubt::None, !self.wanted.is_timed, distance(value));
+        let nearest = self.find_best(&(0.0..f64::INFINITY), lowest_rank, |it| {
             let is_result = it.column.kind.is_measured() || it.column.kind == Kind::Total;
             let is_meant = it.statistic.is_none_or(|statistic| statistic.has_role(self.wanted));
             let is_at_stated_time = self.wanted.is_timed && it.is_at_own_time;
-            let distance = measure_distance(self.wanted, it.converted().abs());
-            (is_result && is_meant && !it.is_unrelated).then_some((
-                it.doubt,
-                !is_at_stated_time,
-                distance,
-            ))
+            let rank = (it.doubt, !is_at_stated_time, distance(it.converted()));
+            (is_result && is_meant && !it.is_unrelated).then_some(rank)
         });
         nearest.map(|candidate| candidate.to_origin(self.wanted))
     }
 
-    /// The candidate in `range` with the lowest rank.
+    /// The candidate in `range` with the lowest rank. No value ranks below its `lowest_rank`.
     fn find_best<Rank: PartialOrd>(
         &self,
         range: &std::ops::Range<f64>,
+        lowest_rank: impl Fn(f64) -> Rank,
         rank: impl Fn(&Candidate<'_>) -> Option<Rank>,
     ) -> Option<Candidate<'a>> {
         let mut best: Option<(Rank, Candidate<'a>)> = None;
         for scope in &self.scopes {
-            scope.visit(range, &mut |candidate| {
+            scope.visit_unrated(None, range, &mut |value, rate| {
+                if best.as_ref().is_some_and(|(best, _)| lowest_rank(value) >= *best) {
+                    return;
+                }
+                let candidate = rate();
                 if let Some(rank) =
                     rank(&candidate).filter(|_| candidate.doubt != Doubt::Contradicted)
                     && best.as_ref().is_none_or(|(best, _)| rank < *best)

@@ -2,6 +2,7 @@
 
 use crate::numbers::subject::Subject;
 use crate::numbers::words::{MEDIAN, Numerals, visit_words};
+use memchr::memmem::Finder;
 use std::collections::HashMap;
 
 const MAX_NAMES: usize = 50_000;
@@ -55,7 +56,8 @@ impl Names {
         for (bit, word) in words.iter().enumerate() {
             self.vocabulary.get(word.as_str()).into_iter().for_each(|id| mark(*id, bit));
             if word.len() >= MIN_PART_BYTES && word.chars().all(char::is_alphabetic) {
-                let wholes = compounds.iter().filter(|(whole, _)| whole.contains(word.as_str()));
+                let part = Finder::new(word);
+                let wholes = compounds.iter().filter(|(it, _)| part.find(it.as_bytes()).is_some());
                 wholes.for_each(|(_, id)| mark(**id, bit));
             }
         }

@@ -3,7 +3,7 @@
 use super::candidate::Candidate;
 use super::conversion::Conversion;
 use super::rater::Rater;
-use super::statistics;
+use super::statistics::{self, Statistic};
 use crate::numbers::index::{Index, Kind, NameId};
 use crate::numbers::measurement::Measurement;
 use crate::numbers::pin::Pin;
@@ -37,6 +37,8 @@ pub(super) struct Scope<'a> {
     pub stems: Vec<(u64, u64)>,
     pub lines: BTreeSet<u32>,
     pub pins: Vec<&'a Pin>,
+    /// The statistics that the sentence has a word for.
+    pub statistics: Vec<Statistic>,
     /// The subjects that the sentence names, from all of the cited evidence.
     mentions: Rc<Vec<Mention>>,
     /// For each column.
@@ -66,6 +68,7 @@ impl<'a> Scope<'a> {
             stems: index.names.match_stems(wanted.wording.list_own_words()),
             lines: lines.map(|(_, line)| *line).collect(),
             pins: pins.iter().filter(|pin| pin.evidence == index.evidence).collect(),
+            statistics: Statistic::list_mentioned(wanted),
             mentions,
             conversions: OnceCell::new(),
         };
@@ -113,15 +116,16 @@ impl<'a> Scope<'a> {
 
     /// Visits the values and statistics whose magnitude, in the measurement's unit, is in `range`.
     pub fn visit(&self, range: &Range<f64>, visit: &mut dyn FnMut(Candidate<'a>)) {
-        self.visit_beside(None, range, visit);
+        self.visit_unrated(None, range, &mut |_, rate| visit(rate()));
     }
 
-    /// Like [`Self::visit`], but skips most of what a citation of `place` would not cover.
-    pub fn visit_beside(
+    /// Like [`Self::visit`], but gives each converted value with a function that rates it, which is
+    /// the slow part. Skips most of what a citation of `place` would not cover.
+    pub fn visit_unrated(
         &self,
         place: Option<&Candidate<'_>>,
         range: &Range<f64>,
-        visit: &mut dyn FnMut(Candidate<'a>),
+        visit: &mut impl FnMut(f64, &dyn Fn() -> Candidate<'a>),
     ) {
         let columns = &self.index.columns;
         let convert = || columns.iter().map(|column| Conversion::find(self, column)).collect();
@@ -140,10 +144,12 @@ impl<'a> Scope<'a> {
                         is_in_range(it.value)
                             && place.is_none_or(|place| place.value.line == it.line)
                     });
-                    values.for_each(|value| visit(rater.rate_value(*value, factor)));
+                    for value in values {
+                        visit(value.value * factor, &|| rater.rate_value(*value, factor));
+                    }
                 }
                 for derived in derived.iter().filter(|it| is_in_range(it.value.value)) {
-                    visit(rater.rate_derived(derived, factor));
+                    visit(derived.value.value * factor, &|| rater.rate_derived(derived, factor));
                 }
             }
         }

@@ -40,6 +40,10 @@ impl Statistic {
         matches!((self, role), (Self::Mean, Some(Role::Mean)) | (Self::Median, Some(Role::Median)))
     }
 
+    pub fn list_mentioned(wanted: &Measurement) -> Vec<Self> {
+        Self::ALL.into_iter().filter(|it| it.is_mentioned(wanted)).collect()
+    }
+
     fn is_mentioned(self, Measurement { wording, .. }: &Measurement) -> bool {
         match self {
             Self::Mean => wording.mentions(&[MEAN]),
@@ -51,7 +55,8 @@ impl Statistic {
     }
 
     /// `None` if the sentence gives no reason to try it.
-    fn find_doubt(self, wanted: &Measurement, column: &Column) -> Option<Doubt> {
+    fn find_doubt(self, scope: &Scope<'_>, column: &Column) -> Option<Doubt> {
+        let (wanted, is_mentioned) = (scope.wanted, scope.statistics.contains(&self));
         let has_other_role = wanted.wording.role.is_some() && wanted.wording.bound.is_none();
         let (is_bare, kind) = (wanted.quantity.unit == Unit::PLAIN, column.kind);
         match self {
@@ -60,11 +65,9 @@ impl Statistic {
             Self::Change if column.values.iter().any(|value| value.at.is_none()) => None,
             Self::Samples if kind != Kind::Samples => None,
             // Samples may overlap, or be levels.
-            Self::Sum if kind == Kind::Samples => {
-                self.is_mentioned(wanted).then_some(Doubt::Unproven)
-            }
+            Self::Sum if kind == Kind::Samples => is_mentioned.then_some(Doubt::Unproven),
             Self::Sum if is_bare && column.unit == Unit::COUNT => Some(Doubt::None),
-            _ if self.is_mentioned(wanted) => Some(Doubt::None),
+            _ if is_mentioned => Some(Doubt::None),
             Self::Sum if is_bare && kind == Kind::Cells && wanted.quantity.digits >= 2 => {
                 Some(Doubt::Unproven)
             }
@@ -98,7 +101,7 @@ pub(super) struct Derived {
 
 pub(super) fn list(scope: &Scope<'_>, column: &Column) -> Vec<Derived> {
     let wanted = scope.wanted;
-    let tried = Statistic::ALL.map(|it| Some((it, it.find_doubt(wanted, column)?)));
+    let tried = Statistic::ALL.map(|it| Some((it, it.find_doubt(scope, column)?)));
     if tried.iter().all(Option::is_none) {
         return Vec::new();
     }
