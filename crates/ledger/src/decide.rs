@@ -15,6 +15,7 @@ use crate::may::{Act, Permit, describe_act};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{Progress, State};
 use evidence::time::Micros;
+use std::collections::BTreeSet;
 
 mod action;
 mod broad_question;
@@ -407,13 +408,10 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
 /// Summarizes accepted events for the client. `state` must already include them.
 pub fn summarize_events(state: &State, events: &[Event]) -> CommandResult {
     let mut result = CommandResult { seq: state.seq, ..CommandResult::default() };
+    let mut seen = BTreeSet::new();
     for event in events {
         result.ids.extend(allocated_id(event));
-        for cite in cites(event) {
-            if !result.cites.contains(cite) {
-                result.cites.push(*cite);
-            }
-        }
+        result.cites.extend(cites(event).iter().filter(|cite| seen.insert(**cite)));
     }
     result
 }
