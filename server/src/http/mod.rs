@@ -155,10 +155,11 @@ pub(crate) fn build_router(
     }
     routes
         .layer(middleware::from_fn_with_state(state.clone(), metrics::count))
-        // Pages are compressed per request, so speed is worth a third more bytes.
+        // Responses are compressed per request. Brotli's level 1 is as fast as 0 and saves a quarter
+        // of the bytes, while higher levels take several times as long.
         .layer(
             CompressionLayer::new()
-                .quality(CompressionLevel::Fastest)
+                .quality(CompressionLevel::Precise(1))
                 .compress_when(DefaultPredicate::new().and(allows_compression)),
         )
         .layer(header_layer(header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
