@@ -203,8 +203,12 @@ impl Planner<'_> {
 
     fn check_numeric<'f>(&self, field: &'f str) -> Result<&'f str, String> {
         match self.schema.find_type(field) {
-            Some(FieldType::Number) | None if !field.is_empty() => Ok(field),
-            _ => Err(format!("\"{field}\" is not a numeric field")),
+            _ if field.is_empty() => Err("no field is named".to_owned()),
+            Some(FieldType::Number) | None => Ok(field),
+            Some(_) => {
+                let types = self.schema.list_types(field).join(" and ");
+                Err(format!("\"{field}\" is not a numeric field: the index maps it as {types}"))
+            }
         }
     }
 

@@ -114,6 +114,13 @@ fn a_text_field_without_a_keyword_form_cannot_be_counted() {
 }
 
 #[test]
+fn percentiles_of_a_keyword_are_refused_with_its_type() {
+    let task = Task::Percentiles { field: "tenant".to_owned(), by: Vec::new(), over_time: false };
+    let why = plan(&search("", Vec::new()), &task).expect_err("a refusal");
+    assert_eq!(why, r#""tenant" is not a numeric field: the index maps it as keyword"#);
+}
+
+#[test]
 fn the_automatic_baseline_ends_before_the_onset() {
     let choose = |onset: Option<i64>| {
         let onset = onset.map(|minute| minutes(minute, minute).start);
