@@ -31,7 +31,7 @@ pub use metrics::{
 };
 pub use roles::Roles;
 pub use services::{normalize_service, workload_of_job, workload_of_pod};
-pub use spans::{ERROR_KEYS, PEER_KEYS, is_trace_id};
+pub use spans::{ERROR_KEYS, PEER_KEYS, SYSTEM_KEYS, is_trace_id};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::VERSION_WORDS;

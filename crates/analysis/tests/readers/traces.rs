@@ -124,6 +124,24 @@ fn one_span_must_meet_every_condition() {
 }
 
 #[test]
+fn a_database_is_named_after_its_host_unless_that_is_only_an_address() {
+    for (host, peer) in [
+        ("orders-db.data.svc", "orders-db.data.svc"),
+        ("10.0.3.7", "postgresql"),
+        ("::1", "postgresql"),
+        ("localhost", "postgresql"),
+        ("/var/run/postgresql", "postgresql"),
+    ] {
+        let tags = json!({ "db.system": "postgresql", "server.address": host });
+        let text = write_zipkin(&[(1, 0, "CLIENT", "web", 0, 9)])
+            .replace(r#""kind""#, &format!(r#""tags":{tags},"kind""#));
+        let traces = Traces::parse(&text);
+        let trace = traces.find(0xa1).expect("the trace");
+        assert_eq!(trace.spans[0].find_peer(), Some(peer));
+    }
+}
+
+#[test]
 fn a_log_with_trace_ids_is_still_a_log() {
     let line = r#"{"time":"2026-04-07T08:12:44Z","level":"info","msg":"done","traceId":"a1","spanId":"b2","id":"7"}"#;
     assert_eq!(

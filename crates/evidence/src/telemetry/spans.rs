@@ -1,17 +1,10 @@
 //! The attributes of spans, in the current and the earlier conventions.
 
 /// The attributes that name what a client span called, best first.
-pub const PEER_KEYS: [&str; 9] = [
-    "peer.service",
-    "db.system.name",
-    "db.system",
-    "db.type",
-    "messaging.system",
-    "server.address",
-    "net.peer.name",
-    "peer.hostname",
-    "http.host",
-];
+pub const PEER_KEYS: [&str; 5] =
+    ["peer.service", "server.address", "net.peer.name", "peer.hostname", "http.host"];
+/// The attributes that name the product that a client span called, such as `postgresql`.
+pub const SYSTEM_KEYS: [&str; 4] = ["db.system.name", "db.system", "db.type", "messaging.system"];
 /// The attributes that say why a span failed, best first.
 pub const ERROR_KEYS: [&str; 5] = [
     "exception.message",

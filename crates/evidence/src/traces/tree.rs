@@ -1,8 +1,9 @@
 //! The tree of one trace.
 
 use super::{Extent, Record, SpanKind, Traces};
-use crate::telemetry::PEER_KEYS;
+use crate::telemetry::{PEER_KEYS, SYSTEM_KEYS};
 use crate::time::Micros;
+use std::net::IpAddr;
 
 /// Some SDKs round a start to the millisecond, so smaller disagreements mean nothing.
 const TOLERANCE_MICROS: i64 = 2_000;
@@ -165,9 +166,14 @@ impl<'a> Span<'a> {
         keys.iter().find_map(find).map(|(_, value)| value)
     }
 
-    /// The database, host or service that a client span says it called.
+    /// The database, host or service that a client span says it called. A host's name is better
+    /// than its product, because metrics use it too and it tells two databases apart.
     pub fn find_peer(&self) -> Option<&'a str> {
-        self.find_attribute(&PEER_KEYS).or_else(|| {
+        let host = self.find_attribute(&PEER_KEYS);
+        let is_name = |host: &&str| {
+            *host != "localhost" && !host.starts_with('/') && host.parse::<IpAddr>().is_err()
+        };
+        host.filter(is_name).or_else(|| self.find_attribute(&SYSTEM_KEYS)).or(host).or_else(|| {
             let (_, rest) = self.find_attribute(&["url.full", "http.url"])?.split_once("://")?;
             rest.split(['/', '?']).next()?.rsplit('@').next()
         })
