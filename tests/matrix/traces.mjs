@@ -1,6 +1,6 @@
 // The checks for Jaeger, through both of its APIs. Counts were taken from tests/samples/tickets/traces.otlp.jsonl.gz with Python.
 //
-// With INQUEST_RECORD=1, the responses are saved for tests/browser/jaeger.test.mjs, which runs the same checks without Jaeger.
+// With INQUEST_RECORD=1, the responses are saved for tests/api/jaeger.test.mjs, which runs the same checks without Jaeger.
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

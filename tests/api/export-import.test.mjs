@@ -1,0 +1,24 @@
+// Bundles through the command line, on either database.
+
+import assert from "node:assert/strict";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { test } from "node:test";
+import { scratchFolder } from "../browser/operator.mjs";
+import { INCIDENTS, readFixture, succeed } from "../browser/released.mjs";
+
+test("an imported bundle is indexed, verifies and is exported unchanged", async (t) => {
+  const [slug, data] = ["small-incident", await scratchFolder(t)];
+  const run = (...args) => succeed([...args, "--data", data]).stdout;
+  const files = ["in.json", "out.json"].map((name) => join(data, name));
+  await writeFile(files[0], readFixture(`${slug}.bundle.json`));
+
+  run("import", files[0]);
+  assert.match(run("import", files[0]), /already up to date/);
+  assert.match(run("reindex"), /small-incident: 0 index entries repaired/);
+  assert.match(run("verify", slug), new RegExp(INCIDENTS[slug].head));
+  assert.match(run("export", slug), /zeppelin/);
+  run("export", slug, "--format", "json", "--out", files[1]);
+  const [before, after] = await Promise.all(files.map(async (file) => JSON.parse(await readFile(file))));
+  assert.deepEqual([after.records, new Set(after.bodies)], [before.records, new Set(before.bodies)]);
+});

@@ -1,0 +1,81 @@
+// Every form of a time, sent to the time fields of the pages and the REST API.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { createToken, restClient } from "../browser/agents.mjs";
+import { desk } from "../browser/desk.mjs";
+import { sample, startPrometheusRoom } from "../browser/stub.mjs";
+
+const MINUTE = 60_000;
+const stream = "prometheus";
+const text = "Something happened.";
+let room, page, rest;
+
+before(async () => {
+  room = await startPrometheusRoom(async (_, response) => {
+    response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
+  });
+  const ada = desk(room.address, `${room.ada.cookie}; inquest-zone=Asia/Tokyo`);
+  page = (endpoint, fields) => ada.send(endpoint, { slug: room.slug, ...fields });
+  rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`).call;
+});
+after(() => room?.stop());
+
+const iso = (ms) => new Date(ms).toISOString().replace(".000", "");
+const clock = (ms, offsetHours = 0) => iso(ms + offsetHours * 60 * MINUTE).slice(11, 16);
+const FORMS = [
+  iso,
+  (ms) => clock(ms),
+  (ms) => `${clock(ms, 2)} +02:00`,
+  (ms) => `${new Date(ms).toUTCString().slice(5, 11)} ${clock(ms)}`,
+  (ms) => String(ms / 1000),
+];
+const local = (ms) => `${clock(ms, 9)} local`;
+
+const PAGE_FIELDS = {
+  "onset": (onset) => page("edit-incident", { title: "Under test", onset }),
+  "entry": (at) => page("add-moment", { at, precision: "minute", text }),
+  "action": (at) => page("action-done", { at, text, by: "The storage team" }),
+  "paste": (taken_at) => page("add-paste-dated", { stream, title: "A text", text, taken_at }),
+  "question": (from) => page("ask-question", { stream, text: `Why since ${from}?`, from }),
+  "query": (from) => page("run-query", { stream, language: "promql", text: "up", from, to: "now", step: "60" }),
+  "update due": (at) => page("set-update-due", { at }),
+};
+const REST_FIELDS = {
+  "entry": (at) => rest("/timeline", { at, text }),
+  "action": (done_at) => rest("/actions", { text, done_at }),
+  "question": (from) => rest("/questions", { stream, text: `Why since ${from}?`, from }),
+  "refuter": (from) => rest("/hypotheses", { text: `It broke at ${from}.`, tests: [{ refuted_if: "It is up.", stream, from }] }),
+  "query": (from) => rest("/queries", { stream, query: "up", from, step: "60" }),
+};
+
+// Each write uses a minute of its own, so finding that minute in the state shows how it was read.
+const start = Math.floor(Date.now() / MINUTE) * MINUTE;
+let minutes = 30;
+
+for (const [door, fields, forms] of [["page", PAGE_FIELDS, [...FORMS, local]], ["REST", REST_FIELDS, FORMS]]) {
+  for (const [name, send] of Object.entries(fields)) {
+    test(`the ${door} field for the ${name} accepts every form`, async () => {
+      for (const form of forms) {
+        const ms = start + (name === "update due" ? 1 : -1) * ++minutes * MINUTE;
+        await send(form(ms));
+        const state = await (await room.ada.get(`/i/${room.slug}/state`)).text();
+        assert.ok(state.includes(`${ms}000`) || state.includes(`(taken ${iso(ms)})`), form(ms));
+      }
+      await assert.rejects(send("lunch"), /(at|from|onset): cannot read \\"lunch\\" as a time; write it like/);
+    });
+  }
+}
+
+test("a time of day is on the day of a past incident, in every field", async () => {
+  const day = iso(start - 3 * 24 * 60 * MINUTE).slice(0, 10);
+  await PAGE_FIELDS.onset(`${day} 08:00`);
+  await page("resolve-incident", { summary: "It ended." });
+  const { entry, action, paste, question } = PAGE_FIELDS;
+  for (const [index, send] of [entry, action, paste, question, REST_FIELDS.entry, REST_FIELDS.action].entries()) {
+    const time = `09:${10 + index}:07`;
+    await send(time);
+    const state = await (await room.ada.get(`/i/${room.slug}/state`)).text();
+    assert.ok(state.includes(`${Date.parse(`${day}T${time}Z`)}000`) || state.includes(`(taken ${day}T${time}Z)`), String(send));
+  }
+});

@@ -1,0 +1,95 @@
+// The log explorer on uploaded files, through the page's endpoint, REST and MCP. No browser and no source are involved.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { startPrometheusRoom } from "../browser/stub.mjs";
+import { WINDOW, documents, listLogChecks } from "../lab/explorer-cases.mjs";
+
+const TEXT_LOG = `Starting the shop
+
+2026-09-10 13:00:01 INFO [main] order accepted tenant=acme took_ms=10
+2026-09-10 13:00:02 ERROR [pool-1] order failed tenant="Acme Corp" took_ms=900
+java.lang.IllegalStateException: no stock
+\tat com.shop.Stock.reserve(Stock.java:17)
+ts=2026-09-10T13:00:03Z level=warn msg="slow order" tenant=acme took_ms=30
+2026-09-10 13:00:04 INFO [main] order accepted tenant=acme took_ms=20
+`;
+
+let room, rest, reader, json, text;
+const upload = async (name, content) => (await rest.call(`/streams/prometheus/files?name=${name}`, content)).id;
+
+before(async () => {
+  room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+  rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  reader = await connectHttp(room.address, createToken(room.data, "Reader", { incident: room.slug, role: "reader" }));
+  json = await upload("shop.ndjson", documents.map((document) => `${JSON.stringify(document)}\n`).join(""));
+  text = await upload("shop.log", TEXT_LOG);
+});
+after(async () => {
+  await reader?.client.close();
+  await room?.stop();
+});
+
+async function explore(evidence, task, query = {}) {
+  const parameters = new URLSearchParams({ slug: room.slug, evidence, task: JSON.stringify(task), query: JSON.stringify(query) });
+  return (await room.ada.get(`/rpc/exploration?${parameters}`)).json();
+}
+
+const checks = listLogChecks({
+  explore: (task, search = {}) => explore(json, task, { search, ...WINDOW }),
+  summarize: (fields) => reader.call("explore_logs", { file: json, ...fields }),
+});
+for (const [name, check] of Object.entries(checks)) test(name, check);
+
+test("a text log has entries with fields, numbered by their first line", async () => {
+  const list = async (kql) => (await explore(text, "lines", { search: { text: kql, sort: { is_ascending: true } } })).content.lines.lines;
+  const summary = (await list("")).map(({ id, severity, message }) => [id.index, severity, message.split("\n")[0]]);
+  assert.deepEqual(summary, [
+    [1, "other", "Starting the shop"],
+    [3, "info", "order accepted tenant=acme took_ms=10"],
+    [4, "error", 'order failed tenant="Acme Corp" took_ms=900'],
+    [7, "warn", "slow order"],
+    [8, "info", "order accepted tenant=acme took_ms=20"],
+  ]);
+  for (const [kql, numbers] of [["IllegalStateException", [4]], ["pool-1", [4]], ["tenant:acme and took_ms < 30", [3, 8]]]) {
+    assert.deepEqual((await list(kql)).map(({ id }) => id.index), numbers, kql);
+  }
+  assert.deepEqual((await rest.call(`/evidence/${text}?contains=slow`)).data.lines.map(({ number }) => number), [7]);
+
+  const { patterns } = (await rest.call("/logs", { file: text, show: "patterns" })).data;
+  assert.deepEqual(patterns.map(({ count }) => count), [2, 1, 1, 1]);
+  assert.match(patterns.find(({ level }) => level === "error").exception, /IllegalStateException/);
+  const { table } = (await rest.call("/logs", { file: text, show: "percentiles", field: "took_ms" })).data;
+  assert.deepEqual(table.rows, [["p50", 25], ["p95", 769.5], ["p99", 873.9]]); // interpolated, as in a calculation
+});
+
+test("a file's summary is exact, cites the file, and has pages", async () => {
+  const request = { file: json, show: "patterns", from: WINDOW.from, limit: 2 };
+  const { id, data, next_cursor: cursor } = await reader.call("explore_logs", request);
+  assert.deepEqual([id, data.is_estimate, data.patterns[0].change], [json, false, "new"]);
+  assert.equal((await reader.call("explore_logs", { ...request, cursor })).data.patterns.length, 1);
+  const many = await reader.call("explore_logs", { file: json, show: "counts", by: ["n"] });
+  assert.match(String(many.warnings), /only the 100 most frequent/);
+});
+
+test("a request that cannot be carried out says why", async () => {
+  for (const [fields, reason] of [
+    [{ show: "counts", query: "level:(" }, /KQL cannot be read/],
+    [{ show: "counts", query: "items:{ sku:1 }" }, /needs a search source/],
+    [{ show: "counts", by: ["a", "b", "c"] }, /two fields/],
+    [{ show: "patterns", by: ["tenant"] }, /`by` does not apply/],
+    [{ show: "percentiles" }, /`field` is missing/],
+    [{ show: "changed_fields" }, /baseline is outside the file/],
+    [{ show: "counts", file: null, stream: "prometheus" }, /read-only/],
+  ]) {
+    assert.match((await reader.refuse("explore_logs", { file: json, ...fields })).detail, reason);
+  }
+});
+
+test("a redacted file can no longer be explored", async () => {
+  const request = { file: await upload("secret.log", "2026-09-10 13:00:01 INFO the password is swordfish\n"), show: "patterns" };
+  assert.match((await rest.call("/logs", request)).data.patterns[0].template, /swordfish/);
+  await room.ada.send("redact", { slug: room.slug, evidence: request.file, why: "A secret." });
+  assert.equal((await rest.send("/logs", request)).status, 404);
+});
