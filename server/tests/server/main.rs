@@ -19,6 +19,9 @@ mod public_paths;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/74d5f83/public_paths.rs"]
 mod public_paths_0_2;
+#[rustfmt::skip]
+#[path = "../../../tests/compat/ba209210/public_paths.rs"]
+mod public_paths_0_3;
 #[path = "../../../crates/store/tests/store/support.rs"]
 mod support;
 mod traps;
