@@ -1,7 +1,8 @@
 // Lints all JavaScript and type-checks the files that are not tests. Files listed in unchecked.json predate these checks.
 
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import js from "@eslint/js";
@@ -11,10 +12,26 @@ import ts from "typescript";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
+/**
+ * Runs git in the checkout. The source archive is none, so there git gets an empty repository.
+ * @param {string[]} args
+ * @returns {string} its output
+ */
+function runGit(args) {
+  if (existsSync(join(root, ".git"))) return execFileSync("git", args, { cwd: root, encoding: "utf8" });
+  const repository = mkdtempSync(join(tmpdir(), "inquest-check-"));
+  try {
+    execFileSync("git", ["init", "--quiet", "--bare", repository]);
+    return execFileSync("git", ["--git-dir", repository, "--work-tree=.", ...args], { cwd: root, encoding: "utf8" });
+  } finally {
+    rmSync(repository, { recursive: true });
+  }
+}
+
 /** @returns {string[]} the paths to check, relative to the repository */
 function listFiles() {
   const unchecked = new Set(JSON.parse(readFileSync(join(root, "app/web/unchecked.json"), "utf8")));
-  const listing = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "*.js", "*.mjs"], { cwd: root, encoding: "utf8" });
+  const listing = runGit(["ls-files", "--cached", "--others", "--exclude-standard", "*.js", "*.mjs"]);
   return listing.split("\n").filter((file) => file && !unchecked.has(file) && existsSync(join(root, file)));
 }
 

@@ -11,7 +11,7 @@ import { createToken, restClient } from "../browser/agents.mjs";
 import { until } from "../browser/desk.mjs";
 import { inquest } from "../browser/operator.mjs";
 import { startSource } from "../browser/stub.mjs";
-import "./database.mjs";
+import "../browser/database.mjs";
 
 const [posts, answers] = [[], []];
 let data, chat, proxy, server, api;

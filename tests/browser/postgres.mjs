@@ -12,8 +12,9 @@ import { promisify } from "node:util";
 const DEBIAN_VERSIONS = "/usr/lib/postgresql";
 const SHUTDOWN_SIGNALS = { fast: "SIGINT", immediate: "SIGQUIT" };
 
-/** Debian keeps the server programs out of the search path. */
+/** `cargo xtask` names the folder. Without it, try Debian's, which are not in the search path. */
 export function findProgram(name) {
+  if (process.env.INQUEST_TEST_PG_BIN) return join(process.env.INQUEST_TEST_PG_BIN, name);
   const versions = existsSync(DEBIAN_VERSIONS) ? readdirSync(DEBIAN_VERSIONS).sort((a, b) => b - a) : [];
   return versions.map((version) => join(DEBIAN_VERSIONS, version, "bin", name)).find(existsSync) ?? name;
 }

@@ -13,12 +13,12 @@ import "./database.mjs";
 const require = createRequire(new URL("../../app/web/package.json", import.meta.url));
 const axe = require.resolve("axe-core/axe.min.js");
 
-const findFirst = (...names) => execFileSync("sh", ["-c", names.map((name) => `command -v ${name}`).join(" || ")], { encoding: "utf8" }).trim();
+export const findFirst = (...names) => execFileSync("sh", ["-c", names.map((name) => `command -v ${name}`).join(" || ")], { encoding: "utf8" }).trim();
 
 /** The system's Chromium, and how it is started. */
-export const chromium = process.env.INQUEST_CHROMIUM ?? findFirst("chromium", "chromium-browser", "chromium-headless-shell");
+export const findChromium = (...preferred) => findFirst(...(process.env.INQUEST_CHROMIUM ? ['"$INQUEST_CHROMIUM"'] : [...preferred, "chromium", "chromium-browser", "google-chrome"]));
 /** The same engine without the browser's own interface, which takes a third less processor time. */
-const headlessShell = process.env.INQUEST_CHROMIUM ?? findFirst("chromium-headless-shell", chromium);
+const findHeadlessShell = () => findChromium("chromium-headless-shell");
 export const flags = [
   ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []), // The sandbox cannot start as root.
   "--disable-gpu",
@@ -33,7 +33,7 @@ export const flags = [
 ];
 
 /** Starts the system's Chromium. Close it with `close()`. */
-export function launchBrowser(executablePath = headlessShell) {
+export function launchBrowser(executablePath = findHeadlessShell()) {
   // Loaded here because it is slow to load, and half of the test files need no browser.
   return require("playwright-core").chromium.launch({ executablePath, args: flags });
 }

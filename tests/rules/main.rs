@@ -21,7 +21,16 @@ fn root() -> PathBuf {
 
 /// Every file that is or would be committed, relative to the root.
 fn tracked_files() -> Vec<PathBuf> {
-    let listed = Command::new("git")
+    let mut git = Command::new("git");
+    let empty_repository = tempfile::tempdir().expect("a temporary folder can be made");
+    // The source archive is no checkout, but git can still apply its ignore files.
+    if !root().join(".git").exists() {
+        let mut init = Command::new("git");
+        init.args(["init", "--quiet", "--bare"]).arg(empty_repository.path());
+        assert!(init.status().expect("git is installed").success(), "git init failed");
+        git.arg("--git-dir").arg(empty_repository.path()).arg("--work-tree=.");
+    }
+    let listed = git
         .args(["ls-files", "--cached", "--others", "--exclude-standard"])
         .current_dir(root())
         .output()

@@ -10,6 +10,7 @@ import { after, before, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { until } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
+import { findFirst } from "../browser/support.mjs";
 
 let room, chat, token, api;
 const [messages, requested] = [[], []];
@@ -51,7 +52,7 @@ async function startAlertmanager(context) {
   const route = { receiver: "inquest", group_by: ["alertname"], group_wait: "0s", group_interval: "1s" };
   await writeFile(join(room.data, "alertmanager.yml"), JSON.stringify({ route, receivers: [{ name: "inquest", webhook_configs: [webhook] }] }));
   const flags = ["--config.file=alertmanager.yml", "--storage.path=alerts", "--web.listen-address=127.0.0.1:0", "--cluster.listen-address="];
-  const server = spawn("prometheus-alertmanager", flags, { cwd: room.data, stdio: ["ignore", "ignore", "pipe"] });
+  const server = spawn(findFirst("prometheus-alertmanager", "alertmanager"), flags, { cwd: room.data, stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(server, "exit");
   context.after(() => server.kill() && ended);
   for await (const line of createInterface({ input: server.stderr })) {

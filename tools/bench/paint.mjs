@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, flags } from "../../tests/browser/support.mjs";
+import { findChromium, flags } from "../../tests/browser/support.mjs";
 
 /** Runs in a page: the milliseconds from the start of its loading to its first text or picture; none in the page before. */
 const look = (address) => `location.href === ${JSON.stringify(address)} && new Promise((resolve) => {
@@ -22,7 +22,7 @@ const look = (address) => `location.href === ${JSON.stringify(address)} && new P
 export async function startPainter(address, cookie) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-paint-"));
   const options = ["--headless", "--window-size=1440,900", `--user-data-dir=${folder}`, "--remote-debugging-pipe", "about:blank"];
-  const child = spawn(chromium, [...flags, ...options], { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
+  const child = spawn(findChromium(), [...flags, ...options], { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
   const [, , , into, from] = child.stdio;
   const waiting = new Map();
   let rest = "";

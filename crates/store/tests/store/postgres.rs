@@ -80,7 +80,8 @@ impl Postgres {
         // Use a file, because the server would inherit a pipe and keep it open.
         let output = self.folder.path().join(format!("{program}.out"));
         let file = std::fs::File::create(&output).unwrap();
-        let status = command.stdout(file.try_clone().unwrap()).stderr(file).status().unwrap();
+        let status = command.stdout(file.try_clone().unwrap()).stderr(file).status();
+        let status = status.expect("PostgreSQL is installed; `cargo xtask setup` does that");
         assert!(status.success(), "{program} failed: {}", std::fs::read_to_string(output).unwrap());
     }
 }
@@ -95,8 +96,13 @@ impl Drop for Postgres {
     }
 }
 
-/// The `bin` directory of the newest installed Postgres.
+/// The folder that `cargo xtask` names, or the newest of Debian's. An empty path leaves the programs
+/// to the search path.
+#[expect(clippy::disallowed_methods, reason = "the test harness passes the folder")]
 fn programs() -> PathBuf {
+    if let Some(folder) = std::env::var_os("INQUEST_TEST_PG_BIN") {
+        return folder.into();
+    }
     let installed = std::fs::read_dir("/usr/lib/postgresql")
         .into_iter()
         .flatten()
@@ -106,7 +112,7 @@ fn programs() -> PathBuf {
             .and_then(Path::file_name)
             .and_then(|version| version.to_str()?.parse::<u32>().ok())
     });
-    newest.expect("this test needs a Postgres server in /usr/lib/postgresql; on Debian: apt-get install postgresql")
+    newest.unwrap_or_default()
 }
 
 fn id(which: &str) -> u32 {
