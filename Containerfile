@@ -7,7 +7,7 @@ COPY --from=node /usr/local /opt/node
 ENV PATH=/opt/node/bin:$PATH
 WORKDIR /src
 COPY . .
-RUN cargo xtask build
+RUN cargo xtask build --lto
 
 FROM debian:bookworm-slim
 RUN apt-get update \
@@ -15,7 +15,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --home-dir /var/lib/inquest inquest \
     && install -d -o inquest -g inquest -m 700 /var/lib/inquest
-COPY --from=build /src/target/release/inquest /usr/local/bin/inquest
+COPY --from=build /src/target/release-lto/inquest /usr/local/bin/inquest
 USER 10001:10001
 WORKDIR /var/lib/inquest
 VOLUME /var/lib/inquest

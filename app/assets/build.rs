@@ -31,17 +31,22 @@ const ASSET_SOURCES: [&str; 7] = [
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    // With debug assertions, `rust-embed` reads the assets from disk at run time.
-    if env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some() {
-        return;
-    }
+    let is_development = env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some();
     // Without this flag the server renders markup that the browser code cannot hydrate.
-    // `.cargo/config.toml` sets it, but `cargo install --git` does not read that file.
+    // `.cargo/config.toml` sets it, but RUSTFLAGS replaces that, and `cargo install --git` does not
+    // read the file.
     if env::var_os("CARGO_CFG_ERASE_COMPONENTS").is_none() {
-        eprintln!(
-            "A compiler flag is missing. Set RUSTFLAGS=--cfg=erase_components and try again."
-        );
-        std::process::exit(1);
+        let advice = "A compiler flag is missing. Add --cfg=erase_components to RUSTFLAGS.";
+        if !is_development {
+            eprintln!("{advice}");
+            std::process::exit(1);
+        }
+        // A program that embeds the engine without the pages does not need the flag.
+        println!("cargo::warning={advice}");
+    }
+    // With debug assertions, `rust-embed` reads the assets from disk at run time.
+    if is_development {
+        return;
     }
     println!("cargo::rerun-if-env-changed={ASSETS_BUILT}");
     if env::var_os(ASSETS_BUILT).is_some() || Path::new(PREBUILT_MARKER).exists() {

@@ -88,6 +88,7 @@ if (existsSync(bindings)) await bundle({ inquest: bindings });
 
 const names = (await readdir(dist)).filter((name) => !name.startsWith(".") && !name.endsWith(".br")).sort();
 for (const size of await Promise.all(names.map(compress))) {
+  if (quick) continue;
   const columns = [size.raw, size.brotli].map((bytes) => (bytes / 1000).toFixed(1).padStart(8));
   console.log(`   ${size.name.padEnd(18)}${columns[0]} kB${columns[1]} kB brotli`);
 }

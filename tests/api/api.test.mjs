@@ -1,4 +1,4 @@
-// The conventions of the REST API, its limits and its viewer.
+// The conventions of the REST API, and its limits.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -6,7 +6,6 @@ import { after, before, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { inquest } from "../browser/operator.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
-import { findBarriers, launchBrowser, openPage } from "../browser/support.mjs";
 
 let room, source, site, script;
 const stream = "prometheus";
@@ -141,17 +140,4 @@ test("each token has its own rate limit", async (context) => {
   const { status, headers, body } = await ada.send("/incidents");
   assert.deepEqual([status, body.code, Number(headers.get("retry-after"))], [429, "rate_limited", body.retry_after_secs]);
   await ben.call("/incidents");
-});
-
-test("the viewer needs no sign-in and no other host", async (context) => {
-  const browser = await launchBrowser();
-  context.after(() => browser.close());
-  const { page, complaints } = await openPage(browser);
-  await page.goto(`${room.address}/api/v1/docs`);
-  const route = page.getByText("run query", { exact: true });
-  await route.waitFor();
-  assert.deepEqual(await findBarriers(page), []);
-  await route.click();
-  await page.getByText("Idempotency-Key").waitFor();
-  assert.deepEqual(complaints, []);
 });

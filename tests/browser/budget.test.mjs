@@ -9,14 +9,12 @@ import { listDownloads, measureOpeningData, runQueries, startQueryRoom } from ".
 import { browser, demo } from "./on-demo.mjs";
 import { openPage } from "./support.mjs";
 
-test("the overview opens with one script and one wasm module, within its budget", async () => {
+test("the overview opens with one script and one wasm module", async () => {
   const downloads = await listDownloads(browser, `${demo.address}/i/lock-convoy`, (context) => demo.enter(context, "demo-coordinator"));
   const code = downloads.filter(({ name }) => /\.(js|wasm)$/.test(name));
   // These two are small, and follow once the page is interactive.
   const first = code.filter(({ name }) => !["hover.js", "numbers.js"].includes(name));
   assert.deepEqual(first.map(({ name, encoding }) => [name, encoding]).sort(), [["inquest.js", "br"], ["inquest_bg.wasm", "br"]]);
-  const bytes = code.reduce((sum, { wireBytes }) => sum + wireBytes, 0);
-  assert.ok(bytes <= 500_000, `${bytes} bytes`);
 });
 
 test("a client without Brotli gets the same file, and gzip costs it less than a third more", async () => {

@@ -6,10 +6,9 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { installPythonPackages } from "../browser/python.mjs";
 import { sample, startPrometheusRoom, startSource } from "../browser/stub.mjs";
+import { sdkFolder } from "./packages.mjs";
 
-const VERSIONS = { "openai-agents": "0.28.0", "google-genai": "3.12.0", mcp: "2.4.1" };
 const SCRIPT = fileURLToPath(new URL("agent_sdks.py", import.meta.url));
 const METRIC_NAMES = ["up", "kafka_server_replicamanager_leadercount"];
 const [stream, text] = ["prometheus", "The disks are slow."];
@@ -65,7 +64,6 @@ const READER_CALLS = [
 ];
 
 test("every tool loads in both SDKs, and works with all its fields filled in", async (context) => {
-  const bin = await installPythonPackages(VERSIONS);
   const declarations = [];
   const gemini = await startSource((request, response, body) => {
     declarations.push(JSON.parse(body).tools.flatMap((tool) => tool.functionDeclarations));
@@ -95,7 +93,7 @@ test("every tool loads in both SDKs, and works with all its fields filled in", a
   }
 
   const plan = JSON.stringify({ url: `${room.address}/mcp`, gemini: gemini.address, roles });
-  const { stdout } = await promisify(execFile)(`${bin}/python`, [SCRIPT, plan], { env: {} });
+  const { stdout } = await promisify(execFile)(`${sdkFolder}/python`, [SCRIPT, plan], { env: {} });
 
   const called = roles.flatMap(({ calls }) => calls.map(([name]) => name));
   for (const [index, { strict, results }] of JSON.parse(stdout).entries()) {

@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { serveRecording } from "../browser/prometheus.mjs";
-import { installPythonProgram } from "../browser/python.mjs";
 import { startRoom } from "../browser/stub.mjs";
+import { schemathesis } from "./packages.mjs";
 
 const CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance";
 const HOOKS = fileURLToPath(new URL("api_fuzz_hooks.py", import.meta.url));
@@ -29,7 +29,6 @@ async function openIncident(address, token) {
 }
 
 test("no request causes a server error or a response outside the schema", async (context) => {
-  const program = await installPythonProgram("schemathesis", "4.32.5");
   const prometheus = await serveRecording();
   context.after(() => prometheus.stop());
   const config = `[api]\nrequests_per_minute = 1000000\n[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`;
@@ -41,9 +40,9 @@ test("no request causes a server error or a response outside the schema", async 
   for (let seed = 1; seed === 1 || Date.now() < deadline; seed += 1) {
     const effort = seconds ? ["--phases=coverage,fuzzing", "--max-examples=50"] : ["--phases=fuzzing", "--max-examples=6"];
     const args = ["run", `${room.address}/api/v1/openapi.json`, `--header=Authorization: Bearer ${token}`, `--checks=${CHECKS}`, `--seed=${seed}`, ...effort];
-    const env = { SCHEMATHESIS_HOOKS: HOOKS, INCIDENT: await openIncident(room.address, token), PYTHONPYCACHEPREFIX: `${program}.cache`, NO_COLOR: "1" };
+    const env = { SCHEMATHESIS_HOOKS: HOOKS, INCIDENT: await openIncident(room.address, token), PYTHONPYCACHEPREFIX: `${schemathesis}.cache`, NO_COLOR: "1" };
     const options = ["--suppress-health-check=all", "--generation-database=none", "--request-timeout=60"];
-    const run = promisify(execFile)(program, [...args, ...options], { cwd: room.data, env });
+    const run = promisify(execFile)(schemathesis, [...args, ...options], { cwd: room.data, env });
     const { stdout } = await run.catch((error) => assert.fail(`seed ${seed}:\n${error.stdout}${error.stderr}`));
     context.diagnostic(`seed ${seed}: ${stdout.match(/[1-9]\d* generated.*/)[0]}`);
   }

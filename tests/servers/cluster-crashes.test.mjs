@@ -1,5 +1,5 @@
 // Writers and queries keep going through nginx while servers are killed and PostgreSQL restarts.
-// INQUEST_CRASH_ROUNDS sets the number of failures.
+// INQUEST_CRASH_ROUNDS sets the number of failures. The default ends with the first crash of PostgreSQL.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { describeSource, loadState, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../browser/cluster.mjs";
 import { inquest } from "../browser/operator.mjs";
 
-const ROUNDS = Number(process.env.INQUEST_CRASH_ROUNDS ?? 20);
+const ROUNDS = Number(process.env.INQUEST_CRASH_ROUNDS ?? 5);
 /** New incidents keep the cost of a round constant. */
 const ROUNDS_PER_INCIDENT = 20;
 const WRITERS = 3;

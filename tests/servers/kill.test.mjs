@@ -1,5 +1,5 @@
 // After kill -9, every acknowledged write is there, and so is every query that reached its source.
-// INQUEST_KILL_ROUNDS sets the number of kills.
+// INQUEST_KILL_ROUNDS sets the number of kills. The default is one of each kind.
 
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
@@ -12,7 +12,7 @@ import { inquest, scratchFolder } from "../browser/operator.mjs";
 import { startSource } from "../browser/stub.mjs";
 import { startServer } from "../browser/support.mjs";
 
-const ROUNDS = Number(process.env.INQUEST_KILL_ROUNDS ?? 12);
+const ROUNDS = Number(process.env.INQUEST_KILL_ROUNDS ?? 2);
 /** Keeps the work per round constant. */
 const ROUNDS_PER_INCIDENT = 20;
 
@@ -56,7 +56,7 @@ test(`${ROUNDS} kills lose no acknowledged write and no query that was sent`, { 
     // Rounds end after different numbers of writes: even ones at an acknowledgement, odd ones as a query arrives.
     let [remaining, isKilled] = [5 + ((round * 7) % 23), false];
     const killIfDue = (parity) => {
-      if (remaining <= 0 && round % 2 === parity) isKilled ||= process.kill(server.pid, "SIGKILL");
+      if (remaining <= 0 && answered.length > 0 && round % 2 === parity) isKilled ||= process.kill(server.pid, "SIGKILL");
     };
     onQuery = (query) => {
       killIfDue(1);

@@ -12,7 +12,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { signIn } from "../../tests/browser/desk.mjs";
 import { hydrated } from "../../tests/browser/demo.mjs";
-import { chromium, launchBrowser, openPage } from "../../tests/browser/support.mjs";
+import { findChromium, launchBrowser, openPage } from "../../tests/browser/support.mjs";
 import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
@@ -186,7 +186,7 @@ const [painted, empty] = [quantile(paints.timeline, 0.5), quantile(paints.empty,
 note(`timeline of 5,000 moments, first paint, median of 30 (a line of text: ${empty.toFixed(0)} ms)`, painted, "ms", "< 100", painted < 100);
 
 // Looking back: every step is the fold, the views, the page and its layout. Each begins after a frame, as browsers deliver moves.
-const browser = await launchBrowser(chromium);
+const browser = await launchBrowser(findChromium());
 const { context, page } = await openPage(browser);
 const [cookieName, cookieValue] = ada.cookie.split("=");
 await context.addCookies([{ name: cookieName, value: cookieValue, url: server.captured }]);
@@ -379,7 +379,7 @@ for (const measure of parts) {
 }
 
 // The fold.
-const fold = execFileSync("cargo", ["run", "--quiet", "--release", "--example", "fold_speed"], { cwd: root }).toString();
+const fold = execFileSync("cargo", ["run", "--quiet", "--profile=release-lto", "--example", "fold_speed"], { cwd: root }).toString();
 const rates = [...fold.matchAll(/([\d.,]+)\s*(M|million)?\s*events\/s/g)].map(([, number, million]) => Number(number.replaceAll(",", "")) * (million ? 1e6 : 1));
 note("fold, slowest of the sizes measured", Math.min(...rates) / 1e6, "million events/s", ">= 1", Math.min(...rates) >= 1e6);
 

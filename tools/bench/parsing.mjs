@@ -34,7 +34,7 @@ function buildResponse() {
  * @returns {{ ms: number, mib: number }} medians, with a new process for each round
  */
 function measureParser(parser, file) {
-  const command = ["run", "--quiet", "--release", "--example", "parse_speed", parser, file];
+  const command = ["run", "--quiet", "--profile=release-lto", "--example", "parse_speed", parser, file];
   const rounds = Array.from({ length: ROUNDS }, () => execFileSync("cargo", command).toString().split(" ").map(Number));
   const [ms, kib] = [0, 1].map((column) => rounds.map((round) => round[column]).sort((a, b) => a - b)[ROUNDS >> 1]);
   return { ms, mib: kib / 1024 };

@@ -1,5 +1,6 @@
-//! `lab FOLDER [shop|tickets]`: runs the lab's servers until interrupted, with their data and a
-//! matching Inquest configuration in `FOLDER`.
+//! `lab FOLDER [shop | tickets [--no-traces]]`: runs the lab's servers until interrupted, with
+//! their data and a matching Inquest configuration in `FOLDER`. `cargo xtask test lab` reads their
+//! addresses from the output.
 
 use std::error::Error;
 use std::path::Path;
@@ -14,8 +15,11 @@ fn main() -> ExitCode {
         [folder] => serve(Path::new(folder), Lab::start, false),
         [folder, data] if data == "shop" => serve(Path::new(folder), Lab::start_shop, false),
         [folder, data] if data == "tickets" => serve(Path::new(folder), Lab::start_tickets, true),
+        [folder, data, flag] if data == "tickets" && flag == "--no-traces" => {
+            serve(Path::new(folder), Lab::start_tickets, false)
+        }
         _ => {
-            eprintln!("usage: lab FOLDER [shop|tickets]");
+            eprintln!("usage: lab FOLDER [shop | tickets [--no-traces]]");
             return ExitCode::from(2);
         }
     };
@@ -36,7 +40,7 @@ fn serve(
     println!("\nPrometheus:     {}\nSearch engine:  {}", lab.prometheus_url, lab.search_url);
     println!("\nTo run Inquest on these sources, in another terminal:");
     println!(
-        "  cargo run --package server -- serve --config {} --data {}",
+        "  cargo run --bin inquest -- serve --config {} --data {}",
         config.display(),
         folder.join("inquest").display()
     );

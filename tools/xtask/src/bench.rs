@@ -2,20 +2,19 @@
 
 use std::process::Command;
 
-use crate::programs;
+use crate::build::{self, Linking};
+use crate::programs::{self, FULL_CHROMIUM, POSTGRES, PROMETHEUS, VIRTUALENV};
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
-/// Builds the release binary and measures it. A missed goal is printed, not a failure: a machine
+/// Builds the binary of the packages and measures it. A missed goal is printed, not a failure: a machine
 /// may be busy.
 pub fn run(steps: &mut Steps) -> Result<(), Failure> {
-    crate::build(steps)?;
+    programs::require(&[PROMETHEUS, FULL_CHROMIUM, VIRTUALENV, POSTGRES])?;
+    let binary = build::build_binary(steps, Linking::Optimized)?;
     let workspace = Workspace::find()?;
-    programs::ensure(steps, &programs::BENCH)?;
     let mut node = Command::new("node");
-    node.arg("tools/bench/bench.mjs")
-        .env("INQUEST_BIN", workspace.target.join("release").join("inquest"))
-        .current_dir(&workspace.root);
+    node.arg("tools/bench/bench.mjs").env("INQUEST_BIN", binary).current_dir(&workspace.root);
     steps.run("bench", || {
         step::run(&mut node, "check the output above, then run `cargo xtask bench` again")
     })

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use crate::build::{self, Linking};
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
@@ -34,17 +35,17 @@ const PREBUILT: (&str, &str) = (
 
 /// Packs `binary`, or a fresh release build and its source, into `TARGET/dist`.
 pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failure> {
-    if binary.is_none() {
-        crate::build(steps)?;
-    }
+    let program = match binary {
+        Some(given) => given.to_owned(),
+        None => build::build_binary(steps, Linking::Optimized)?,
+    };
     let workspace = Workspace::find()?;
-    let release = workspace.target.join("release/inquest");
     let output = workspace.target.join("dist");
     let name = format!("inquest-{VERSION}-{}-{}", std::env::consts::ARCH, std::env::consts::OS);
     let tree = output.join(&name);
     steps.run("tarball", || {
         step::run(Command::new("rm").arg("-rf").arg(&output), "check who owns the folder")?;
-        stage(&workspace.root, binary.unwrap_or(&release), &tree)?;
+        stage(&workspace.root, &program, &tree)?;
         archive(&output, &name)
     })?;
     // The web assets of another binary are unknown.

@@ -1,21 +1,19 @@
 //! `cargo xtask matrix`: tests Inquest against each supported source.
 
-use std::process::Command;
-
 use crate::step::{self, Failure, Steps};
 use crate::web::Profile;
 use crate::workspace::Workspace;
-use crate::{groups, programs, setup};
+use crate::{build, programs, toolchain};
 
 /// Runs the suite against the named servers, or against all of them.
-pub fn run(steps: &mut Steps, servers: &[String]) -> Result<(), Failure> {
+pub fn run(steps: &mut Steps, servers: &[&str]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
-    setup::toolchain(steps, &workspace)?;
-    programs::ensure(steps, &programs::SOURCES)?;
-    crate::site(steps, &workspace, Profile::Development)?;
+    programs::require(&programs::SOURCES)?;
+    toolchain::prepare(steps, &workspace)?;
+    steps.run("web assets", || build::build_site(&workspace, Profile::Development))?;
     steps.run("matrix", || {
-        let mut node = groups::with_server(&workspace, Command::new("node"))?;
-        node.arg("tests/matrix/run.mjs").args(servers).current_dir(&workspace.root);
+        let mut node = workspace.test_command("node")?;
+        node.arg("tests/matrix/run.mjs").args(servers);
         step::run(&mut node, "fix the failures above; docs/sources.md lists the required programs")
     })
 }

@@ -1,164 +1,126 @@
-//! External programs that the tests need besides Rust and Node.
+//! External programs that tasks need besides the compilers. Only `cargo xtask setup` installs them.
 
+use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
-use crate::step::{self, Failure, Steps};
+use crate::step::{self, Failure};
 
-/// A required program and the Debian package that provides it.
-#[derive(Clone, Copy)]
+/// Names the folder of PostgreSQL's server programs, for this task and for the tests.
+pub const POSTGRES_FOLDER_VARIABLE: &str = "INQUEST_TEST_PG_BIN";
+
+/// The search engine's libraries are compiled for this release.
+const MIN_JAVA_VERSION: u32 = 17;
+
+/// A required program.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Program {
-    name: &'static str,
-    package: &'static str,
+    /// Any of these will do.
+    names: &'static [&'static str],
+    /// The Debian packages that provide it, in order of preference.
+    pub packages: &'static [&'static str],
     purpose: &'static str,
 }
 
-const CHROMIUM: Program =
-    Program { name: "chromium", package: "chromium", purpose: "measurements in a browser" };
-const HEADLESS_SHELL: Program = Program {
-    name: "chromium-headless-shell",
-    package: "chromium-headless-shell",
+pub const CHROMIUM: Program = Program {
+    names: &["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"],
+    packages: &["chromium-headless-shell", "chromium"],
     purpose: "browser tests",
 };
-const PROMETHEUS: Program =
-    Program { name: "prometheus", package: "prometheus", purpose: "a real source of metrics" };
-const PROMTOOL: Program =
-    Program { name: "promtool", package: "prometheus", purpose: "past data for Prometheus" };
-const INITDB: Program = Program { name: "initdb", package: "postgresql", purpose: "store tests" };
-const PG_CTL: Program = Program { name: "pg_ctl", package: "postgresql", purpose: "store tests" };
-const JAVAC: Program =
-    Program { name: "javac", package: "default-jdk-headless", purpose: "a real search engine" };
-const MAVEN: Program =
-    Program { name: "mvn", package: "maven", purpose: "the search engine's libraries" };
-const NGINX: Program = Program { name: "nginx", package: "nginx", purpose: "reverse proxy tests" };
-const PGBOUNCER: Program =
-    Program { name: "pgbouncer", package: "pgbouncer", purpose: "connection pooler tests" };
-const OPENSSL: Program =
-    Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
-const GIT: Program = Program { name: "git", package: "git", purpose: "a real source of code" };
-const PYTHON: Program =
-    Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
-const PNGQUANT: Program =
-    Program { name: "pngquant", package: "pngquant", purpose: "small screenshots" };
-const VICTORIA: Program = Program {
-    name: "victoria-metrics",
-    package: "victoria-metrics",
+pub const FULL_CHROMIUM: Program = Program {
+    names: &["chromium", "chromium-browser", "google-chrome"],
+    packages: &["chromium"],
+    purpose: "measurements in a browser",
+};
+pub const PROMETHEUS: Program =
+    Program { names: &["prometheus"], packages: &["prometheus"], purpose: "a source of metrics" };
+pub const PROMTOOL: Program =
+    Program { names: &["promtool"], packages: &["prometheus"], purpose: "past metrics" };
+pub const VICTORIA_METRICS: Program = Program {
+    names: &["victoria-metrics"],
+    packages: &["victoria-metrics"],
     purpose: "a second source of metrics",
 };
-const ALERTMANAGER: Program = Program {
-    name: "prometheus-alertmanager",
-    package: "prometheus-alertmanager",
+pub const ALERTMANAGER: Program = Program {
+    names: &["prometheus-alertmanager", "alertmanager"],
+    packages: &["prometheus-alertmanager"],
     purpose: "webhook tests",
 };
-const VIRTUALENV: Program = Program {
-    name: "virtualenv",
-    package: "virtualenv",
-    purpose: "the API fuzzer and the benchmark's rival",
+pub const POSTGRES: Program =
+    Program { names: &["initdb"], packages: &["postgresql"], purpose: "a PostgreSQL server" };
+pub const PGBOUNCER: Program =
+    Program { names: &["pgbouncer"], packages: &["pgbouncer"], purpose: "a connection pooler" };
+pub const JDK: Program = Program {
+    names: &["javac"],
+    packages: &["default-jdk-headless"],
+    purpose: "a search engine; JDK 17 or newer",
 };
-
-/// Required by the tests.
-pub const ALL: [Program; 15] = [
-    HEADLESS_SHELL,
-    GIT,
-    PROMETHEUS,
-    PROMTOOL,
-    VICTORIA,
-    INITDB,
-    PG_CTL,
-    JAVAC,
-    MAVEN,
-    NGINX,
-    PGBOUNCER,
-    OPENSSL,
-    PYTHON,
-    ALERTMANAGER,
-    VIRTUALENV,
-];
-
-/// Required by the benchmark.
-pub const BENCH: [Program; 4] = [PROMETHEUS, CHROMIUM, VIRTUALENV, INITDB];
-
-/// Required by the manual's screenshots.
-pub const PICTURES: [Program; 4] = [HEADLESS_SHELL, PNGQUANT, PROMETHEUS, PROMTOOL];
-
-/// Required by the S3 tests, besides SeaweedFS.
-pub const S3: [Program; 3] = [INITDB, PG_CTL, HEADLESS_SHELL];
+pub const MAVEN: Program =
+    Program { names: &["mvn"], packages: &["maven"], purpose: "the search engine's libraries" };
+pub const NGINX: Program =
+    Program { names: &["nginx"], packages: &["nginx"], purpose: "a reverse proxy" };
+pub const OPENSSL: Program =
+    Program { names: &["openssl"], packages: &["openssl"], purpose: "test certificates" };
+pub const GIT: Program =
+    Program { names: &["git"], packages: &["git"], purpose: "a source of code" };
+pub const PYTHON: Program = Program {
+    names: &["python3"],
+    packages: &["python3"],
+    purpose: "compatibility checks, and a second SQLite client",
+};
+pub const VIRTUALENV: Program =
+    Program { names: &["virtualenv"], packages: &["virtualenv"], purpose: "packages from PyPI" };
+pub const PNGQUANT: Program =
+    Program { names: &["pngquant"], packages: &["pngquant"], purpose: "small screenshots" };
 
 /// Required by the lab.
-pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JAVAC, MAVEN];
+pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JDK, MAVEN];
 
-/// Without these fonts, a minimal system renders missing glyphs and screenshots differ.
-const FONTS: [&str; 2] = ["fonts-liberation", "fonts-noto-core"];
+impl Program {
+    /// The program's name and purpose.
+    pub fn describe(self) -> String {
+        format!("{} ({})", self.names.join(" or "), self.purpose)
+    }
 
-/// Installs packages without starting their services (policy exit code 101), because tests start
-/// their own servers. An existing policy is kept; the temporary one is removed even on interrupt.
-const INSTALL: &str = r#"
-policy=/usr/sbin/policy-rc.d
-if [ ! -e "$policy" ]; then
-    trap 'rm -f "$policy"' EXIT
-    trap 'exit 130' INT TERM
-    printf '#!/bin/sh\nexit 101\n' > "$policy" && chmod 755 "$policy" || exit 1
-fi
-DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet --no-install-recommends "$@"
-"#;
-
-/// Installs missing programs when run as root on Debian. Otherwise fails with instructions.
-pub fn ensure(steps: &mut Steps, needed: &[Program]) -> Result<(), Failure> {
-    steps.run("programs", || {
-        let mut missing = missing(needed);
-        // Few systems have a package for the shell, and the whole browser is only slower.
-        if !may_install() && is_present(CHROMIUM.name) {
-            missing.retain(|program| program.name != HEADLESS_SHELL.name);
+    fn is_present(self) -> bool {
+        match self {
+            POSTGRES => find_postgres_folder().is_some(),
+            JDK => step::read(Command::new("javac").arg("--version"), "")
+                .is_ok_and(|text| parse_java_version(&text) >= Some(MIN_JAVA_VERSION)),
+            CHROMIUM | FULL_CHROMIUM if let Some(chosen) = read_variable("INQUEST_CHROMIUM") => {
+                find(&chosen).is_some()
+            }
+            _ => self.names.iter().any(|name| find(name).is_some()),
         }
-        if missing.is_empty() {
-            return Ok(());
+    }
+}
+
+/// Fails, with instructions, unless every program is installed.
+pub fn require(needed: &[Program]) -> Result<(), Failure> {
+    let missing = list_missing(needed);
+    if missing.is_empty() { Ok(()) } else { Err(describe_missing(&missing)) }
+}
+
+/// Those of `needed` that are not installed, each once.
+pub fn list_missing(needed: &[Program]) -> Vec<Program> {
+    let mut missing = Vec::new();
+    for program in needed {
+        if !missing.contains(program) && !program.is_present() {
+            missing.push(*program);
         }
-        if !may_install() {
-            return Err(missing_error(&missing));
-        }
-        install(&missing)?;
-        let still_missing = self::missing(needed);
-        if still_missing.is_empty() { Ok(()) } else { Err(missing_error(&still_missing)) }
-    })
+    }
+    missing
 }
 
-fn missing(needed: &[Program]) -> Vec<Program> {
-    needed.iter().copied().filter(|program| !is_present(program.name)).collect()
-}
-
-/// Debian keeps nginx and the PostgreSQL server programs out of an ordinary user's search path.
-pub fn is_present(name: &str) -> bool {
-    let found =
-        format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
-    step::read(Command::new("sh").args(["-c", &found]), "").is_ok()
-}
-
-fn may_install() -> bool {
-    step::read(
-        Command::new("sh").args([
-            "-c",
-            "test \"$(id -u)\" = 0 && test -f /etc/debian_version && command -v apt-get",
-        ]),
-        "",
-    )
-    .is_ok()
-}
-
-fn install(missing: &[Program]) -> Result<(), Failure> {
-    step::run(
-        Command::new("apt-get").args(["update", "--quiet"]),
-        "check the connection to the Debian mirror, then try again",
-    )?;
-    let mut install = Command::new("sh");
-    install.args(["-c", INSTALL, "install"]).args(packages(missing)).args(FONTS);
-    step::run(&mut install, "install the packages by hand, then try again")
-}
-
-fn missing_error(missing: &[Program]) -> Failure {
-    let list: Vec<String> =
-        missing.iter().map(|program| format!("{} ({})", program.name, program.purpose)).collect();
+fn describe_missing(missing: &[Program]) -> Failure {
+    let list: Vec<String> = missing.iter().map(|program| program.describe()).collect();
+    let mut packages: Vec<&str> =
+        missing.iter().filter_map(|program| program.packages.last().copied()).collect();
+    packages.dedup();
     let next = format!(
-        "on Debian or Ubuntu: sudo apt-get install {}; elsewhere install them so that they are in the search path",
-        packages(missing).join(" ")
+        "put them in the search path. Debian's packages are: {}. \
+         `cargo xtask setup` installs those that the tests need",
+        packages.join(" ")
     );
     Failure::new(
         "find every program that is needed",
@@ -167,11 +129,44 @@ fn missing_error(missing: &[Program]) -> Failure {
     )
 }
 
-/// The packages of `missing`, each once.
-fn packages(missing: &[Program]) -> Vec<&'static str> {
-    let mut packages: Vec<&str> = missing.iter().map(|program| program.package).collect();
-    packages.dedup();
-    packages
+/// Finds a program by its name or path. Debian keeps nginx and PgBouncer in `/usr/sbin`, outside an
+/// ordinary user's search path.
+pub fn find(name: impl AsRef<Path>) -> Option<PathBuf> {
+    let search_path = read_variable("PATH").unwrap_or_default();
+    env::split_paths(&search_path)
+        .chain([PathBuf::from("/usr/sbin")])
+        .map(|folder| folder.join(&name))
+        .find(|path| path.is_file())
+}
+
+/// The folder of PostgreSQL's server programs: the one that the user named, the one in the search
+/// path, or the newest of Debian's.
+pub fn find_postgres_folder() -> Option<PathBuf> {
+    let has_server = |folder: &PathBuf| folder.join("initdb").is_file();
+    if let Some(chosen) = read_variable(POSTGRES_FOLDER_VARIABLE) {
+        return Some(PathBuf::from(chosen)).filter(has_server);
+    }
+    if let Some(initdb) = find("initdb") {
+        // A link may have been made for only some of the programs.
+        return Some(fs::canonicalize(initdb).ok()?.parent()?.to_owned());
+    }
+    let debian = Path::new("/usr/lib/postgresql");
+    let entries = fs::read_dir(debian).ok()?.flatten();
+    let mut versions: Vec<u32> =
+        entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).collect();
+    versions.sort_unstable();
+    versions.iter().map(|version| debian.join(version.to_string()).join("bin")).rfind(has_server)
+}
+
+/// The first number of a version such as `javac 17.0.15` or `javac 25-ea`.
+fn parse_java_version(text: &str) -> Option<u32> {
+    text.strip_prefix("javac ")?.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
+}
+
+/// The value of an environment variable.
+#[expect(clippy::disallowed_methods, reason = "xtask's only access to its settings")]
+pub fn read_variable(name: &str) -> Option<String> {
+    env::var(name).ok()
 }
 
 #[cfg(test)]
@@ -180,19 +175,24 @@ mod tests {
 
     #[test]
     fn the_error_lists_each_program_and_package_once() {
-        let text = missing_error(&[PROMETHEUS, PROMTOOL]).to_string();
+        let text = describe_missing(&[PROMETHEUS, PROMTOOL]).to_string();
         assert!(
-            text.contains(
-                "prometheus (a real source of metrics), promtool (past data for Prometheus)"
-            ),
+            text.contains("prometheus (a source of metrics), promtool (past metrics)"),
             "{text}"
         );
-        assert!(text.contains("apt-get install prometheus;"), "{text}");
+        assert!(text.contains("packages are: prometheus. "), "{text}");
     }
 
     #[test]
-    fn a_program_in_the_search_path_is_present_and_an_invented_one_is_not() {
-        assert!(is_present("sh"));
-        assert!(!is_present("no-such-program"));
+    fn a_program_is_present_under_any_of_its_names() {
+        let absent = Program { names: &["no-such-program"], packages: &[], purpose: "" };
+        let renamed = Program { names: &["no-such-program", "sh"], ..absent };
+        assert!(list_missing(&[absent, renamed, absent]) == [absent]);
+    }
+
+    #[test]
+    fn java_versions_are_read_as_javac_prints_them() {
+        let texts = ["javac 17.0.15\n", "javac 25-ea\n", "javac 1.8.0_452\n", "Usage"];
+        assert_eq!(texts.map(parse_java_version), [Some(17), Some(25), Some(1), None]);
     }
 }

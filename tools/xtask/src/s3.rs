@@ -3,30 +3,32 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use crate::programs::{self, CHROMIUM, POSTGRES};
 use crate::step::{self, Failure, Steps};
+use crate::web::Profile;
 use crate::workspace::Workspace;
-use crate::{groups, programs, setup};
+use crate::{build, toolchain};
 
 const PACKAGE: &str = "seaweedfs=4.18";
 
 pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
-    setup::toolchain(steps, &workspace)?;
-    programs::ensure(steps, &programs::S3)?;
+    programs::require(&[POSTGRES, CHROMIUM])?;
+    toolchain::prepare(steps, &workspace)?;
+    steps.run("web assets", || build::build_site(&workspace, Profile::Development))?;
     steps.run("s3", || {
         let weed = find_seaweedfs(&workspace)?;
-        let mut node = groups::with_server(&workspace, Command::new("node"))?;
-        node.args(groups::NODE_TEST_ARGS)
+        let mut node = workspace.test_command("node")?;
+        node.args(["--test", "--test-reporter=spec"])
             .arg("tests/s3/s3.test.mjs")
-            .env("INQUEST_WEED", weed)
-            .current_dir(&workspace.root);
+            .env("INQUEST_WEED", weed);
         step::run(&mut node, "fix the tests named above")
     })
 }
 
 /// Debian has no package, so it is installed from conda-forge unless it is in the search path.
 fn find_seaweedfs(workspace: &Workspace) -> Result<PathBuf, Failure> {
-    if programs::is_present("weed") {
+    if programs::find("weed").is_some() {
         return Ok("weed".into());
     }
     let prefix = workspace.target.join("seaweedfs");

@@ -1,88 +1,104 @@
-//! Prepares a machine that has rustup and Node for the first build.
+//! `cargo xtask setup`: installs what the system and release tiers need. No other task installs
+//! system packages.
 
-use std::fs;
-use std::path::Path;
+use std::io::{self, IsTerminal as _};
 use std::process::Command;
-use std::time::SystemTime;
 
+use crate::programs::{self, Program};
 use crate::step::{self, Failure, Steps};
+use crate::test;
+use crate::toolchain::{self, LINT_RELEASE, WASM_TARGET};
 use crate::workspace::Workspace;
 
-const WASM_TARGET: &str = "wasm32-unknown-unknown";
-const MIN_NODE_VERSION: u32 = 20;
+/// Without these fonts, a minimal system renders missing glyphs and screenshots differ.
+const FONTS: [&str; 2] = ["fonts-liberation", "fonts-noto-core"];
 
-/// Adds the wasm target, checks Node, and installs the npm packages, each only when it is missing
-/// or stale.
-pub fn toolchain(steps: &mut Steps, workspace: &Workspace) -> Result<(), Failure> {
-    steps.run("set-up", || {
-        add_wasm_target()?;
-        check_node()?;
-        install_packages(workspace)
-    })
+/// Whether the user has already agreed to the installation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Consent {
+    Ask,
+    Given,
 }
 
-fn add_wasm_target() -> Result<(), Failure> {
-    let next = "install Rust with rustup (https://rustup.rs), then try again";
-    let installed =
-        step::read(Command::new("rustup").args(["target", "list", "--installed"]), next)?;
-    if installed.lines().any(|target| target == WASM_TARGET) {
-        return Ok(());
+/// One change to the machine.
+struct Action {
+    description: String,
+    command: Command,
+}
+
+/// Lists what is missing, and installs it once the user agrees.
+pub fn run(steps: &mut Steps, consent: Consent) -> Result<(), Failure> {
+    let workspace = Workspace::find()?;
+    let needed = test::list_all_programs();
+    let missing = programs::list_missing(&needed);
+    let mut actions = plan_rust_components(&workspace);
+    if !missing.is_empty() && programs::find("apt-get").is_some() {
+        actions.push(plan_packages(&workspace, &missing));
     }
-    step::run(
-        Command::new("rustup").args(["target", "add", WASM_TARGET]),
-        "check the connection to the Rust download server, then try again",
-    )
-}
-
-fn check_node() -> Result<(), Failure> {
-    let next = "install Node.js 20 or newer with npm (https://nodejs.org), then try again";
-    let version = step::read(Command::new("node").arg("--version"), next)?;
-    match node_major(&version) {
-        Some(major) if major >= MIN_NODE_VERSION => Ok(()),
-        _ => Err(Failure::new(
-            "use Node.js",
-            format!(
-                "version {} is too old, {MIN_NODE_VERSION} is the oldest that works",
-                version.trim()
-            ),
-            next,
-        )),
+    if !actions.is_empty() {
+        println!("This will:");
+        for action in &actions {
+            println!("- {}", action.description);
+        }
+        if consent == Consent::Ask && !(io::stdin().is_terminal() && step::confirm("Continue?")) {
+            let next = "agree in a terminal, or run `cargo xtask setup --yes`";
+            return Err(Failure::new("install anything", "nobody agreed to it", next));
+        }
+        steps.run("install", || {
+            let next = "fix the problem above, or install these by hand";
+            actions.iter_mut().try_for_each(|action| step::run(&mut action.command, next))
+        })?;
     }
+    toolchain::check_compilers(&workspace)?;
+    programs::require(&needed)?;
+    println!("Everything that the tests need is installed.");
+    Ok(())
 }
 
-/// The first number of a version such as `v20.11.1`.
-fn node_major(version: &str) -> Option<u32> {
-    version.trim().strip_prefix('v')?.split('.').next()?.parse().ok()
-}
-
-fn install_packages(workspace: &Workspace) -> Result<(), Failure> {
-    let web = workspace.web();
-    // npm writes this file when an installation is complete, so an interrupted one is repeated.
-    let installed = modified(&web.join("node_modules").join(".package-lock.json"));
-    if installed.is_some() && installed >= modified(&web.join("package-lock.json")) {
-        return Ok(());
+fn plan_rust_components(workspace: &Workspace) -> Vec<Action> {
+    let rustup = |description: String, arguments: &[&str]| {
+        let mut command = workspace.command("rustup");
+        command.args(arguments);
+        Action { description, command }
+    };
+    let mut actions = Vec::new();
+    if !toolchain::has_wasm_target(workspace) {
+        let description = format!("add Rust's target {WASM_TARGET}");
+        actions.push(rustup(description, &["target", "add", WASM_TARGET]));
     }
-    // No package needs its install script; not running them keeps the set-up the same everywhere.
-    step::run(
-        Command::new("npm")
-            .args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"])
-            .current_dir(&web),
-        "check the connection to the npm registry, then try again",
-    )
-}
-
-fn modified(path: &Path) -> Option<SystemTime> {
-    fs::metadata(path).and_then(|metadata| metadata.modified()).ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn node_versions_are_read_as_node_prints_them() {
-        assert_eq!(node_major("v20.11.1\n"), Some(20));
-        assert_eq!(node_major("v9.0.0"), Some(9));
-        assert_eq!(node_major("20.11.1"), None);
+    if toolchain::check_linters(workspace).is_ok() {
+        return actions;
     }
+    actions.push(if toolchain::is_lint_release_active(workspace) {
+        rustup("add rustfmt and Clippy".to_owned(), &["component", "add", "rustfmt", "clippy"])
+    } else {
+        let target = format!("--target={WASM_TARGET}");
+        let contents = ["--profile=minimal", "--component=rustfmt,clippy", &target];
+        rustup(
+            format!("install Rust {LINT_RELEASE} for the lints, beside your default toolchain"),
+            &[["toolchain", "install", LINT_RELEASE, "--no-self-update"].as_slice(), &contents]
+                .concat(),
+        )
+    });
+    actions
+}
+
+fn plan_packages(workspace: &Workspace, missing: &[Program]) -> Action {
+    let mut packages: Vec<String> =
+        missing.iter().map(|program| program.packages.join("|")).collect();
+    packages.dedup();
+    if missing.contains(&programs::CHROMIUM) {
+        packages.extend(FONTS.map(str::to_owned));
+    }
+    let is_root = step::read(Command::new("id").arg("-u"), "").is_ok_and(|id| id.trim() == "0");
+    let mut command = workspace.command(if is_root { "sh" } else { "sudo" });
+    if !is_root {
+        command.arg("sh");
+    }
+    command.arg("tools/xtask/install-packages.sh").args(&packages);
+    let description = format!(
+        "install with apt-get, as root, and leave no new service running or enabled: {}",
+        packages.join(", ").replace('|', " or ")
+    );
+    Action { description, command }
 }

@@ -1,11 +1,21 @@
 //! Timed build steps and subprocess helpers with actionable errors.
 
 use std::fmt::{self, Display};
-use std::process::{Command, Stdio};
+use std::io::{self, Write as _};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
 use std::time::{Duration, Instant};
 
 /// The advice that follows a failed build.
 pub const FIX_BUILD: &str = "fix the compiler errors above, then try again";
+
+/// How soon a running program's end or cancellation is noticed.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Set when a task of [`run_together`] fails, which ends the programs of the others.
+static IS_CANCELLED: AtomicBool = AtomicBool::new(false);
 
 /// A failed task: the attempted operation, the cause and a suggested fix.
 #[derive(Debug)]
@@ -49,11 +59,11 @@ impl Steps {
     }
 
     /// Prints `name`, runs `work` and records its duration, even on failure.
-    pub fn run(
+    pub fn run<T>(
         &mut self,
         name: &str,
-        work: impl FnOnce() -> Result<(), Failure>,
-    ) -> Result<(), Failure> {
+        work: impl FnOnce() -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
         println!("== {name}");
         let started = Instant::now();
         let outcome = work();
@@ -71,20 +81,73 @@ impl Steps {
     }
 }
 
-fn minutes(duration: Duration) -> f64 {
+/// A duration in minutes.
+pub fn minutes(duration: Duration) -> f64 {
     duration.as_secs_f64() / 60.0
+}
+
+/// Work that can run beside other work.
+pub struct Task<'a> {
+    name: &'static str,
+    work: Box<dyn FnOnce() -> Result<(), Failure> + Send + 'a>,
+}
+
+impl<'a> Task<'a> {
+    pub fn new(name: &'static str, work: impl FnOnce() -> Result<(), Failure> + Send + 'a) -> Self {
+        Self { name, work: Box::new(work) }
+    }
+}
+
+/// Runs the tasks at the same time. The first failure cancels the others, so that their output
+/// does not bury its cause.
+pub fn run_together(tasks: Vec<Task<'_>>) -> Result<(), Failure> {
+    let started = Instant::now();
+    let first_failure = OnceLock::new();
+    thread::scope(|scope| {
+        for Task { name, work } in tasks {
+            let first_failure = &first_failure;
+            scope.spawn(move || match work() {
+                Ok(()) => println!("   done after {:.1} min: {name}", minutes(started.elapsed())),
+                Err(failure) => {
+                    first_failure.get_or_init(|| failure);
+                    IS_CANCELLED.store(true, Ordering::Relaxed);
+                }
+            });
+        }
+    });
+    first_failure.into_inner().map_or(Ok(()), Err)
+}
+
+/// Asks a question on the terminal. Only "y" and "yes" agree.
+pub fn confirm(question: &str) -> bool {
+    print!("{question} [y/N] ");
+    let mut answer = String::new();
+    let asked = io::stdout().flush().and_then(|()| io::stdin().read_line(&mut answer));
+    asked.is_ok() && matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")
 }
 
 /// Runs `command` with its output shown; `next` says what to do when it fails.
 pub fn run(command: &mut Command, next: &str) -> Result<(), Failure> {
     println!("   {}", format_command(command));
-    let status = command.stdin(Stdio::null()).status().map_err(|reason| {
+    let status = command.stdin(Stdio::null()).spawn().and_then(wait).map_err(|reason| {
         Failure::new(format!("start `{}`", format_command(command)), reason, next)
     })?;
     if status.success() {
         Ok(())
     } else {
         Err(Failure::new(format!("finish `{}`", format_command(command)), status, next))
+    }
+}
+
+fn wait(mut child: Child) -> io::Result<ExitStatus> {
+    loop {
+        if IS_CANCELLED.load(Ordering::Relaxed) {
+            child.kill()?;
+        }
+        if let Some(status) = child.try_wait()? {
+            return Ok(status);
+        }
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
@@ -148,7 +211,7 @@ mod tests {
     #[test]
     fn a_failed_step_records_its_duration() {
         let mut steps = Steps::start();
-        let outcome = steps.run("one", || Err(Failure::new("do it", "no", "nothing")));
+        let outcome = steps.run("one", || Err::<(), _>(Failure::new("do it", "no", "nothing")));
         assert!(outcome.is_err());
         assert_eq!(steps.done.len(), 1);
     }

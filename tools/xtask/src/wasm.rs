@@ -3,17 +3,21 @@
 use std::ffi::OsString;
 use std::path::Path;
 use std::process::Command;
-use std::{fs, io, thread};
+use std::{fs, io};
 
-use crate::step::{self, FIX_BUILD, Failure};
+use crate::step::{self, FIX_BUILD, Failure, Task};
+use crate::toolchain::WASM_TARGET;
 use crate::web::Profile;
-use crate::workspace::Workspace;
+use crate::workspace::{FLAG_VARIABLES, Workspace};
 
 /// The module that every page loads.
 const MAIN_MODULE: &str = "inquest_bg.wasm";
 
 /// Lists the modules of each lazily loaded page, for the server.
 const PARTS_INDEX: &str = "parts.json";
+
+/// Says what a folder was built from. It is written last, so an interrupted build is repeated.
+const STAMP: &str = "stamp";
 
 /// The two skipped passes shrink the module but enlarge the compressed download, and take half of
 /// the time.
@@ -30,78 +34,108 @@ const FEATURES: [&str; 6] = [
     "--enable-multivalue",
 ];
 
+/// Selects the interface as the browser runs it, for `cargo rustc` or `cargo clippy`.
+pub const BROWSER_BUILD: [&str; 7] = [
+    "--package=app",
+    "--lib",
+    "--no-default-features",
+    "--features",
+    "hydrate",
+    "--target",
+    WASM_TARGET,
+];
+
 /// Writes the modules to `app/web/dist`, and their bindings to `app/web/.bindgen` for the bundler.
 pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     let cargo_profile = match profile {
         Profile::Development => "wasm-dev",
+        Profile::Test => "wasm-test",
         Profile::Release => "wasm",
     };
     compile(workspace, cargo_profile)?;
-
-    let compiled =
-        workspace.target.join("wasm32-unknown-unknown").join(cargo_profile).join("app.wasm");
-    let (staging, dist) = (workspace.web().join(".bindgen"), workspace.web().join("dist"));
-    let io_failure = |reason: io::Error| {
-        Failure::new("update app/web/dist", reason, "check who owns the folder, then try again")
-    };
     // Cargo locks each profile's folder, and the server may be compiling in the default one.
     let build_linker = ["build", "--package", "wasm-link", "--profile", "wasm-dev"];
     step::run(workspace.cargo().args(build_linker), FIX_BUILD)?;
-    let linker = workspace.target.join("wasm-dev").join("wasm-link");
 
-    // The stamp is written last, so an interrupted build is repeated.
-    let stamp_file = staging.join("stamp");
+    let output = workspace.target.join(WASM_TARGET).join(cargo_profile);
+    let compiled = output.join("app.wasm");
+    let linker = workspace.target.join("wasm-dev").join("wasm-link");
+    // Each profile keeps its linked modules, so alternating between them repeats no work.
+    let linked = output.join("linked");
     let stamp = format!(
         "{compiled:?} {PASSES:?} {:?}",
         [&compiled, &linker].map(|file| fs::metadata(file).and_then(|file| file.modified()))
     );
-    if dist.join(format!("{MAIN_MODULE}.br")).exists()
-        && fs::read_to_string(&stamp_file).is_ok_and(|previous| previous == stamp)
-    {
-        return Ok(());
+    if !has_stamp(&linked, &stamp) {
+        empty_folder(&linked).map_err(describe_io_failure)?;
+        let next = "check that wasm-bindgen and wasm-bindgen-cli-support have the same version in Cargo.toml";
+        step::run(Command::new(linker).arg(&compiled).arg(&linked), next)?;
+        if profile == Profile::Release {
+            optimize_all(workspace, &linked)?;
+        }
+        fs::write(linked.join(STAMP), &stamp).map_err(describe_io_failure)?;
     }
-    [&staging, &dist]
-        .into_iter()
-        .try_for_each(|folder| empty_folder(folder))
-        .map_err(io_failure)?;
-    let next =
-        "check that wasm-bindgen and wasm-bindgen-cli-support have the same version in Cargo.toml";
-    step::run(Command::new(linker).arg(&compiled).arg(&staging), next)?;
+    publish(workspace, &linked, &stamp).map_err(describe_io_failure)
+}
 
-    let modules = list_modules(&staging).map_err(io_failure)?;
-    let publish =
-        |name: &OsString| fs::rename(staging.join(name), dist.join(name)).map_err(io_failure);
-    match profile {
-        Profile::Development => modules.iter().try_for_each(publish)?,
-        Profile::Release => optimize_all(workspace, &modules, &staging, &dist)?,
+/// Makes a Cargo command ignore personal compiler flags, which are meant for the native target.
+pub fn drop_personal_flags(cargo: &mut Command) {
+    for (name, _) in FLAG_VARIABLES {
+        cargo.env_remove(name);
     }
-    publish(&PARTS_INDEX.into())?;
-    fs::write(stamp_file, stamp).map_err(io_failure)
 }
 
 fn compile(workspace: &Workspace, cargo_profile: &str) -> Result<(), Failure> {
     let mut cargo = workspace.cargo();
-    cargo.args([
-        "rustc",
-        "--package",
-        "app",
-        "--lib",
-        "--no-default-features",
-        "--features",
-        "hydrate",
-    ]);
+    drop_personal_flags(&mut cargo);
+    cargo.arg("rustc").args(BROWSER_BUILD).args(["--profile", cargo_profile]);
     // Set here because Cargo skips LTO for a crate whose manifest lists both `cdylib` and `rlib`.
-    cargo.args([
-        "--crate-type",
-        "cdylib",
-        "--target",
-        "wasm32-unknown-unknown",
-        "--profile",
-        cargo_profile,
-    ]);
+    cargo.args(["--crate-type", "cdylib"]);
     // Splitting needs the relocations.
     cargo.args(["--", "-C", "link-arg=--emit-relocs"]);
     step::run(&mut cargo, FIX_BUILD)
+}
+
+fn has_stamp(folder: &Path, stamp: &str) -> bool {
+    fs::read_to_string(folder.join(STAMP)).is_ok_and(|previous| previous == stamp)
+}
+
+/// Copies the linked files into the checkout, unless they are there already.
+fn publish(workspace: &Workspace, linked: &Path, stamp: &str) -> io::Result<()> {
+    let (bindings, dist) = (workspace.web().join(".bindgen"), workspace.web().join("dist"));
+    if has_stamp(&bindings, stamp) && dist.join(format!("{MAIN_MODULE}.br")).exists() {
+        return Ok(());
+    }
+    empty_folder(&bindings)?;
+    empty_folder(&dist)?;
+    copy_bindings(linked, &bindings)?;
+    for name in list_modules(linked)?.into_iter().chain([PARTS_INDEX.into()]) {
+        fs::copy(linked.join(&name), dist.join(&name))?;
+    }
+    fs::write(bindings.join(STAMP), stamp)
+}
+
+/// Copies the scripts in `source` and its subfolders.
+fn copy_bindings(source: &Path, destination: &Path) -> io::Result<()> {
+    fs::create_dir_all(destination)?;
+    for entry in fs::read_dir(source)? {
+        let entry = entry?;
+        let (path, copy) = (entry.path(), destination.join(entry.file_name()));
+        if path.is_dir() {
+            copy_bindings(&path, &copy)?;
+        } else if path.extension().is_some_and(|extension| extension == "js") {
+            fs::copy(path, copy)?;
+        }
+    }
+    Ok(())
+}
+
+fn describe_io_failure(reason: io::Error) -> Failure {
+    Failure::new(
+        "write the linked wasm modules",
+        reason,
+        "check the free space, and who owns app/web and the target folder",
+    )
 }
 
 /// Removes everything except hidden files, creating the folder if necessary.
@@ -126,29 +160,25 @@ fn list_modules(folder: &Path) -> io::Result<Vec<OsString>> {
     Ok(names)
 }
 
-/// Uses two threads, because the main module takes as long as all the others together.
-fn optimize_all(
-    workspace: &Workspace,
-    modules: &[OsString],
-    staging: &Path,
-    dist: &Path,
-) -> Result<(), Failure> {
-    let optimize_named =
-        |name: &OsString| optimize(workspace, &staging.join(name), &dist.join(name));
-    thread::scope(|scope| {
-        let main = scope.spawn(|| optimize_named(&MAIN_MODULE.into()));
-        let others =
-            modules.iter().filter(|name| *name != MAIN_MODULE).try_for_each(optimize_named);
-        main.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).and(others)
-    })
+/// Optimizes the modules in place. Uses two threads, because the main module takes as long as all
+/// the others together.
+fn optimize_all(workspace: &Workspace, folder: &Path) -> Result<(), Failure> {
+    let modules = list_modules(folder).map_err(describe_io_failure)?;
+    let mut parts = modules.iter().filter(|name| *name != MAIN_MODULE);
+    step::run_together(vec![
+        Task::new("optimizing the main module", || optimize(workspace, &folder.join(MAIN_MODULE))),
+        Task::new("optimizing the other modules", move || {
+            parts.try_for_each(|name| optimize(workspace, &folder.join(name)))
+        }),
+    ])
 }
 
-fn optimize(workspace: &Workspace, module: &Path, output: &Path) -> Result<(), Failure> {
+fn optimize(workspace: &Workspace, module: &Path) -> Result<(), Failure> {
     let wasm_opt = workspace.web().join("node_modules/binaryen/bin/wasm-opt");
     let mut command = Command::new("node");
-    command.arg(wasm_opt).args(PASSES).args(FEATURES).arg(module).arg("-o").arg(output);
+    command.arg(wasm_opt).args(PASSES).args(FEATURES).arg(module).arg("-o").arg(module);
     // The output is captured because wasm-opt warns about names that it then removes.
     step::read(&mut command, "remove app/web/node_modules, then try again")?;
-    println!("   optimized {}", workspace.short(output).display());
+    println!("   optimized {}", workspace.short(module).display());
     Ok(())
 }

@@ -116,6 +116,7 @@ fn list_changes(report: &Report, kind: ChangeKind) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
 fn the_shop_incidents_lead_to_their_causes() {
     let folder = tempfile::tempdir().unwrap();
     let server = serve(folder.path(), "shop/tsdb.tar.gz");
@@ -158,6 +159,7 @@ fn the_shop_incidents_lead_to_their_causes() {
 }
 
 #[test]
+#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
 fn the_kafka_faults_lead_to_their_brokers_and_a_failed_scrape_is_no_restart() {
     let folder = tempfile::tempdir().unwrap();
     let server = serve(folder.path(), "kafka-recording/prometheus-tsdb.tar.gz");
@@ -274,6 +276,7 @@ fn generate_cluster() -> String {
 }
 
 #[test]
+#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
 fn a_large_cluster_is_scored_at_the_source_and_within_its_policy() {
     let folder = tempfile::tempdir().unwrap();
     let server = Prometheus::load(folder.path(), &generate_cluster()).unwrap();

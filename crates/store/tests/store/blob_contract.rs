@@ -38,6 +38,7 @@ async fn blobs_work_in_files() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "starts PostgreSQL; `cargo xtask test servers` runs it"]
 async fn blobs_work_in_postgres() {
     run_on_postgres(&[CASES, SHARED_CASES, TABLE_CASES].concat(), None).await;
 }

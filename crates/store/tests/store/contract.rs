@@ -61,6 +61,7 @@ async fn every_case_holds_on_sqlite() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "starts PostgreSQL; `cargo xtask test servers` runs it"]
 async fn every_case_holds_on_postgres() {
     run_on_postgres(CASES, None).await;
     run_on_postgres(POSTGRES_CASES, None).await;

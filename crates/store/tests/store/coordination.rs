@@ -15,6 +15,7 @@ async fn one_server_coordinates_in_memory() {
 }
 
 #[tokio::test]
+#[ignore = "starts PostgreSQL; `cargo xtask test servers` runs it"]
 async fn two_servers_coordinate_through_postgres() {
     let postgres = Postgres::start();
     let location = Location::postgres(&postgres.create_database("servers").await).unwrap();
@@ -32,6 +33,7 @@ async fn two_servers_coordinate_through_postgres() {
 }
 
 #[tokio::test]
+#[ignore = "starts PostgreSQL; `cargo xtask test servers` runs it"]
 async fn a_lease_that_commits_after_its_timeout_is_released() {
     let postgres = Postgres::start();
     let url = postgres.create_database("stalled").await;

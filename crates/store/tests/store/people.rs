@@ -27,6 +27,7 @@ async fn accounts_work_on_sqlite() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "starts PostgreSQL; `cargo xtask test servers` runs it"]
 async fn accounts_work_on_postgres() {
     run_on_postgres(CASES, None).await;
 }
