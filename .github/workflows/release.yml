@@ -1,4 +1,4 @@
-# Publishes the packages and the container image when a tag such as v1.2.3 is pushed.
+# Publishes the packages and the container image when a tag such as v1.2.3 is pushed, if all three tiers of tests pass.
 name: Release
 
 on:
@@ -9,7 +9,13 @@ permissions:
   contents: read
 
 jobs:
+  checks:
+    uses: ./.github/workflows/checks.yml
+    with:
+      release: true
+
   packages:
+    needs: checks
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
