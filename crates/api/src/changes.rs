@@ -1,13 +1,14 @@
 //! "What changed": the leads that scans of metrics and logs have found.
 
 mod drafts;
+mod event;
 mod services;
+mod signal;
 
 pub use drafts::quote_name;
-pub use services::{
-    Call, Comparison, Event, EventKind, STANDS_OUT, Service, ServiceState, ServicesView, Signal,
-    SignalKind,
-};
+pub use event::{Event, EventKind};
+pub use services::{Call, Comparison, Service, ServiceState, ServicesView};
+pub use signal::{STANDS_OUT, Signal, SignalKind};
 
 use crate::explore::{FieldDifference, PatternRow};
 use evidence::time::{Micros, Window};
@@ -213,4 +214,8 @@ pub struct FieldLead {
     /// The lines that have the value more often, and those that they were compared with.
     pub selection_label: String,
     pub others_label: String,
+}
+
+fn cite(evidence: Option<EvidenceId>, row: Option<usize>) -> Option<String> {
+    Some(format!("{}{}", evidence?, row.map(|row| format!(":{row}")).unwrap_or_default()))
 }

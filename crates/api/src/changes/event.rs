@@ -1,0 +1,157 @@
+//! Deploys, restarts and other discrete changes.
+
+use super::{Change, ChangeKind, LabelChange, cite};
+use evidence::code::{find_revision, name_release};
+use evidence::time::Micros;
+use ledger::id::{ActionId, EvidenceId, MomentId};
+use serde::{Deserialize, Serialize};
+
+/// A deploy, a job start or another discrete change. It extends the released [`Change`], which
+/// describes the fields that both have.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Event {
+    pub kind: EventKind,
+    /// When it was first seen.
+    pub at: Micros,
+    /// How much earlier it may have happened.
+    pub uncertainty_secs: i64,
+    pub subject: String,
+    pub title: String,
+    pub detail: String,
+    pub before: String,
+    pub after: String,
+    pub labels: Vec<LabelChange>,
+    /// Whether it is the last deploy of its service.
+    pub is_live: bool,
+    pub evidence: Option<EvidenceId>,
+    /// Its row in the table of the scan, counted from 1.
+    pub row: Option<usize>,
+    pub query: String,
+    pub entry: Option<MomentId>,
+    /// The action that was recorded to measure it.
+    pub action: Option<ActionId>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum EventKind {
+    Deploy,
+    Rollout,
+    Restart,
+    OomKill,
+    JobStart,
+    /// A job that still ran at the end of the window.
+    JobUnfinished,
+    Scaling,
+    Reload,
+    TargetAppeared,
+    TargetVanished,
+    TargetDown,
+    Alert,
+    #[default]
+    Timeline,
+}
+
+const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
+    (EventKind::Deploy, ChangeKind::Deploy),
+    (EventKind::Rollout, ChangeKind::Rollout),
+    (EventKind::Restart, ChangeKind::Restart),
+    (EventKind::OomKill, ChangeKind::OomKill),
+    (EventKind::TargetAppeared, ChangeKind::TargetAppeared),
+    (EventKind::TargetVanished, ChangeKind::TargetVanished),
+    (EventKind::TargetDown, ChangeKind::TargetDown),
+    (EventKind::Alert, ChangeKind::Alert),
+    (EventKind::Timeline, ChangeKind::Timeline),
+];
+
+impl Event {
+    /// Such as `E-4:17`.
+    pub fn cite(&self) -> Option<String> {
+        cite(self.evidence, self.row)
+    }
+
+    /// The revisions before and after a deploy, if its labels give them.
+    pub fn find_revisions(&self) -> Option<(String, String)> {
+        let find = |version: &str, read: fn(&LabelChange) -> &str| {
+            let labels: Vec<(&str, &str)> =
+                self.labels.iter().map(|label| (label.name.as_str(), read(label))).collect();
+            find_revision(&self.subject, &labels).or_else(|| name_release(&self.subject, version))
+        };
+        let before = find(&self.before, |label| &label.before)?;
+        let after = find(&self.after, |label| &label.after)?;
+        (self.kind == EventKind::Deploy && before != after).then_some((before, after))
+    }
+
+    /// `None` for a kind that [`Change`] cannot express.
+    pub fn to_change(&self) -> Option<Change> {
+        let (_, kind) = RELEASED_KINDS.into_iter().find(|(kind, _)| *kind == self.kind)?;
+        let Self { at, subject, title, detail, before, after, labels, query, .. } = self.clone();
+        let (evidence, entry) = (self.evidence, self.entry);
+        Some(Change {
+            kind,
+            at,
+            subject,
+            title,
+            detail,
+            before,
+            after,
+            labels,
+            evidence,
+            query,
+            entry,
+        })
+    }
+}
+
+impl From<Change> for Event {
+    fn from(change: Change) -> Self {
+        let found = RELEASED_KINDS.into_iter().find(|(_, kind)| *kind == change.kind);
+        let (kind, evidence, entry) =
+            (found.map(|it| it.0).unwrap_or_default(), change.evidence, change.entry);
+        let Change { at, subject, title, detail, before, after, labels, query, .. } = change;
+        Self {
+            kind,
+            at,
+            subject,
+            title,
+            detail,
+            before,
+            after,
+            labels,
+            evidence,
+            query,
+            entry,
+            ..Self::default()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Change, ChangeKind, Event, EventKind, EvidenceId, Micros};
+
+    #[test]
+    fn a_change_survives_conversion_to_an_event() {
+        let kinds = [
+            (ChangeKind::Deploy, EventKind::Deploy),
+            (ChangeKind::Rollout, EventKind::Rollout),
+            (ChangeKind::Restart, EventKind::Restart),
+            (ChangeKind::OomKill, EventKind::OomKill),
+            (ChangeKind::TargetAppeared, EventKind::TargetAppeared),
+            (ChangeKind::TargetVanished, EventKind::TargetVanished),
+            (ChangeKind::TargetDown, EventKind::TargetDown),
+            (ChangeKind::Alert, EventKind::Alert),
+            (ChangeKind::Timeline, EventKind::Timeline),
+        ];
+        for (released, kind) in kinds {
+            let plain = Change::new(released, Micros(7), "api");
+            let change = Change { evidence: Some(EvidenceId(4)), after: "2.0".to_owned(), ..plain };
+            let event = Event::from(change.clone());
+            assert_eq!(event.kind, kind);
+            assert_eq!(event.to_change(), Some(change));
+        }
+        assert_eq!(Event { kind: EventKind::Scaling, ..Event::default() }.to_change(), None);
+    }
+}
