@@ -7,8 +7,10 @@ mod signal;
 
 pub use drafts::quote_name;
 pub use event::{Event, EventKind};
-pub use services::{Call, Comparison, Service, ServiceState, ServicesView};
-pub use signal::{STANDS_OUT, Signal, SignalKind};
+pub use services::{
+    Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
+};
+pub use signal::{Messages, STANDS_OUT, Signal, SignalKind};
 
 use crate::explore::{FieldDifference, PatternRow};
 use evidence::time::{Micros, Window};

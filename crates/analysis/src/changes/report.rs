@@ -3,7 +3,7 @@
 use super::ScanRequest;
 use crate::registry::EvidenceStore;
 use crate::views::{ResultView, to_line};
-use api::changes::{Change, Event, MetricShift, Signal};
+use api::changes::{Change, Event, Instance, MetricShift, Signal};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::display::format_count;
@@ -37,6 +37,8 @@ pub struct Report {
     /// Scans of 0.2.0 have neither of these.
     pub events: Vec<Event>,
     pub signals: Vec<Signal>,
+    /// Empty in scans of 0.3.0 and earlier.
+    pub instances: Vec<Instance>,
 }
 
 impl Report {

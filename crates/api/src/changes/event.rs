@@ -52,6 +52,8 @@ pub enum EventKind {
     Alert,
     #[default]
     Timeline,
+    /// A flag or setting that got a new value, according to a log line.
+    Setting,
 }
 
 const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [

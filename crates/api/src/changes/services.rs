@@ -2,6 +2,7 @@
 
 use super::{ChangesView, Event, ScanStatus, Signal, SignalKind, Windows};
 use evidence::display::format_count;
+use evidence::time::Micros;
 use ledger::id::{EvidenceId, StreamKey};
 use serde::{Deserialize, Serialize};
 
@@ -19,6 +20,8 @@ pub struct ServicesView {
     pub events: Vec<Event>,
     /// What other sources than metrics and logs have contributed.
     pub comparisons: Vec<Comparison>,
+    /// The map of all services. Unlike `calls`, it has topics.
+    pub edges: Vec<Edge>,
 }
 
 impl ServicesView {
@@ -78,6 +81,7 @@ pub struct Comparison {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
 #[non_exhaustive]
 pub struct Service {
     /// Identifies the row across scans.
@@ -93,9 +97,71 @@ pub struct Service {
     pub events: Vec<Event>,
     /// The keys of its new or grown errors and warnings.
     pub patterns: Vec<String>,
+    /// A few words beside its name, such as `1 of 2 instances differs` or `Waits on db`.
+    pub remark: String,
+    /// The page's headline if this is the first row that is shown.
+    pub headline: String,
+    /// The line beneath that headline; may be empty.
+    pub second_line: String,
+    /// At most three, in the order in which to read them.
+    pub sentences: Vec<Sentence>,
+    /// At most three.
+    pub charts: Vec<Signal>,
+    pub instances: Vec<Instance>,
 }
 
-/// In the order of the page.
+/// One fact in the row of a service.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Sentence {
+    /// Without a full stop.
+    pub text: String,
+    /// The part of the text to emphasize, such as its figure; may be empty.
+    pub emphasis: String,
+    /// Such as `35 lines`; may be empty.
+    pub detail: String,
+    pub is_guess: bool,
+    /// The key of its signal or log pattern. Empty for an event.
+    pub key: String,
+    /// What a finding would cite, such as `E-4:17`.
+    pub citation: Option<String>,
+}
+
+/// A host or pod that runs a service during the incident window.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Instance {
+    pub service: String,
+    /// Its short name, such as `mail-02`.
+    pub name: String,
+    /// The host names and addresses that it is known by, without ports.
+    pub addresses: Vec<String>,
+    /// Empty if it is unknown.
+    pub version: String,
+    /// When that version was first seen on it, if a scan saw it change.
+    pub deployed: Option<Micros>,
+    /// Whether it moved and its peers did not.
+    pub differs: bool,
+}
+
+/// Calls or messages that go from one service to another.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Edge {
+    /// Empty for a topic whose publisher is unknown.
+    pub from: String,
+    /// Empty for a topic whose consumer is unknown.
+    pub to: String,
+    /// `None` for calls.
+    pub topic: Option<String>,
+    /// What was measured, such as `Calls take 4 s, 50% fail`; may be empty.
+    pub text: String,
+    pub stands_out: bool,
+}
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -107,6 +173,8 @@ pub enum ServiceState {
     Changed,
     #[default]
     Unchanged,
+    /// One of the three that came nearest, when nothing stands out. It is not a lead.
+    WithinNoise,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -24,20 +24,54 @@ pub struct Signal {
     pub row: Option<usize>,
     /// The page that shows it, relative to the incident. Empty if `shift` has a query.
     pub link: String,
+    /// The measurement as a sentence without a full stop, such as `Calls to db take 4 s, up from
+    /// 21 ms`. Its figures are those of `shift`.
+    #[serde(default)]
+    pub text: String,
+    /// The family of the catalog that describes its metric, such as `Micrometer`; may be empty.
+    #[serde(default)]
+    pub family: String,
+    /// Whether its meaning was guessed, because the catalog does not have its metric.
+    #[serde(default)]
+    pub is_guess: bool,
+    /// Set if it measures only this instance, which differs from its peers. With a callee, it is an
+    /// instance of the callee.
+    #[serde(default)]
+    pub instance: Option<String>,
+    /// The same measurement of the other instances.
+    #[serde(default)]
+    pub peers: Option<MetricShift>,
+    /// Set if it measures messages instead of requests.
+    #[serde(default)]
+    pub messages: Option<Messages>,
+}
+
+/// What a service does with messages. The topic is empty if it is unknown, or if there are several.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Messages {
+    Consumed { topic: String },
+    Published { topic: String },
 }
 
 impl Signal {
     pub fn new(service: &str, kind: SignalKind, shift: MetricShift) -> Self {
-        let (service, link) = (service.to_owned(), String::new());
         Self {
-            service,
+            service: service.to_owned(),
             callee: None,
             kind,
             is_total: false,
             shift,
             evidence: None,
             row: None,
-            link,
+            link: String::new(),
+            text: String::new(),
+            family: String::new(),
+            is_guess: false,
+            instance: None,
+            peers: None,
+            messages: None,
         }
     }
 
@@ -76,6 +110,12 @@ pub enum SignalKind {
     Gauge,
     /// Describes a service but never makes it stand out, such as a counter of work done.
     Other,
+    /// The messages that wait for a consumer.
+    Lag,
+    /// How much of a limit is in use, such as of a heap or a pool, or the work that waits for it.
+    Saturation,
+    /// Steady work that fell to nothing or nearly so, such as calls, inserts or a consumer's offsets.
+    Stopped,
 }
 
 impl SignalKind {
