@@ -1,6 +1,7 @@
 //! Released items that have since been renamed or replaced. Do not use them in new code.
 
 pub(crate) mod carrier;
+pub(crate) mod telemetry;
 
 use crate::reading::{Data, Headline, Outcome, Reading};
 use crate::time::{LocalError, Micros, Zone};

@@ -31,10 +31,7 @@ pub use fields::{
 };
 pub use identity::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
 pub use labels::LabelRole;
-pub use metrics::{
-    CALLEE_LABELS, CALLER_LABELS, OWNER_LABELS, POD_SUFFIX, Quantity, STATUS_LABELS,
-    is_failure_status, is_instance_label, is_tail_metric,
-};
+pub use metrics::{POD_SUFFIX, is_instance_label};
 pub use roles::Roles;
 pub use services::{normalize_service, workload_of_job, workload_of_pod};
 #[cfg(feature = "readers")]
@@ -46,3 +43,9 @@ pub use spans::{ERROR_KEYS, PEER_KEYS, SYSTEM_KEYS, is_trace_id};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::VERSION_WORDS;
+
+#[doc(hidden)]
+pub use crate::compat::telemetry::{
+    CALLEE_LABELS, CALLER_LABELS, OWNER_LABELS, Quantity, STATUS_LABELS, is_failure_status,
+    is_tail_metric,
+};
