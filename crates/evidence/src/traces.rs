@@ -6,12 +6,14 @@
 mod attributes;
 mod detect;
 mod json;
+mod probes;
 mod reader;
 mod search;
 mod tree;
 
 pub use attributes::SpanAttributes;
 pub use detect::{is_trace_json, resembles_traces};
+pub use probes::is_probe_name;
 pub use reader::{MAX_SPANS, TraceReader};
 pub use search::{RESOURCE_PREFIX, Search, SearchReport, parse_id};
 pub use tree::{Span, Trace};
