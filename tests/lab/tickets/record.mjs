@@ -6,6 +6,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createToken, restClient } from "../../browser/agents.mjs";
+import { freezeClock } from "../../browser/recordings.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 
 const [METRICS, LOGS, CODE, TRACES] = ["metrics", "logs", "code", "traces"].map((name) => `ticketshop-${name}`);
@@ -20,13 +21,6 @@ const [, { blind_cutoff: now, figures }] = JSON.parse(await sample("tickets/trut
 const alert = await readFile(new URL("../../../server/demo/stories/tickets-alert.json", import.meta.url), "utf8");
 const [{ startsAt: paged }] = JSON.parse(alert);
 const minutesBefore = (time, minutes) => ({ from: new Date(Date.parse(time) - minutes * 60_000).toISOString(), to: now });
-/** The first pass ends its windows at the current time, so the server's clock stands still where the demo's recording ends. */
-const FROZEN_CLOCK = {
-  LD_PRELOAD: "/usr/$LIB/faketime/libfaketimeMT.so.1",
-  FAKETIME: now.replace("T", " ").replace("Z", ""),
-  FAKETIME_DONT_FAKE_MONOTONIC: "1",
-  TZ: "UTC",
-};
 
 const EXAMPLES = {
   [METRICS]: [
@@ -53,7 +47,8 @@ const FILTERED_FIELDS = ["kubernetes.container_name", "level"];
 const MAX_VALUES = 6;
 
 const config = (await readFile(process.env.INQUEST_CONFIG, "utf8")).replace('"prometheus-main"', `"${METRICS}"`).replaceAll('name = "tickets-', 'name = "ticketshop-');
-const room = await startRoom(config, METRICS, FROZEN_CLOCK);
+// The first pass ends its windows at the current time, so the server's clock stands still where the demo's recording ends.
+const room = await startRoom(config, METRICS, freezeClock(now));
 const streams = Object.fromEntries(Object.keys(SOURCES).map((name, index) => [`sources[${index}]`, name]));
 const slug = await room.ada.send("start-incident", { title: "Recording", severity: "1", onset: paged, description: "", labels: "", solo: "on", alert, ...streams });
 const rest = restClient(room.address, createToken(room.data, "Recorder", { user: "Ada" }), `/incidents/${slug}`);
