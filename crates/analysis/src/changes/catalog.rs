@@ -1,28 +1,31 @@
 //! Says what a metric measures, from the families in `crates/analysis/catalog/` or else by a guess.
 //!
-//! [`Catalog::describe`] collects the entries that name a metric: those with its exact name, then
-//! those with a `*` from the longest to the shortest, and last the guess. Equal names keep the order
-//! of their files. Each series then takes the first entry whose `when` it matches.
+//! [`Catalog::describe`] collects the entries that name a metric: those of the configuration, then
+//! the built-in ones, and last the guess. Each series takes the first entry whose `when` it matches.
 //!
 //! For example, two entries name `istio_requests_total`. A series with `reporter="destination"` takes
 //! the one for requests served, one with `reporter="source"` takes the one for calls made, and one
 //! without that label is guessed to count requests. `docs/instrumentation.md` describes the format.
 
 mod condition;
+mod custom;
 mod entry;
 mod file;
 pub(super) mod guess;
+mod index;
 #[cfg(test)]
 mod tests;
 
 pub(super) use condition::Condition;
+pub use custom::CustomEntries;
 pub(super) use entry::{Entry, Meaning, MetricType, Unit};
+pub use file::CatalogError;
+pub(super) use file::can_have_type;
+pub(super) use index::escape_name;
 
 use super::series::Labels;
-use file::CatalogError;
 use guess::Guesser;
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use index::Index;
 use std::sync::{Arc, LazyLock};
 
 /// The file of one family.
@@ -61,16 +64,11 @@ const FAMILIES: &[Family<'static>] = &[
     embed!("traefik.toml"),
 ];
 
+#[derive(Clone)]
 pub(super) struct Catalog {
-    exact: BTreeMap<String, Vec<Arc<Entry>>>,
-    /// The longest first.
-    wildcards: Vec<Wildcard>,
-    guesser: Guesser,
-}
-
-struct Wildcard {
-    pattern: String,
-    entry: Arc<Entry>,
+    pub custom: CustomEntries,
+    built_in: Arc<Index>,
+    guesser: Arc<Guesser>,
 }
 
 /// The entries for the series of one metric.
@@ -89,50 +87,31 @@ impl Catalog {
         CATALOG.as_ref()
     }
 
+    pub fn with_custom(&self, custom: &CustomEntries) -> Self {
+        Self { custom: custom.clone(), ..self.clone() }
+    }
+
     fn parse(families: &[Family<'_>]) -> Result<Self, CatalogError> {
-        let mut exact: BTreeMap<String, Vec<Arc<Entry>>> = BTreeMap::new();
-        let mut wildcards = Vec::new();
+        let mut built_in = Index::default();
         let guesser = Guesser::new()?;
         for family in families {
             for mut entry in file::parse(family.name, family.text)? {
                 guesser.add_common_labels(&mut entry);
-                let entry = Arc::new(entry);
-                for name in &entry.names {
-                    let name = name.replace('.', "_");
-                    if name.contains('*') {
-                        wildcards.push(Wildcard { pattern: name, entry: Arc::clone(&entry) });
-                    } else {
-                        exact.entry(name).or_default().push(Arc::clone(&entry));
-                    }
-                }
+                built_in.add(&Arc::new(entry));
             }
         }
-        wildcards.sort_by_key(|wildcard| Reverse(wildcard.pattern.replace('*', "").len()));
-        Ok(Self { exact, wildcards, guesser })
+        Ok(Self {
+            custom: CustomEntries::default(),
+            built_in: Arc::new(built_in),
+            guesser: Arc::new(guesser),
+        })
     }
 
     /// `stated` is the type that the source or the name gives the metric, if any.
     pub fn describe(&self, name: &str, stated: Option<MetricType>) -> Metric {
         let name = name.replace('.', "_");
-        let stem = name.strip_suffix("_sum").or_else(|| name.strip_suffix("_count"));
-        let is_histogram = |entry: &Entry| entry.metric_type == Some(MetricType::Histogram);
-        let mut entries = self.exact.get(&name).cloned().unwrap_or_default();
-        let of_stem = stem.and_then(|stem| self.exact.get(stem)).into_iter().flatten();
-        entries.extend(
-            of_stem.filter(|entry| is_histogram(entry) || entry.metric_type.is_none()).cloned(),
-        );
-        for Wildcard { pattern, entry } in &self.wildcards {
-            let names_stem = is_histogram(entry) && stem.is_some_and(|stem| fits(pattern, stem));
-            if !names_stem && !fits(pattern, &name) {
-                continue;
-            }
-            if guess::is_metadata(&name) {
-                // Deploys and restarts are found in such metrics, and need the family's labels.
-                entries.push(Arc::new(Entry { meaning: Meaning::Ignore, ..Entry::clone(entry) }));
-            } else {
-                entries.push(Arc::clone(entry));
-            }
-        }
+        let mut entries = self.custom.find(&name);
+        entries.extend(self.built_in.find(&name));
         // An entry for all series leaves none to later entries or to the guess.
         if let Some(position) = entries.iter().position(|entry| entry.when.is_empty()) {
             let fallback = entries.remove(position);
@@ -186,18 +165,4 @@ impl Metric {
         let all = self.entries.iter().flat_map(|entry| entry.when.list_labels());
         all.filter(move |label| !filtered.contains(label))
     }
-}
-
-/// Whether the name is the pattern with any text in place of each `*`.
-fn fits(pattern: &str, name: &str) -> bool {
-    let Some((start, pattern)) = pattern.split_once('*') else { return pattern == name };
-    let (middle, end) = pattern.rsplit_once('*').unwrap_or(("", pattern));
-    let Some(mut rest) = name.strip_prefix(start).and_then(|rest| rest.strip_suffix(end)) else {
-        return false;
-    };
-    for part in middle.split('*') {
-        let Some((_, after)) = rest.split_once(part) else { return false };
-        rest = after;
-    }
-    true
 }

@@ -4,13 +4,25 @@ use super::{Condition, Entry, Meaning, MetricType};
 use serde::Deserialize;
 use toml::{Table, Value};
 
+/// An invalid entry of the catalog of instrumentation.
 #[derive(Debug, thiserror::Error)]
 #[error("{file}, {place}: {cause}")]
-pub(in crate::changes) struct CatalogError {
+#[non_exhaustive]
+pub struct CatalogError {
     pub file: String,
     /// The entry or table.
     pub place: String,
     pub cause: String,
+}
+
+impl CatalogError {
+    pub(super) fn new(file: &str, place: &str, cause: &str) -> Self {
+        Self {
+            file: file.to_owned(),
+            place: place.to_owned(),
+            cause: cause.trim().replace('\n', " "),
+        }
+    }
 }
 
 #[derive(Deserialize)]
@@ -22,11 +34,7 @@ struct File {
 }
 
 pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Entry>, CatalogError> {
-    let fail = |place: &str, cause: String| CatalogError {
-        file: file.to_owned(),
-        place: place.to_owned(),
-        cause: cause.trim().replace('\n', " "),
-    };
+    let fail = |place: &str, cause: String| CatalogError::new(file, place, &cause);
     let File { defaults, metric } =
         toml::from_str(text).map_err(|cause| fail("top level", cause.to_string()))?;
     if defaults.contains_key("names") {
@@ -35,13 +43,18 @@ pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Entry>, CatalogError> 
     deserialize(defaults.clone()).map_err(|cause| fail("defaults", cause))?;
     let mut entries = Vec::new();
     for (index, own) in metric.into_iter().enumerate() {
-        let first_name = own.get("names").and_then(|names| names.get(0)).and_then(Value::as_str);
-        let place = format!("entry {} ({})", index + 1, first_name.unwrap_or("no name"));
+        let place = format!("entry {} ({})", index + 1, name_entry(&own));
         let mut table = defaults.clone();
         table.extend(own);
         entries.push(parse_entry(table).map_err(|cause| fail(&place, cause))?);
     }
     Ok(entries)
+}
+
+/// The first of its names, for an error.
+pub(super) fn name_entry(table: &Table) -> String {
+    let first = table.get("names").and_then(|names| names.get(0)).and_then(Value::as_str);
+    first.unwrap_or("without a name").escape_debug().to_string()
 }
 
 /// An empty text stands for a key that is not set, so that an entry can clear a default.
@@ -54,12 +67,16 @@ fn deserialize(mut table: Table) -> Result<Entry, String> {
     Value::Table(table).try_into::<Entry>().map_err(|cause| cause.to_string())
 }
 
-fn parse_entry(table: Table) -> Result<Entry, String> {
-    let has_meaning = table.contains_key("meaning");
-    let entry = deserialize(table)?;
-    if !has_meaning {
-        return Err("`meaning` is missing".to_owned());
+pub(super) fn parse_entry(mut table: Table) -> Result<Entry, String> {
+    if !table.contains_key("meaning") {
+        // The error for an unknown meaning lists the known ones.
+        table.insert("meaning".to_owned(), Value::from(""));
+        let cause = deserialize(table).err().unwrap_or_default();
+        return Err(cause
+            .replace("unknown variant ``", "`meaning` is missing")
+            .replace("in `meaning`", ""));
     }
+    let entry = deserialize(table)?;
     if entry.names.is_empty() || entry.names.iter().any(String::is_empty) {
         return Err("`names` must list at least one name, and no empty one".to_owned());
     }
@@ -67,12 +84,21 @@ fn parse_entry(table: Table) -> Result<Entry, String> {
         return Err("an empty `failure` would count every request as failed".to_owned());
     }
     if entry.metric_type.is_some_and(|metric_type| !can_have_type(entry.meaning, metric_type)) {
-        return Err("this `meaning` cannot have this `type`".to_owned());
+        let allowed = list_allowed_types(entry.meaning).join(" or ");
+        return Err(format!("this `meaning` cannot have this `type`, expected {allowed}"));
     }
     Ok(entry)
 }
 
-fn can_have_type(meaning: Meaning, metric_type: MetricType) -> bool {
+fn list_allowed_types(meaning: Meaning) -> Vec<String> {
+    let is_allowed = |word: &&str| {
+        MetricType::parse_declared(word).is_some_and(|parsed| can_have_type(meaning, parsed))
+    };
+    let words = ["counter", "gauge", "histogram"].into_iter().filter(is_allowed);
+    words.map(|word| format!("`{word}`")).collect()
+}
+
+pub(in crate::changes) fn can_have_type(meaning: Meaning, metric_type: MetricType) -> bool {
     match meaning {
         Meaning::Requests | Meaning::Messages | Meaning::Calls => metric_type != MetricType::Gauge,
         Meaning::Errors | Meaning::Cpu | Meaning::Memory | Meaning::Restarts => {
