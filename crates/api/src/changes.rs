@@ -2,11 +2,15 @@
 
 mod drafts;
 mod event;
+mod interpretation;
 mod services;
 mod signal;
 
-pub use drafts::quote_name;
+pub use drafts::{quote_name, quote_text};
 pub use event::{Event, EventKind};
+pub use interpretation::{
+    CustomEntry, GuessedMetric, Interpretation, InterpretationSummary, NamedService,
+};
 pub use services::{
     Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
 };

@@ -1,15 +1,59 @@
 //! The findings that the page offers for its leads. The check of numbers knows the same sentences.
 
-use super::{Event, FieldLead, MetricShift, PatternLead};
+use super::{Event, FieldLead, MetricShift, PatternLead, Signal};
 use evidence::display::{format_share, shorten};
 use evidence::stack_trace;
-use ledger::text::escape_markdown;
 
 const MAX_NAME_CHARS: usize = 200;
 
 /// Names and label values are quoted as code, in which nothing is markup or a citation.
 pub fn quote_name(text: &str) -> String {
     format!("`{}`", text.replace('`', "'").replace(['\n', '\r'], " "))
+}
+
+/// Writes a sentence that contains telemetry as Markdown. Only the words that could be read as
+/// markup, a citation, a mention or a link are quoted.
+pub fn quote_text(text: &str) -> String {
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        let core = word.trim_end_matches([',', '.', ':', ';']);
+        let (_, punctuation) = word.split_at(core.len());
+        // At the start of a line, `-` or `1.` would open a list.
+        let opens_list = words.is_empty() && is_list_marker(word);
+        words.push(if opens_list {
+            quote_name(word)
+        } else if is_plain(core) {
+            word.to_owned()
+        } else {
+            quote_name(core) + punctuation
+        });
+    }
+    words.join(" ")
+}
+
+fn is_list_marker(word: &str) -> bool {
+    let rest = word.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    if rest.len() < word.len() { matches!(rest, "." | ")") } else { rest.starts_with(['-', '+']) }
+}
+
+fn is_plain(word: &str) -> bool {
+    // Before a digit, as in `<1%` or `~1,200`, these belong to a figure.
+    let figure = word.trim_start_matches(['<', '~']);
+    let is_figure =
+        word.len() - figure.len() == 1 && figure.starts_with(|first: char| first.is_ascii_digit());
+    let letters: Vec<char> = if is_figure { figure } else { word }.chars().collect();
+    let has_id = letters.windows(3).any(|run| {
+        matches!(run, [letter, '-', digit] if letter.is_ascii_uppercase() && digit.is_ascii_digit())
+    });
+    let has_markup = letters.iter().any(|letter| "\\`*_[]<>#|~&@".contains(*letter));
+    !has_id && !has_markup && !word.contains("://")
+}
+
+impl Signal {
+    /// Its sentence as Markdown, without a full stop.
+    pub fn draft_clause(&self) -> String {
+        if self.text.is_empty() { self.shift.draft_clause() } else { quote_text(&self.text) }
+    }
 }
 
 impl MetricShift {
@@ -24,8 +68,8 @@ impl MetricShift {
             _ => format!("rose from {before} to {after}"),
         };
         let when = self.began.map(|at| format!(", starting at {} UTC", at.clock()));
-        let (title, scope) = (quote_name(&self.title), quote_name(&self.scope));
-        format!("{title} of {scope} {what}{}", when.unwrap_or_default())
+        let subject = quote_text(&format!("{} of {}", self.title, self.scope));
+        format!("{subject} {what}{}", when.unwrap_or_default())
     }
 }
 
@@ -39,11 +83,11 @@ impl Event {
     /// Without a full stop, because a finding may join several.
     pub fn draft_clause(&self) -> String {
         let versions = match self.find_versions() {
-            Some((old, new)) => format!(", from {} to {}", quote_name(old), quote_name(new)),
+            Some((old, new)) => format!(", from {} to {}", quote_text(old), quote_text(new)),
             None => String::new(),
         };
         let preposition = if self.uncertainty_secs > 0 { "by" } else { "at" };
-        format!("{} {preposition} {} UTC{versions}", escape_markdown(&self.title), self.at.short())
+        format!("{} {preposition} {} UTC{versions}", quote_text(&self.title), self.at.short())
     }
 }
 
@@ -86,9 +130,24 @@ impl FieldLead {
 
 #[cfg(test)]
 mod tests {
-    use super::PatternLead;
+    use super::{PatternLead, quote_text};
     use crate::explore::PatternRow;
     use ledger::id::EvidenceId;
+
+    #[test]
+    fn only_words_that_would_not_stay_text_are_quoted() {
+        for (text, expected) in [
+            ("<1% of calls to db-2 fail, up from 0%", "<1% of calls to db-2 fail, up from 0%"),
+            (
+                "Calls to E-4, @ada and\nhttp://a.example",
+                "Calls to `E-4`, `@ada` and `http://a.example`",
+            ),
+            ("GET /a/** <b>`x` ![a](b)", "GET `/a/**` `<b>'x'` `![a](b)`"),
+            ("1. item", "`1.` item"),
+        ] {
+            assert_eq!(quote_text(text), expected);
+        }
+    }
 
     #[test]
     fn a_long_message_does_not_cut_off_the_exception() {

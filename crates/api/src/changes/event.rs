@@ -89,8 +89,9 @@ impl Event {
     /// `None` for a kind that [`Change`] cannot express.
     pub fn to_change(&self) -> Option<Change> {
         let (_, kind) = RELEASED_KINDS.into_iter().find(|(kind, _)| *kind == self.kind)?;
-        let Self { at, subject, title, detail, before, after, labels, query, .. } = self.clone();
-        let (evidence, entry) = (self.evidence, self.entry);
+        let Self {
+            at, subject, title, detail, before, after, labels, evidence, query, entry, ..
+        } = self.clone();
         Some(Change {
             kind,
             at,
@@ -110,9 +111,20 @@ impl Event {
 impl From<Change> for Event {
     fn from(change: Change) -> Self {
         let found = RELEASED_KINDS.into_iter().find(|(_, kind)| *kind == change.kind);
-        let (kind, evidence, entry) =
-            (found.map(|it| it.0).unwrap_or_default(), change.evidence, change.entry);
-        let Change { at, subject, title, detail, before, after, labels, query, .. } = change;
+        let kind = found.map(|(kind, _)| kind).unwrap_or_default();
+        let Change {
+            at,
+            subject,
+            title,
+            detail,
+            before,
+            after,
+            labels,
+            evidence,
+            query,
+            entry,
+            ..
+        } = change;
         Self {
             kind,
             at,

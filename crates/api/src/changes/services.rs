@@ -1,6 +1,6 @@
 //! "What changed" by service: the rows that are made from what scans measured.
 
-use super::{ChangesView, Event, ScanStatus, Signal, SignalKind, Windows};
+use super::{ChangesView, Event, InterpretationSummary, ScanStatus, Signal, SignalKind, Windows};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, StreamKey};
@@ -22,49 +22,76 @@ pub struct ServicesView {
     pub comparisons: Vec<Comparison>,
     /// The map of all services. Unlike `calls`, it has topics.
     pub edges: Vec<Edge>,
+    /// How each finished scan of metrics read its source.
+    pub interpretations: Vec<InterpretationSummary>,
 }
 
 impl ServicesView {
-    /// One sentence that is true of all leads whose key `is_shown`.
+    /// The first service that stands out and whose key `is_shown`.
+    pub fn find_first_lead(&self, is_shown: &dyn Fn(&str) -> bool) -> Option<&Service> {
+        self.list_leads().find(|service| is_shown(&service.key))
+    }
+
+    fn list_leads(&self) -> impl Iterator<Item = &Service> {
+        self.services.iter().filter(|service| service.state == ServiceState::StandsOut)
+    }
+
+    /// The headline for the leads whose key `is_shown`.
     pub fn summarize(&self, leads: &ChangesView, is_shown: &dyn Fn(&str) -> bool) -> String {
-        let statuses = || {
-            leads
-                .scans
-                .iter()
-                .map(|it| &it.status)
-                .chain(self.comparisons.iter().map(|it| &it.status))
-        };
-        if statuses().any(|it| matches!(it, ScanStatus::Running { .. })) {
+        let mut statuses: Vec<&ScanStatus> = leads.scans.iter().map(|scan| &scan.status).collect();
+        statuses.extend(self.comparisons.iter().map(|comparison| &comparison.status));
+        if statuses.iter().any(|status| matches!(status, ScanStatus::Running { .. })) {
             return "A scan is still running, so the leads are incomplete.".to_owned();
         }
-        let flagged = self.services.iter().filter(|it| it.state == ServiceState::StandsOut);
-        let (shown, dismissed): (Vec<&Service>, Vec<_>) = flagged.partition(|it| is_shown(&it.key));
-        let mut names: Vec<String> = shown.iter().map(|it| it.name.clone()).collect();
-        if names.len() > MAX_NAMED_SERVICES + 1 {
-            names.truncate(MAX_NAMED_SERVICES);
-            names.push(format_count(shown.len() - MAX_NAMED_SERVICES, "other service"));
+        match self.find_first_lead(is_shown) {
+            Some(first) if first.headline.is_empty() => self.name_leads(is_shown),
+            Some(first) => first.headline.clone(),
+            None if self.list_leads().next().is_some() => {
+                "The services that stand out are dismissed.".to_owned()
+            }
+            None => summarize_without_service(leads, &statuses, is_shown).to_owned(),
         }
-        let series = leads.metrics.iter().filter(|it| is_shown(&it.shift.key)).count();
-        let mut logs =
-            leads.patterns.iter().map(|it| &it.key).chain(leads.fields.iter().map(|it| &it.key));
-        let is_whole = statuses().all(|it| *it == ScanStatus::Complete)
-            && leads.scans.iter().all(|it| it.skipped.is_empty());
-        let text = match (names.split_last(), series, logs.any(|key| is_shown(key))) {
-            (Some((only, [])), ..) => return format!("{only} stands out."),
-            (Some((last, others)), ..) => {
-                return format!("{} and {last} stand out.", others.join(", "));
-            }
-            _ if !dismissed.is_empty() => "The services that stand out are dismissed.",
-            (None, 0, false) if is_whole => "Nothing stands out.",
-            (None, 0, false) if statuses().all(|it| *it != ScanStatus::Complete) => {
-                "No scan has a complete result."
-            }
-            (None, 0, false) => "Nothing stands out, but not everything could be compared.",
-            (None, 0, true) => "The logs differ from the baseline.",
-            (None, _, false) => "Single series differ from the baseline.",
-            (None, _, true) => "Single series and the logs differ from the baseline.",
-        };
-        text.to_owned()
+    }
+
+    /// For rows that an earlier release recorded without a headline.
+    fn name_leads(&self, is_shown: &dyn Fn(&str) -> bool) -> String {
+        let shown = self.list_leads().filter(|service| is_shown(&service.key));
+        let mut names: Vec<String> = shown.map(|service| service.name.clone()).collect();
+        if names.len() > MAX_NAMED_SERVICES + 1 {
+            let others = names.split_off(MAX_NAMED_SERVICES);
+            names.push(format_count(others.len(), "other service"));
+        }
+        let last = names.pop().unwrap_or_default();
+        if names.is_empty() {
+            format!("{last} stands out.")
+        } else {
+            format!("{} and {last} stand out.", names.join(", "))
+        }
+    }
+}
+
+fn summarize_without_service(
+    leads: &ChangesView,
+    statuses: &[&ScanStatus],
+    is_shown: &dyn Fn(&str) -> bool,
+) -> &'static str {
+    let has_series = leads.metrics.iter().any(|lead| is_shown(&lead.shift.key));
+    let has_logs = leads.patterns.iter().any(|lead| is_shown(&lead.key))
+        || leads.fields.iter().any(|lead| is_shown(&lead.key));
+    let complete = statuses.iter().filter(|status| ***status == ScanStatus::Complete).count();
+    let has_skipped = leads.scans.iter().any(|scan| !scan.skipped.is_empty());
+    if has_series && has_logs {
+        "Single series and the logs differ from the baseline."
+    } else if has_series {
+        "Single series differ from the baseline."
+    } else if has_logs {
+        "The logs differ from the baseline."
+    } else if complete == statuses.len() && !has_skipped {
+        "Nothing stands out."
+    } else if complete == 0 {
+        "No scan has a complete result."
+    } else {
+        "Nothing stands out, but not everything could be compared."
     }
 }
 
@@ -91,11 +118,11 @@ pub struct Service {
     pub score: f64,
     /// Its traffic, errors and latency. A signal of another service is what that caller saw.
     pub overall: [Option<Signal>; 3],
-    /// What moved, the strongest of each kind first.
+    /// What moved. Those of the sentences come first, and then the strongest.
     pub signals: Vec<Signal>,
     /// In the order of time. Empty for an unchanged service.
     pub events: Vec<Event>,
-    /// The keys of its new or grown errors and warnings.
+    /// The keys of its new or grown errors and warnings, and of the steady lines that stopped.
     pub patterns: Vec<String>,
     /// A few words beside its name, such as `1 of 2 instances differs` or `Waits on db`.
     pub remark: String,
@@ -108,6 +135,10 @@ pub struct Service {
     /// At most three.
     pub charts: Vec<Signal>,
     pub instances: Vec<Instance>,
+    /// The finding that the row offers, as Markdown with citations.
+    pub finding: String,
+    /// The first scan that the finding cites; `None` if there is no finding.
+    pub evidence: Option<EvidenceId>,
 }
 
 /// One fact in the row of a service.

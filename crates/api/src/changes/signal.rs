@@ -80,9 +80,9 @@ impl Signal {
         cite(self.evidence, self.row)
     }
 
-    /// What it adds to the score of its service.
+    /// Its score, or zero if its kind cannot make a service stand out.
     pub fn weigh(&self) -> f64 {
-        if self.kind == SignalKind::Other { 0.0 } else { self.shift.score }
+        if self.kind.can_lead() { self.shift.score } else { 0.0 }
     }
 
     pub fn stands_out(&self) -> bool {
@@ -116,14 +116,21 @@ pub enum SignalKind {
     Saturation,
     /// Steady work that fell to nothing or nearly so, such as calls, inserts or a consumer's offsets.
     Stopped,
+    /// A percentile gauge that rose. One slow request can move it, so it only helps to order services.
+    Percentile,
 }
 
 impl SignalKind {
-    /// The columns of a service's row.
+    /// What describes the requests of a service, in the order of [`super::Service::overall`].
     pub const OVERALL: [Self; 3] = [Self::Traffic, Self::Errors, Self::Latency];
 
     /// Whether a rise is trouble in itself.
     pub fn is_symptom(self) -> bool {
-        !matches!(self, Self::Traffic | Self::Gauge | Self::Other)
+        !matches!(self, Self::Traffic | Self::Gauge | Self::Other | Self::Percentile)
+    }
+
+    /// Whether it can make a service stand out.
+    pub fn can_lead(self) -> bool {
+        !matches!(self, Self::Other | Self::Percentile)
     }
 }
