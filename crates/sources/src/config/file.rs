@@ -49,6 +49,9 @@ struct FileTable {
     // Read by `SignInConfig`.
     #[serde(default, rename = "sign_in")]
     _sign_in: IgnoredAny,
+    // Read by `CustomEntries` of the `analysis` crate.
+    #[serde(default, rename = "metric")]
+    _metric: IgnoredAny,
 }
 
 #[derive(Default, Deserialize)]
