@@ -1,5 +1,8 @@
 //! Starting an incident from an alert.
 
+use crate::changes::{ServicesView, Windows};
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use {
@@ -28,6 +31,24 @@ pub trait Alerts: Send + Sync {
         slug: &Slug,
         state: &State,
     ) -> Result<Option<AlertView>, ApiError>;
+    /// `None` unless the alert has a chart that can be read and is not retracted.
+    async fn load_alert_chart(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+    ) -> Result<Option<AlertChart>, ApiError> {
+        Ok(None)
+    }
+    /// `None` until a first pass has scanned a source, and after its leads were redacted.
+    async fn load_first_leads(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+    ) -> Result<Option<FirstLeads>, ApiError> {
+        Ok(None)
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,4 +63,43 @@ pub struct AlertView {
     pub headline: String,
     pub leads: Vec<String>,
     pub skipped: Vec<String>,
+}
+
+/// The series behind an alert, cropped to its data.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct AlertChart {
+    /// The alert's name.
+    pub name: String,
+    /// What the series measures.
+    pub title: String,
+    /// Its worst value since the onset, such as `8.9 s`.
+    pub figure: String,
+    /// Such as `up from 94 ms`; may be empty.
+    pub comparison: String,
+    /// As [`evidence::display::format_tick`] names it; may be empty.
+    pub unit: String,
+    pub threshold: Option<f64>,
+    /// Whether the alert fires below the threshold instead of above it.
+    pub fires_below: bool,
+    pub fired: Micros,
+    /// Of the series that moved most. Gaps have no point.
+    pub points: Vec<(Micros, f64)>,
+    pub evidence: Option<EvidenceId>,
+}
+
+/// What the first pass found, without the leads that were dismissed since.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct FirstLeads {
+    pub headline: String,
+    /// The line beneath the headline; may be empty.
+    pub second_line: String,
+    /// `None` if the leads are outdated, or were recorded without their windows.
+    pub windows: Option<Windows>,
+    /// The rows that are listed, with the sentences and the one chart that the overview shows. Its
+    /// events are those of all services. It is empty if the leads are outdated.
+    pub view: ServicesView,
+    /// How many other services show no clear change.
+    pub unchanged: usize,
 }

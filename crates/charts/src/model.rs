@@ -38,6 +38,19 @@ impl Chart {
         &self.description
     }
 
+    /// As [`evidence::display::format_value`] names it; may be empty.
+    pub fn unit(&self) -> &str {
+        &self.unit
+    }
+
+    /// The samples of each measured line. A bar chart has none.
+    pub fn list_samples(&self) -> Vec<Vec<(Micros, f64)>> {
+        let Plot::Time(plot) = &self.plot else { return Vec::new() };
+        let measured = plot.lines.iter().filter(|line| line.kind != LineKind::Reference);
+        let convert = |(millis, value): Sample| (Micros(millis.saturating_mul(1_000)), value);
+        measured.map(|line| line.samples().map(convert).collect()).collect()
+    }
+
     /// Overrides the range of a time axis, so that several charts can be aligned.
     #[must_use]
     pub fn with_time_range(mut self, range: Option<Window>) -> Self {

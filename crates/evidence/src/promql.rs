@@ -10,7 +10,7 @@ pub use literals::quote;
 pub use lookback::{measure_delay, measure_lookback};
 pub use numbers::{filters_result, infer_share_unit, scaled_unit_of, share_unit_of, unit_of};
 pub use parse::{check_structure, parse};
-pub use threshold::remove_threshold;
+pub use threshold::{Threshold, find_threshold, remove_threshold};
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;

@@ -34,6 +34,12 @@ pub struct Alert {
     /// When the rule's condition became true, if its `for` made the alert wait.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub held_since: Option<Micros>,
+    /// When the errors that the scans found began, if that was shortly before the chart's onset.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_errors: Option<Micros>,
+    /// The number in the rule, if it fires above or below one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub threshold: Option<String>,
     /// Until when the first pass may run; `None` without one. [`State::first_pass`] has its status.
     pub deadline: Option<Micros>,
     pub is_finished: bool,
@@ -109,6 +115,9 @@ impl State {
         }
         let onset = onset.at?;
         let alert = self.alert()?;
+        if alert.first_errors == Some(onset) {
+            return Some("estimated from the first errors");
+        }
         if alert.onset == Some(onset) {
             return Some("estimated from the chart");
         }

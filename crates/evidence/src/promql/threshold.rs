@@ -29,6 +29,34 @@ pub fn remove_threshold(text: &str, labels: &[(String, String)]) -> Option<Strin
     Some(branches.iter().zip(1..).map(add_label).collect::<Vec<_>>().join(" or "))
 }
 
+/// The number above or below which a rule fires.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Threshold {
+    pub value: f64,
+    pub fires_below: bool,
+}
+
+/// `None` unless one number is the threshold of everything that [`remove_threshold`] returns.
+pub fn find_threshold(condition: &Expr) -> Option<Threshold> {
+    let Expr::Binary(binary) = unwrap(condition) else { return None };
+    let is_left_smaller = match binary.op.id() {
+        token::T_LAND | token::T_LUNLESS => return find_threshold(&binary.lhs),
+        token::T_LSS | token::T_LTE => true,
+        token::T_GTR | token::T_GTE => false,
+        _ => return None,
+    };
+    match (unwrap(&binary.lhs), unwrap(&binary.rhs)) {
+        (_, Expr::NumberLiteral(number)) => {
+            Some(Threshold { value: number.val, fires_below: is_left_smaller })
+        }
+        (Expr::NumberLiteral(number), _) => {
+            Some(Threshold { value: number.val, fires_below: !is_left_smaller })
+        }
+        _ => None,
+    }
+}
+
 /// One for each branch of an `or`. `None` if there is no threshold. One inside the measurement
 /// stays, as in `count(up == 0) > 1`.
 fn find_measurements(expr: &Expr) -> Option<Vec<Expr>> {
