@@ -2,6 +2,7 @@
 //! `cargo xtask lab record`, then rebuild the server.
 
 use lab::Lab;
+use lab::jaeger::Jaeger;
 use server::demo;
 use sources::Sources;
 use sources::clock::Clock;
@@ -44,8 +45,9 @@ async fn record_convoy(folder: &Path) -> Result<(), Box<dyn Error>> {
 fn record_tickets(folder: &Path) -> Result<(), Box<dyn Error>> {
     println!("starting the lab with the ticket shop");
     let lab = Lab::start_tickets(folder)?;
+    let jaeger = Jaeger::start_tickets(&folder.join("jaeger"))?;
     let config = folder.join("inquest.toml");
-    fs::write(&config, lab.config_toml())?;
+    fs::write(&config, format!("{}\n{}", lab.config_toml(), jaeger.config_toml()))?;
     let mut node = Command::new("node");
     node.arg(TICKETS_SCRIPT).arg(folder);
     node.env("INQUEST_CONFIG", config).env("LAB_PROMETHEUS", &lab.prometheus_url);
