@@ -20,17 +20,29 @@ const START_LIMIT: Duration = Duration::from_secs(120);
 pub struct Jaeger {
     /// For queries.
     pub url: String,
+    recording: Recording,
     _server: Server,
 }
 
 impl Jaeger {
-    /// Serves the traces of the ticket shop. The first start builds Jaeger, which takes minutes.
+    /// Serves the traces of the ticket shop.
+    ///
+    /// # Errors
+    ///
+    /// See [`start`](Self::start).
+    pub fn start_tickets(folder: &Path) -> Result<Self, LabError> {
+        Self::start(folder, Recording::TICKETS)
+    }
+
+    /// Serves the traces of a recording. The first start builds Jaeger, which takes minutes.
     ///
     /// # Errors
     ///
     /// Go is missing, a folder is not writable, or the server does not become ready.
-    pub fn start_tickets(folder: &Path) -> Result<Self, LabError> {
-        let (program, data, config) = (build()?, folder.join("data"), folder.join("jaeger.yaml"));
+    pub fn start(folder: &Path, recording: Recording) -> Result<Self, LabError> {
+        let program = build()?;
+        let data = folder.join("data");
+        let config = folder.join("jaeger.yaml");
         create_folder(folder)?;
         let log = Log::claim("Jaeger", folder.join("jaeger.log"))?;
         remove_folder(&data)?;
@@ -47,7 +59,7 @@ impl Jaeger {
             client.post(&receiver).header("content-type", "application/json").send(body)
         };
         server.wait_until(START_LIMIT, || send("{}").is_ok())?;
-        for line in (Recording { name: "tickets" }).unpack("traces.otlp.jsonl", folder)?.lines() {
+        for line in recording.unpack("traces.otlp.jsonl", folder)?.lines() {
             let answer = match send(line) {
                 Ok(response) if response.status().is_success() => continue,
                 Ok(response) => response.status().to_string(),
@@ -59,12 +71,12 @@ impl Jaeger {
                 answer,
             });
         }
-        Ok(Self { url: format!("http://127.0.0.1:{query}"), _server: server })
+        Ok(Self { url: format!("http://127.0.0.1:{query}"), recording, _server: server })
     }
 
     /// Returns the part of Inquest's configuration that names it as a source.
     pub fn config_toml(&self) -> String {
-        crate::describe_source("tickets-traces", "jaeger", &self.url)
+        crate::describe_source(&format!("{}-traces", self.recording.name), "jaeger", &self.url)
     }
 }
 

@@ -20,7 +20,7 @@ use sha2::{Digest, Sha256};
 
 pub use error::LabError;
 use prometheus::Prometheus;
-use recording::Recording;
+pub use recording::Recording;
 use search::Search;
 
 /// Both running servers. Dropping it stops them.
@@ -52,7 +52,7 @@ impl Lab {
     ///
     /// See [`start`](Self::start).
     pub fn start_shop(folder: &Path) -> Result<Self, LabError> {
-        Self::start_recording(folder, Recording { name: "shop" })
+        Self::start_recording(folder, Recording::SHOP)
     }
 
     /// Like [`start`](Self::start), with the ticket shop in `tests/samples/tickets`.
@@ -61,10 +61,15 @@ impl Lab {
     ///
     /// See [`start`](Self::start).
     pub fn start_tickets(folder: &Path) -> Result<Self, LabError> {
-        Self::start_recording(folder, Recording { name: "tickets" })
+        Self::start_recording(folder, Recording::TICKETS)
     }
 
-    fn start_recording(folder: &Path, recording: Recording) -> Result<Self, LabError> {
+    /// Like [`start`](Self::start), with the metrics, logs and git history of a recording.
+    ///
+    /// # Errors
+    ///
+    /// See [`start`](Self::start).
+    pub fn start_recording(folder: &Path, recording: Recording) -> Result<Self, LabError> {
         Self::start_both(
             || recording.start_prometheus(&folder.join("prometheus")),
             || recording.start_search(&folder.join("search")),
@@ -102,7 +107,7 @@ impl Lab {
         };
         let [first, second] = match self.recording {
             None => [logs("broker-logs", "broker-logs-*"), logs("app-logs", "app-logs-*")],
-            Some(recording @ Recording { name }) => [
+            Some(recording @ Recording { name, .. }) => [
                 logs(&format!("{name}-logs"), &recording.index()),
                 describe_source(&format!("{name}-code"), "git", &recording.repository()),
             ],

@@ -1,40 +1,58 @@
-//! `lab FOLDER [shop | tickets [--no-traces]]`: runs the lab's servers until interrupted, with
-//! their data and a matching Inquest configuration in `FOLDER`. `cargo xtask test lab` reads their
-//! addresses from the output.
+//! `lab FOLDER [RECORDING [--no-traces]]`: runs the lab's servers until interrupted, with their data
+//! and a matching Inquest configuration in `FOLDER`. `cargo xtask test lab` reads their addresses
+//! from the output.
 
 use std::error::Error;
+use std::ffi::OsString;
 use std::path::Path;
 use std::process::ExitCode;
 use std::{convert::Infallible, fs, thread};
 
 use lab::jaeger::Jaeger;
-use lab::{Lab, LabError};
+use lab::{Lab, Recording};
+
+struct Options<'a> {
+    folder: &'a Path,
+    /// `None` for the lock convoy.
+    recording: Option<Recording>,
+    serves_traces: bool,
+}
 
 fn main() -> ExitCode {
-    let Err(error) = match std::env::args_os().skip(1).collect::<Vec<_>>().as_slice() {
-        [folder] => serve(Path::new(folder), Lab::start, false),
-        [folder, data] if data == "shop" => serve(Path::new(folder), Lab::start_shop, false),
-        [folder, data] if data == "tickets" => serve(Path::new(folder), Lab::start_tickets, true),
-        [folder, data, flag] if data == "tickets" && flag == "--no-traces" => {
-            serve(Path::new(folder), Lab::start_tickets, false)
-        }
-        _ => {
-            eprintln!("usage: lab FOLDER [shop | tickets [--no-traces]]");
-            return ExitCode::from(2);
-        }
+    let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let Some(options) = parse_options(&arguments) else {
+        eprintln!("usage: lab FOLDER [shop | shop-2 | tickets | parcels] [--no-traces]");
+        return ExitCode::from(2);
     };
+    let Err(error) = serve(&options);
     eprintln!("could not start the lab: {error}");
     ExitCode::FAILURE
 }
 
-fn serve(
-    folder: &Path,
-    start: fn(&Path) -> Result<Lab, LabError>,
-    has_traces: bool,
-) -> Result<Infallible, Box<dyn Error>> {
-    let lab = start(folder)?;
+fn parse_options(arguments: &[OsString]) -> Option<Options<'_>> {
+    let (arguments, serves_traces) = match arguments {
+        [others @ .., flag] if flag == "--no-traces" => (others, false),
+        all => (all, true),
+    };
+    let (folder, recording) = match arguments {
+        [folder] => (folder, None),
+        [folder, name] => (folder, Some(Recording::find(name.to_str()?)?)),
+        _ => return None,
+    };
+    Some(Options { folder: Path::new(folder), recording, serves_traces })
+}
+
+fn serve(options: &Options<'_>) -> Result<Infallible, Box<dyn Error>> {
+    let Options { folder, recording, serves_traces } = *options;
+    let lab = match recording {
+        Some(recording) => Lab::start_recording(folder, recording)?,
+        None => Lab::start(folder)?,
+    };
     let config = folder.join("inquest.toml");
-    let jaeger = if has_traces { start_jaeger(folder) } else { None };
+    let jaeger = match recording {
+        Some(recording) if serves_traces && recording.has_traces => start_jaeger(folder, recording),
+        _ => None,
+    };
     let traces = jaeger.as_ref().map(Jaeger::config_toml).unwrap_or_default();
     fs::write(&config, format!("{}\n{traces}", lab.config_toml()))?;
     println!("\nPrometheus:     {}\nSearch engine:  {}", lab.prometheus_url, lab.search_url);
@@ -52,8 +70,8 @@ fn serve(
 }
 
 /// The other sources are useful without it.
-fn start_jaeger(folder: &Path) -> Option<Jaeger> {
+fn start_jaeger(folder: &Path, recording: Recording) -> Option<Jaeger> {
     println!("Starting Jaeger. The first start builds it, which takes several minutes.");
-    let started = Jaeger::start_tickets(&folder.join("jaeger"));
+    let started = Jaeger::start(&folder.join("jaeger"), recording);
     started.inspect_err(|error| eprintln!("The lab has no traces: {error}")).ok()
 }

@@ -18,24 +18,40 @@ const HINT: &str = "install it with `apt-get install tar gzip`";
 #[derive(Clone, Copy, Debug)]
 pub struct Recording {
     /// The folder's name, which also starts the names of its sources.
-    pub name: &'static str,
+    pub(crate) name: &'static str,
+    /// Whether it also has `traces.otlp.jsonl.gz`.
+    pub has_traces: bool,
 }
 
 impl Recording {
-    pub fn index(self) -> String {
+    pub const SHOP: Self = Self { name: "shop", has_traces: false };
+    pub const TICKETS: Self = Self { name: "tickets", has_traces: true };
+    const ALL: [Self; 4] = [
+        Self::SHOP,
+        Self { name: "shop-2", has_traces: false },
+        Self::TICKETS,
+        Self { name: "parcels", has_traces: true },
+    ];
+
+    /// The recording in the folder of this name.
+    pub fn find(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|recording| recording.name == name)
+    }
+
+    pub(crate) fn index(self) -> String {
         format!("{}-dev", self.index_family())
     }
 
-    pub fn repository(self) -> String {
+    pub(crate) fn repository(self) -> String {
         self.file("repo.bundle").display().to_string()
     }
 
-    pub fn start_prometheus(self, folder: &Path) -> Result<Prometheus, LabError> {
+    pub(crate) fn start_prometheus(self, folder: &Path) -> Result<Prometheus, LabError> {
         Prometheus::unpack(folder, &self.file("tsdb.tar.gz"))
     }
 
     /// The index has Elasticsearch's default dynamic mapping.
-    pub fn start_search(self, folder: &Path) -> Result<Search, LabError> {
+    pub(crate) fn start_search(self, folder: &Path) -> Result<Search, LabError> {
         let logs = self.unpack("logs.ndjson", folder)?;
         let bulks = build_bulk_bodies(logs.lines().map(|line| (self.index(), line)));
         Search::serve(folder, &[(&self.index_family(), json!({}))], &bulks)
@@ -50,7 +66,7 @@ impl Recording {
     }
 
     /// The text of a file, which is stored with the ending `.gz`.
-    pub fn unpack(self, name: &str, folder: &Path) -> Result<String, LabError> {
+    pub(crate) fn unpack(self, name: &str, folder: &Path) -> Result<String, LabError> {
         create_folder(folder)?;
         let path = folder.join(name);
         let mut gzip = Command::new("sh");

@@ -43,7 +43,7 @@ usage: cargo xtask COMMAND
                         its built web assets as an archive
   dist BINARY           pack only BINARY
   lab                   start a real Prometheus and a real search engine that hold the demo's data
-  lab shop|tickets      start the same servers with the recording of a web shop or a ticket shop
+  lab RECORDING         start the same servers with an application: shop, shop-2, tickets or parcels
   lab record            run the demo's queries against the lab and save the responses in server/demo/recording
   matrix [SERVER ...]   test against each supported version of each source, or only those named
   s3                    test evidence storage against SeaweedFS (needs weed or micromamba)
@@ -75,7 +75,7 @@ fn main() -> ExitCode {
         ["dist"] => dist::run(&mut steps, None),
         ["dist", binary] => dist::run(&mut steps, Some(binary.as_ref())),
         ["lab"] => lab::run(&mut steps, None),
-        ["lab", recording @ ("shop" | "tickets")] => lab::run(&mut steps, Some(recording)),
+        ["lab", recording @ ("shop" | "shop-2" | "tickets" | "parcels")] => lab::run(&mut steps, Some(recording)),
         ["lab", "record"] => lab::record(&mut steps),
         ["matrix", servers @ ..] => matrix::run(&mut steps, servers),
         ["pictures", names @ ..] => pictures::run(&mut steps, names),
