@@ -4,6 +4,7 @@
 
 use super::codec::Text;
 use crate::features::code::links::list_code_streams;
+use api::alerts::AlertChart;
 use api::changes::{ChangesView, NAME, ServicesView};
 use api::error::ApiError;
 use api::records::{Page, SourceCard};
@@ -31,6 +32,7 @@ use {
 pub struct ChangesPage {
     pub view: ChangesView,
     pub services: ServicesView,
+    pub alert: Option<AlertChart>,
     pub shared: SharedState,
 }
 
@@ -67,7 +69,9 @@ impl SharedState {
             let request = state.questions.values().find(|question| {
                 question.stream == stream.key
                     && state.is_open(question)
-                    && state.find_analysis_request(question).is_some_and(|it| it.analysis == NAME)
+                    && state
+                        .find_analysis_request(question)
+                        .is_some_and(|request| request.analysis == NAME)
             });
             let [has_logs, has_traces] =
                 ["dsl", api::traces::NAME].map(|key| kind.find_language(key).is_some());
@@ -81,7 +85,8 @@ impl SharedState {
                 request: request.map(|question| (question.id, question.window)),
             })
         });
-        let dismissed = state.attributes.iter().filter(|it| it.0 == Attribute::DismissedLead);
+        let dismissed =
+            state.attributes.iter().filter(|(attribute, _)| *attribute == Attribute::DismissedLead);
         let pending = state.evidence.values().filter(|record| {
             record.run().is_some_and(|run| matches!(run.progress, Progress::Pending))
         });
@@ -103,14 +108,15 @@ pub async fn read_changes(
 ) -> Result<Page<ChangesPage>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let (name, params) = (NAME, Params::default());
+    let params = Params::default();
     let result =
-        backend.analyses()?.analyze(&session, &slug, &snapshot.state, name, &params).await?;
+        backend.analyses()?.analyze(&session, &slug, &snapshot.state, NAME, &params).await?;
     let unreadable = |detail| ApiError::Unreached { detail };
     let view = super::codec::from_json(&result.details).map_err(unreadable)?;
     let services = super::codec::from_json(&result.details).map_err(unreadable)?;
+    let alert = backend.alerts()?.load_alert_chart(&session, &slug, &snapshot.state).await?;
     let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
-    Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, shared } })
+    Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, alert, shared } })
 }
 
 /// Scans each source of the caller's streams. `how` may also be `solo` or `take`, to first take the
@@ -144,8 +150,9 @@ pub async fn find_changes(
         "custom" => vec![("healthy_from", healthy_from), ("healthy_to", healthy_to)],
         _ => vec![("baseline", baseline)],
     };
-    let options = Params(options.into_iter().map(|(name, it)| (name.to_owned(), it)).collect());
-    let matchers = std::iter::once(matchers).chain(narrower).filter(|it| !it.trim().is_empty());
+    let options =
+        Params(options.into_iter().map(|(name, value)| (name.to_owned(), value)).collect());
+    let matchers = std::iter::once(matchers).chain(narrower).filter(|text| !text.trim().is_empty());
     let matchers = matchers.collect::<Vec<_>>().join(",");
     let request = QueryRequest { stream: StreamKey(stream), from, to, matchers, options };
     let (commands, saved) = match how.as_str() {
@@ -228,8 +235,8 @@ async fn run_scans(
     for (index, stream) in streams.into_iter().enumerate() {
         let matchers = if stream.has_metrics { form.matchers.clone() } else { String::new() };
         let request = QueryRequest { stream: stream.key, matchers, ..form.clone() };
-        let (id, name) = (derive_id(command_id, index), NAME);
-        let runs = backend.analyses()?.run_analysis_queries(&session, slug, &id, name, request);
+        let id = derive_id(command_id, index);
+        let runs = backend.analyses()?.run_analysis_queries(&session, slug, &id, NAME, request);
         for run in runs.await? {
             if let RunStarted::NotSent { reason, .. } = run {
                 let what = format!("could not scan {}", stream.name);

@@ -1,14 +1,26 @@
-//! The What changed page: the leads that scans of metrics and logs have found.
+//! The What changed page: the leads that scans of metrics, logs and traces have found.
+//!
+//! `alert_chart`, `change_lines`, `facts` and `map` return markup instead of views. The overview
+//! calls them on the server, so they add nothing to its download.
 
-mod answer;
-mod axis;
-mod calls;
+mod actions;
+pub(crate) mod alert_chart;
+pub(crate) mod axis;
+pub(crate) mod change_lines;
 mod commits;
+mod cursor;
 mod events;
+pub(crate) mod facts;
 mod form;
 mod logs;
+pub(crate) mod map;
 mod metrics;
 pub(crate) mod page;
-mod row;
+pub(crate) mod review;
+mod scene;
+mod service_details;
+mod service_row;
 mod services;
+mod shapes;
 mod status;
+mod toggle;

@@ -50,6 +50,7 @@ pub(crate) enum Icon {
     Stop,
     Target,
     Threads,
+    Toggle,
     Undo,
     Up,
     Upload,

@@ -2,117 +2,135 @@
 
 use super::page::Leads;
 use crate::features::code::links::{CodeLinks, choose_code_stream, find_code_run};
-use crate::features::code::listing::render_code_result;
 use crate::features::evidence::notices::render_problems;
 use crate::features::evidence::result::{has_result, load_result, render_result};
 use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
-use crate::ui::outcome::OutcomeBadge;
+use crate::ui::list::CollectView;
+use crate::ui::reactive::effect;
 use api::changes::Event;
 use api::records::{ResultContent, ResultView};
-use evidence::code::{field, quote};
+use evidence::code::{abbreviate, field, quote};
 use evidence::display::format_count;
 use evidence::reading::Line;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::describe_result;
 use leptos::prelude::*;
-use std::collections::BTreeSet;
 
-/// The queries whose commits are shown. Rows are rebuilt while a scan runs, so they cannot hold this.
-pub(super) type OpenLists = RwSignal<BTreeSet<String>>;
-
-/// A link for the row, and the list that it opens below. `None` without a code stream or revisions.
-pub(super) fn render_commits(
-    leads: Leads,
-    opened: OpenLists,
-    change: &Event,
-) -> Option<(AnyView, AnyView)> {
-    let query = build_query(change)?;
-    let stream = untrack(|| {
-        choose_code_stream(leads.page, &leads.shared.read().code_streams, &change.subject)
-    })?;
-    let target = StoredValue::new((stream.clone(), query.clone()));
-    let is_open = move || opened.read().contains(&target.read_value().1);
-    let toggle = Callback::new(move |()| {
-        let (query, mut opened) = (target.get_value().1, opened.write());
-        if !opened.remove(&query) {
-            opened.insert(query);
-        }
-    });
-    let link =
-        CodeLinks::new(leads.page, stream, Some(toggle)).render(query, None, "Commits".into());
-    let live = use_context::<Live>().unwrap_or_default();
-    let shown = Memo::new(move |_| {
-        let (stream, query) = is_open().then(|| target.get_value())?;
-        Some(live.shown(|incident| find_code_run(&incident?.state, &stream, &query))?.0)
-    });
-    let service = StoredValue::new(change.subject.clone());
-    let list = move || {
-        shown
-            .get()
-            .map(|id| view! { <CommitList id stream={target.get_value().0} service hide=toggle/> })
-    };
-    Some((link, list.into_any()))
+/// Lists the commits of a deploy.
+#[derive(Clone)]
+pub(super) struct CommitQuery {
+    pub stream: StreamKey,
+    pub text: String,
+    service: String,
+    /// Such as `from 1.2.0 to 1.3.0`.
+    versions: String,
 }
 
-fn build_query(change: &Event) -> Option<String> {
-    let (before, after) = change.find_revisions()?;
-    // With three dots, a rollback lists the commits that it removed.
-    Some(format!("log {}", quote(&format!("{before}...{after}"))))
-}
-
-/// Where a repository has a folder for the service, keeps the commits that touch it. Returns how
-/// many others there are.
-fn keep_own_commits(result: &mut ResultView, service: &str) -> usize {
-    let ResultContent::Lines { lines, .. } = &mut result.holds else { return 0 };
-    let is_own = |line: &Line| {
-        let files = line.find_field(field::FILES).unwrap_or_default().to_lowercase();
-        files.split(", ").any(|path| path.split('/').rev().skip(1).any(|folder| folder == service))
-    };
-    let count = lines.len();
-    if lines.iter().any(is_own) {
-        // A long list of files is cut, so the rest may be the service's.
-        lines.retain(|line| {
-            is_own(line) || line.find_field(field::FILES).is_none_or(|it| it.ends_with(" more"))
-        });
+impl CommitQuery {
+    /// `None` without a code stream or revisions.
+    pub fn find(leads: Leads, change: &Event) -> Option<Self> {
+        let (before, after) = change.find_revisions()?;
+        let stream = untrack(|| {
+            choose_code_stream(leads.page, &leads.shared.read().code_streams, &change.subject)
+        })?;
+        let (old, new) = change.find_versions().unwrap_or((&before, &after));
+        Some(Self {
+            stream,
+            // With three dots, a rollback lists the commits that it removed.
+            text: format!("log {}", quote(&format!("{before}...{after}"))),
+            service: change.subject.clone(),
+            versions: format!("from {old} to {new}"),
+        })
     }
-    count - lines.len()
 }
 
-#[component]
-fn CommitList(
-    id: EvidenceId,
-    stream: StreamKey,
-    service: StoredValue<String>,
-    hide: Callback<()>,
-) -> impl IntoView {
+/// Opening the row runs the query, if the viewer may and nobody has. Others get a link.
+pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyView {
+    let links = CodeLinks::new(leads.page, query.stream.clone(), Some(Callback::new(|()| ())));
+    let query = StoredValue::new(query);
+    let live = use_context::<Live>().unwrap_or_default();
+    let is_ready = Memo::new(move |_| is_open.get() && live.shown(|incident| incident.is_some()));
+    let run = Memo::new(move |_| {
+        let query = query.read_value();
+        let find =
+            || live.shown(|incident| find_code_run(&incident?.state, &query.stream, &query.text));
+        if is_ready.get() { find() } else { None }
+    });
+    effect(move |was_tried: Option<bool>| {
+        if was_tried == Some(true) || !is_ready.get() {
+            return was_tried == Some(true);
+        }
+        untrack(|| {
+            if run.get().is_none() && links.may_query() {
+                links.open(&query.get_value().text, None);
+            }
+        });
+        true
+    });
+    let evidence = Memo::new(move |_| run.get().map(|(evidence, _)| evidence));
+    let list = move || match evidence.get() {
+        Some(evidence) => untrack(|| render_list(leads, query.get_value(), evidence)),
+        None => view! { <h4>{format!("Commits {}", query.read_value().versions)}</h4> }.into_any(),
+    };
+    let link = move || {
+        let has_result = run.get().is_some_and(|(_, is_usable)| is_usable);
+        let text = query.get_value().text;
+        if has_result {
+            None
+        } else {
+            Some(links.render_as("link", text, "Show commits".to_owned()))
+        }
+    };
+    view! { <div class="stack tight">{list} {link}</div> }.into_any()
+}
+
+fn render_list(leads: Leads, query: CommitQuery, id: EvidenceId) -> AnyView {
     let outcome = live_view(None, move |incident| {
         Some(Some(describe_result(&incident.state, incident.state.evidence.get(&id)?)))
     });
     let is_ready = Memo::new(move |_| outcome.read().as_ref().is_some_and(has_result));
     let result = load_result(id, is_ready.into());
-    let badge = move || outcome.get().map(|shown| view! { <OutcomeBadge shown/> });
     let problems = move || outcome.read().as_ref().map(render_problems);
+    let links = CodeLinks::new(leads.page, query.stream.clone(), None);
     let shows_all = RwSignal::new(false);
     let commits = move || {
-        let mut loaded = result.get().filter(|_| is_ready.get())?;
-        let narrowed = loaded.as_mut().ok().filter(|_| !shows_all.get());
-        let others = narrowed.map_or(0, |it| keep_own_commits(it, &service.get_value()));
+        let CommitQuery { service, versions, .. } = &query;
+        let loaded = result.get();
+        let Some(Ok(ResultView { holds: ResultContent::Lines { lines, .. }, .. })) = &loaded else {
+            let heading = format!("Commits {versions} ");
+            return view! { <h4>{heading} {id_chip(id)}</h4> {render_result(loaded, "", None)} }
+                .into_any();
+        };
+        let listed =
+            if shows_all.get() { lines.iter().collect() } else { keep_own_commits(lines, service) };
+        let heading = format!("{} {versions} ", format_count(listed.len(), "commit"));
+        let others = lines.len() - listed.len();
         let more = (others > 0).then(|| {
-            let text = format!("Show {} outside {}", format_count(others, "commit"), service.get_value());
+            let text = format!("Show {} outside {service}", format_count(others, "commit"));
             view! { <p><button type="button" class="link" on:click=move |_| shows_all.set(true)>{text}</button></p> }
         });
-        let list =
-            loaded.as_ref().ok().and_then(|it| render_code_result(it, Some(stream.clone()), None));
-        Some((list.unwrap_or_else(|| render_result(Some(loaded), "", None)), more))
+        let items = listed.into_iter().map(|line| {
+            let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
+            let label = if line.message.is_empty() { hash } else { &line.message };
+            let link = links.render(format!("show {hash}"), None, label.to_owned());
+            view! { <li><code>{hash.to_owned()}</code> " " {link}</li> }
+        });
+        view! { <h4>{heading} {id_chip(id)}</h4> <ul class="commit-list">{items.collect_view()}</ul> {more} }
+            .into_any()
     };
-    view! {
-        <div class="stack tight deploy-commits">
-            <div class="cluster">
-                <span role="status">{badge}</span> {id_chip(id)}
-                <button type="button" class="link" on:click=move |_| hide.run(())>"Hide"</button>
-            </div>
-            {problems} {commits}
-        </div>
-    }
+    view! { {commits} {problems} }.into_any()
+}
+
+/// Where a repository has a folder for the service, keeps the commits that touch it.
+fn keep_own_commits<'a>(lines: &'a [Line], service: &str) -> Vec<&'a Line> {
+    let is_own = |line: &Line| {
+        let files = line.find_field(field::FILES).unwrap_or_default().to_lowercase();
+        files.split(", ").any(|path| path.split('/').rev().skip(1).any(|folder| folder == service))
+    };
+    let has_folder = lines.iter().any(is_own);
+    // A long list of files is cut, so the rest may be the service's.
+    let is_cut =
+        |line: &Line| line.find_field(field::FILES).is_none_or(|files| files.ends_with(" more"));
+    lines.iter().filter(|line| !has_folder || is_own(line) || is_cut(line)).collect()
 }

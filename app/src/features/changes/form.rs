@@ -40,7 +40,8 @@ pub(super) enum Access {
 
 impl Access {
     pub fn find(leads: Leads) -> Option<Self> {
-        let (shared, header) = (leads.shared.read(), leads.page.header.read());
+        let shared = leads.shared.read();
+        let header = leads.page.header.read();
         if shared.streams.is_empty() || !leads.page.can_write() {
             return None;
         }
@@ -91,7 +92,8 @@ impl Range {
 
     /// `default` is what the empty preset stands for. The day is shown unless it is that of `day`.
     fn describe(self, presets: &[(&str, &str)], default: Option<Window>, day: Micros) -> String {
-        let (preset, from, to) = (self.preset.get(), self.from.get(), self.to.get());
+        let preset = self.preset.get();
+        let (from, to) = (self.from.get(), self.to.get());
         let parse = |text: &str| parse_timestamp(text, day).ok().filter(|_| text.ends_with('Z'));
         let window = match preset.as_str() {
             CUSTOM => parse(&from).zip(parse(&to)).map(|(start, end)| Window { start, end }),
@@ -104,7 +106,10 @@ impl Range {
             }
             Some(Window { start, end }) => format!("{} – {}", start.short(), end.short()),
             None if preset == CUSTOM => format!("{from} – {to}"),
-            None => presets.iter().find(|it| it.0 == preset).map_or("", |it| it.1).to_owned(),
+            None => {
+                let chosen = presets.iter().find(|(value, _)| *value == preset);
+                chosen.map_or("", |(_, text)| text).to_owned()
+            }
         }
     }
 }
@@ -121,9 +126,11 @@ impl Settings {
     pub fn new(leads: Leads) -> Self {
         let settings = Self::default();
         let shown = Memo::new(move |_| {
-            let (view, header, shared) =
-                (leads.view.read(), leads.page.header.read(), leads.shared.read());
-            let mut own = shared.streams.iter().filter(|it| header.me.asks.contains(&it.key));
+            let view = leads.view.read();
+            let header = leads.page.header.read();
+            let shared = leads.shared.read();
+            let mut own =
+                shared.streams.iter().filter(|stream| header.me.asks.contains(&stream.key));
             let requested = own.find_map(|stream| stream.request?.1);
             let scan = view.scans.iter().find(|scan| scan.kind == ScanKind::Metrics);
             let matchers = scan.map_or(&view.default_matchers, |scan| &scan.matchers).clone();
@@ -133,9 +140,11 @@ impl Settings {
             let (scanned, requested, matchers) = shown.get();
             let defaults = leads.view.read_untracked().default_windows;
             let windows = scanned.or(defaults);
-            settings.baseline.put(name_baseline(windows, defaults), windows.map(|it| it.baseline));
-            let incident = requested.or(windows.map(|it| it.incident));
-            let is_default = incident == defaults.map(|it| it.incident);
+            settings
+                .baseline
+                .put(name_baseline(windows, defaults), windows.map(|windows| windows.baseline));
+            let incident = requested.or(windows.map(|windows| windows.incident));
+            let is_default = incident == defaults.map(|windows| windows.incident);
             settings.incident.put(if is_default { "" } else { CUSTOM }, incident);
             settings.matchers.set(matchers);
         };
@@ -174,19 +183,20 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
     let texts = move || access.get().map_or(("", ""), Access::describe);
     let is_requested = move || {
         let shared = leads.shared.read();
-        access.get() == Some(Access::Ask) && shared.streams.iter().all(|it| it.request.is_some())
+        access.get() == Some(Access::Ask)
+            && shared.streams.iter().all(|stream| stream.request.is_some())
     };
     let defaults = move || leads.view.read().default_windows;
     let day = move || {
         let windows = leads.axis.get().map(|axis| axis.windows).or(defaults());
-        windows.map(|it| it.incident.start).unwrap_or_default()
+        windows.map(|windows| windows.incident.start).unwrap_or_default()
     };
     let baseline = Signal::derive(move || {
         let default = defaults().filter(|_| settings.incident.preset.read().is_empty());
-        settings.baseline.describe(&BASELINES, default.map(|it| it.baseline), day())
+        settings.baseline.describe(&BASELINES, default.map(|windows| windows.baseline), day())
     });
     let incident = Signal::derive(move || {
-        settings.incident.describe(&WINDOWS, defaults().map(|it| it.incident), day())
+        settings.incident.describe(&WINDOWS, defaults().map(|windows| windows.incident), day())
     });
     // With a known onset and no scan yet, there is nothing to choose first.
     let button = NodeRef::<html::Button>::new();
@@ -195,7 +205,8 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
             return was_tried == Some(true);
         };
         let should_start = untrack(|| {
-            let (page, shared) = (leads.page, leads.shared.read());
+            let page = leads.page;
+            let shared = leads.shared.read();
             let is_live = page.sources.read().iter().all(|source| !source.recording);
             let is_new = leads.axis.read().is_none() && shared.pending_queries.is_empty();
             is_live
@@ -270,13 +281,16 @@ fn render_range(
 
 fn render_filter(leads: Leads, matchers: RwSignal<String>) -> AnyView {
     let summary = Signal::derive(move || {
-        Some(matchers.get()).filter(|it| !it.trim().is_empty()).unwrap_or_else(|| "All".to_owned())
+        Some(matchers.get())
+            .filter(|text| !text.trim().is_empty())
+            .unwrap_or_else(|| "All".to_owned())
     });
     let offered = Memo::new(move |_| leads.view.read().narrower_matchers.clone());
     let narrower = move || {
-        let unused = offered.get().into_iter().filter(|it| !matchers.read().contains(it.as_str()));
+        let unused =
+            offered.get().into_iter().filter(|matcher| !matchers.read().contains(matcher.as_str()));
         let boxes = unused
-            .map(|it| view! { <Checkbox name="narrower[]" label=it.clone() value=it/> })
+            .map(|matcher| view! { <Checkbox name="narrower[]" label=matcher.clone() value=matcher/> })
             .collect_view();
         (!boxes.is_empty()).then(|| {
             view! { <fieldset class="field"><legend><b>"From the alert"</b></legend> {boxes}</fieldset> }

@@ -1,163 +1,116 @@
-//! The log patterns and field values that differ from the baseline.
+//! The log patterns and field values that differ from the baseline, and are in no service's row.
 
+use super::actions::{Link, render_menu, render_record, render_text};
 use super::axis::Axis;
-use super::page::{Leads, Toggle};
-use super::row::{
-    Actions, Row, render_delta, render_late_time, render_more, render_name, render_note,
-    render_time,
-};
-use super::status::render_coverage;
-use crate::features::logs::{render_change, render_template};
-use crate::ui::reactive::{For, Show};
-use api::changes::{FieldLead, PatternLead, Scan, ScanKind, ScanStatus, ServiceState};
-use api::explore::{Change, Filter};
-use evidence::display::format_share;
-use ledger::id::EvidenceId;
+use super::facts::{Cell, draw_delta};
+use super::metrics::render_single;
+use super::page::Leads;
+use super::toggle::Toggle;
+use crate::features::logs::render_change;
+use crate::ui::reactive::For;
+use api::changes::{FieldLead, PatternLead, ScanKind, ServiceState};
+use evidence::display::{format_count, format_share};
+use ledger::text::escape_html;
 use leptos::prelude::*;
 
-/// Patterns take at most half of them, and fields the rest.
-const FIRST_ROWS: usize = 6;
-
+#[derive(Clone, PartialEq)]
 enum Lead {
     Pattern(Box<PatternLead>),
     Field(Box<FieldLead>),
 }
 
-impl Lead {
-    fn identify(&self) -> (&str, EvidenceId) {
-        match self {
-            Self::Pattern(lead) => (&lead.key, lead.evidence),
-            Self::Field(lead) => (&lead.key, lead.evidence),
-        }
-    }
-}
-
+/// The fold is open if no service stands out, because the headline then refers to it.
 pub(super) fn render_section(leads: Leads) -> AnyView {
-    let shows_all = Toggle::new("all_logs");
-    let list = move |limit: usize| {
-        let view = leads.view.read();
-        let services = leads.services.read();
-        let listed = || services.services.iter().filter(|it| it.state != ServiceState::Unchanged);
-        let is_left =
-            |key: &String| leads.is_listed(key) && listed().all(|it| !it.patterns.contains(key));
-        let patterns = view.patterns.iter().filter(|it| is_left(&it.key)).take(limit / 2);
-        let fields = view.fields.iter().filter(|it| leads.is_listed(&it.key));
-        let patterns = patterns.map(|it| Lead::Pattern(Box::new(it.clone())));
-        let fields = fields.map(|it| Lead::Field(Box::new(it.clone())));
-        patterns.chain(fields).take(limit).collect::<Vec<_>>()
-    };
+    let listed = Memo::new(move |_| list_leads(leads));
+    let summary = Signal::derive(move || summarize(&listed.read()));
     let rows = move || {
-        let row = |lead: Lead| {
-            let scan = leads.find_scan(lead.identify().1, ScanKind::Logs)?;
-            Some((lead, scan, leads.axis.get()?))
-        };
-        let limit = if shows_all.is_on.get() { usize::MAX } else { FIRST_ROWS };
-        list(limit).into_iter().filter_map(row).collect::<Vec<_>>()
+        let revision = leads.find_revision();
+        listed.get().into_iter().map(|lead| (lead, revision.clone())).collect::<Vec<_>>()
     };
-    let key = |(lead, scan, axis): &(Lead, Scan, Axis)| {
-        let (key, evidence) = lead.identify();
-        let place = (axis.windows.baseline.start, axis.windows.incident.end, axis.onset);
-        (key.to_owned(), evidence, scan.status == ScanStatus::Complete, place)
+    let key = |(lead, revision): &(Lead, String)| match lead {
+        Lead::Pattern(lead) => (lead.key.clone(), lead.pattern.current.count, revision.clone()),
+        Lead::Field(lead) => (lead.key.clone(), 0, revision.clone()),
     };
-    let render = move |(lead, scan, axis): (Lead, Scan, Axis)| {
-        let row = match &lead {
-            Lead::Pattern(pattern) => build_pattern_row(leads, pattern, &scan, axis),
-            Lead::Field(field) => build_field_row(leads, field, &scan),
-        };
-        view! { <li>{row.render(leads, lead.identify().0)}</li> }
+    let render = move |(lead, _): (Lead, String)| {
+        let row = untrack(|| match &lead {
+            Lead::Pattern(lead) => render_pattern(leads, leads.axis.get()?, lead),
+            Lead::Field(lead) => render_field(leads, lead),
+        });
+        view! { <li class="svc">{row}</li> }
     };
-    // Zero unless the first rows leave something out.
-    let total = Signal::derive(move || {
-        Some(list(usize::MAX).len()).filter(|all| *all > list(FIRST_ROWS).len()).unwrap_or(0)
-    });
-    let is_empty = Signal::derive(move || {
-        let view = leads.view.read();
-        let mut scans = view.scans.iter().filter(|scan| scan.kind == ScanKind::Logs);
-        let has_none = view.patterns.is_empty() && view.fields.is_empty();
-        has_none && scans.any(|scan| scan.status == ScanStatus::Complete)
-    });
-    view! {
-        <Show when=move || leads.shared.read().streams.iter().any(|stream| stream.has_logs)>
-            <header class="group-header">
-                <h2>"Logs"</h2> {render_coverage(leads, ScanKind::Logs)}
-            </header>
-            <ul aria-label="Logs" class="log-leads"><For each=rows key children=render/></ul>
-            {render_note(is_empty, "No pattern or field stands out from the baseline.")}
-            {render_more(shows_all, total, 0)}
-        </Show>
-    }
-    .into_any()
+    let list = move || view! { <ul aria-label="Logs"><For each=rows key children=render/></ul> };
+    let is_quiet = Signal::derive(move || leads.is_quiet());
+    Toggle::with_default("all_logs", is_quiet).render_fold("More in the logs", summary, list.into())
 }
 
-/// An item of a service's list, which need not name the service again.
-pub(super) fn render_pattern(leads: Leads, lead: &PatternLead, axis: Axis) -> Option<AnyView> {
-    let mut lead = lead.clone();
-    if lead.pattern.services.len() == 1 {
-        lead.pattern.services.clear();
+fn list_leads(leads: Leads) -> Vec<Lead> {
+    let view = leads.view.read();
+    let services = leads.services.read();
+    let is_in_a_row = |key: &String| {
+        let mut rows = services.services.iter().filter(|row| row.state != ServiceState::Unchanged);
+        rows.any(|row| row.patterns.contains(key))
+    };
+    let mut listed = Vec::new();
+    for lead in
+        view.patterns.iter().filter(|lead| leads.is_listed(&lead.key) && !is_in_a_row(&lead.key))
+    {
+        listed.push(Lead::Pattern(Box::new(lead.clone())));
     }
-    let row =
-        build_pattern_row(leads, &lead, &leads.find_scan(lead.evidence, ScanKind::Logs)?, axis);
-    Some(view! { <li>{row.render(leads, &lead.key)}</li> }.into_any())
+    for lead in view.fields.iter().filter(|lead| leads.is_listed(&lead.key)) {
+        listed.push(Lead::Field(Box::new(lead.clone())));
+    }
+    listed
 }
 
-fn build_pattern_row(leads: Leads, lead: &PatternLead, scan: &Scan, axis: Axis) -> Row {
+/// Such as `3 patterns, 1 field value`.
+fn summarize(listed: &[Lead]) -> String {
+    let patterns = listed.iter().filter(|lead| matches!(lead, Lead::Pattern(_))).count();
+    let counts = [(patterns, "pattern"), (listed.len() - patterns, "field value")];
+    let counts = counts.into_iter().filter(|(count, _)| *count > 0);
+    counts.map(|(count, noun)| format_count(count, noun)).collect::<Vec<_>>().join(", ")
+}
+
+/// How it changed, and its message as a link to its lines.
+pub(super) fn render_pattern_text(leads: Leads, lead: &PatternLead) -> AnyView {
+    let change = lead.pattern.change.map(|change| render_change(change, &lead.pattern));
+    let message = format!("<code>{}</code>", escape_html(&lead.name()));
+    view! { {change} " " {render_text(Link::to_pattern(leads, lead), "fact", message)} }.into_any()
+}
+
+pub(super) fn render_pattern_menu(leads: Leads, lead: &PatternLead) -> AnyView {
+    let evidence = lead.evidence;
+    let scan = leads.find_scan(evidence, ScanKind::Logs);
+    let finding = lead.draft_finding();
+    let record = move || render_record(scan.as_ref()?, &finding, evidence);
+    render_menu(leads, &lead.key, &lead.name(), record.into())
+}
+
+fn render_pattern(leads: Leads, axis: Axis, lead: &PatternLead) -> Option<AnyView> {
+    let scan = leads.find_scan(lead.evidence, ScanKind::Logs)?;
     let pattern = &lead.pattern;
-    let (before, after) = (pattern.baseline.format_count(), pattern.current.format_count());
-    let name = lead.name();
-    let is_gone = pattern.current.count == 0;
-    let actions = Actions {
-        key: &lead.key,
-        name: &name,
-        scan,
-        evidence: lead.evidence,
-        query: Filter::join_as_kql(&pattern.filters),
-        language: "kql",
-        window: if is_gone { scan.windows.baseline } else { scan.windows.incident },
-        finding: lead.draft_finding(),
+    let text = view! {
+        {render_pattern_text(leads, lead)} " " <span class="meta">{pattern.services.join(", ")}</span>
     };
-    let origin = pattern.services.join(", ");
-    let title = view! {
-        {pattern.change.map(|change| render_change(change, pattern))}
-        <span class="truncate" title=name.clone()>{render_template(&name)}</span>
-        <span class="meta truncate" title=origin.clone()>{origin.clone()}</span>
-    };
-    // The first line of any other pattern says only when the window starts.
-    let is_new = matches!(pattern.change, Some(Change::New | Change::PossiblyNew));
-    Row {
-        title: title.into_any(),
-        delta: render_delta(&before, &format!("{after} lines")),
-        began: match pattern.current.first.filter(|_| is_new) {
-            Some(at) if pattern.current.is_estimate => {
-                render_late_time(axis, at, "The first line of the sample".to_owned())
-            }
-            first => render_time(axis, first),
-        },
-        chart: axis.draw_counts(&pattern.trend, scan.windows.incident),
-        actions: actions.render(leads),
-    }
+    let figures = draw_delta(&pattern.baseline.format_count(), &pattern.current.format_count());
+    let cell = Cell::of_counts(axis, &figures, &pattern.trend, scan.windows.incident);
+    Some(render_single(leads, &lead.key, text.into_any(), cell, render_pattern_menu(leads, lead)))
 }
 
-fn build_field_row(leads: Leads, lead: &FieldLead, scan: &Scan) -> Row {
+fn render_field(leads: Leads, lead: &FieldLead) -> Option<AnyView> {
+    let evidence = lead.evidence;
+    let scan = leads.find_scan(evidence, ScanKind::Logs)?;
     let value = &lead.difference.value;
-    let name = lead.name();
-    let [others, selected] = [value.others_share, value.selection_share].map(format_share);
-    let actions = Actions {
-        key: &lead.key,
-        name: &name,
-        scan,
-        evidence: lead.evidence,
-        query: value.filter.to_kql(),
-        language: "kql",
-        window: scan.windows.incident,
-        finding: lead.draft_finding(),
+    let link = Link::to_query(leads, &scan, &value.filter.to_kql(), scan.windows.incident);
+    let text = view! {
+        <span class="badge neutral">"Field"</span> " "
+        {render_text(link, "fact", format!("<code>{}</code>", escape_html(&lead.name())))} " "
+        <span class="meta">{format!("{} → {}", lead.others_label, lead.selection_label)}</span>
     };
-    let sides = format!("{} → {}", lead.others_label, lead.selection_label);
-    let title = view! { <span class="badge neutral">"Field"</span> {render_name(&name, &sides)} };
-    Row {
-        title: title.into_any(),
-        delta: render_delta(&others, &selected),
-        began: ().into_any(),
-        chart: String::new(),
-        actions: actions.render(leads),
-    }
+    let figures =
+        draw_delta(&format_share(value.others_share), &format_share(value.selection_share));
+    let cell = Cell::new("Share of lines", &figures, String::new());
+    let finding = lead.draft_finding();
+    let record = move || render_record(&scan, &finding, evidence);
+    let menu = render_menu(leads, &lead.key, &lead.name(), record.into());
+    Some(render_single(leads, &lead.key, text.into_any(), cell, menu))
 }

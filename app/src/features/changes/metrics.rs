@@ -1,114 +1,91 @@
 //! The strongest single series, each with the other label sets of its metric that moved.
 
+use super::actions::{Link, render_menu, render_record, render_text};
 use super::axis::Axis;
-use super::page::{Leads, Toggle};
-use super::row::{Actions, Row, render_delta, render_more, render_name, render_note, render_time};
-use super::status::render_coverage;
-use crate::ui::icon::{Icon, icon};
+use super::facts::Cell;
+use super::page::Leads;
+use super::service_row::render_cell;
+use super::toggle::Toggle;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
-use api::changes::{MetricLead, MetricShift, Scan, ScanKind, ScanStatus, Windows};
-use evidence::time::Window;
+use api::changes::{MetricLead, MetricShift, ScanKind};
+use ledger::id::EvidenceId;
+use ledger::text::escape_html;
 use leptos::prelude::*;
 
-const FIRST_ROWS: usize = 6;
-
-struct Ranked {
-    rank: usize,
-    lead: MetricLead,
-    scan: Scan,
-    axis: Axis,
-}
-
+/// The fold is open if no service stands out, because the headline then refers to it.
 pub(super) fn render_section(leads: Leads) -> AnyView {
-    let shows_all = Toggle::new("all_metrics");
-    let total = Signal::derive(move || {
-        leads.view.read().metrics.iter().filter(|lead| leads.is_listed(&lead.shift.key)).count()
+    let listed = Memo::new(move |_| {
+        let mut metrics = leads.view.read().metrics.clone();
+        metrics.retain(|lead| leads.is_listed(&lead.shift.key));
+        metrics
+    });
+    let summary = Signal::derive(move || match listed.read().len() {
+        0 => String::new(),
+        count => format!("{count} moved more than any does within the baseline"),
     });
     let rows = move || {
-        let rank = |(rank, lead): (usize, MetricLead)| {
-            let scan = leads.find_scan(lead.evidence, ScanKind::Metrics)?;
-            let axis = leads.axis.get()?;
-            leads.is_listed(&lead.shift.key).then_some(Ranked { rank, lead, scan, axis })
-        };
-        let all = leads.view.read().metrics.clone();
-        let mut rows: Vec<Ranked> = (1..).zip(all).filter_map(rank).collect();
-        rows.truncate(if shows_all.is_on.get() { usize::MAX } else { FIRST_ROWS });
-        rows
+        let revision = leads.find_revision();
+        listed.get().into_iter().map(|lead| (lead, revision.clone())).collect::<Vec<_>>()
     };
-    let key = |Ranked { rank, lead, scan, axis }: &Ranked| {
-        let progress =
-            (lead.similar.len(), lead.shift.points.len(), scan.status == ScanStatus::Complete);
-        (*rank, lead.shift.key.clone(), lead.evidence, progress, axis.onset)
+    let key = |(lead, revision): &(MetricLead, String)| {
+        (lead.shift.key.clone(), lead.similar.len(), lead.shift.points.len(), revision.clone())
     };
-    let is_empty = Signal::derive(move || {
-        let view = leads.view.read();
-        let mut scans = view.scans.iter().filter(|scan| scan.kind == ScanKind::Metrics);
-        view.metrics.is_empty() && scans.any(|scan| scan.status == ScanStatus::Complete)
-    });
-    view! {
-        <header class="group-header">
-            <h2>"Strongest series"</h2>
-            {render_coverage(leads, ScanKind::Metrics)}
-        </header>
-        <ol aria-label="Strongest series">
-            <For each=rows key children=move |row: Ranked| render_lead(leads, &row)/>
-        </ol>
-        {render_note(is_empty, "No series moved more than some do within the baseline.")}
-        {render_more(shows_all, total, FIRST_ROWS)}
-    }
-    .into_any()
+    let render = move |(lead, _): (MetricLead, String)| {
+        untrack(|| Some(render_lead(leads, leads.axis.get()?, &lead)))
+    };
+    let list =
+        move || view! { <ol aria-label="Single series"><For each=rows key children=render/></ol> };
+    let is_quiet = Signal::derive(move || leads.is_quiet());
+    Toggle::with_default("all_metrics", is_quiet).render_fold("Single series", summary, list.into())
 }
 
-/// The style sheet shows the similar rows while the disclosure in the title is open.
-fn render_lead(leads: Leads, row: &Ranked) -> AnyView {
-    let Ranked { rank, lead, .. } = row;
-    let count = lead.similar.len();
-    let fold = (count > 0).then(|| {
+fn render_lead(leads: Leads, axis: Axis, lead: &MetricLead) -> AnyView {
+    let render = |shift: &MetricShift| render_shift(leads, axis, lead.evidence, shift);
+    let similar = (!lead.similar.is_empty()).then(|| {
         view! {
-            <details class="fold">
-                <summary class="link">{format!("{count} similar")} {icon(Icon::Down)}</summary>
+            <details class="similar">
+                <summary class="link">{format!("{} similar", lead.similar.len())}</summary>
+                {lead.similar.iter().map(render).collect_view()}
             </details>
         }
     });
-    let mut main = build_row(leads, row, &lead.shift);
-    main.title = (view! { <span class="rank">{*rank}</span> }, main.title, fold).into_any();
-    let similar = lead.similar.iter().map(|shift| {
-        view! { <li>{build_row(leads, row, shift).render(leads, &shift.key)}</li> }
-    });
-    let similar = similar.collect_view();
+    view! { <li class="svc">{render(&lead.shift)} {similar}</li> }.into_any()
+}
+
+fn render_shift(leads: Leads, axis: Axis, evidence: EvidenceId, shift: &MetricShift) -> AnyView {
+    let link = Link::to_series(leads, evidence, &shift.query);
+    let text = view! {
+        {render_text(link, "fact", format!("<b>{}</b>", escape_html(&shift.title)))} " "
+        <span class="meta" title=shift.name.clone()>{shift.scope.clone()}</span>
+    };
+    let label = shift.began.map(|at| format!("From {}", axis.format_time(at))).unwrap_or_default();
+    let scan = leads.find_scan(evidence, ScanKind::Metrics);
+    let finding = format!("{}.", shift.draft_clause());
+    let record = move || render_record(scan.as_ref()?, &finding, evidence);
+    let menu = render_menu(leads, &shift.key, &shift.title, record.into());
+    render_single(
+        leads,
+        &shift.key,
+        text.into_any(),
+        Cell::of_change(axis, shift, &label, "info"),
+        menu,
+    )
+}
+
+/// The row of a lead that is not a service. It is struck out while `key` is dismissed.
+pub(super) fn render_single(
+    leads: Leads,
+    key: &str,
+    text: AnyView,
+    cell: Cell,
+    menu: AnyView,
+) -> AnyView {
+    let key = key.to_owned();
     view! {
-        <li>
-            {main.render(leads, &lead.shift.key)}
-            {(count > 0).then(|| view! { <ul class="similar">{similar}</ul> })}
-        </li>
+        <div class="single-lead" class:dismissed=move || leads.is_dismissed(&key)>
+            <div>{text}</div> {render_cell(cell, None)} {menu}
+        </div>
     }
     .into_any()
-}
-
-/// A baseline of another day would leave too few points in the incident.
-pub(super) fn find_query_window(Windows { baseline, incident }: Windows) -> Window {
-    let earliest = incident.start.plus_secs(-3 * incident.secs().max(600));
-    Window { start: baseline.start.clamp(earliest, incident.start), end: incident.end }
-}
-
-fn build_row(leads: Leads, Ranked { lead, scan, axis, .. }: &Ranked, shift: &MetricShift) -> Row {
-    let actions = Actions {
-        key: &shift.key,
-        name: &shift.title,
-        scan,
-        evidence: lead.evidence,
-        query: shift.query.clone(),
-        language: "promql",
-        window: find_query_window(scan.windows),
-        finding: format!("{}.", shift.draft_clause()),
-    };
-    let name = view! { <span class="lead-name" title=shift.name.clone()>{render_name(&shift.title, &shift.scope)}</span> };
-    Row {
-        title: name.into_any(),
-        delta: render_delta(&shift.before_text, &shift.after_text),
-        began: render_time(*axis, shift.began),
-        chart: axis.draw_series(&shift.points, shift.began, "info"),
-        actions: actions.render(leads),
-    }
 }

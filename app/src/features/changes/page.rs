@@ -1,25 +1,26 @@
 //! Loads the page, keeps it current, and lays out its sections.
 
-use super::answer::render_answer;
 use super::axis::Axis;
-use super::commits::OpenLists;
+use super::change_lines::find_key;
+use super::cursor::Cursor;
 use super::form::{Settings, render_form};
-use super::status::{render_empty, render_progress, render_requests};
-use super::{events, logs, metrics, services};
+use super::scene::render_scene;
+use super::services::OpenRows;
+use super::status::{render_coverage, render_empty, render_progress, render_requests};
+use super::toggle::Toggle;
+use super::{logs, metrics, services};
 use crate::api::changes::{ChangesPage, SharedState, read_changes};
 use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::asof::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
-use crate::ui::query_string::with_param;
 use crate::ui::reactive::{Show, effect, resource};
-use api::changes::{ChangesView, Scan, ScanKind, ScanStatus, ServicesView};
+use api::alerts::AlertChart;
+use api::changes::{ChangesView, Event, Scan, ScanKind, ScanStatus, ServicesView};
 use ledger::id::{EvidenceId, StreamKey};
-use leptos::ev::{MouseEvent, PointerEvent};
-use leptos::html;
 use leptos::prelude::*;
-use leptos_router::hooks::{use_location, use_query_map};
+use leptos_router::hooks::use_query_map;
 use std::time::Duration;
 
 /// Progress is not an event, so a running scan is polled.
@@ -31,9 +32,11 @@ pub(super) struct Leads {
     pub page: PageContext,
     pub view: Memo<ChangesView>,
     pub services: Memo<ServicesView>,
+    pub alert: Memo<Option<AlertChart>>,
     pub shared: Memo<SharedState>,
     /// `None` until there is a scan.
     pub axis: Memo<Option<Axis>>,
+    pub open_rows: OpenRows,
     /// A lead that is dismissed while the page is open stays in place, so that it can be restored.
     dismissed_earlier: StoredValue<Vec<String>>,
     shows_dismissed: Toggle,
@@ -46,53 +49,62 @@ impl Leads {
 
     pub fn is_listed(self, key: &str) -> bool {
         let is_old = self.dismissed_earlier.read_value().iter().any(|other| other == key.trim());
-        !is_old || self.shows_dismissed.is_on.get() || !self.is_dismissed(key)
+        !is_old || self.shows_dismissed.is_on() || !self.is_dismissed(key)
+    }
+
+    /// The changes of the first service, and then the others from the nearest to the impact.
+    pub fn list_events(self) -> Vec<Event> {
+        let view = self.services.read();
+        let of_services = view.services.iter().flat_map(|service| &service.events);
+        let mut events: Vec<&Event> = of_services.chain(&view.events).collect();
+        events.retain(|event| self.is_listed(&find_key(event)));
+        let impact = self.axis.get().map(Axis::find_impact).unwrap_or_default();
+        let first = view.services.first().map(|service| &service.name);
+        events.sort_by_key(|event| (Some(&event.subject) != first, event.at.0.abs_diff(impact.0)));
+        events.into_iter().cloned().collect()
     }
 
     /// The scan that produced a lead. A log scan consists of several results.
     pub fn find_scan(self, evidence: EvidenceId, kind: ScanKind) -> Option<Scan> {
         let view = self.view.read();
-        let of_kind = || view.scans.iter().filter(|scan| scan.kind == kind);
-        of_kind().min_by_key(|scan| scan.evidence.0.abs_diff(evidence.0)).cloned()
+        let of_kind = view.scans.iter().filter(|scan| scan.kind == kind);
+        of_kind.min_by_key(|scan| scan.evidence.0.abs_diff(evidence.0)).cloned()
     }
 
+    /// That of the scan which `evidence` is, or else of the scan of logs that it is part of.
     pub fn find_stream(self, evidence: EvidenceId) -> Option<StreamKey> {
-        let (view, services) = (self.view.read(), self.services.read());
-        let scans = view.scans.iter().map(|it| (it.evidence, &it.stream));
-        let mut all = scans.chain(services.comparisons.iter().map(|it| (it.evidence, &it.stream)));
-        all.find(|(id, _)| *id == evidence).map(|(_, stream)| stream.clone())
+        let view = self.view.read();
+        let services = self.services.read();
+        let scans = view.scans.iter().map(|scan| (scan.evidence, &scan.stream));
+        let others = services.comparisons.iter().map(|scan| (scan.evidence, &scan.stream));
+        match scans.chain(others).find(|(id, _)| *id == evidence) {
+            Some((_, stream)) => Some(stream.clone()),
+            None => self.find_scan(evidence, ScanKind::Logs).map(|scan| scan.stream),
+        }
     }
 
     pub fn is_running(self) -> bool {
         let is_running = |status: &ScanStatus| matches!(status, ScanStatus::Running { .. });
-        self.view.read().scans.iter().any(|it| is_running(&it.status))
-            || self.services.read().comparisons.iter().any(|it| is_running(&it.status))
-    }
-}
-
-/// A display option. Its control is a link, so that it works without JavaScript.
-#[derive(Clone, Copy)]
-pub(super) struct Toggle {
-    param: &'static str,
-    pub is_on: RwSignal<bool>,
-}
-
-impl Toggle {
-    pub fn new(param: &'static str) -> Self {
-        let is_on = use_query_map().read_untracked().get_str(param) == Some("true");
-        Self { param, is_on: RwSignal::new(is_on) }
+        self.view.read().scans.iter().any(|scan| is_running(&scan.status))
+            || self.services.read().comparisons.iter().any(|scan| is_running(&scan.status))
     }
 
-    /// A link that reverses the option. `text` is given its current value.
-    pub fn render_switch(self, text: impl Fn(bool) -> String + Send + Sync + 'static) -> AnyView {
-        let search = use_location().search;
-        let url = move || with_param(&search.read(), self.param, &(!self.is_on.get()).to_string());
-        let switch = move |event: MouseEvent| {
-            event.prevent_default();
-            self.is_on.update(|is_on| *is_on = !*is_on);
-        };
-        let text = Signal::derive(move || text(self.is_on.get()));
-        view! { <a class="link" href=url on:click=switch>{text}</a> }.into_any()
+    /// Whether the scans have ended without a service that stands out.
+    pub fn is_quiet(self) -> bool {
+        !self.is_running() && self.services.read().find_first_lead(&|_| true).is_none()
+    }
+
+    /// Changes with what every row depends on: the scans, whether they can be cited, and the onset.
+    pub fn find_revision(self) -> String {
+        let onset = self.axis.get().and_then(|axis| axis.onset);
+        let mut revision = format!("{} {}", onset.unwrap_or_default().0, self.is_running());
+        for scan in &self.view.read().scans {
+            revision += &format!(" {} {}", scan.evidence, scan.status == ScanStatus::Complete);
+        }
+        for scan in &self.services.read().comparisons {
+            revision += &format!(" {}", scan.evidence);
+        }
+        revision
     }
 }
 
@@ -123,27 +135,37 @@ fn render(page: PageContext, loaded: ChangesPage) -> AnyView {
     .into_any()
 }
 
-fn follow(page: PageContext, ChangesPage { view, services, shared }: ChangesPage) -> Leads {
-    let (loaded, dismissed_earlier) =
-        (RwSignal::new((view, services)), StoredValue::new(shared.dismissed.clone()));
-    let (view, services) =
-        (Memo::new(move |_| loaded.read().0.clone()), Memo::new(move |_| loaded.read().1.clone()));
-    let shared = live_view(shared, move |incident| {
+fn follow(page: PageContext, first: ChangesPage) -> Leads {
+    let dismissed_earlier = StoredValue::new(first.shared.dismissed.clone());
+    let shared = live_view(first.shared.clone(), move |incident| {
         Some(SharedState::new(&incident.state, &page.sources.get_untracked()))
     });
+    let loaded = RwSignal::new(first);
+    let view = Memo::new(move |_| loaded.read().view.clone());
+    let services = Memo::new(move |_| loaded.read().services.clone());
     let axis = Memo::new(move |_| {
         let view = view.read();
         let of_metrics = view.scans.iter().find(|scan| scan.kind == ScanKind::Metrics);
-        let of_others = || services.read().comparisons.first().map(|it| it.windows);
-        let windows = of_metrics.or(view.scans.first()).map(|it| it.windows).or_else(of_others)?;
+        let of_others = || services.read().comparisons.first().map(|scan| scan.windows);
+        let windows =
+            of_metrics.or(view.scans.first()).map(|scan| scan.windows).or_else(of_others)?;
         Some(Axis { windows, onset: page.header.read().onset })
     });
-    let shows_dismissed = Toggle::new("dismissed");
-    let leads = Leads { page, view, services, shared, axis, dismissed_earlier, shows_dismissed };
+    let leads = Leads {
+        page,
+        view,
+        services,
+        alert: Memo::new(move |_| loaded.read().alert.clone()),
+        shared,
+        axis,
+        open_rows: OpenRows::new(),
+        dismissed_earlier,
+        shows_dismissed: Toggle::new("dismissed"),
+    };
 
     let is_stale = keep_current(loaded, page.frame.read_value().seq, move |at| {
         let loading = read_changes(page.slug(), at);
-        async move { loading.await.map(|page| (page.view.view, page.view.services)) }
+        async move { loading.await.map(|page| page.view) }
     });
     // The default windows follow the onset.
     let trigger =
@@ -165,32 +187,28 @@ fn follow(page: PageContext, ChangesPage { view, services, shared }: ChangesPage
 }
 
 fn render_leads(leads: Leads, settings: Settings) -> AnyView {
-    let (plot, cursor) = (NodeRef::<html::Div>::new(), RwSignal::new(None::<f64>));
-    // All charts share a time axis, so one position serves as the cursor of each.
-    let point = move |event: PointerEvent| {
-        let area = plot.get_untracked().map(|plot| plot.get_bounding_client_rect());
-        let x = area.map(|area| 100.0 * (f64::from(event.client_x()) - area.left()) / area.width());
-        cursor.set(x.filter(|x| (0.0..=100.0).contains(x)));
-    };
-    let style = move || cursor.get().map(|x| format!("--cursor:{x:.2}%")).unwrap_or_default();
-    let opened = OpenLists::default();
-    let dismissed = move || leads.dismissed_earlier.read_value().len();
-    let label = move |is_on| format!("{} dismissed leads", if is_on { "Hide" } else { "Show" });
+    let cursor = Cursor::new(leads, settings);
+    let toggle = leads.shows_dismissed;
+    let has_dismissed = !leads.dismissed_earlier.read_value().is_empty();
+    let label =
+        move || if toggle.is_on() { "Hide dismissed leads" } else { "Show dismissed leads" };
     view! {
         <section
             class="card leads"
             aria-label="Leads"
-            style=style
-            on:pointermove=point
-            on:pointerleave=move |_| cursor.set(None)
+            style=move || cursor.write_style()
+            on:pointermove=move |event| cursor.follow(&event)
+            on:pointerdown=move |event| cursor.press(&event)
+            on:pointerup=move |_| cursor.release()
+            on:pointerleave=move |_| cursor.hide()
         >
-            {render_answer(leads, settings, plot, cursor)}
-            {services::render_section(leads, opened)}
-            {events::render_section(leads, opened)}
+            {render_scene(leads)}
+            {services::render_section(leads)}
             {metrics::render_section(leads)}
             {logs::render_section(leads)}
+            {render_coverage(leads)}
         </section>
-        {(dismissed() > 0).then(|| view! { <p>{leads.shows_dismissed.render_switch(label)}</p> })}
+        {has_dismissed.then(|| view! { <div>{toggle.render_switch("link", label.into_any())}</div> })}
     }
     .into_any()
 }

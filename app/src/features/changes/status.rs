@@ -1,8 +1,9 @@
 //! What is requested, running, skipped or still missing.
 
+use super::actions::name_form;
 use super::form::Access;
 use super::page::Leads;
-use super::row::name_form;
+use super::toggle::Toggle;
 use crate::api::changes::{FindChanges, ScanStream};
 use crate::api::write::{AnswerQuestion, CancelQuery};
 use crate::features::query::fields::Fields;
@@ -14,9 +15,9 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::{For, Show};
-use crate::ui::status::{Tone, empty_state, status};
+use crate::ui::status::{Tone, empty_state, notice};
 use crate::ui::submission::Submission;
-use api::changes::{Scan, ScanKind, ScanStatus};
+use api::changes::{Comparison, Scan, ScanStatus, UNHEALTHY_BASELINE, Windows};
 use ledger::id::{EvidenceId, QuestionId, StreamKey};
 use leptos::prelude::*;
 
@@ -52,7 +53,8 @@ pub(super) fn render_empty(leads: Leads) -> AnyView {
 /// The open requests. A stream's owner answers theirs with the finished scan.
 pub(super) fn render_requests(leads: Leads) -> AnyView {
     let requests = move || {
-        let (view, header) = (leads.view.read(), leads.page.header.read());
+        let view = leads.view.read();
+        let header = leads.page.header.read();
         let describe = |stream: &ScanStream| {
             let is_own = header.me.asks.contains(&stream.key) && leads.page.can_write();
             let scan = view.scans.iter().find(|scan| scan.stream == stream.key);
@@ -83,7 +85,8 @@ pub(super) fn render_requests(leads: Leads) -> AnyView {
 pub(super) fn render_progress(leads: Leads) -> AnyView {
     let running = move || {
         let view = leads.view.read();
-        let scans = view.scans.iter().filter(|it| matches!(it.status, ScanStatus::Running { .. }));
+        let scans =
+            view.scans.iter().filter(|scan| matches!(scan.status, ScanStatus::Running { .. }));
         scans
             .map(|scan| (scan.evidence, scan.stream.clone(), scan.source.clone()))
             .collect::<Vec<_>>()
@@ -127,47 +130,86 @@ pub(super) fn render_progress(leads: Leads) -> AnyView {
     view! { <For each=running key=Clone::clone children=render/> }.into_any()
 }
 
-/// For a section's header: what each scan covered, and which sources have none.
-pub(super) fn render_coverage(leads: Leads, kind: ScanKind) -> AnyView {
-    let scans = Memo::new(move |_| {
-        leads.view.read().scans.iter().filter(|scan| scan.kind == kind).cloned().collect::<Vec<_>>()
-    });
+/// Beneath the headline: what puts it in doubt, and the sources that it does not speak for.
+pub(super) fn render_gaps(leads: Leads) -> AnyView {
+    let scans = Memo::new(move |_| list_coverage(leads));
+    let warnings = move || {
+        let mut texts = Vec::new();
+        for scan in scans.read().iter() {
+            if let ScanStatus::Stopped(why) = &scan.status {
+                let why = why.trim_end_matches('.');
+                texts.push(format!("The scan of {} stopped: {why}.", scan.source));
+            }
+            texts.extend(scan.skipped.iter().filter(|text| *text == UNHEALTHY_BASELINE).cloned());
+        }
+        texts.into_iter().map(|text| notice(Tone::Warning, text)).collect_view()
+    };
     let missing = Memo::new(move |_| {
         let mut streams = leads.shared.read().streams.clone();
-        streams.retain(|stream| {
-            (if kind == ScanKind::Metrics { stream.has_metrics } else { stream.has_logs })
-                && scans.read().iter().all(|scan| scan.source != stream.source)
-        });
+        streams.retain(|stream| scans.read().iter().all(|scan| scan.source != stream.source));
         streams
     });
-    view! {
-        <div class="coverage grow">
-            {move || scans.get().into_iter().map(|scan| render_scan(leads, scan)).collect_view()}
-            {move || missing.get().into_iter().map(|it| render_missing(leads, it)).collect_view()}
-        </div>
-    }
-    .into_any()
+    let missing = move || {
+        missing.get().into_iter().map(|stream| render_missing(leads, stream)).collect_view()
+    };
+    view! { <div class="stack tight scan-gaps">{warnings} {missing}</div> }.into_any()
 }
 
-fn render_scan(leads: Leads, scan: Scan) -> AnyView {
-    let state = match &scan.status {
-        ScanStatus::Running { .. } => Some(status(Tone::Info, Icon::Clock, "Early results")),
-        ScanStatus::Stopped(why) => Some(status(Tone::Danger, Icon::Stop, why)),
-        ScanStatus::Complete => None,
-    };
-    let differs = leads.axis.get().is_some_and(|axis| axis.windows != scan.windows);
-    let windows = differs.then(|| {
-        format!(" Compared {} with {}.", scan.windows.incident.text(), scan.windows.baseline.text())
+/// What a scan of any kind of source covered.
+#[derive(Clone, PartialEq)]
+struct Coverage {
+    evidence: EvidenceId,
+    source: String,
+    windows: Windows,
+    status: ScanStatus,
+    text: String,
+    skipped: Vec<String>,
+}
+
+fn list_coverage(leads: Leads) -> Vec<Coverage> {
+    let mut all = Vec::new();
+    for scan in leads.view.read().scans.clone() {
+        let Scan { evidence, source, windows, status, coverage: text, skipped, .. } = scan;
+        all.push(Coverage { evidence, source, windows, status, text, skipped });
+    }
+    for scan in leads.services.read().comparisons.clone() {
+        let Comparison { evidence, source, windows, status, coverage: text, .. } = scan;
+        all.push(Coverage { evidence, source, windows, status, text, skipped: Vec::new() });
+    }
+    all
+}
+
+/// What each scan covered and skipped. It is open if no service stands out, which means only as
+/// much as was compared.
+pub(super) fn render_coverage(leads: Leads) -> AnyView {
+    let scans = Memo::new(move |_| list_coverage(leads));
+    let summary = Signal::derive(move || {
+        let describe = |scan: &Coverage| {
+            let is_whole =
+                scan.skipped.is_empty() && !matches!(scan.status, ScanStatus::Stopped(_));
+            format!("{}{}", scan.source, if is_whole { "" } else { " (in part)" })
+        };
+        scans.read().iter().map(describe).collect::<Vec<_>>().join(", ")
     });
-    let has_no_leads = leads.view.read_untracked().metrics.is_empty();
-    let skipped = scan.skipped.into_iter().map(|text| view! { <li>{text}</li> }).collect_view();
-    let skipped = (!skipped.is_empty()).then(|| {
-        view! { <details open=has_no_leads><summary class="link">"What was skipped"</summary> <ul>{skipped}</ul></details> }
-    });
+    let items = move || scans.get().into_iter().map(|scan| render_scan(leads, scan)).collect_view();
+    let list = move || view! { <ul class="scan-coverage">{items}</ul> };
+    let is_quiet = Signal::derive(move || leads.is_quiet());
+    Toggle::with_default("coverage", is_quiet).render_fold(
+        "What was compared",
+        summary,
+        list.into(),
+    )
+}
+
+fn render_scan(leads: Leads, scan: Coverage) -> AnyView {
+    let mut text = scan.text;
+    if leads.axis.get().is_some_and(|axis| axis.windows != scan.windows) {
+        let Windows { baseline, incident } = scan.windows;
+        text += &format!(" Compared {} with {}.", incident.text(), baseline.text());
+    }
+    let skipped = scan.skipped.into_iter().map(|text| view! { <p class="meta">{text}</p> });
     view! {
-        <div class="meta">
-            {id_chip(scan.evidence)} " " {state} " " {scan.coverage} {windows} " " {skipped}
-        </div>
+        <li><b>{scan.source}</b> " " {id_chip(scan.evidence)} " " {text} {skipped.collect_view()}</li>
     }
     .into_any()
 }

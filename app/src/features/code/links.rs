@@ -116,6 +116,21 @@ impl CodeLinks {
     /// Without JavaScript, and for a user who cannot query the stream, the link leads to the stream
     /// with the query filled in.
     pub(crate) fn render(self, text: String, line: Option<u32>, label: String) -> AnyView {
+        self.render_link(None, text, line, label)
+    }
+
+    /// Like [`Self::render`], with a class.
+    pub(crate) fn render_as(self, class: &'static str, text: String, label: String) -> AnyView {
+        self.render_link(Some(class), text, None, label)
+    }
+
+    fn render_link(
+        self,
+        class: Option<&'static str>,
+        text: String,
+        line: Option<u32>,
+        label: String,
+    ) -> AnyView {
         let stream = self.stream.get_value();
         let path = format!("s/{stream}?text={}", Url::escape(&text));
         let title = text.clone();
@@ -127,11 +142,15 @@ impl CodeLinks {
                 self.on_open.inspect(|on_open| on_open.run(()));
             }
         };
-        view! { <a href=self.page.path(&path) title=title on:click=on_click>{label}</a> }.into_any()
+        view! { <a class=class href=self.page.path(&path) title=title on:click=on_click>{label}</a> }.into_any()
+    }
+
+    pub(crate) fn may_query(self) -> bool {
+        self.page.can_write() && self.page.header.read().me.asks.contains(&self.stream.read_value())
     }
 
     /// Reuses an earlier result, unless the query is of the default branch, which moves.
-    fn open(self, text: &str, line: Option<u32>) -> bool {
+    pub(crate) fn open(self, text: &str, line: Option<u32>) -> bool {
         let stream = self.stream.get_value();
         let earlier = self.live.shown(|incident| find_code_run(&incident?.state, &stream, text));
         self.line.set_value(line);
@@ -140,7 +159,7 @@ impl CodeLinks {
             return true;
         }
         let page = self.page;
-        let may_query = page.can_write() && page.header.read().me.asks.contains(&stream);
+        let may_query = self.may_query();
         // There is nobody else to run it.
         let starts_solo = page.coordinates() && page.is_alone() && !page.header.read().solo;
         let (slug, text, seed) = (page.slug(), text.to_owned(), self.seed.get_value());

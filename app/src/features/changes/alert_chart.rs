@@ -1,0 +1,177 @@
+//! The large chart above the leads, as SVG markup in which all text is escaped.
+
+use super::axis::Axis;
+use super::shapes::{Plot, wrap_chart};
+use api::alerts::AlertChart;
+use api::changes::{Event, EventKind, MetricShift};
+use evidence::display::{format_tick, format_value};
+use evidence::time::Micros;
+use ledger::text::escape_html;
+
+/// In pixels: the room for the labels above the plot, and for the times below it.
+const TOP: f64 = 18.0;
+const BOTTOM: f64 = 22.0;
+/// The widths of labels in percent of the axis, in a chart of 500 px. A narrower one hides the time
+/// of impact and the word Baseline.
+const IMPACT_WIDTH: f64 = 36.0;
+const ALERT_WIDTH: f64 = 8.0;
+const BASELINE_WIDTH: f64 = 12.0;
+/// Leaves room for the label of the peak, in a chart without value ticks.
+const HEADROOM: f64 = 1.2;
+
+pub(crate) fn draw_alert_chart(
+    axis: Axis,
+    chart: &AlertChart,
+    events: &[Event],
+    height: f64,
+) -> String {
+    let mut plot = Plot::new(axis, TOP, height - BOTTOM);
+    plot.include_points(&chart.points);
+    plot.include(chart.threshold.unwrap_or(0.0));
+    plot.high = round_up(plot.high);
+    plot.low = -round_up(-plot.low);
+    if plot.high <= plot.low {
+        plot.high = 1.0;
+    }
+    let mut shapes = plot.draw_baseline();
+    let middle = if plot.low < 0.0 && plot.high > 0.0 { 0.0 } else { plot.low.midpoint(plot.high) };
+    for value in [plot.low, middle, plot.high] {
+        shapes += &plot.draw_level(value, "grid");
+        shapes += &format!(
+            "<text x=\"-7\" y=\"{:.1}\" text-anchor=\"end\">{}</text>",
+            plot.locate_value(value) + 4.0,
+            escape_html(&format_tick(value, &chart.unit))
+        );
+    }
+    shapes += &plot.draw_line(&chart.points, "series-1");
+    if let Some(threshold) = chart.threshold {
+        let side = if chart.fires_below { "below" } else { "above" };
+        let text = format!("Alerts {side} {}", format_value(threshold, &chart.unit));
+        shapes += &draw_labelled_level(plot, threshold, "threshold", &text);
+    }
+    shapes += &draw_times(plot, Some(chart.fired), events);
+    wrap_chart(height, &format!("{}: {} {}", chart.title, chart.figure, chart.comparison), &shapes)
+}
+
+/// For an incident without an alert. A lead's values come without their unit, so only its figure is
+/// labelled.
+pub(super) fn draw_lead_chart(
+    axis: Axis,
+    shift: &MetricShift,
+    events: &[Event],
+    height: f64,
+) -> String {
+    let mut plot = Plot::new(axis, TOP, height - BOTTOM);
+    plot.include_points(&shift.points);
+    plot.include(shift.after.unwrap_or(0.0));
+    plot.high *= HEADROOM;
+    let mut shapes = plot.draw_baseline() + &plot.draw_level(0.0, "grid");
+    shapes += &plot.draw_line(&shift.points, "series-1");
+    if let Some(after) = shift.after {
+        shapes += &draw_labelled_level(plot, after, "grid", &shift.after_text);
+    }
+    shapes += &draw_times(plot, None, events);
+    wrap_chart(height, &format!("{} over time", shift.title), &shapes)
+}
+
+/// The least number from `value` on whose half is round too. 8.9 gives 10, and 1.6 gives 2.
+fn round_up(value: f64) -> f64 {
+    if value <= 0.0 {
+        return 0.0;
+    }
+    let magnitude = 10_f64.powf(value.log10().floor());
+    let mut candidates =
+        [1.0, 2.0, 3.0, 4.0, 6.0, 8.0].map(|factor| factor * magnitude).into_iter();
+    candidates.find(|candidate| *candidate >= value).unwrap_or(10.0 * magnitude)
+}
+
+fn draw_labelled_level(plot: Plot, value: f64, class: &str, text: &str) -> String {
+    let y = plot.locate_value(value);
+    // At the top, a label above the line would run into those of the times.
+    let y = if y < TOP + 16.0 { y + 13.0 } else { y - 5.0 };
+    let label = format!("<text class=\"halo\" x=\"6\" y=\"{y:.1}\">{}</text>", escape_html(text));
+    plot.draw_level(value, class) + &label
+}
+
+/// The start of impact, the alert, the ticks, and a mark for each change.
+fn draw_times(plot: Plot, fired: Option<Micros>, events: &[Event]) -> String {
+    let axis = plot.axis;
+    let mut shapes = plot.draw_time(axis.onset) + &plot.draw_time(fired);
+    shapes += &draw_time_labels(axis, fired);
+    for tick in axis.list_ticks() {
+        shapes += &format!(
+            "<text x=\"{:.2}%\" y=\"{}\" text-anchor=\"middle\">{}</text>",
+            axis.locate(tick.at),
+            plot.bottom + 17.0,
+            tick.label
+        );
+    }
+    for event in events.iter().filter(|event| event.kind != EventKind::Alert) {
+        if axis.shows_change(event.at) {
+            shapes += &format!(
+                "<svg x=\"{:.2}%\" y=\"{}\"><path class=\"mark unknown\" d=\"M0-2 4 5h-8z\"/></svg>",
+                axis.locate(event.at),
+                plot.bottom
+            );
+        }
+    }
+    shapes
+}
+
+/// A label above the plot, beside the line at `x`.
+#[derive(Clone, Copy)]
+struct Label {
+    x: f64,
+    /// In percent of the axis.
+    left: f64,
+    right: f64,
+}
+
+impl Label {
+    /// The first side on which it stays on the axis and clear of the labels in `taken`.
+    fn place(x: f64, width: f64, prefers_left: bool, taken: Option<Self>) -> Option<Self> {
+        let mut sides =
+            [Self { x, left: x, right: x + width }, Self { x, left: x - width, right: x }];
+        if prefers_left {
+            sides.reverse();
+        }
+        let fits = |side: &Self| side.left >= 0.0 && side.right <= 100.0;
+        sides.into_iter().find(|side| fits(side) && !side.overlaps(taken))
+    }
+
+    fn overlaps(self, other: Option<Self>) -> bool {
+        other.is_some_and(|other| self.left < other.right && other.left < self.right)
+    }
+
+    /// `content` is markup.
+    fn draw(self, class: &str, content: &str) -> String {
+        let side = if self.left < self.x { "dx=\"-5\" text-anchor=\"end\"" } else { "dx=\"5\"" };
+        format!(
+            "<text class=\"halo {class}\" x=\"{:.2}%\" y=\"12\" {side}>{content}</text>",
+            self.x
+        )
+    }
+}
+
+/// A label that has no room is left out, the least important first.
+fn draw_time_labels(axis: Axis, fired: Option<Micros>) -> String {
+    let mut shapes = String::new();
+    let mut impact = None;
+    if let Some(onset) = axis.onset.filter(|at| axis.shows(*at)) {
+        let is_first = fired.is_none_or(|fired| onset <= fired);
+        impact = Label::place(axis.locate(onset), IMPACT_WIDTH, is_first, None);
+        let content = format!("Impact began<tspan class=\"minor\"> {}</tspan>", onset.clock());
+        shapes.extend(impact.map(|label| label.draw("label", &content)));
+    }
+    let fired = fired.filter(|at| axis.shows(*at));
+    let alert = fired.and_then(|at| Label::place(axis.locate(at), ALERT_WIDTH, false, impact));
+    shapes.extend(alert.map(|label| label.draw("label", "Alert")));
+
+    let window = axis.windows.baseline;
+    let x = axis.locate(window.start);
+    let baseline = Label { x, left: x, right: x + BASELINE_WIDTH };
+    if window.start < window.end && !baseline.overlaps(impact) && !baseline.overlaps(alert) {
+        shapes += &baseline.draw("minor", "Baseline");
+    }
+    shapes
+}

@@ -1,0 +1,151 @@
+//! The changes beneath the large chart. Each has a line of its own, with its icon at its time, so
+//! that labels cannot collide. The functions return markup in which all text is escaped.
+
+use super::axis::Axis;
+use crate::ui::icon::Icon;
+use api::changes::{Event, EventKind};
+use ledger::text::escape_html;
+
+/// More would push the leads off the first screen.
+const MAX_LINES: usize = 5;
+/// About how many characters fit across a laptop's chart, and how many the icon and the time take.
+const CHARS_PER_AXIS: f64 = 100.0;
+const FIXED_CHARS: usize = 14;
+
+/// Both lists are in the order of time.
+#[derive(Clone, Default, PartialEq)]
+pub(super) struct ChangeLines {
+    pub shown: Vec<Event>,
+    /// Those that are not on the axis, alerts, and the least relevant of too many.
+    pub folded: Vec<Event>,
+    /// Such as `6 earlier changes`.
+    pub fold_label: String,
+}
+
+impl ChangeLines {
+    /// `events` has the most relevant first.
+    pub fn choose(axis: Axis, events: &[Event]) -> Self {
+        let mut ranked: Vec<&Event> = events.iter().collect();
+        ranked.sort_by_key(|event| is_often_an_effect(event.kind));
+        let mut lines = Self::default();
+        for event in ranked {
+            let has_room = lines.shown.len() < MAX_LINES;
+            let is_shown =
+                has_room && event.kind != EventKind::Alert && axis.shows_change(event.at);
+            let list = if is_shown { &mut lines.shown } else { &mut lines.folded };
+            list.insert(list.partition_point(|other| other.at <= event.at), event.clone());
+        }
+        let are_earlier = lines.folded.iter().all(|event| axis.locate(event.at) < 0.0);
+        let which = if are_earlier { "earlier" } else { "other" };
+        let noun = if lines.folded.len() == 1 { "change" } else { "changes" };
+        lines.fold_label = format!("{} {which} {noun}", lines.folded.len());
+        lines
+    }
+}
+
+/// The key that dismisses a change.
+pub(crate) fn find_key(change: &Event) -> String {
+    format!("{} at {}", change.title, change.at.rfc3339())
+}
+
+fn is_often_an_effect(kind: EventKind) -> bool {
+    matches!(
+        kind,
+        EventKind::Restart
+            | EventKind::TargetAppeared
+            | EventKind::TargetVanished
+            | EventKind::TargetDown
+    )
+}
+
+/// The attributes of the list item that puts a change at its time.
+pub(super) struct Placement {
+    pub class: &'static str,
+    pub style: String,
+}
+
+/// The text goes left of the icon if it does not fit on the right, and has more room there.
+pub(super) fn place_change(axis: Axis, event: &Event) -> Placement {
+    let x = axis.locate(event.at);
+    let width = 100.0 * (event.title.chars().count() + FIXED_CHARS) as f64 / CHARS_PER_AXIS;
+    Placement {
+        class: if x > 50.0 && x + width > 100.0 { "change-line flip" } else { "change-line" },
+        style: format!("--x:{x:.2}%"),
+    }
+}
+
+/// Its icon, title and time.
+pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
+    let symbol = match event.kind {
+        EventKind::Deploy | EventKind::Rollout => Icon::Change,
+        EventKind::Setting => Icon::Toggle,
+        EventKind::Restart | EventKind::Reload => Icon::Undo,
+        EventKind::JobStart | EventKind::JobUnfinished => Icon::Play,
+        EventKind::Scaling => Icon::Columns,
+        EventKind::OomKill | EventKind::TargetDown => Icon::Stop,
+        EventKind::TargetAppeared => Icon::Plus,
+        EventKind::TargetVanished => Icon::Minus,
+        EventKind::Alert => Icon::Bell,
+        _ => Icon::Clock,
+    };
+    let (preposition, hint) = match event.uncertainty_secs {
+        0 => ("", String::new()),
+        secs => ("by ", format!(" title=\"Up to {secs} s earlier\"")),
+    };
+    format!(
+        "<span class=\"change-icon\"><span class=\"{}\"></span></span>\
+         <span class=\"what\" title=\"{}\">{}</span> \
+         <time class=\"meta\" datetime=\"{}\"{hint}>{preposition}{}</time>",
+        symbol.class(),
+        escape_html(&event.detail),
+        draw_title(event),
+        event.at.rfc3339(),
+        axis.format_time(event.at),
+    )
+}
+
+/// The title with its subject in bold. That of an earlier release's deploy lacks the versions.
+fn draw_title(event: &Event) -> String {
+    let Event { title, subject, after, .. } = event;
+    let with_version = format!("{subject} {after}");
+    let name =
+        if !after.is_empty() && title.starts_with(&with_version) { &with_version } else { subject };
+    let mut html = match title.strip_prefix(name.as_str()) {
+        Some(rest) if !name.is_empty() => {
+            format!("<b>{}</b>{}", escape_html(name), escape_html(rest))
+        }
+        _ => escape_html(title),
+    };
+    if !title.contains(after.as_str()) {
+        html += &escape_html(&match event.find_versions() {
+            Some((old, new)) => format!(", {old} → {new}"),
+            None => format!(": {after}"),
+        });
+    }
+    html
+}
+
+/// For the overview, where each line is a link to `page`.
+#[cfg(feature = "ssr")]
+pub(crate) fn draw_change_lines(axis: Axis, events: &[Event], page: &str) -> String {
+    let ChangeLines { shown, folded, fold_label } = ChangeLines::choose(axis, events);
+    let page = escape_html(page);
+    let mut items = String::new();
+    for event in &shown {
+        let Placement { class, style } = place_change(axis, event);
+        items += &format!(
+            "<li class=\"{class}\" style=\"{style}\">\
+             <a class=\"change-face\" href=\"{page}\">{}</a></li>",
+            draw_change(axis, event)
+        );
+    }
+    if !folded.is_empty() {
+        items += &format!(
+            "<li class=\"older\"><a class=\"link\" href=\"{page}?all_changes=true\">{fold_label}</a></li>"
+        );
+    }
+    if items.is_empty() {
+        return items;
+    }
+    format!("<ol class=\"change-lines\" aria-label=\"Changes\">{items}</ol>")
+}

@@ -1,0 +1,169 @@
+//! The sentences and small charts of a row, as markup in which all text is escaped.
+
+use super::axis::Axis;
+use super::shapes::{Plot, wrap_chart};
+use api::changes::{MetricShift, Sentence, Signal};
+use evidence::time::Window;
+use ledger::text::escape_html;
+use leptos_router::location::Url;
+
+/// In pixels. Two lines need more room than one.
+const SPARK_HEIGHT: f64 = 32.0;
+const SPARK_HEIGHT_WITH_PEERS: f64 = 44.0;
+/// Keeps a line that did not move away from the top, where it would look like a peak.
+const STEADY_HEADROOM: f64 = 1.4;
+
+pub(super) const GUESS_HINT: &str = "Not in the catalog: read from the metric’s name and labels";
+
+/// The address that opens the row of a service on `page`.
+pub(crate) fn link_row(page: &str, service: &str) -> String {
+    format!("{page}?service={}#{}", Url::escape(service), name_row(service))
+}
+
+/// The ID of a row's element. Any name gives a valid one, and different names give different ones.
+pub(super) fn name_row(service: &str) -> String {
+    let mut id = "service-".to_owned();
+    for byte in service.bytes() {
+        if byte.is_ascii_alphanumeric() || byte == b'-' {
+            id.push(char::from(byte));
+        } else {
+            id += &format!("_{byte:02x}");
+        }
+    }
+    id
+}
+
+/// Makes the first occurrence of `emphasis` bold that is not inside a longer word or number.
+pub(super) fn emphasize(text: &str, emphasis: &str) -> String {
+    for (start, _) in text.match_indices(emphasis).filter(|_| !emphasis.is_empty()) {
+        let (before, rest) = text.split_at(start);
+        let (_, after) = rest.split_at(emphasis.len());
+        let is_inside = before.ends_with(|letter: char| letter.is_alphanumeric() || letter == '.')
+            || after.starts_with(char::is_alphanumeric);
+        if !is_inside {
+            let [before, emphasis, after] = [before, emphasis, after].map(escape_html);
+            return format!("{before}<b>{emphasis}</b>{after}");
+        }
+    }
+    escape_html(text)
+}
+
+/// A sentence about a log pattern: its first words in the colour of `tone`, and its message as code.
+pub(crate) fn draw_log_line(sentence: &Sentence, tone: &str) -> String {
+    let (label, message) =
+        sentence.text.split_at(sentence.text.find(&sentence.emphasis).unwrap_or(0));
+    let [label, message] = [label, message].map(escape_html);
+    format!("<span class=\"log-label {tone}\">{label}</span><code>{message}</code>")
+}
+
+/// For the overview, where a sentence has no links.
+#[cfg(feature = "ssr")]
+pub(crate) fn draw_sentence(sentence: &Sentence) -> String {
+    let mut html = emphasize(&sentence.text, &sentence.emphasis);
+    if !sentence.detail.is_empty() {
+        html += &format!(" <span class=\"meta\">{}</span>", escape_html(&sentence.detail));
+    }
+    if sentence.is_guess {
+        html += &format!(" <span class=\"guess\" title=\"{GUESS_HINT}\">guess</span>");
+    }
+    html
+}
+
+/// For the overview, where a chart has no link.
+#[cfg(feature = "ssr")]
+pub(crate) fn draw_cell(axis: Axis, signal: &Signal) -> String {
+    let Cell { heading, chart } = Cell::of_signal(axis, signal, &signal.shift.title);
+    format!(
+        "<div class=\"cell\"><p class=\"cell-heading\">{heading}</p>\
+         <div class=\"chart\">{chart}</div></div>"
+    )
+}
+
+/// A small chart, and the label and figures above it.
+pub(super) struct Cell {
+    pub heading: String,
+    pub chart: String,
+}
+
+impl Cell {
+    /// A signal that did not move shows its typical value in grey.
+    pub fn of_signal(axis: Axis, signal: &Signal, label: &str) -> Self {
+        let shift = &signal.shift;
+        let tone = if signal.stands_out() && signal.kind.is_symptom() { "danger" } else { "info" };
+        if let Some(peers) = &signal.peers {
+            let [own, others] = [shift, peers].map(|shift| escape_html(&shift.after_text));
+            let figures = format!("<b>{own}</b> vs {others}");
+            let description = format!(
+                "{label}: {} on {}, {} on its peers",
+                shift.after_text,
+                signal.instance.as_deref().unwrap_or_default(),
+                peers.after_text
+            );
+            let mut plot = Plot::new(axis, 1.0, SPARK_HEIGHT_WITH_PEERS - 1.0);
+            plot.include_points(&shift.points);
+            plot.include_points(&peers.points);
+            let lines =
+                plot.draw_line(&peers.points, "neutral") + &plot.draw_line(&shift.points, "danger");
+            return Self::new(label, &figures, draw_spark(plot, &description, &lines));
+        }
+        if signal.stands_out() || shift.began.is_some() {
+            return Self::of_change(axis, shift, label, tone);
+        }
+        let typical = if shift.before.is_some() { &shift.before_text } else { &shift.after_text };
+        let description = format!("{label}: {typical}, no clear change");
+        Self::new(label, &escape_html(typical), draw_series(axis, shift, &description, "neutral"))
+    }
+
+    pub fn of_change(axis: Axis, shift: &MetricShift, label: &str, tone: &str) -> Self {
+        let MetricShift { before_text: before, after_text: after, .. } = shift;
+        let description = format!("{label}: {before} before, {after} at worst");
+        Self::new(label, &draw_delta(before, after), draw_series(axis, shift, &description, tone))
+    }
+
+    /// `counts` are those of equal parts of `window`, and `figures` is markup.
+    pub fn of_counts(axis: Axis, figures: &str, counts: &[u64], window: Window) -> Self {
+        let plot = Plot::new(axis, 1.0, SPARK_HEIGHT - 1.0);
+        let chart = draw_spark(plot, "Lines over time", &plot.draw_bars(counts, window));
+        Self::new("Lines", figures, chart)
+    }
+
+    /// `figures` is markup.
+    pub fn new(label: &str, figures: &str, chart: String) -> Self {
+        let heading = format!(
+            "<span class=\"meta\">{}</span> <span class=\"figures\">{figures}</span>",
+            escape_html(label)
+        );
+        Self { heading, chart }
+    }
+}
+
+pub(super) fn draw_delta(before: &str, after: &str) -> String {
+    format!("{} → <b>{}</b>", escape_html(before), escape_html(after))
+}
+
+fn draw_series(axis: Axis, shift: &MetricShift, description: &str, tone: &str) -> String {
+    let mut plot = Plot::new(axis, 1.0, SPARK_HEIGHT - 1.0);
+    plot.include_points(&shift.points);
+    if tone == "neutral" {
+        plot.high *= STEADY_HEADROOM;
+    }
+    draw_spark(plot, description, &plot.draw_line(&shift.points, tone))
+}
+
+fn draw_spark(plot: Plot, description: &str, lines: &str) -> String {
+    let shapes = plot.draw_baseline() + &plot.draw_time(plot.axis.onset) + lines;
+    wrap_chart(plot.bottom + 1.0, description, &shapes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_figure_is_not_found_inside_a_name() {
+        assert_eq!(
+            emphasize("Calls to <db-01> fell to 0, from 1.0/s", "0"),
+            "Calls to &lt;db-01&gt; fell to <b>0</b>, from 1.0/s"
+        );
+    }
+}

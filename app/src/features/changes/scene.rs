@@ -1,0 +1,137 @@
+//! What is above the rows: the headline, the large chart with its changes, and the map.
+
+use super::alert_chart::{draw_alert_chart, draw_lead_chart};
+use super::axis::Axis;
+use super::events::render_changes;
+use super::facts::emphasize;
+use super::map::draw_map;
+use super::page::Leads;
+use super::shapes::keep_visible;
+use super::status::render_gaps;
+use crate::ui::dom::closest;
+use api::alerts::AlertChart;
+use api::changes::MetricShift;
+use ledger::text::escape_html;
+use leptos::ev::MouseEvent;
+use leptos::prelude::*;
+
+/// In pixels.
+const CHART_HEIGHT: f64 = 164.0;
+
+/// Both parts are markup.
+#[derive(Clone, Default, PartialEq)]
+struct Figure {
+    caption: String,
+    chart: String,
+}
+
+pub(super) fn render_scene(leads: Leads) -> AnyView {
+    let is_shown = move |key: &str| !leads.is_dismissed(key);
+    let headline =
+        Memo::new(move |_| leads.services.read().summarize(&leads.view.read(), &is_shown));
+    let second_line = Memo::new(move |_| {
+        let services = leads.services.read();
+        let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
+        first.map(|service| service.second_line.clone()).unwrap_or_default()
+    });
+    let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());
+    let map = Memo::new(move |_| {
+        let view = leads.services.read();
+        let mut services = view.services.clone();
+        services.retain(|service| is_shown(&service.key));
+        draw_map(&services, &view.edges, &leads.page.path("changes"))
+    });
+    let open_row = move |event: MouseEvent| {
+        let link = closest(&event, "[data-service]");
+        if let Some(name) = link.and_then(|link| link.get_attribute("data-service"))
+            && !(event.ctrl_key() || event.meta_key() || event.shift_key())
+        {
+            event.prevent_default();
+            leads.open_rows.reveal(name);
+        }
+    };
+    view! {
+        <div class="scene">
+            <h2 class="headline" aria-live="polite">{headline}</h2>
+            <p>{second_line}</p>
+            {render_gaps(leads)}
+            <div class="scene-body">
+                <figure class="alert-figure">
+                    <figcaption class="alert-title" inner_html=move || figure.get().caption></figcaption>
+                    <div class="chart alert-plot" inner_html=move || figure.get().chart></div>
+                    {render_changes(leads)}
+                </figure>
+                <div class="map-frame" on:click=open_row inner_html=move || map.get()></div>
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+/// The alert's series, or else the first lead.
+fn draw_figure(leads: Leads) -> Option<Figure> {
+    let axis = leads.axis.get()?;
+    let events = leads.list_events();
+    let alert = leads.alert.read();
+    let alert = alert.as_ref().filter(|chart| !keep_visible(axis, &chart.points).is_empty());
+    if !alert.is_some_and(|chart| covers_window(axis, chart))
+        && let Some(LeadSeries { shift, sentence, place }) = find_first_series(leads)
+    {
+        let caption = format!(
+            "<span>{}</span> <span class=\"meta push\">{}</span>",
+            emphasize(&sentence, &shift.after_text),
+            escape_html(&place)
+        );
+        return Some(Figure {
+            caption,
+            chart: draw_lead_chart(axis, &shift, &events, CHART_HEIGHT),
+        });
+    }
+    let alert = alert?;
+    let name = if alert.name == alert.title { "" } else { &alert.name };
+    let [title, figure, comparison, name] =
+        [alert.title.as_str(), &alert.figure, &alert.comparison, name].map(escape_html);
+    let caption = format!(
+        "<b>{title}: {figure}</b> <span class=\"figures\">{comparison}</span> \
+         <span class=\"meta push\">{name}</span>"
+    );
+    Some(Figure { caption, chart: draw_alert_chart(axis, alert, &events, CHART_HEIGHT) })
+}
+
+/// The alert's series was read once, so a later scan can leave its chart mostly blank.
+fn covers_window(axis: Axis, chart: &AlertChart) -> bool {
+    let window = axis.windows.incident;
+    let middle = window.start.plus_secs(window.secs() / 2);
+    chart.points.last().is_some_and(|(at, _)| *at >= middle)
+}
+
+struct LeadSeries {
+    shift: MetricShift,
+    sentence: String,
+    place: String,
+}
+
+/// The first signal of the first service that stands out, or else the strongest single series.
+fn find_first_series(leads: Leads) -> Option<LeadSeries> {
+    let is_usable =
+        |shift: &MetricShift| !shift.points.is_empty() && !leads.is_dismissed(&shift.key);
+    let services = leads.services.read();
+    if let Some(service) = services.find_first_lead(&|key| !leads.is_dismissed(key)) {
+        let keys = service.sentences.iter().map(|sentence| &sentence.key);
+        let stated =
+            keys.filter_map(|key| service.signals.iter().find(|one| one.shift.key == *key));
+        if let Some(signal) = stated.chain(&service.signals).find(|signal| is_usable(&signal.shift))
+        {
+            let shift = signal.shift.clone();
+            return Some(LeadSeries {
+                shift,
+                sentence: signal.text.clone(),
+                place: signal.service.clone(),
+            });
+        }
+    }
+    let view = leads.view.read();
+    let shift = view.metrics.iter().map(|lead| &lead.shift).find(|shift| is_usable(shift))?;
+    let sentence = format!("{}: {} → {}", shift.title, shift.before_text, shift.after_text);
+    Some(LeadSeries { shift: shift.clone(), sentence, place: shift.scope.clone() })
+}

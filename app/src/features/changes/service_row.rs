@@ -1,0 +1,170 @@
+//! The row of a service: at most three sentences, and three charts.
+
+use super::actions::{Link, render_text};
+use super::axis::Axis;
+use super::facts::{Cell, GUESS_HINT, draw_log_line, emphasize, link_row, name_row};
+use super::page::Leads;
+use super::service_details::{choose_commits, render_details};
+use super::services::is_to_check;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
+use api::changes::{Instance, Sentence, Service, Signal as Measured};
+use api::explore::Severity;
+use evidence::display::format_count;
+use ledger::text::escape_html;
+use leptos::ev::MouseEvent;
+use leptos::prelude::*;
+
+/// More peers are counted instead of named.
+const MAX_NAMED_PEERS: usize = 2;
+
+/// An item of a list. Its name is a link, so that it expands without JavaScript.
+pub(super) fn render_service(leads: Leads, axis: Axis, rank: usize, service: &Service) -> AnyView {
+    let id = name_row(&service.name);
+    let name = StoredValue::new(service.name.clone());
+    let key = service.key.clone();
+    let is_open = Signal::derive(move || leads.open_rows.is_open(&name.read_value()));
+    let url = link_row(&leads.page.path("changes"), &service.name);
+    let toggle = move |event: MouseEvent| {
+        event.prevent_default();
+        leads.open_rows.set_open(name.get_value(), !is_open.get_untracked());
+    };
+    let open = move |event: MouseEvent| {
+        event.prevent_default();
+        leads.open_rows.set_open(name.get_value(), true);
+    };
+    let mut commits = choose_commits(leads, axis, service)
+        .map(|_| view! { <a class="link" href=url.clone() on:click=open>"Commits"</a> }.into_any());
+    let legend = draw_legend(axis, service).map(|html| {
+        view! { <div class="peers"><ul class="legend" inner_html=html></ul> {commits.take()}</div> }
+    });
+    let sentences = service.sentences.iter().map(|sentence| {
+        let is_of_deploy = service.events.iter().any(|event| {
+            event.find_revisions().is_some()
+                && sentence.key.is_empty()
+                && event.cite() == sentence.citation
+        });
+        let commits = if is_of_deploy { commits.take() } else { None };
+        view! { <p>{render_sentence(leads, service, sentence)} " " {commits}</p> }
+    });
+    let sentences = sentences.collect_view();
+    let cells = service.charts.iter().map(|signal| {
+        let cell = Cell::of_signal(axis, signal, &label_chart(service, signal));
+        render_cell(cell, Link::to_signal(leads, signal))
+    });
+    let observers = name_observers(service).map(|text| view! { <p class="meta">{text}</p> });
+    let rank = is_to_check(service.state).then(|| view! { <span class="rank meta">{rank}</span> });
+    view! {
+        <li class="svc" id=id class:dismissed=move || leads.is_dismissed(&key)>
+            <div class="svc-row">
+                <div class="svc-text">
+                    <h3>
+                        {rank} " "
+                        <a href=url aria-expanded=move || is_open.get().to_string() on:click=toggle>
+                            {service.name.clone()} {icon(Icon::Down)}
+                        </a>
+                        " " <span class="meta">{service.remark.clone()}</span>
+                    </h3>
+                    {sentences}
+                </div>
+                <div class="cells">{legend} {cells.collect_view()} {observers}</div>
+            </div>
+            {render_details(leads, axis, service, is_open)}
+        </li>
+    }
+    .into_any()
+}
+
+pub(super) fn render_cell(cell: Cell, link: Option<Link>) -> AnyView {
+    view! {
+        <div class="cell">
+            {render_text(link, "cell-heading", cell.heading)}
+            <div class="chart" inner_html=cell.chart></div>
+        </div>
+    }
+    .into_any()
+}
+
+/// Its title, without the name that the row already shows.
+fn label_chart(service: &Service, signal: &Measured) -> String {
+    let title = &signal.shift.title;
+    title.strip_suffix(&format!(" to {}", service.name)).unwrap_or(title).to_owned()
+}
+
+/// A service that counts no errors itself shows those that a caller saw, and says so.
+fn name_observers(service: &Service) -> Option<String> {
+    let mut callers: Vec<&str> = Vec::new();
+    for signal in service.charts.iter().filter(|signal| signal.service != service.name) {
+        if signal.callee.is_some() && !callers.contains(&signal.service.as_str()) {
+            callers.push(&signal.service);
+        }
+    }
+    if callers.is_empty() {
+        None
+    } else {
+        Some(format!("Calls as seen by {}", callers.join(" and ")))
+    }
+}
+
+/// Its text opens the query or the log lines behind it.
+fn render_sentence(leads: Leads, service: &Service, sentence: &Sentence) -> AnyView {
+    let overall = service.overall.iter().flatten();
+    let mut signals = service.signals.iter().chain(&service.charts).chain(overall);
+    let signal = signals.find(|signal| signal.shift.key == sentence.key);
+    let pattern = leads.view.read().patterns.iter().find(|lead| lead.key == sentence.key).cloned();
+    let text = match pattern {
+        Some(lead) => {
+            let tone = if lead.pattern.severity == Severity::Error { "danger" } else { "warning" };
+            render_text(Link::to_pattern(leads, &lead), "fact", draw_log_line(sentence, tone))
+        }
+        None => {
+            let link = signal.and_then(|signal| Link::to_signal(leads, signal));
+            render_text(link, "fact", emphasize(&sentence.text, &sentence.emphasis))
+        }
+    };
+    let guess =
+        sentence.is_guess.then(|| view! { <span class="guess" title=GUESS_HINT>"guess"</span> });
+    view! { {text} " " <span class="meta">{sentence.detail.clone()}</span> " " {guess} }.into_any()
+}
+
+/// The items that name the two lines of the charts. `None` unless they show an instance against its
+/// peers.
+fn draw_legend(axis: Axis, service: &Service) -> Option<String> {
+    let name = service.charts.iter().find(|signal| signal.peers.is_some())?.instance.as_ref()?;
+    let mut own = format!("<b>{}</b>", escape_html(name));
+    let mut peers = "its peers".to_owned();
+    if let Some(instance) = service.instances.iter().find(|instance| instance.name == *name) {
+        if !instance.version.is_empty() {
+            own += &format!(" on <b>{}</b>", escape_html(&instance.version));
+            own.extend(instance.deployed.map(|at| format!(", deployed {}", axis.relate(at, 0))));
+        }
+        let others: Vec<&Instance> = service
+            .instances
+            .iter()
+            .filter(|other| !other.differs && other.name != *name)
+            .collect();
+        if !others.is_empty() {
+            peers = escape_html(&describe_peers(&others));
+        }
+    }
+    Some(format!(
+        "<li><i class=\"swatch danger\"></i><span>{own}</span></li>\
+         <li><i class=\"swatch neutral\"></i><span>{peers}</span></li>"
+    ))
+}
+
+/// Such as `mail-01 on 2.7.0`, or `5 peers` if they run several versions.
+fn describe_peers(peers: &[&Instance]) -> String {
+    let mut text = if peers.len() > MAX_NAMED_PEERS {
+        format_count(peers.len(), "peer")
+    } else {
+        peers.iter().map(|peer| peer.name.as_str()).collect::<Vec<_>>().join(" and ")
+    };
+    if let Some(Instance { version, .. }) = peers.first()
+        && !version.is_empty()
+        && peers.iter().all(|peer| peer.version == *version)
+    {
+        text += &format!(" on {version}");
+    }
+    text
+}
