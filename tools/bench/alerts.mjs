@@ -1,15 +1,12 @@
 // Time to resolve a large alert group, beside a small one, and time of a first pass. Part of `cargo xtask bench`.
 //
-// The pass covers the metrics of samples/tickets. With INQUEST_CONFIG set to the file of `cargo xtask lab tickets`, it covers all its sources.
+// The pass covers the metrics of samples/tickets. first-screen.mjs times one with logs and traces.
 
-import { readFile } from "node:fs/promises";
 import { performance } from "node:perf_hooks";
-import process from "node:process";
-import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../../tests/browser/agents.mjs";
 import { until } from "../../tests/browser/desk.mjs";
 import { startIdleRoom } from "../../tests/browser/load.mjs";
-import { serveArchive } from "../../tests/browser/prometheus.mjs";
+import { METRICS, describeMetrics, serveMetrics } from "../../tests/browser/recordings.mjs";
 import { sample, startRoom } from "../../tests/browser/stub.mjs";
 
 const OVERVIEW_LOADS = 51;
@@ -41,23 +38,18 @@ async function measureResolution(api, count) {
  * @returns {Promise<void>}
  */
 export async function measureFirstPass(report) {
-  const [{ name, labels, time }] = JSON.parse(String(await sample("tickets/truth.json"))).incidents[1].alerts;
-  const expression = String(await sample("tickets/alert-rules.yml")).match(`${name}\\s+expr: (.*)`)?.[1] ?? "";
-  const generatorURL = `http://prometheus.example/graph?g0.expr=${encodeURIComponent(expression)}`;
-  const alerts = [{ status: "firing", labels: { alertname: name, ...labels }, startsAt: time, generatorURL }];
-  const lab = process.env.INQUEST_CONFIG;
-  const prometheus = lab ? undefined : await serveArchive(fileURLToPath(new URL("../../tests/samples/tickets/tsdb.tar.gz", import.meta.url)));
-  const sources = lab ? await readFile(lab, "utf8") : `[[source]]\nname = "prometheus-main"\nkind = "prometheus"\nurl = "${prometheus?.url}"`;
-  const room = await startRoom(`${sources}\n[alerts]\nfirst_pass = true\n`, "prometheus-main");
+  const webhook = JSON.parse(String(await sample("tickets/alert-2.json")));
+  const prometheus = await serveMetrics("tickets");
+  const room = await startRoom(`${describeMetrics(prometheus)}[alerts]\nfirst_pass = true\n`, METRICS);
   try {
     const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
     const start = performance.now();
-    const { incident } = await api.call("/webhooks/alertmanager", { groupKey: name, alerts });
+    const { incident } = await api.call("/webhooks/alertmanager", webhook);
     const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${incident}`)).json();
     await until("the end of the first pass", async () => !(await load()).is_running, 120_000);
     const seconds = (performance.now() - start) / 1000;
     const { leads, skipped } = await load();
-    report(`first pass on the tickets' ${lab ? "sources" : "metrics"}`, seconds, "s", "< 5", seconds < 5 && leads.length > 0 && skipped.length === 0);
+    report("first pass on the tickets' metrics", seconds, "s", "< 5", seconds < 5 && leads.length > 0 && skipped.length === 0);
     const times = [];
     for (let round = 0; round < OVERVIEW_LOADS; round += 1) {
       const asked = performance.now();
@@ -68,7 +60,7 @@ export async function measureFirstPass(report) {
     report("overview after a first pass, median", median, "ms", "<= 10", median <= 10);
   } finally {
     await room.stop();
-    await prometheus?.stop();
+    await prometheus.stop();
   }
 }
 

@@ -16,6 +16,7 @@ import { findChromium, launchBrowser, openPage } from "../../tests/browser/suppo
 import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
+import { measureFirstScreen } from "./first-screen.mjs";
 import { measureGit } from "./git.mjs";
 import { measureHistory } from "./history.mjs";
 import { measureMcp } from "./mcp.mjs";
@@ -368,7 +369,7 @@ await prometheus.stop();
 
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
-  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureTraces,
+  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureTraces,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.
