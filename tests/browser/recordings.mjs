@@ -62,3 +62,14 @@ export async function openFromAlert(incident, sources) {
     throw error;
   }
 }
+
+/** Scans `streams` in a new solo incident of the room. `windows` has `from`, `to` and any other fields of a scan. Returns its `slug`, its `rest` client and the data of its `page`. */
+export async function scanStreams(room, streams, windows) {
+  const sources = Object.fromEntries(streams.map((stream, index) => [`sources[${index}]`, stream]));
+  const slug = await room.ada.send("open-incident", { title: "Recorded", severity: "2", onset: windows.from, description: "", labels: "", streams: "", solo: "on", ...sources });
+  const rest = restClient(room.address, createToken(room.data, slug, { user: "Ada" }), `/incidents/${slug}`);
+  for (const stream of streams) await rest.call("/analyses/queries", { analysis: "changes", stream, ...windows });
+  await until("the end of the scans", async () => !(await rest.call("/analyses/changes")).pending, 120_000);
+  const { view: page } = await (await room.ada.get(`/rpc/changes?slug=${slug}`)).json();
+  return { slug, rest, page };
+}
