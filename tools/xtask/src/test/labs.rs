@@ -14,10 +14,11 @@ struct Dataset {
     arguments: &'static [&'static str],
 }
 
-const DATASETS: [Dataset; 3] = [
+const DATASETS: [Dataset; 4] = [
     Dataset { tests: "tests/lab", arguments: &[] },
     Dataset { tests: "tests/lab/shop", arguments: &["shop"] },
     Dataset { tests: "tests/lab/tickets", arguments: &["tickets", "--no-traces"] },
+    Dataset { tests: "tests/lab/parcels", arguments: &["parcels", "--no-traces"] },
 ];
 
 /// A running Prometheus and search engine. Dropping it stops them.
