@@ -12,13 +12,14 @@ mod custom;
 mod entry;
 mod file;
 pub(super) mod guess;
+pub(super) mod health;
 mod index;
 #[cfg(test)]
 mod tests;
 
 pub(super) use condition::Condition;
 pub use custom::CustomEntries;
-pub(super) use entry::{Entry, Meaning, MetricType, Unit};
+pub(super) use entry::{Entry, Limit, Meaning, MetricType, Peer, Unit};
 pub use file::CatalogError;
 pub(super) use file::can_have_type;
 pub(super) use index::escape_name;

@@ -18,6 +18,8 @@ const MAX_BYTES: usize = 9_500_000;
 const SCREENING_REQUESTS: usize = 440;
 const SCREENING_BYTES: usize = 6_500_000;
 const SCREENING_TIME: Duration = Duration::from_secs(300);
+/// Figures are estimated beyond this, so that fetching them never stops a scan.
+const FIGURE_BYTES: usize = 9_000_000;
 /// A source that keeps failing is probably overloaded.
 const MAX_FAILURES_IN_A_ROW: usize = 3;
 const MAX_NOTES: usize = 12;
@@ -192,6 +194,11 @@ impl<'a> Client<'a> {
             && self.requests < SCREENING_REQUESTS
             && self.bytes < SCREENING_BYTES
             && self.started.elapsed() < SCREENING_TIME
+    }
+
+    /// Whether the two requests for a batch of figures fit.
+    pub fn can_fetch_figures(&self) -> bool {
+        self.stopped.is_none() && self.requests + 2 <= MAX_REQUESTS && self.bytes < FIGURE_BYTES
     }
 
     pub fn skip(&mut self, note: String) {

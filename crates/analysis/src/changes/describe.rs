@@ -1,25 +1,31 @@
-//! Puts a track into words and figures.
+//! Puts a track into a signal: its query, its figures, its words, and the instance that differs.
+//!
+//! If one instance moved and its peers did not, the signal is that instance's, and the same query for
+//! the others gives `peers`. For example, calls to `db-01` take 20 ms and those to `db-02` take 8 s.
+//! The signal is "Calls to db-02 take 8 s", and its peers have 20 ms.
 
-use super::catalog::MetricType;
+use super::directory::find_only;
+use super::figures::{Answer, Answers, Figure, STORED_DIGITS, Statistic};
 use super::listing::Listing;
-use super::promql::select;
-use super::query::write_query;
+use super::naming::{
+    fill_in, find_unit, is_of_requests, write_qualifier, write_route, write_title,
+};
+use super::query::{Part, write_query};
 use super::samples::Grid;
-use super::score::{Scale, Scored, average};
-use super::track::{Key, Measure, Member, Track};
+use super::score::{MOVED, Scored};
+use super::series::Labels;
+use super::stopped::Stop;
+use super::track::{Key, Measure, Member, Track, Values, combine};
 use super::view::to_key;
+use super::wording::{Wording, format_figure, round_to_digits, write_sentence_with};
 use api::changes::{MetricShift, Signal, SignalKind};
-use evidence::display::{format_value, query_title};
-use evidence::promql::unit_of;
-use evidence::query::Ask;
-use evidence::statistics::median;
+use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-const MAX_HELP_CHARS: usize = 64;
+/// More make a scope hard to read. The query has them all.
 const MAX_SCOPE_LABELS: usize = 4;
 const MAX_NAMED_INSTANCES: usize = 2;
-const MAX_POINTS: usize = 60;
 const ABSENT: &str = "No series";
 
 #[derive(Clone, Copy)]
@@ -29,188 +35,283 @@ pub(super) struct Describer<'a> {
     /// The label filter of the scan.
     pub matchers: &'a str,
     pub tracks: &'a [Track<'a>],
+    /// A figure whose query is not among them is estimated from the samples.
+    pub answers: &'a Answers,
+}
+
+/// A shift, and what else its sentence needs.
+struct Measured {
+    shift: MetricShift,
+    /// The number of requests behind its figure for the window.
+    requests: Option<f64>,
 }
 
 impl Describer<'_> {
-    pub fn describe_signal(&self, scored: &Scored<'_>) -> Signal {
-        let key = &scored.track.key;
-        let shift = MetricShift { labels: Vec::new(), ..self.describe(scored, true) };
-        let mut signal = Signal::new(&key.service, scored.kind(), shift);
-        (signal.callee, signal.is_total) = (key.callee.clone(), key.is_total);
+    /// With a `stop`, it describes that instead of what was scored.
+    pub fn describe_signal(&self, scored: &Scored<'_>, stop: Option<Stop>) -> Signal {
+        let track = scored.track;
+        let Track { key, entry, .. } = track;
+        let part = if stop.is_some() { Part::stopped(track) } else { self.choose_part(scored) };
+        let Measured { mut shift, requests } = self.measure_scored(scored, &part, stop);
+        shift.labels.clear();
+        let kind = if stop.is_some() { SignalKind::Stopped } else { scored.kind() };
+        let mut signal = Signal::new(&key.service, kind, shift);
+        signal.callee.clone_from(&key.callee);
+        signal.messages.clone_from(&key.messages);
+        signal.family.clone_from(&entry.family);
+        signal.is_total = key.is_total;
+        signal.is_guess = entry.is_guess;
+
+        let mut place = "";
+        if let Some(member) = part.members.first().filter(|_| part.is_by_instance) {
+            if key.callee.is_none() || member.is_callee_instance {
+                signal.instance = Some(member.instance.clone());
+                signal.peers = Some(self.describe_peers(scored));
+            } else {
+                place = &member.instance;
+            }
+        } else if key.kind == SignalKind::Down || self.is_on_one_of_several(track) {
+            place = find_only(track.members.iter().map(|member| &*member.instance)).unwrap_or("");
+        }
+        let labels = self.find_labels(track);
+        let route = if is_of_requests(track) { write_route(track, &labels) } else { String::new() };
+        let has_limit = part.members.iter().any(|member| member.limit.is_some());
+        let is_count = key.measure == Measure::Rate && entry.is_histogram_count(key.metric);
+        let has_template = !has_limit && !is_count && key.measure != Measure::Share;
+        let wording = Wording {
+            route: &route,
+            requests,
+            is_of_requests: Some(is_of_requests(track)),
+            template: &fill_in(if has_template { &entry.sentence } else { "" }, track),
+            suffix: if has_limit { " of the limit" } else { "" },
+            qualifier: &write_qualifier(track, &self.list_distinct(track, &labels), &route),
+            place,
+        };
+        signal.text = write_sentence_with(&signal, &wording);
         signal
     }
 
     /// Unless `is_specific`, its key stands for all label sets of the metric in its service.
-    pub fn describe(&self, scored: &Scored<'_>, is_specific: bool) -> MetricShift {
-        let Scored { track, shift, .. } = *scored;
-        let (key, slots) = (&track.key, self.grid.find_slots());
-        // Nobody counts restarts per second.
-        let factor = if key.kind == SignalKind::Restarts { 60.0 } else { 1.0 };
-        let samples = Scale::new(track, self.grid).list_samples(scored.values(), &slots.window);
-        let typical = || median(&mut samples.iter().map(|it| it.value).collect::<Vec<_>>());
-        let before = shift.map(|it| it.before).filter(|_| !track.is_new || key.kind.is_symptom());
-        let after = shift.map(|it| it.after).or_else(typical);
-        let after = after.filter(|value| !(track.has_ended && *value == 0.0));
-        let [before, after] = [before, after].map(|it| it.map(|value| round(factor * value)));
-        let unit = find_unit(track);
-        let format =
-            |value: Option<f64>| value.map_or(ABSENT.to_owned(), |it| format_value(it, &unit));
-        let members = scored.list_members();
-        let size = |it: &Member<'_>| {
-            it.values.sums.iter().skip(slots.window.start).fold(0.0, |most: f64, it| most.max(*it))
-        };
-        let largest = members.iter().max_by(|left, right| size(left).total_cmp(&size(right)));
-        let (title, scope) = (self.write_title(track), self.write_scope(scored));
-        let share = if key.measure == Measure::Share { " errors" } else { "" };
-        let place = if is_specific { format!("{scope} {title}") } else { key.service.clone() };
-        MetricShift {
-            key: to_key(&format!("metric {}{share} {place}", key.metric)),
-            name: track.find_source_name().to_owned(),
-            title,
-            labels: largest.map(|it| it.labels.clone().into_iter().collect()).unwrap_or_default(),
-            scope,
-            series: members.len(),
-            before,
-            after,
-            before_text: format(before),
-            after_text: format(after),
-            began: scored.find_onset(self.grid, &slots).map(Micros::from_secs),
-            score: round(scored.score()),
-            query: write_query(self, scored),
-            points: self.list_points(scored, factor),
+    pub fn describe_lead(&self, scored: &Scored<'_>, is_specific: bool) -> MetricShift {
+        let mut shift = self.measure_scored(scored, &self.choose_part(scored), None).shift;
+        if !is_specific {
+            shift.key = write_key(&scored.track.key, &scored.track.key.service);
         }
+        shift
     }
 
     /// The keys of the tracks that measure the same in the same service, including this one.
     pub fn list_siblings<'b>(&'b self, key: &'b Key<'b>) -> impl Iterator<Item = &'b Key<'b>> {
-        self.tracks.iter().map(|track| &track.key).filter(move |other| {
-            (other.metric, other.measure, other.is_total, &other.service)
-                == (key.metric, key.measure, key.is_total, &key.service)
-        })
+        self.tracks.iter().map(|track| &track.key).filter(move |other| other.is_sibling_of(key))
     }
 
-    fn write_title(&self, track: &Track<'_>) -> String {
-        let Track { key, entry, .. } = track;
-        let is_of_requests = entry.meaning.is_traffic();
-        // An entry's title describes what a histogram measures, and not how often.
-        let is_count =
-            entry.metric_type == Some(MetricType::Histogram) && key.measure == Measure::Rate;
-        let subject = match (key.kind, key.measure) {
-            (SignalKind::Traffic, _) => "Traffic",
-            (SignalKind::Errors, Measure::Share | Measure::Shortfall(_)) => "Errors",
-            (SignalKind::Latency, Measure::Mean) if is_of_requests => "Mean latency",
-            (_, Measure::Mean) if !entry.title.is_empty() => &format!("{}, mean", entry.title),
-            _ if !entry.title.is_empty() && !is_count && !is_of_requests => &entry.title,
-            (SignalKind::Down, _) => "Instances not ready",
-            _ => &self.name_metric(key),
+    /// The series of the instance that differs, or else all.
+    fn choose_part<'b>(&self, scored: &Scored<'b>) -> Part<'b> {
+        let track = scored.track;
+        // A balancer may send any part of the work to one instance.
+        let is_load = track.key.measure == Measure::Rate && !scored.kind().is_symptom();
+        let differs = scored.own_values.is_some() || scored.outliers.len() == 1 && !is_load;
+        let has_peers = || {
+            let is_recent = |member: &Member<'_>| {
+                member.raw.recent.last().is_some_and(|(at, _)| *at >= self.grid.start)
+            };
+            list_peers(scored).members.into_iter().any(is_recent)
         };
-        match &key.callee {
-            Some(callee) => format!("{subject}, calls to {callee}"),
-            None => subject.to_owned(),
+        match scored.outliers.first() {
+            Some(name) if differs && !name.is_empty() && has_peers() => {
+                Part::by_instance(track, |instance| instance == *name)
+            }
+            _ => Part::whole(track),
         }
     }
 
-    fn name_metric(&self, Key { metric, measure, scope, .. }: &Key<'_>) -> String {
-        let help = self.listing.find_help(metric);
-        let help = help.split(". ").next().unwrap_or(help).trim().trim_end_matches('.');
-        // Generated help texts repeat an identifier, and a histogram's does not describe its count.
-        let is_usable = (1..=MAX_HELP_CHARS).contains(&help.chars().count())
-            && !help.contains(['<', '=', '_'])
-            && !scope.contains_key("quantile")
-            && (*measure != Measure::Rate || !metric.ends_with("_count"));
-        let stem =
-            metric.strip_suffix("_sum").filter(|_| *measure == Measure::Mean).unwrap_or(metric);
-        let name = if is_usable {
-            help.to_owned()
-        } else {
-            query_title(&Ask::promql_instant(select(stem, "")))
+    fn describe_peers(&self, scored: &Scored<'_>) -> MetricShift {
+        let part = list_peers(scored);
+        let mut shift = self.measure(&part, Statistic::Typical).shift;
+        let names: BTreeSet<&str> = part.members.iter().map(|member| &*member.instance).collect();
+        shift.scope = match names.first() {
+            Some(only) if names.len() == 1 => (*only).to_owned(),
+            _ => format!("{} other instances", names.len()),
         };
-        if *measure == Measure::Mean { format!("{name}, mean") } else { name }
+        shift.labels.clear();
+        shift
+    }
+
+    fn measure_scored(&self, scored: &Scored<'_>, part: &Part<'_>, stop: Option<Stop>) -> Measured {
+        let Scored { track, .. } = *scored;
+        let statistic = match scored.shift {
+            _ if stop.is_some() => Statistic::Lowest,
+            Some(shift) if shift.doublings < MOVED => Statistic::Typical,
+            Some(shift) if shift.is_fall => Statistic::Lowest,
+            Some(_) => Statistic::Highest,
+            None => Statistic::Typical,
+        };
+        let Measured { mut shift, requests } = self.measure(part, statistic);
+        shift.scope = self.write_scope(scored, part);
+        shift.key = write_key(&track.key, &format!("{} {}", shift.scope, shift.title));
+        if let Some(stop) = stop {
+            shift.key = to_key(&format!("{} stopped", shift.key));
+            shift.began = Some(Micros::from_secs(stop.began));
+            shift.score = stop.score;
+            return Measured { shift, requests };
+        }
+        if track.has_ended && scored.shift.is_some_and(|shift| shift.after == 0.0) {
+            shift.after = None;
+            ABSENT.clone_into(&mut shift.after_text);
+        }
+        // `rate` misses what a series counts before its first sample. What the query does not show
+        // cannot be checked, so it is no lead.
+        let is_unconfirmed = shift.after.is_some_and(|after| match statistic {
+            Statistic::Highest => after <= shift.before.unwrap_or(0.0),
+            Statistic::Lowest => shift.before.is_some_and(|before| after >= before),
+            Statistic::Typical => false,
+        });
+        if !is_unconfirmed {
+            let onset = scored.find_onset(self.grid, &self.grid.find_slots());
+            shift.began = onset.map(Micros::from_secs);
+            shift.score = round_to_digits(scored.score(), STORED_DIGITS);
+        }
+        Measured { shift, requests }
+    }
+
+    /// Fills all of the shift that does not depend on its score.
+    fn measure(&self, part: &Part<'_>, statistic: Statistic) -> Measured {
+        let Part { track, members, .. } = part;
+        let query = write_query(self, part);
+        let values = if part.is_by_instance {
+            &combine(track.key.measure, members.iter().map(|member| &member.values))
+        } else {
+            &track.values
+        };
+        let answer = match self.answers.get(&query) {
+            Some(answer) => answer,
+            None => &Answer::estimate(track, values, self.grid),
+        };
+        // Such a query goes on returning zero after the data ends.
+        let end = if part.is_absent_zero { track.service_end } else { i64::MAX };
+        let figures = answer.read(statistic, self.grid, end);
+        let unit = find_unit(track);
+        let format = |figure: Option<Figure>| {
+            figure.map_or(ABSENT.to_owned(), |figure| format_figure(figure.value, &unit))
+        };
+        let window_start = self.grid.find_slots().window.start;
+        let find_peak = |member: &Member<'_>| {
+            member.values.sums.iter().skip(window_start).copied().fold(0.0, f64::max)
+        };
+        let largest =
+            members.iter().max_by(|left, right| find_peak(left).total_cmp(&find_peak(right)));
+        let shift = MetricShift {
+            name: track.find_source_name().to_owned(),
+            title: write_title(track),
+            labels: largest.into_iter().flat_map(|member| member.labels.clone()).collect(),
+            series: members.len(),
+            before: figures.before.map(|figure| figure.value),
+            after: figures.after.map(|figure| figure.value),
+            before_text: format(figures.before),
+            after_text: format(figures.after),
+            query,
+            points: figures.points,
+            ..MetricShift::default()
+        };
+        let requests = figures.after.map(|figure| self.count_requests(values, figure.at));
+        Measured { shift, requests }
+    }
+
+    /// In the minute that ends at this time.
+    fn count_requests(&self, values: &Values, end: i64) -> f64 {
+        let minute = end - self.grid.figure_secs() + 1..=end;
+        let recent =
+            self.grid.times().zip(&values.counts).skip(self.grid.find_slots().baseline.end);
+        recent
+            .filter(|(at, count)| minute.contains(at) && !count.is_nan())
+            .map(|(_, count)| count)
+            .sum()
+    }
+
+    /// The labels that its series share, without those of instances.
+    fn find_labels(&self, Track { key, members, entry, .. }: &Track<'_>) -> Labels {
+        match members.first().filter(|member| member.raw.is_picked) {
+            Some(picked) => picked.identity.keep_lasting(entry, picked.labels, &self.listing.roles),
+            None => key.scope.clone(),
+        }
+    }
+
+    /// Those of its labels that tell the track from others of its metric, the most telling first.
+    fn list_distinct<'b>(&self, track: &Track<'_>, labels: &'b Labels) -> Vec<(&'b str, &'b str)> {
+        let siblings: Vec<&Key<'_>> = self.list_siblings(&track.key).collect();
+        let is_picked = track.members.iter().any(|member| member.raw.is_picked);
+        let mut distinct = Vec::new();
+        for (label, value) in labels {
+            let differs = siblings.iter().any(|sibling| sibling.scope.get(label) != Some(value));
+            // The siblings of a picked series are unknown, but they share its service and place.
+            let may_differ = *value != track.key.service && !LabelRole::AlertPlace.includes(label);
+            let is_telling = label == "quantile" || if is_picked { may_differ } else { differs };
+            if is_telling && !value.eq_ignore_ascii_case("none") {
+                distinct.push((label.as_str(), value.as_str()));
+            }
+        }
+        // The route says the most, and a name says more than a number.
+        distinct.sort_by_key(|(label, value)| {
+            (!track.entry.is_route(label), label.ends_with("id") && value.parse::<u64>().is_ok())
+        });
+        distinct
+    }
+
+    /// Whether only one instance has these series, although its service has several.
+    fn is_on_one_of_several(&self, Track { key, members, .. }: &Track<'_>) -> bool {
+        let is_own = |member: &&Member<'_>| !member.is_callee_instance && !member.raw.is_total;
+        let own = members.iter().filter(is_own).map(|member| member.instance.as_str());
+        let Some(only) = find_only(own).filter(|name| !["", &key.service].contains(name)) else {
+            return false;
+        };
+        let others = self.tracks.iter().filter(|other| other.key.service == key.service);
+        let mut peers = others.flat_map(|other| &other.members).filter(is_own);
+        // An exporter that reports on a service is none of its instances.
+        let is_reported = members.iter().any(|member| member.identity.service != key.service);
+        let is_peer =
+            |peer: &Member<'_>| peer.instance != only && peer.identity.service == key.service;
+        !key.is_total
+            && !is_reported
+            && (members.iter().any(|member| member.raw.is_picked) || peers.any(is_peer))
     }
 
     /// The service, the labels that tell the track from others of its metric, and the instances.
-    fn write_scope(&self, scored: &Scored<'_>) -> String {
-        let Track { key, members, entry, .. } = scored.track;
-        let siblings: Vec<&Key<'_>> = self.list_siblings(key).collect();
-        let picked = members.first().filter(|member| member.raw.is_picked);
-        let lasting = picked
-            .map(|member| member.identity.keep_lasting(entry, member.labels, &self.listing.roles));
-        let mut labels = Vec::from_iter(lasting.as_ref().unwrap_or(&key.scope));
-        labels.retain(|(label, value)| {
-            picked.is_some()
-                || *label == "quantile"
-                || siblings.iter().any(|it| it.scope.get(*label) != Some(*value))
-        });
-        // The route says the most, and a name says more than a number.
-        labels.sort_by_key(|(label, value)| {
-            (!entry.is_route(label), label.ends_with("id") && value.parse::<u64>().is_ok())
-        });
-        let mut parts = vec![key.service.clone()];
-        parts.extend(
-            labels.iter().take(MAX_SCOPE_LABELS).map(|(label, value)| format!("{label} {value}")),
-        );
-        let instances: BTreeSet<&str> = members.iter().map(|it| it.identity.instance.1).collect();
-        let is_shared = || {
-            let others = self.tracks.iter().filter(|it| it.key.service == key.service);
-            others.flat_map(|it| &it.members).any(|it| !instances.contains(it.identity.instance.1))
-        };
-        parts.extend(match (scored.outliers.as_slice(), instances.first()) {
-            ([], Some(only))
-                if instances.len() == 1
-                    && !key.is_total
-                    && !["", key.service.as_str()].contains(only)
-                    && (picked.is_some() || is_shared()) =>
-            {
-                Some(format!("on {only}"))
+    fn write_scope(&self, scored: &Scored<'_>, part: &Part<'_>) -> String {
+        let track = scored.track;
+        let mut parts = vec![track.key.service.clone()];
+        if !track.key.find_topic().is_empty() {
+            parts.push(format!("topic {}", track.key.find_topic()));
+        }
+        let labels = self.find_labels(track);
+        for (label, value) in self.list_distinct(track, &labels).iter().take(MAX_SCOPE_LABELS) {
+            parts.push(format!("{label} {value}"));
+        }
+        match (part.members.first(), scored.outliers.as_slice()) {
+            (Some(member), _) if part.is_by_instance || self.is_on_one_of_several(track) => {
+                parts.push(format!("on {}", member.instance));
             }
-            ([], _) => None,
-            (few, _) if few.len() <= MAX_NAMED_INSTANCES => {
-                Some(format!("mainly on {}", few.join(" and ")))
+            (_, []) => {}
+            (_, few) if few.len() <= MAX_NAMED_INSTANCES => {
+                parts.push(format!("mainly on {}", few.join(" and ")));
             }
-            ([worst, others @ ..], _) => {
-                Some(format!("mainly on {worst} and {} others", others.len()))
-            }
-        });
-        parts.join(", ")
-    }
-
-    /// Rates are averaged like those of the query.
-    fn list_points(&self, scored: &Scored<'_>, factor: f64) -> Vec<(Micros, f64)> {
-        let (slots, times) = (self.grid.find_slots(), Vec::from_iter(self.grid.times()));
-        let scale = Scale::new(scored.track, self.grid);
-        let is_rate =
-            matches!(scored.track.key.measure, Measure::Rate | Measure::Mean | Measure::Share);
-        let width = usize::try_from(self.grid.steps_per_rate).ok().filter(|_| is_rate).unwrap_or(1);
-        let mut points = BTreeMap::new();
-        for part in [slots.baseline, slots.lead_in] {
-            let samples = scale.list_samples(scored.values(), &part);
-            for (index, sample) in samples.iter().enumerate() {
-                let run =
-                    samples.get((index + 1).saturating_sub(width)..=index).unwrap_or_default();
-                points.extend(times.get(sample.slot).map(|at| (*at, average(run))));
+            (_, [worst, others @ ..]) => {
+                parts.push(format!("mainly on {worst} and {} others", others.len()));
             }
         }
-        let kept = points.iter().step_by(points.len().div_ceil(MAX_POINTS).max(1));
-        kept.map(|(at, value)| (Micros::from_secs(*at), round(factor * value))).collect()
+        parts.join(", ")
     }
 }
 
-fn find_unit(Track { key, entry, .. }: &Track<'_>) -> String {
-    let unit = match entry.find_unit(key.metric) {
-        Some(unit) => unit.symbol().to_owned(),
-        None => unit_of(&select(key.metric, "")),
+fn list_peers<'a>(scored: &Scored<'a>) -> Part<'a> {
+    Part::by_instance(scored.track, |instance| !scored.outliers.contains(&instance))
+}
+
+/// One series can give a count, a share of errors and a share of its limit.
+fn write_key(key: &Key<'_>, place: &str) -> String {
+    let measure = match key.measure {
+        Measure::Share => " errors",
+        Measure::Usage => " usage",
+        _ => "",
     };
-    match key.measure {
-        Measure::Share | Measure::Shortfall(_) => "ratio".to_owned(),
-        Measure::Down => String::new(),
-        Measure::Rate if key.kind == SignalKind::Restarts => "/min".to_owned(),
-        Measure::Rate if key.kind == SignalKind::Cpu && unit == "s" => "cores".to_owned(),
-        Measure::Rate => format!("{unit}/s"),
-        Measure::Mean | Measure::Level => unit,
-    }
-}
-
-/// To five significant digits.
-fn round(value: f64) -> f64 {
-    format!("{value:.4e}").parse().ok().filter(|it: &f64| it.is_finite()).unwrap_or(value)
+    to_key(&format!("metric {}{measure} {place}", key.metric))
 }

@@ -33,14 +33,27 @@ pub(super) fn find_first<'a, 'b>(
     names.into_iter().find_map(find).map(|(label, value)| (label.as_str(), value.as_str()))
 }
 
+/// One label of a series. Both parts are empty if it has none for the purpose.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Label<'a> {
+    pub name: &'a str,
+    pub value: &'a str,
+}
+
+impl<'a> From<(&'a str, &'a str)> for Label<'a> {
+    fn from((name, value): (&'a str, &'a str)) -> Self {
+        Self { name, value }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Identity<'a> {
     pub service: String,
-    /// The label that names the service, and its value; empty without one.
-    pub origin: (&'a str, &'a str),
+    /// The label that names the service.
+    pub origin: Label<'a>,
     pub is_from_pod: bool,
-    /// The label that names the pod or host, and its value; may be empty.
-    pub instance: (&'a str, &'a str),
+    /// The label that names the pod or host.
+    pub instance: Label<'a>,
 }
 
 impl<'a> Identity<'a> {
@@ -76,9 +89,9 @@ impl<'a> Identity<'a> {
         };
         Self {
             service,
-            origin: origin.unwrap_or_default(),
+            origin: origin.map(Label::from).unwrap_or_default(),
             is_from_pod,
-            instance: instance.unwrap_or_default(),
+            instance: instance.map(Label::from).unwrap_or_default(),
         }
     }
 
@@ -89,9 +102,9 @@ impl<'a> Identity<'a> {
             let is_instance = is_instance_label(label)
                 || roles.list_labels(LabelRole::Ephemeral).any(|name| is_named(label, name))
                 || entry.merge.iter().any(|name| is_named(label, name))
-                || label == self.origin.0
-                || label == self.instance.0
-                || self.is_from_pod && value == self.instance.1;
+                || label == self.origin.name
+                || label == self.instance.name
+                || self.is_from_pod && value == self.instance.value;
             !is_instance
         });
         lasting

@@ -1,6 +1,6 @@
 //! Finds out which metrics a source has, how large they are, and how often it scrapes.
 
-use super::catalog::{Catalog, Meaning, Metric, MetricType, guess};
+use super::catalog::{Catalog, CustomEntries, Meaning, Metric, MetricType, guess};
 use super::client::{Client, Range, Request, explain};
 use super::identity::{Identity, is_named};
 use super::promql::{
@@ -21,7 +21,7 @@ const SCRAPE_INTERVALS: [i64; 11] = [1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600]
 const DEFAULT_SCRAPE_SECS: i64 = 15;
 
 pub(super) struct Listing {
-    catalog: &'static Catalog,
+    pub catalog: Catalog,
     pub names: BTreeSet<String>,
     pub roles: Roles,
     labels: Vec<String>,
@@ -34,19 +34,23 @@ pub(super) struct Listing {
 struct Metadata {
     #[serde(default, rename = "type")]
     kind: String,
-    #[serde(default)]
-    help: String,
 }
 
 /// A metric to check, and its number of series.
 pub(super) type SizedMetric<'a> = (&'a str, usize);
 
 impl Listing {
-    pub fn load(client: &mut Client<'_>, windows: Windows, roles: Roles) -> Result<Self, Reason> {
+    pub fn load(
+        client: &mut Client<'_>,
+        windows: Windows,
+        roles: Roles,
+        custom: &CustomEntries,
+    ) -> Result<Self, Reason> {
         let catalog = Catalog::built_in().map_err(|error| {
             let what = format!("the catalog of instrumentation is invalid: {error}");
             explain("invalid_catalog", &what, "Report this as a bug.")
         })?;
+        let catalog = catalog.with_custom(custom);
         let mut names = BTreeSet::new();
         for window in [windows.incident, windows.baseline] {
             let request = list_within("/api/v1/label/__name__/values", window);
@@ -100,20 +104,31 @@ impl Listing {
         format!("{operator} by ({WORKLOAD_LABEL}, {labels}) ({})", add_workload(expression, pod))
     }
 
+    /// The metrics that are read, which include the limits of others.
     pub fn list_measurements(&self) -> Vec<&str> {
-        let names = self.names.iter().map(String::as_str);
-        names
-            .filter(|name| self.describe(name).can_mean(|meaning| meaning != Meaning::Ignore))
-            .collect()
+        let limits = self.list_limits();
+        let is_read = |name: &&str| {
+            limits.contains(name)
+                || self.describe(name).can_mean(|meaning| meaning != Meaning::Ignore)
+        };
+        self.names.iter().map(String::as_str).filter(is_read).collect()
+    }
+
+    /// The metrics that hold the limit of another.
+    pub fn list_limits(&self) -> BTreeSet<&str> {
+        let mut limits = BTreeSet::new();
+        for name in &self.names {
+            let metric = self.describe(name);
+            for limit in metric.list_entries().flat_map(|entry| &entry.limit) {
+                limits.extend(self.names.get(&limit.metric).map(String::as_str));
+            }
+        }
+        limits
     }
 
     fn find_metadata(&self, name: &str) -> Option<&Metadata> {
         let stems = ["", "_total", "_sum", "_count"].map(|suffix| name.strip_suffix(suffix));
         stems.into_iter().find_map(|stem| self.metadata.get(stem?)?.first())
-    }
-
-    pub fn find_help(&self, name: &str) -> &str {
-        self.find_metadata(name).map_or("", |metadata| &metadata.help)
     }
 
     pub fn describe(&self, name: &str) -> Metric {

@@ -35,8 +35,14 @@ pub(super) fn match_any(label: &str, values: &BTreeSet<&str>, suffix: &str) -> S
         return format!("{}={}", write_label(label), quote(value));
     }
     let escaped: Vec<String> =
-        values.iter().map(|it| regex::escape(it).replace("\\-", "-")).collect();
+        values.iter().map(|value| regex::escape(value).replace("\\-", "-")).collect();
     format!("{}=~{}", write_label(label), quote(&format!("({}){suffix}", escaped.join("|"))))
+}
+
+/// Matches none of the values.
+pub(super) fn match_none(label: &str, values: &BTreeSet<&str>) -> String {
+    let matchers = values.iter().map(|value| format!("{}!={}", write_label(label), quote(value)));
+    matchers.collect::<Vec<_>>().join(",")
 }
 
 /// Adds [`WORKLOAD_LABEL`] to the series that have the label `pod`.

@@ -2,23 +2,37 @@
 //!
 //! A counter gives its increase in each slot, and a gauge its level. The sum of a histogram is
 //! paired with its count. A counter with a status also gives a share of errors: all of its increase
-//! is in the divisor, and it is in the dividend only if the series counts failures.
+//! is in the divisor, and it is in the dividend only if the series counts failures. A gauge
+//! with a limit also gives its share of that.
 //!
 //! For example, `status="200"` rises by 90 and `status="503"` by 10. They read as 0 of 90 and 10 of
 //! 10, which their track adds up to 10 of 100.
 
-use super::catalog::{Entry, Meaning, Metric, MetricType, guess};
-use super::identity::find_first;
+use super::catalog::{Entry, Limit, Meaning, Metric, MetricType, Unit, guess};
+use super::identity::{find_first, is_named};
 use super::samples::{Grid, Raw, Samples};
+use super::series::Labels;
 use super::track::{Measure, Member, Values};
 use api::changes::SignalKind;
+use std::collections::BTreeMap;
 
 /// One thing that a series measures.
 pub(super) struct Reading {
     pub kind: SignalKind,
     pub measure: Measure,
     pub values: Values,
+    /// What the values are a share of.
+    pub limit: Option<Limit>,
 }
+
+impl Reading {
+    fn new(kind: SignalKind, measure: Measure, sums: Vec<f64>, counts: Vec<f64>) -> Self {
+        Self { kind, measure, values: Values { sums, counts }, limit: None }
+    }
+}
+
+/// The series of a limit, by the labels that join them to what they limit.
+type LimitSeries<'a> = BTreeMap<Labels, &'a Raw>;
 
 /// Reads the series of one metric.
 pub(super) struct Reader<'a> {
@@ -30,6 +44,8 @@ pub(super) struct Reader<'a> {
     /// Whether any series has one. Some clients give a status only to the requests that fail.
     has_status: bool,
     has_foreign_status: bool,
+    /// By the name of the limit.
+    limits: BTreeMap<String, LimitSeries<'a>>,
 }
 
 impl<'a> Reader<'a> {
@@ -65,6 +81,7 @@ impl<'a> Reader<'a> {
             holds_times: guess::holds_times(name, &series),
             has_status: members.iter().any(has_status),
             has_foreign_status: members.iter().any(is_foreign),
+            limits: index_limits(metric, samples),
         }
     }
 
@@ -74,7 +91,10 @@ impl<'a> Reader<'a> {
         if self.holds_times || meaning == Meaning::Ignore || is_job && meaning == Meaning::Ready {
             Vec::new()
         } else if !self.is_counter {
-            vec![self.read_gauge(member)]
+            [self.read_gauge(member)].into_iter().chain(self.read_usage(member)).collect()
+        } else if member.entry.is_share_of_time(self.name) {
+            let sums = member.raw.to_increases(self.grid);
+            vec![Reading::new(SignalKind::Saturation, Measure::Rate, sums, Vec::new())]
         } else if let Some(counts) = self.find_counts(member) {
             vec![self.read_mean(member, counts)]
         } else {
@@ -96,11 +116,8 @@ impl<'a> Reader<'a> {
             Meaning::Work | Meaning::Detail => SignalKind::Other,
             _ => SignalKind::Gauge,
         };
-        let values = Values {
-            sums: member.raw.to_increases(self.grid),
-            counts: counts.to_increases(self.grid),
-        };
-        Reading { kind, measure: Measure::Mean, values }
+        let sums = member.raw.to_increases(self.grid);
+        Reading::new(kind, Measure::Mean, sums, counts.to_increases(self.grid))
     }
 
     fn read_counter(&self, member: &Member<'_>) -> Vec<Reading> {
@@ -110,6 +127,9 @@ impl<'a> Reader<'a> {
         // Screening found this series alone, so the share that it has of all requests is unknown.
         let kind = if has_failed && raw.is_picked && entry.meaning != Meaning::Detail {
             SignalKind::Errors
+        } else if entry.meaning == Meaning::Cpu && member.is_shared_machine {
+            // It is the sum of several services, each of which has its own.
+            SignalKind::Other
         } else {
             self.classify_rate(entry)
         };
@@ -122,11 +142,9 @@ impl<'a> Reader<'a> {
         if has_share {
             // A product keeps the gaps, which are NaN.
             let failures = sums.iter().map(|sum| sum * f64::from(u8::from(has_failed))).collect();
-            let values = Values { sums: failures, counts: sums.clone() };
-            readings.push(Reading { kind: SignalKind::Errors, measure: Measure::Share, values });
+            readings.push(Reading::new(SignalKind::Errors, Measure::Share, failures, sums.clone()));
         }
-        let values = Values { sums, counts: Vec::new() };
-        readings.push(Reading { kind, measure: Measure::Rate, values });
+        readings.push(Reading::new(kind, Measure::Rate, sums, Vec::new()));
         readings
     }
 
@@ -140,7 +158,7 @@ impl<'a> Reader<'a> {
             meaning if meaning.is_traffic() && counts_requests => SignalKind::Traffic,
             // Seconds waited per second are the number of waiters.
             Meaning::Latency
-                if !entry.is_guess && entry.metric_type == Some(MetricType::Counter) =>
+                if !entry.title.is_empty() && entry.metric_type == Some(MetricType::Counter) =>
             {
                 SignalKind::Gauge
             }
@@ -151,7 +169,8 @@ impl<'a> Reader<'a> {
     fn read_gauge(&self, member: &Member<'_>) -> Reading {
         let mut sums = member.raw.to_levels(self.grid);
         let highest = member.raw.values().fold(0.0, f64::max);
-        let (kind, measure) = match member.entry.meaning {
+        let entry = &member.entry;
+        let (kind, measure) = match entry.meaning {
             _ if member.is_percentile() => (SignalKind::Other, Measure::Level),
             Meaning::Ready => {
                 let mut was_ready = false;
@@ -167,12 +186,59 @@ impl<'a> Reader<'a> {
                 sums.iter_mut().for_each(|value| *value = 1.0 - *value / f64::from(top));
                 (SignalKind::Errors, Measure::Shortfall(top))
             }
+            Meaning::Alarm => (SignalKind::Saturation, Measure::Down),
+            Meaning::Waiting => (SignalKind::Saturation, Measure::Level),
+            Meaning::Saturation if entry.unit == Some(Unit::Ratio) => {
+                (SignalKind::Saturation, Measure::Usage)
+            }
+            Meaning::Lag if !entry.consumes.is_empty() => (SignalKind::Lag, Measure::Total),
+            // It is called a counter, but keeps falling.
+            Meaning::Work if entry.metric_type == Some(MetricType::Counter) => {
+                (SignalKind::Gauge, Measure::Level)
+            }
             Meaning::Work | Meaning::Detail => (SignalKind::Other, Measure::Level),
             Meaning::Cpu => (SignalKind::Cpu, Measure::Level),
             Meaning::Memory => (SignalKind::Memory, Measure::Level),
             Meaning::Latency => (SignalKind::Latency, Measure::Level),
             _ => (SignalKind::Gauge, Measure::Level),
         };
-        Reading { kind, measure, values: Values { sums, counts: Vec::new() } }
+        Reading::new(kind, measure, sums, Vec::new())
     }
+
+    /// The share of the first of its limits that the source has. A limit of zero or less means none.
+    fn read_usage(&self, Member { entry, labels, raw, .. }: &Member<'_>) -> Option<Reading> {
+        let (limit, series) =
+            entry.limit.iter().find_map(|limit| Some((limit, self.limits.get(&limit.metric)?)))?;
+        let limits = series.get(&keep_joining(entry, labels))?.to_levels(self.grid);
+        let divide = |(used, limit): (f64, f64)| if limit > 0.0 { used / limit } else { f64::NAN };
+        let shares: Vec<f64> =
+            raw.to_levels(self.grid).into_iter().zip(limits).map(divide).collect();
+        if raw.is_picked || shares.iter().all(|share| share.is_nan()) {
+            return None;
+        }
+        let is_symptom = matches!(entry.meaning, Meaning::Saturation | Meaning::Memory);
+        let kind = if is_symptom { SignalKind::Saturation } else { SignalKind::Gauge };
+        let reading = Reading::new(kind, Measure::Usage, shares, Vec::new());
+        Some(Reading { limit: Some(limit.clone()), ..reading })
+    }
+}
+
+fn index_limits<'a>(metric: &Metric, samples: &'a Samples) -> BTreeMap<String, LimitSeries<'a>> {
+    let mut limits: BTreeMap<String, LimitSeries<'a>> = BTreeMap::new();
+    for entry in metric.list_entries() {
+        for Limit { metric, when } in &entry.limit {
+            for (labels, raw) in samples.list(metric).filter(|(labels, _)| when.matches(labels)) {
+                limits.entry(metric.clone()).or_default().insert(keep_joining(entry, labels), raw);
+            }
+        }
+    }
+    limits
+}
+
+fn keep_joining(entry: &Entry, labels: &Labels) -> Labels {
+    let mut joining = labels.clone();
+    if !entry.limit_on.is_empty() {
+        joining.retain(|label, _| entry.limit_on.iter().any(|name| is_named(label, name)));
+    }
+    joining
 }

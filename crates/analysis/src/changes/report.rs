@@ -3,7 +3,7 @@
 use super::ScanRequest;
 use crate::registry::EvidenceStore;
 use crate::views::{ResultView, to_line};
-use api::changes::{Change, Event, Instance, MetricShift, Signal};
+use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::display::format_count;
@@ -39,6 +39,11 @@ pub struct Report {
     pub signals: Vec<Signal>,
     /// Empty in scans of 0.3.0 and earlier.
     pub instances: Vec<Instance>,
+    /// The seconds between the times at which the queries of figures were evaluated. Zero in scans of
+    /// 0.3.0 and earlier.
+    pub step_secs: i64,
+    /// How the source was read. Absent from results so far, and from scans of 0.3.0 and earlier.
+    pub interpretation: Option<Interpretation>,
 }
 
 impl Report {
@@ -63,8 +68,8 @@ impl Report {
             events.extend(self.changes.iter().cloned().map(Event::from));
         }
         let leads = self.list_leads().count();
-        let rows =
-            events.iter_mut().map(|it| &mut it.row).chain(signals.iter_mut().map(|it| &mut it.row));
+        let rows = events.iter_mut().map(|event| &mut event.row);
+        let rows = rows.chain(signals.iter_mut().map(|signal| &mut signal.row));
         for (number, row) in (leads + 1..).zip(rows) {
             *row = Some(number);
         }
@@ -89,23 +94,23 @@ impl Report {
                 let began = at.map_or(Cell::None, Cell::Time);
                 vec![text(title), text(place), before, after, began, text(query)]
             };
-        let to_row = |it: &MetricShift| {
+        let to_row = |shift: &MetricShift| {
             build_row(
-                [&it.title, &it.scope, &it.query],
-                [it.before, it.after].map(number),
-                it.began,
+                [&shift.title, &shift.scope, &shift.query],
+                [shift.before, shift.after].map(number),
+                shift.began,
             )
         };
         let (events, signals) = self.number_rows();
         let mut rows: Vec<Vec<Cell>> = self.list_leads().map(to_row).collect();
-        rows.extend(events.iter().map(|it| {
+        rows.extend(events.iter().map(|event| {
             build_row(
-                [&it.title, &it.detail, &it.query],
-                [text(&it.before), text(&it.after)],
-                Some(it.at),
+                [&event.title, &event.detail, &event.query],
+                [text(&event.before), text(&event.after)],
+                Some(event.at),
             )
         }));
-        rows.extend(signals.iter().map(|it| to_row(&it.shift)));
+        rows.extend(signals.iter().map(|signal| to_row(&signal.shift)));
         let headline = match self.checked {
             0 => "no metrics to compare".to_owned(),
             count => format!(
@@ -117,8 +122,10 @@ impl Report {
         let mut reading = Reading::of_facts(&COLUMNS, rows, Headline::new(headline, ""));
         reading
             .missing
-            .extend(self.stopped.iter().map(|it| format!("the scan stopped: {}", it.what)));
-        reading.missing.extend(self.skipped.iter().map(|it| it.trim_end_matches('.').to_owned()));
+            .extend(self.stopped.iter().map(|reason| format!("the scan stopped: {}", reason.what)));
+        reading
+            .missing
+            .extend(self.skipped.iter().map(|note| note.trim_end_matches('.').to_owned()));
         reading.remarks.push(Remark::info(self.coverage.as_str()));
         reading
     }
@@ -139,18 +146,20 @@ impl ResultView for Report {
         if self.events.is_empty() && self.signals.is_empty() {
             return Vec::new();
         }
-        let describe = |it: &MetricShift| {
-            let text =
-                format!("{} ({}): {} to {}", it.title, it.scope, it.before_text, it.after_text);
-            (it.began, text, it.query.clone())
+        let describe = |shift: &MetricShift| {
+            let text = format!(
+                "{} ({}): {} to {}",
+                shift.title, shift.scope, shift.before_text, shift.after_text
+            );
+            (shift.began, text, shift.query.clone())
         };
-        let events = self.events.iter().map(|it| {
-            let mut versions = [it.before.as_str(), it.after.as_str()].to_vec();
+        let events = self.events.iter().map(|event| {
+            let mut versions = [event.before.as_str(), event.after.as_str()].to_vec();
             versions.retain(|version| !version.is_empty());
-            let text = format!("{} {}", it.title, versions.join(" to "));
-            (Some(it.at), text.trim_end().to_owned(), it.query.clone())
+            let text = format!("{} {}", event.title, versions.join(" to "));
+            (Some(event.at), text.trim_end().to_owned(), event.query.clone())
         });
-        let signals = self.signals.iter().map(|it| describe(&it.shift));
+        let signals = self.signals.iter().map(|signal| describe(&signal.shift));
         let rows = self.list_leads().map(describe).chain(events).chain(signals);
         let number = |(index, (at, message, query)): (u32, (Option<Micros>, String, String))| {
             Line { at, fields: vec![("query".to_owned(), query)], ..to_line(index, message) }

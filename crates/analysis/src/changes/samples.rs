@@ -11,7 +11,10 @@ const MIN_WINDOW_POINTS: i64 = 8;
 const MAX_BASELINE_POINTS: i64 = 240;
 /// An onset is often noticed late, so the time before the window is read too.
 const LEAD_IN_SECS: i64 = 300;
-const SCRAPES_PER_RATE: i64 = 4;
+/// A rate needs several samples, of which one may be missing.
+pub(super) const SCRAPES_PER_RATE: i64 = 4;
+/// A figure is of at least a minute.
+const MIN_FIGURE_SECS: i64 = 60;
 /// The labels of a series, which come in two responses, are as large as this many samples.
 const POINTS_PER_LABEL_SET: i64 = 20;
 
@@ -22,7 +25,7 @@ pub(super) struct Grid {
     /// The window and the time before it, with room for the first rate.
     pub recent: Range,
     /// The first time at which a change can be seen to begin.
-    lead_in: i64,
+    pub lead_in: i64,
     /// The start of the window.
     pub start: i64,
     pub steps_per_rate: i64,
@@ -74,6 +77,16 @@ impl Grid {
         self.steps_per_rate * self.recent.step
     }
 
+    /// The range of the rates in the queries of figures.
+    pub fn figure_secs(self) -> i64 {
+        self.rate_secs().max(MIN_FIGURE_SECS)
+    }
+
+    /// The slots that it takes to cover this time.
+    pub fn count_slots(self, secs: i64) -> usize {
+        usize::try_from(divide_up(secs, self.recent.step)).unwrap_or(0).max(1)
+    }
+
     /// The time of each slot: those of the baseline, and then the recent ones.
     pub fn times(self) -> impl Iterator<Item = i64> {
         self.baseline.times().chain(self.recent.times())
@@ -119,9 +132,19 @@ pub(super) struct Raw {
     pub is_native: bool,
     /// Whether screening picked it, so that the other series of its metric are unknown.
     pub is_picked: bool,
+    /// Whether the source added it up from the series of several instances and routes.
+    pub is_total: bool,
 }
 
 impl Samples {
+    /// The series of one metric.
+    pub fn list(&self, metric: &str) -> impl Iterator<Item = (&Labels, &Raw)> {
+        let later = self.0.range((metric.to_owned(), Labels::new())..);
+        later
+            .take_while(move |((name, _), _)| name == metric)
+            .map(|((_, labels), raw)| (labels, raw))
+    }
+
     pub fn add(&mut self, baseline: Vec<Series>, recent: Vec<Series>) {
         let all = baseline.into_iter().map(|one| (true, one));
         for (is_baseline, one) in all.chain(recent.into_iter().map(|one| (false, one))) {
@@ -171,18 +194,22 @@ fn place(points: &Points, range: Range) -> Vec<f64> {
     slots
 }
 
-/// The increase across a gap is spread over it.
+/// The increase across a gap is spread over it. If the counter was reset, the gap stays unknown.
 fn differentiate(totals: &[f64], starts_at_zero: bool) -> Vec<f64> {
     let (mut increases, mut previous) = (Vec::new(), None);
-    for (index, total) in totals.iter().copied().enumerate().filter(|(_, it)| !it.is_nan()) {
+    for (index, total) in totals.iter().copied().enumerate().filter(|(_, total)| !total.is_nan()) {
         let Some(old) = previous.replace(total) else {
             increases.resize(index, f64::NAN);
             increases.push(if starts_at_zero { total } else { f64::NAN });
             continue;
         };
-        let increase = if total < old { total } else { total - old };
-        let slots = index + 1 - increases.len();
-        increases.resize(index + 1, increase / slots as f64);
+        if total < old {
+            increases.resize(index, f64::NAN);
+            increases.push(total);
+        } else {
+            let slots = index + 1 - increases.len();
+            increases.resize(index + 1, (total - old) / slots as f64);
+        }
     }
     increases.resize(totals.len(), f64::NAN);
     increases
@@ -199,5 +226,7 @@ mod tests {
             format!("{:?}", differentiate(&totals, true)),
             "[NaN, 4.0, 2.0, 3.0, 3.0, 1.0, NaN]"
         );
+        let restarted = differentiate(&[9.0, f64::NAN, f64::NAN, 1.0], false);
+        assert_eq!(format!("{restarted:?}"), "[NaN, NaN, NaN, 1.0]");
     }
 }

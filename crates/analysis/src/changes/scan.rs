@@ -1,14 +1,18 @@
-//! Runs a scan of metrics.
+//! Runs a scan of metrics: lists them, finds discrete changes, reads the samples, and ends by asking
+//! the source for the figures of what it shows.
 
-use super::catalog::Meaning;
+use super::catalog::{CustomEntries, Meaning};
 use super::client::{Client, Range, Transport, explain};
 use super::describe::Describer;
-use super::events::{Search, find_events};
+use super::directory::Directory;
+use super::events::{Changes, Search, find_changes};
+use super::figures::{Answers, fetch_answers};
+use super::interpretation::{Inputs, interpret};
 use super::listing::{Listing, SizedMetric, find_scrape_interval, split};
 use super::samples::{Grid, Samples};
 use super::screen::Screen;
-use super::select::{MAX_SERVICES, select};
-use super::track::build_tracks;
+use super::select::{Findings, MAX_SERVICES, Selection};
+use super::track::{Track, build_tracks};
 use super::{Report, ScanRequest};
 use api::changes::Event;
 use evidence::display::{format_count, format_grouped, format_size};
@@ -20,7 +24,7 @@ use std::collections::BTreeSet;
 const MAX_WHOLE_POINTS: i64 = 260_000;
 /// Of a larger one, so many samples of its symptoms and traffic are read whole,
 const MAX_SYMPTOM_POINTS: i64 = 140_000;
-/// so many of its smallest other metrics,
+/// so many of its other metrics,
 const MAX_SMALL_POINTS: i64 = 80_000;
 /// and so many of the totals by service of its large counters of requests.
 const MAX_TOTAL_POINTS: i64 = 40_000;
@@ -52,8 +56,19 @@ pub fn scan_with_roles(
     limits: Limits,
     transport: &mut dyn Transport,
 ) -> (Report, Vec<u8>) {
+    scan_with_entries(request, roles, &CustomEntries::default(), limits, transport)
+}
+
+/// Like [`scan_with_roles`], with the configuration's own entries for the catalog.
+pub fn scan_with_entries(
+    request: &ScanRequest,
+    roles: Roles,
+    custom: &CustomEntries,
+    limits: Limits,
+    transport: &mut dyn Transport,
+) -> (Report, Vec<u8>) {
     let mut client = Client::new(transport);
-    let mut report = match Listing::load(&mut client, request.windows, roles) {
+    let mut report = match Listing::load(&mut client, request.windows, roles, custom) {
         Ok(listing) => compare(&mut client, &listing, request, limits),
         Err(reason) => Report { stopped: Some(reason), ..Report::default() },
     };
@@ -85,18 +100,37 @@ fn compare(
     let scrape_secs =
         typical.map_or(60, |(name, _)| find_scrape_interval(client, name, matchers, ranges[0]));
     let search = Search::new(listing, request, scrape_secs, max_secs, max_points);
-    let events = find_events(client, &search);
-    let changes = events.iter().filter_map(Event::to_change).collect();
-    let report = Report { total: metrics.len(), changes, events, ..Report::default() };
+    let changes = find_changes(client, &search);
     let grid = Grid::new(*windows, scrape_secs, max_secs, max_points);
-    let (samples, screened) = (Samples::default(), BTreeSet::new());
-    let mut scan = Scan { listing, matchers, grid, samples, screened, series: 0, report };
+    let report = Report { total: metrics.len(), step_secs: grid.recent.step, ..Report::default() };
+    let mut scan = Scan {
+        listing,
+        matchers,
+        grid,
+        samples: Samples::default(),
+        screened: BTreeSet::new(),
+        series: 0,
+        report,
+    };
+    set_events(&mut scan.report, &changes);
     scan.publish(client);
     let (small, large) = split_by_size(&metrics, listing, grid);
     scan.read_whole(client, small);
     scan.read_totals(client, &large);
     scan.screen(client, &large);
-    scan.finish(client)
+    scan.finish(client, &metrics, &changes)
+}
+
+/// Their titles name the report's instances.
+fn set_events(report: &mut Report, changes: &Changes) {
+    report.events = changes.to_events(&report.instances);
+    report.changes = report.events.iter().filter_map(Event::to_change).collect();
+}
+
+fn set_findings(report: &mut Report, findings: Findings) {
+    report.signals = findings.signals;
+    report.leads = findings.leads;
+    report.weaker = findings.weaker;
 }
 
 /// The metrics to read whole, and those to screen at the source, smallest first.
@@ -108,9 +142,15 @@ fn split_by_size<'a>(
     if count_within(metrics, grid.count_series(MAX_WHOLE_POINTS)) == metrics.len() {
         return (metrics.to_vec(), Vec::new());
     }
-    let (symptoms, others): (Vec<_>, Vec<_>) = (metrics.iter().copied())
+    let (symptoms, mut others): (Vec<_>, Vec<_>) = (metrics.iter().copied())
         .partition(|(name, _)| listing.describe(name).can_mean(Meaning::is_symptom_or_traffic));
-    let (mut small, mut large) = (Vec::new(), Vec::new());
+    // Screening finds no share of a limit, no peers and no stop, so what needs them comes first.
+    let limits = listing.list_limits();
+    others.sort_by_cached_key(|(name, _)| {
+        !limits.contains(name) && !listing.describe(name).can_mean(Meaning::needs_all_series)
+    });
+    let mut small = Vec::new();
+    let mut large = Vec::new();
     for (mut list, points) in [(symptoms, MAX_SYMPTOM_POINTS), (others, MAX_SMALL_POINTS)] {
         let mut count = count_within(&list, grid.count_series(points));
         // A sum is useless without its count, which precedes it.
@@ -155,8 +195,8 @@ impl Scan<'_> {
                 self.publish(client);
             }
             let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
-            let (subject, sample) =
-                (format_count(names.len(), "metric"), |it: &str| self.grid.sample(it));
+            let subject = format_count(names.len(), "metric");
+            let sample = |selector: &str| self.grid.sample(selector);
             let mut is_complete = true;
             for text in self.listing.write_for_all(&names, self.matchers, &sample) {
                 if let Some(old) = client.query_range(&subject, &text, baseline)
@@ -202,7 +242,8 @@ impl Scan<'_> {
         self.update_leads();
         let screen = Screen { listing: self.listing, grid: self.grid, matchers: self.matchers };
         let mut rest = metrics.get(..count_within(metrics, MAX_SERIES)).unwrap_or_default();
-        let (mut candidates, mut done) = (Vec::new(), Vec::new());
+        let mut candidates = Vec::new();
+        let mut done = Vec::new();
         while !rest.is_empty() && client.can_screen() {
             let report =
                 Report { checked: self.report.checked + done.len(), ..self.report.clone() };
@@ -245,23 +286,72 @@ impl Scan<'_> {
         self.samples.0.values().any(|raw| raw.baseline.len() >= 2)
     }
 
-    /// Returns the number of services.
-    fn update_leads(&mut self) -> usize {
+    /// For the results so far, whose figures are estimates.
+    fn update_leads(&mut self) {
         let Self { listing, grid, matchers, .. } = *self;
-        let tracks = if self.has_baseline() {
-            build_tracks(&self.samples, listing, grid)
-        } else {
-            Vec::new()
-        };
-        let selection = select(&Describer { listing, grid, matchers, tracks: &tracks });
-        let report = &mut self.report;
-        (report.signals, report.leads, report.weaker) =
-            (selection.signals, selection.leads, selection.weaker);
-        selection.services
+        let (tracks, _) = self.build_tracks();
+        let answers = &Answers::new();
+        let describer = Describer { listing, grid, matchers, tracks: &tracks, answers };
+        let findings = Selection::new(&tracks, grid).describe(&describer);
+        set_findings(&mut self.report, findings);
     }
 
-    fn finish(mut self, client: &mut Client<'_>) -> Report {
-        let services = self.update_leads();
+    fn build_tracks(&self) -> (Vec<Track<'_>>, Directory) {
+        if self.has_baseline() {
+            build_tracks(&self.samples, self.listing, self.grid)
+        } else {
+            (Vec::new(), Directory::default())
+        }
+    }
+
+    fn finish(
+        self,
+        client: &mut Client<'_>,
+        metrics: &[SizedMetric<'_>],
+        changes: &Changes,
+    ) -> Report {
+        let Self { listing, grid, matchers, .. } = self;
+        let (tracks, mut directory) = self.build_tracks();
+        let selection = Selection::new(&tracks, grid);
+        let answers = &Answers::new();
+        let describer = Describer { listing, grid, matchers, tracks: &tracks, answers };
+        let estimates = selection.describe(&describer);
+        let queries = estimates.list_queries();
+        let fetched = fetch_answers(client, &queries, grid);
+        let mut report = self.report.clone();
+        set_findings(
+            &mut report,
+            selection.describe(&Describer { answers: &fetched.answers, ..describer }),
+        );
+
+        for version in &changes.versions {
+            if let Some(instance) = directory.find_instance(&version.instance) {
+                instance.version.clone_from(&version.version);
+                instance.deployed = version.deployed;
+            }
+        }
+        let shown = report.signals.iter().map(|signal| signal.service.as_str()).collect();
+        report.instances = directory.into_instances(&shown);
+        set_events(&mut report, changes);
+
+        report.coverage =
+            self.write_coverage(client, selection.services, queries.len() - fetched.asked);
+        report.skipped.clone_from(&client.skipped);
+        report.stopped.clone_from(&client.stopped);
+        let names: Vec<&str> = metrics.iter().map(|(name, _)| *name).collect();
+        let inputs = Inputs {
+            listing,
+            names: &names,
+            samples: &self.samples,
+            tracks: &tracks,
+            report: &report,
+        };
+        report.interpretation = Some(interpret(&inputs));
+        report
+    }
+
+    /// Also tells the client why nothing could be compared, if that is so.
+    fn write_coverage(&self, client: &mut Client<'_>, services: usize, estimated: usize) -> String {
         let Report { checked, total, .. } = self.report;
         let mut recent = self.samples.0.values().filter_map(|raw| raw.recent.last());
         let has_window = self.has_baseline() && recent.any(|(at, _)| *at >= self.grid.start);
@@ -279,10 +369,16 @@ impl Scan<'_> {
             let time = Micros::from_secs(first).clock();
             coverage.push_str(&format!(" The baseline has no samples before {time} UTC."));
         }
-        let hidden = self.listing.list_measurements().len().saturating_sub(total);
-        if !self.matchers.is_empty() && total > 0 && hidden > 0 {
-            let count = format_count(hidden, "other metric");
-            coverage.push_str(&format!(" The label filter left out {count}."));
+        if !self.matchers.is_empty() && total > 0 {
+            let hidden = self.listing.list_measurements().len().saturating_sub(total);
+            if hidden > 0 {
+                let count = format_count(hidden, "other metric");
+                coverage.push_str(&format!(" The label filter left out {count}."));
+            }
+        }
+        if estimated > 0 {
+            let count = format_count(estimated, "signal");
+            coverage.push_str(&format!(" The figures of {count} are estimates from samples."));
         }
         if services > MAX_SERVICES {
             coverage.push_str(&format!(
@@ -305,11 +401,6 @@ impl Scan<'_> {
                 " The source scored {count}, and only their most changed series were read."
             ));
         }
-        Report {
-            coverage,
-            skipped: client.skipped.clone(),
-            stopped: client.stopped.clone(),
-            ..self.report
-        }
+        coverage
     }
 }

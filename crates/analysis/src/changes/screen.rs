@@ -1,8 +1,8 @@
 //! Reads large metrics in part: their totals by service, and their most changed series.
 
-use super::catalog::guess;
+use super::catalog::{guess, health};
 use super::client::Client;
-use super::identity::{Identity, RELAYED_SERVICE_LABELS, is_named};
+use super::identity::{Identity, Label, RELAYED_SERVICE_LABELS, is_named};
 use super::listing::{Listing, SizedMetric};
 use super::promql::{
     join_first, join_matchers, join_with_or, match_any, match_labels, select, tag,
@@ -42,6 +42,7 @@ impl Screen<'_> {
         let Grid { baseline, recent, .. } = self.grid;
         let labels = self.list_total_labels(name);
         let matchers = join_matchers(self.matchers, &self.listing.write_route_filter(name));
+        let matchers = join_matchers(&matchers, &health::write_filter(self.listing.list_labels()));
         let selector = select(name, &matchers);
         let text = format!(
             "count({})",
@@ -62,7 +63,10 @@ impl Screen<'_> {
             }
         }
         let count = new.len();
-        samples.add(old, new);
+        let mut totals = Samples::default();
+        totals.add(old, new);
+        totals.0.values_mut().for_each(|raw| raw.is_total = true);
+        samples.0.append(&mut totals.0);
         Some(count)
     }
 
@@ -74,6 +78,7 @@ impl Screen<'_> {
         for entry in metric.list_entries() {
             needed.extend(entry.list_failure_labels());
             let naming = entry.service.iter().chain(&entry.callee).chain(&entry.caller);
+            let naming = naming.chain(&entry.consumes).chain(&entry.publishes).chain(&entry.alias);
             // The pod is replaced by its workload.
             needed.extend(naming.map(String::as_str).filter(|label| *label != "pod"));
         }
@@ -199,11 +204,11 @@ impl Screen<'_> {
         let identity = Identity::of(entry, labels, &self.listing.roles);
         let lasting = match_labels(&identity.keep_lasting(entry, labels, &self.listing.roles));
         let origin = match identity.origin {
-            ("", _) => String::new(),
-            (label, pod) if identity.is_from_pod => {
-                match_any(label, &[workload_of_pod(pod)].into(), POD_SUFFIX)
+            Label { name: "", .. } => String::new(),
+            Label { name, value } if identity.is_from_pod => {
+                match_any(name, &[workload_of_pod(value)].into(), POD_SUFFIX)
             }
-            (label, value) => match_any(label, &[value].into(), ""),
+            Label { name, value } => match_any(name, &[value].into(), ""),
         };
         select(name, &join_matchers(&lasting, &origin))
     }

@@ -1,15 +1,26 @@
 //! Chooses what a report keeps: the signals of each service, and the strongest single series.
+//!
+//! A service keeps its totals, whether or not they moved, the work that stopped, and the best of each
+//! kind among the rest. For example, of three metrics that count the requests of `mail`, one gives its
+//! traffic. Of twenty routes that slowed down, the worst is kept before a second one displaces its CPU.
 
 use super::catalog::{Meaning, guess};
 use super::describe::Describer;
-use super::score::{MOVED, Scored, score_control};
-use super::track::{Measure, Member};
+use super::samples::Grid;
+use super::score::{Scored, score_all, score_control};
+use super::stopped::{Stop, find_stop};
+use super::track::{Key, Measure, Member, Track};
 use api::changes::{MetricShift, STANDS_OUT, Signal, SignalKind};
 use std::collections::{BTreeMap, BTreeSet};
 
+// These limits keep a report below a few megabytes.
 pub(super) const MAX_SERVICES: usize = 60;
-const MAX_SIGNALS_PER_SERVICE: usize = 6;
-const MAX_CALLS_PER_SERVICE: usize = 36;
+/// The traffic, errors and latency of a service, and of about fifteen callees and topics.
+const MAX_TOTALS_PER_SERVICE: usize = 48;
+const MAX_SIGNALS_PER_SERVICE: usize = 10;
+/// The workings of a runtime or client move all the time, and would crowd out the rest.
+const MAX_DETAILS_PER_SERVICE: usize = 1;
+const MAX_STOPS_PER_SERVICE: usize = 4;
 const MAX_LEADS: usize = 12;
 const MAX_LEADS_PER_SERVICE: usize = 4;
 const MAX_SIMILAR: usize = 5;
@@ -17,138 +28,295 @@ const MAX_WEAKER: usize = 3;
 /// A single series must double.
 const LEAD_DOUBLINGS: f64 = 1.0;
 
-#[derive(Default)]
-pub(super) struct Selection {
-    pub signals: Vec<Signal>,
-    /// Each with the other label sets of its metric that moved.
-    pub leads: Vec<(MetricShift, Vec<MetricShift>)>,
-    pub weaker: Vec<MetricShift>,
+/// A track that becomes a signal.
+struct Choice {
+    /// Its position among the scored tracks.
+    index: usize,
+    stop: Option<Stop>,
+}
+
+pub(super) struct Selection<'a> {
+    /// The best first.
+    scored: Vec<Scored<'a>>,
+    signals: Vec<Choice>,
+    /// Each followed by the other label sets of its metric that moved.
+    leads: Vec<Vec<usize>>,
+    weaker: Vec<usize>,
     pub services: usize,
 }
 
-pub(super) fn select(describer: &Describer<'_>) -> Selection {
-    let Describer { grid, tracks, .. } = *describer;
-    let slots = grid.find_slots();
-    let mut scored: Vec<Scored<'_>> =
-        tracks.iter().map(|it| Scored::new(it, grid, &slots)).collect();
-    scored.sort_by(|left, right| right.score().total_cmp(&left.score()));
-    let mut services: BTreeMap<&str, Vec<&Scored<'_>>> = BTreeMap::new();
-    for one in &scored {
-        services.entry(&one.track.key.service).or_default().push(one);
-    }
-    let weigh = |all: &[&Scored<'_>]| {
-        all.iter().find(|it| it.kind() != SignalKind::Other).map_or(0.0, |it| it.score())
-    };
-    let mut services: Vec<Vec<&Scored<'_>>> = services.into_values().collect();
-    services.sort_by(|left, right| weigh(right).total_cmp(&weigh(left)));
-    let chosen = services.iter().take(MAX_SERVICES).flat_map(|all| choose_signals(all));
-    let signals = chosen.map(|it| describer.describe_signal(it)).collect();
+/// The parts of a report that are about metrics.
+pub(super) struct Findings {
+    pub signals: Vec<Signal>,
+    pub leads: Vec<(MetricShift, Vec<MetricShift>)>,
+    pub weaker: Vec<MetricShift>,
+}
 
+/// A scored track and its position.
+#[derive(Clone, Copy)]
+struct Candidate<'a> {
+    index: usize,
+    scored: &'a Scored<'a>,
+}
+
+impl<'a> Candidate<'a> {
+    fn key(self) -> &'a Key<'a> {
+        &self.scored.track.key
+    }
+}
+
+/// The choices for one service, and the highest score among them that can lead.
+struct ServiceChoices {
+    choices: Vec<Choice>,
+    weight: f64,
+}
+
+impl<'a> Selection<'a> {
+    pub fn new(tracks: &'a [Track<'a>], grid: Grid) -> Self {
+        let mut scored = score_all(tracks, grid, &grid.find_slots());
+        scored.sort_by(|left, right| right.score().total_cmp(&left.score()));
+        let candidates: Vec<Candidate<'_>> =
+            scored.iter().enumerate().map(|(index, scored)| Candidate { index, scored }).collect();
+        let mut by_service: BTreeMap<&str, Vec<Candidate<'_>>> = BTreeMap::new();
+        for candidate in &candidates {
+            by_service.entry(&candidate.key().service).or_default().push(*candidate);
+        }
+        let mut chosen: Vec<ServiceChoices> =
+            by_service.values().map(|all| choose_signals(all, tracks, grid)).collect();
+        chosen.sort_by(|left, right| right.weight.total_cmp(&left.weight));
+        let services = chosen.len();
+        let is_quiet = chosen.first().is_none_or(|service| service.weight < STANDS_OUT);
+        let signals = chosen.into_iter().take(MAX_SERVICES).flat_map(|service| service.choices);
+        let Leads { groups, weaker } = choose_leads(&candidates, is_quiet, grid);
+        let list_indices = |all: Vec<Candidate<'_>>| all.iter().map(|one| one.index).collect();
+        let leads = groups.into_iter().map(list_indices).collect();
+        let weaker = list_indices(weaker);
+        Self { signals: signals.collect(), leads, weaker, services, scored }
+    }
+
+    /// Leaves out what moved in the samples but not in the answer to its query.
+    pub fn describe(&self, describer: &Describer<'_>) -> Findings {
+        let mut signals = Vec::new();
+        for Choice { index, stop } in &self.signals {
+            let Some(scored) = self.scored.get(*index) else { continue };
+            let signal = describer.describe_signal(scored, *stop);
+            if signal.is_total || signal.shift.score > 0.0 || scored.score() == 0.0 {
+                signals.push(signal);
+            }
+        }
+        let describe = |index: &usize, is_specific: bool| {
+            let shift = describer.describe_lead(self.scored.get(*index)?, is_specific);
+            if shift.score > 0.0 { Some(shift) } else { None }
+        };
+        let describe_group = |group: &Vec<usize>| {
+            let (lead, others) = group.split_first()?;
+            let similar = others.iter().take(MAX_SIMILAR).filter_map(|index| describe(index, true));
+            Some((describe(lead, false)?, similar.collect()))
+        };
+        Findings {
+            signals,
+            leads: self.leads.iter().filter_map(describe_group).collect(),
+            weaker: self.weaker.iter().filter_map(|index| describe(index, false)).collect(),
+        }
+    }
+}
+
+impl Findings {
+    /// Each once, those of the strongest signals first.
+    pub fn list_queries(&self) -> Vec<&str> {
+        let mut shifts: Vec<(f64, &MetricShift)> = Vec::new();
+        for Signal { shift, peers, .. } in &self.signals {
+            shifts.extend([shift].into_iter().chain(peers).map(|own| (shift.score, own)));
+        }
+        let leads = self.leads.iter().flat_map(|(lead, similar)| [lead].into_iter().chain(similar));
+        shifts.extend(leads.chain(&self.weaker).map(|shift| (shift.score, shift)));
+        shifts.sort_by(|(left, _), (right, _)| right.total_cmp(left));
+        let mut seen = BTreeSet::new();
+        let queries = shifts.into_iter().map(|(_, shift)| shift.query.as_str());
+        queries.filter(|query| seen.insert(*query)).collect()
+    }
+}
+
+#[derive(Default)]
+struct Leads<'a> {
+    groups: Vec<Vec<Candidate<'a>>>,
+    weaker: Vec<Candidate<'a>>,
+}
+
+/// Among thousands of series a few always move. So a lead must move more than its kind does within
+/// the baseline, and for a lasting time if the scan `is_quiet`, that is, has found no symptom.
+fn choose_leads<'a>(candidates: &[Candidate<'a>], is_quiet: bool, grid: Grid) -> Leads<'a> {
+    let slots = grid.find_slots();
     let mut controls: BTreeMap<SignalKind, f64> = BTreeMap::new();
-    for track in tracks {
-        let control = controls.entry(track.key.kind).or_default();
-        *control = control.max(score_control(track, grid, &slots).unwrap_or(0.0));
+    for candidate in candidates {
+        let control = controls.entry(candidate.key().kind).or_default();
+        *control = control.max(score_control(candidate.scored.track, grid, &slots).unwrap_or(0.0));
     }
-    // Among thousands of series a few always move. Without a symptom, only a lasting move is a lead.
-    let is_quiet = services.first().is_none_or(|all| weigh(all) < STANDS_OUT);
-    let (mut leads, mut weaker): (Vec<Vec<&Scored<'_>>>, Vec<MetricShift>) = Default::default();
-    for one in scored.iter().filter(|it| !it.track.key.is_total && it.doublings() >= LEAD_DOUBLINGS)
-    {
-        let key = &one.track.key;
-        let is_notable = one.kind() != SignalKind::Other && one.score() >= STANDS_OUT;
-        if !is_notable && controls.get(&key.kind).is_some_and(|control| one.doublings() <= *control)
-        {
+    let mut leads = Leads::default();
+    for &candidate in candidates {
+        let Candidate { scored, .. } = candidate;
+        let key = candidate.key();
+        let stands_out = scored.kind().can_lead() && scored.score() >= STANDS_OUT;
+        let is_usual = controls.get(&key.kind).is_some_and(|usual| scored.doublings() <= *usual);
+        if key.is_total || scored.doublings() < LEAD_DOUBLINGS || is_usual && !stands_out {
             continue;
         }
-        // A counter of requests and the count of their histogram say the same.
-        let repeats = |other: &&Scored<'_>| {
-            let other = &other.track.key;
-            (&other.service, &other.callee, other.kind, other.measure, &other.scope)
-                == (&key.service, &key.callee, key.kind, key.measure, &key.scope)
-        };
-        if (key.kind == SignalKind::Traffic || key.measure == Measure::Share)
-            && leads.iter().flatten().any(repeats)
-        {
+        if leads.groups.iter().flatten().any(|other| counts_same_requests(key, other.key())) {
             continue;
         }
-        let mut own: Vec<_> = leads
-            .iter_mut()
-            .filter(|group| group.iter().all(|it| it.track.key.service == key.service))
-            .collect();
-        let is_same = |other: &&Scored<'_>| {
-            (other.track.key.metric, other.track.key.kind) == (key.metric, key.kind)
-        };
-        if let Some(group) = own.iter_mut().find(|group| group.iter().all(is_same)) {
-            group.push(one);
-        } else if is_quiet && !is_lasting(one) {
-            weaker.extend((weaker.len() < MAX_WEAKER).then(|| describer.describe(one, false)));
-        } else if own.len() < MAX_LEADS_PER_SERVICE && leads.len() < MAX_LEADS {
-            leads.push(vec![one]);
+        let is_own =
+            |group: &[Candidate<'_>]| group.iter().all(|one| one.key().service == key.service);
+        let is_same =
+            |one: &Candidate<'_>| one.key().metric == key.metric && one.key().kind == key.kind;
+        let own_count = leads.groups.iter().filter(|group| is_own(group)).count();
+        let has_room = own_count < MAX_LEADS_PER_SERVICE && leads.groups.len() < MAX_LEADS;
+        let mut groups = leads.groups.iter_mut();
+        if let Some(group) = groups.find(|group| is_own(group) && group.iter().all(is_same)) {
+            group.push(candidate);
+        } else if is_quiet && !is_lasting(scored) {
+            leads.weaker.push(candidate);
+        } else if has_room {
+            leads.groups.push(vec![candidate]);
         }
     }
-    let describe_group = |group: &Vec<&Scored<'_>>| {
-        let (lead, others) = group.split_first()?;
-        let similar = others.iter().take(MAX_SIMILAR).map(|it| describer.describe(it, true));
-        Some((describer.describe(lead, false), similar.collect()))
-    };
-    let leads = leads.iter().filter_map(describe_group).collect();
-    Selection { signals, leads, weaker, services: services.len() }
+    leads.weaker.truncate(MAX_WEAKER);
+    leads
+}
+
+/// A counter of requests and the count of their histogram say the same.
+fn counts_same_requests(key: &Key<'_>, other: &Key<'_>) -> bool {
+    (key.kind == SignalKind::Traffic || key.measure == Measure::Share)
+        && Key { metric: other.metric, ..key.clone() } == *other
 }
 
 /// A percentile stays where one slow request has put it, and work that was idle is mostly periodic.
-fn is_lasting(one: &Scored<'_>) -> bool {
-    let key = &one.track.key;
+fn is_lasting(scored: &Scored<'_>) -> bool {
+    let Track { key, members, .. } = scored.track;
     let is_work = key.kind == SignalKind::Other && key.measure == Measure::Rate;
-    one.shift
-        .is_some_and(|it| it.lasting_doublings >= LEAD_DOUBLINGS && (!is_work || it.before > 0.0))
-        && !one.track.members.iter().any(Member::is_percentile)
+    let has_lasted = scored.shift.is_some_and(|shift| {
+        shift.lasting_doublings >= LEAD_DOUBLINGS && (!is_work || shift.before > 0.0)
+    });
+    has_lasted && !members.iter().any(Member::is_percentile)
 }
 
-/// The totals of one service and of its calls, and what else moved most. `all` has the best first.
-fn choose_signals<'a, 'b>(all: &[&'a Scored<'b>]) -> Vec<&'a Scored<'b>> {
-    // Several metrics may measure the same requests. Those that a server times say the most.
-    let mut totals: Vec<&Scored<'_>> =
-        all.iter().copied().filter(|it| it.track.key.is_total).collect();
+/// `all` are of one service, the best first.
+fn choose_signals(all: &[Candidate<'_>], tracks: &[Track<'_>], grid: Grid) -> ServiceChoices {
+    let totals = choose_totals(all);
+    let work = all.iter().filter(|one| one.scored.track.entry.meaning == Meaning::Work);
+    let mut stops = Vec::new();
+    for candidate in totals.iter().chain(work) {
+        if let Some(stop) = find_stop(candidate.scored.track, tracks, grid) {
+            stops.push(Choice { index: candidate.index, stop: Some(stop) });
+        }
+    }
+    stops.truncate(MAX_STOPS_PER_SERVICE);
+    let mut moved = choose_moved(all, &totals);
+    let stopped = all.iter().filter(|one| stops.iter().any(|stop| stop.index == one.index));
+    for stop in stopped {
+        moved.retain(|one| !repeats_stop(one.key(), stop.key()));
+    }
+
+    let leading = all.iter().find(|one| one.scored.kind().can_lead());
+    let stop_scores = stops.iter().filter_map(|choice| Some(choice.stop?.score));
+    let weight = stop_scores.fold(leading.map_or(0.0, |one| one.scored.score()), f64::max);
+    let others = totals.iter().chain(&moved).map(|one| Choice { index: one.index, stop: None });
+    ServiceChoices { choices: others.chain(stops).collect(), weight }
+}
+
+/// Several metrics may measure the same requests. Those that a server times say the most.
+fn choose_totals<'a>(all: &[Candidate<'a>]) -> Vec<Candidate<'a>> {
+    let mut totals = all.to_vec();
+    totals.retain(|one| one.key().is_total && one.key().kind != SignalKind::Other);
     totals.sort_by_key(|total| {
-        let (key, entry) = (&total.track.key, &total.track.entry);
+        let Track { key, entry, .. } = total.scored.track;
         let is_idle = key.kind == SignalKind::Traffic
-            && total.shift.is_some_and(|shift| shift.before.max(shift.after) == 0.0);
+            && total.scored.shift.is_some_and(|shift| shift.before.max(shift.after) == 0.0);
+        // A consumer that is stuck no longer measures its own lag.
+        let is_own_lag = key.kind == SignalKind::Lag && entry.caller.is_empty();
         (
             key.callee.is_some(),
             is_idle,
-            entry.meaning == Meaning::Messages,
+            is_own_lag,
             !entry.times_requests(),
             guess::rank_name(key.metric),
             entry.is_guess,
             key.metric,
         )
     });
+    // Of a topic's publishing, a metric that names a callee also has failures and latency.
+    let timed: BTreeSet<_> = (totals.iter().map(|one| one.key()))
+        .filter(|key| key.callee.is_some())
+        .filter_map(|key| key.messages.as_ref())
+        .collect();
     let mut filled = BTreeSet::new();
-    totals.retain(|it| filled.insert((it.track.key.callee.clone(), it.track.key.kind)));
-    totals.truncate(SignalKind::OVERALL.len() + MAX_CALLS_PER_SERVICE);
-
-    // The best of each kind comes first, then one of each metric, and then the rest.
-    let (mut kinds, mut metrics) = (BTreeSet::new(), BTreeSet::new());
-    let repeats_total = |one: &Scored<'_>| {
-        totals.iter().any(|total| {
-            let [own, other] = [&one.track.key, &total.track.key]
-                .map(|it| (it.metric, it.kind, it.callee.clone()));
-            own == other
-                && one.outliers.is_empty()
-                && one.track.members.len() == total.track.members.len()
-        })
-    };
-    let mut moved: Vec<(bool, bool, &Scored<'_>)> = Vec::new();
-    for one in all.iter().copied().filter(|it| !it.track.key.is_total && it.doublings() >= MOVED) {
-        if !repeats_total(one) {
-            moved.push((
-                !metrics.insert((one.track.key.metric, one.kind())),
-                !kinds.insert(one.kind()),
-                one,
-            ));
-        }
-    }
-    moved.sort_by_key(|(repeats_metric, repeats_kind, _)| (*repeats_metric, *repeats_kind));
-    totals.extend(moved.into_iter().take(MAX_SIGNALS_PER_SERVICE).map(|(.., one)| one));
+    totals.retain(|one| {
+        let Key { callee, messages, kind, .. } = one.key();
+        let is_repeat =
+            callee.is_none() && messages.as_ref().is_some_and(|own| timed.contains(own));
+        !is_repeat && filled.insert((callee, messages, kind))
+    });
+    totals.truncate(MAX_TOTALS_PER_SERVICE);
     totals
+}
+
+/// First come the best of each kind and of each metric that stands out, then of the other metrics.
+fn choose_moved<'a>(all: &[Candidate<'a>], totals: &[Candidate<'_>]) -> Vec<Candidate<'a>> {
+    let mut kinds = BTreeSet::new();
+    let mut metrics = BTreeSet::new();
+    let mut moved = all.to_vec();
+    moved.retain(|one| {
+        !one.key().is_total
+            && one.scored.is_notable()
+            && !totals.iter().any(|total| repeats_total(one.scored, total.scored.track))
+            && !all.iter().any(|other| is_shown_as_usage(one.scored, other.scored))
+    });
+    let mut ranked = Vec::new();
+    let mut details = 0;
+    for one in moved {
+        let Track { key, entry, .. } = one.scored.track;
+        let is_detail = matches!(entry.meaning, Meaning::Detail | Meaning::Percentile)
+            && one.scored.kind() == SignalKind::Other;
+        let has_fallen = one.scored.shift.is_some_and(|shift| shift.is_fall);
+        if is_detail && has_fallen && key.measure == Measure::Level {
+            continue;
+        }
+        details += usize::from(is_detail);
+        if is_detail && details > MAX_DETAILS_PER_SERVICE {
+            continue;
+        }
+        let repeats_metric = !metrics.insert((one.key().metric, one.scored.kind()));
+        let repeats_kind = !kinds.insert(one.scored.kind());
+        let stands_out = one.scored.kind().can_lead() && one.scored.score() >= STANDS_OUT;
+        ranked.push(([repeats_metric, repeats_kind && !stands_out], one));
+    }
+    ranked.sort_by_key(|(repeats, _)| *repeats);
+    ranked.into_iter().take(MAX_SIGNALS_PER_SERVICE).map(|(_, one)| one).collect()
+}
+
+/// Whether it is the work that stopped, or a part of it.
+fn repeats_stop(key: &Key<'_>, stop: &Key<'_>) -> bool {
+    let scope = if stop.is_total { &stop.scope } else { &key.scope };
+    Key { is_total: stop.is_total, scope: scope.clone(), ..key.clone() } == *stop
+}
+
+fn repeats_total(scored: &Scored<'_>, total: &Track<'_>) -> bool {
+    let Track { key, members, .. } = scored.track;
+    key.metric == total.key.metric
+        && key.kind == total.key.kind
+        && key.callee == total.key.callee
+        && key.messages == total.key.messages
+        && members.len() == total.members.len()
+        && scored.outliers.is_empty()
+}
+
+/// Whether the other is the same level as a share of its limit, and says at least as much.
+fn is_shown_as_usage(level: &Scored<'_>, other: &Scored<'_>) -> bool {
+    let own = &level.track.key;
+    let usage = &other.track.key;
+    own.measure == Measure::Level
+        && usage.measure == Measure::Usage
+        && own.metric == usage.metric
+        && own.scope == usage.scope
+        && other.is_notable()
+        && other.score() >= level.score().min(STANDS_OUT)
 }

@@ -1,21 +1,26 @@
 //! Combines the series of a service's instances, so that a rollout or a scale-up changes nothing.
 //!
-//! Each reading of a series goes to the track of its service, callee and lasting labels. A reading of
-//! requests also goes to a total, which covers all routes.
+//! Each reading of a series goes to the track of its service, callee, topic and lasting labels. A
+//! reading of requests or messages also goes to a total, which covers all routes. Health checks go
+//! nowhere.
 //!
 //! For example, two pods of `mail` count requests to two routes with two statuses. Their eight series
 //! give three tracks of traffic, one for each route and a total, and likewise three of errors.
 
-use super::catalog::{Entry, Meaning, Metric};
+use super::catalog::{Entry, Limit, Meaning, Metric, health};
+use super::directory::{Directory, PORT_LABELS, is_loopback};
 use super::identity::{Identity, find_first};
 use super::listing::Listing;
 use super::reading::{Reader, Reading};
 use super::samples::{Grid, Raw, Samples};
 use super::series::Labels;
-use api::changes::SignalKind;
+use api::changes::{Messages, SignalKind};
 use evidence::telemetry::LabelRole;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+
+/// A series can only end if it was there for this part of the baseline. Others come and go.
+const LASTING_PART: f64 = 0.8;
 
 /// How the series of a track are read and combined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,14 +35,19 @@ pub(super) enum Measure {
     Level,
     /// How far the lowest share of successes is from this number.
     Shortfall(u8),
-    /// The instances that were ready, and no longer are.
+    /// The instances that were ready and no longer are, or that raise an alarm.
     Down,
+    /// The highest share of a limit, from 0 to 1.
+    Usage,
+    /// The sum of the levels, such as the lags of partitions.
+    Total,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Key<'a> {
     pub service: String,
     pub callee: Option<String>,
+    pub messages: Option<Messages>,
     pub kind: SignalKind,
     pub metric: &'a str,
     pub measure: Measure,
@@ -51,6 +61,32 @@ impl Key<'_> {
     /// by themselves.
     pub fn covers_all_statuses(&self) -> bool {
         self.kind == SignalKind::Traffic || matches!(self.measure, Measure::Mean | Measure::Share)
+    }
+
+    /// Whether both measure the same in the same service.
+    pub fn is_sibling_of(&self, other: &Key<'_>) -> bool {
+        self.metric == other.metric
+            && self.measure == other.measure
+            && self.is_total == other.is_total
+            && self.service == other.service
+    }
+
+    /// Empty unless it is of one known topic.
+    pub fn find_topic(&self) -> &str {
+        match &self.messages {
+            Some(Messages::Consumed { topic } | Messages::Published { topic }) => topic,
+            _ => "",
+        }
+    }
+
+    /// The same for all topics.
+    fn without_topic(&self) -> Self {
+        let messages = match self.messages {
+            Some(Messages::Consumed { .. }) => Some(Messages::Consumed { topic: String::new() }),
+            Some(_) => Some(Messages::Published { topic: String::new() }),
+            None => None,
+        };
+        Self { messages, ..self.clone() }
     }
 }
 
@@ -67,8 +103,16 @@ pub(super) struct Member<'a> {
     pub labels: &'a Labels,
     pub entry: Arc<Entry>,
     pub identity: Identity<'a>,
+    /// The short name of the instance that it is about; may be empty.
+    pub instance: String,
+    /// Whether that is the instance that was called, rather than the one that was scraped.
+    pub is_callee_instance: bool,
+    /// Whether it describes a machine that belongs to no one service.
+    pub is_shared_machine: bool,
     pub raw: &'a Raw,
     pub values: Values,
+    /// What its values are a share of.
+    pub limit: Option<Limit>,
 }
 
 impl Member<'_> {
@@ -78,17 +122,27 @@ impl Member<'_> {
     }
 }
 
+/// What a query must know about the other series of a track's metric.
+#[derive(Clone, Default)]
+pub(super) struct Surroundings<'a> {
+    /// The labels that decide which entry, callee, caller or topic a series has.
+    pub separating_labels: BTreeSet<&'a str>,
+    /// The values that mark health checks, by label.
+    pub health_checks: BTreeMap<&'a str, BTreeSet<&'a str>>,
+}
+
 pub(super) struct Track<'a> {
     pub key: Key<'a>,
     /// That of its first member.
     pub entry: Arc<Entry>,
-    /// The labels that decide which entry, callee or caller a series of its metric has.
-    pub separating_labels: BTreeSet<&'a str>,
+    pub surroundings: Surroundings<'a>,
     pub members: Vec<Member<'a>>,
     pub values: Values,
     /// Whether zeros stand for series that did not exist yet, or no longer did.
     pub is_new: bool,
     pub has_ended: bool,
+    /// The time of the last sample of its service.
+    pub service_end: i64,
 }
 
 impl<'a> Track<'a> {
@@ -100,13 +154,29 @@ impl<'a> Track<'a> {
             _ => self.key.metric,
         }
     }
+
+    /// A counter of failures that did not exist yet had counted none.
+    pub fn counts_absent_as_zero(&self) -> bool {
+        self.is_new && self.key.measure == Measure::Rate && self.key.kind.is_symptom()
+    }
+
+    /// What turns its values into its figures: restarts are per minute, and busy time is a share.
+    pub fn find_factor(&self) -> f64 {
+        if self.key.kind == SignalKind::Restarts {
+            60.0
+        } else if self.entry.is_share_of_time(self.key.metric) {
+            1.0 / self.entry.unit.and_then(|unit| unit.per_second()).unwrap_or(1.0)
+        } else {
+            1.0
+        }
+    }
 }
 
 pub(super) fn combine<'a>(measure: Measure, parts: impl Iterator<Item = &'a Values>) -> Values {
-    let is_highest = matches!(measure, Measure::Level | Measure::Shortfall(_));
+    let is_highest = matches!(measure, Measure::Level | Measure::Shortfall(_) | Measure::Usage);
     let merge = |into: &mut Vec<f64>, part: &[f64]| {
         into.resize(part.len(), f64::NAN);
-        for (total, value) in into.iter_mut().zip(part).filter(|(_, it)| !it.is_nan()) {
+        for (total, value) in into.iter_mut().zip(part).filter(|(_, value)| !value.is_nan()) {
             *total = if is_highest || total.is_nan() { total.max(*value) } else { *total + value };
         }
     };
@@ -118,8 +188,18 @@ pub(super) fn combine<'a>(measure: Measure, parts: impl Iterator<Item = &'a Valu
     all
 }
 
+/// Shares of the time do not add up across instances, so the busiest counts.
+fn combine_busiest(members: &[Member<'_>]) -> Values {
+    let mut instances: BTreeMap<&str, Vec<&Values>> = BTreeMap::new();
+    for member in members {
+        instances.entry(member.identity.instance.value).or_default().push(&member.values);
+    }
+    let add_up = |parts: Vec<&Values>| combine(Measure::Rate, parts.into_iter());
+    combine(Measure::Level, Vec::from_iter(instances.into_values().map(add_up)).iter())
+}
+
 /// What all series of a service say about it.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 struct Presence {
     has_baseline: bool,
     last: i64,
@@ -136,9 +216,48 @@ pub(super) fn build_tracks<'a>(
     samples: &'a Samples,
     listing: &Listing,
     grid: Grid,
-) -> Vec<Track<'a>> {
-    let mut services: BTreeMap<String, Presence> = BTreeMap::new();
-    let mut pods = BTreeSet::new();
+) -> (Vec<Track<'a>>, Directory) {
+    let mut metrics = list_members(samples, listing);
+    let mut all: Vec<&mut Member<'a>> =
+        metrics.values_mut().flat_map(|series| &mut series.members).collect();
+    let directory = Directory::new(&mut all, grid.start);
+    let mut builder = Builder {
+        listing,
+        grid,
+        directory: &directory,
+        services: BTreeMap::new(),
+        pods: BTreeSet::new(),
+        groups: BTreeMap::new(),
+        surroundings: BTreeMap::new(),
+    };
+    for member in all {
+        builder.note_presence(member);
+    }
+    for (name, MetricSeries { metric, members }) in metrics {
+        let stated = listing.find_stated_type(name);
+        let reader = Reader::new(name, &metric, stated, &members, samples, grid);
+        for member in members {
+            for deciding in metric.list_deciding_labels() {
+                if let Some((label, _)) = find_first(member.labels, [deciding]) {
+                    builder.separate(name, label);
+                }
+            }
+            let presence = builder.services.get(&member.identity.service);
+            let readings = reader.read(&member, presence.is_some_and(|presence| presence.is_job));
+            builder.add(name, member, readings);
+        }
+    }
+    builder.add_totals_of_all_topics();
+    let groups = std::mem::take(&mut builder.groups);
+    let tracks = groups.into_iter().filter_map(|(key, members)| builder.finish(key, members));
+    (tracks.collect(), directory)
+}
+
+/// By metric.
+fn list_members<'a>(
+    samples: &'a Samples,
+    listing: &Listing,
+) -> BTreeMap<&'a str, MetricSeries<'a>> {
     let mut metrics: BTreeMap<&str, MetricSeries<'a>> = BTreeMap::new();
     for ((name, labels), raw) in &samples.0 {
         let series = metrics.entry(name).or_insert_with(|| MetricSeries {
@@ -146,49 +265,36 @@ pub(super) fn build_tracks<'a>(
             members: Vec::new(),
         });
         let entry = Arc::clone(series.metric.find_entry(labels));
-        let identity = Identity::of(&entry, labels, &listing.roles);
-        let presence = services.entry(identity.service.clone()).or_default();
-        presence.has_baseline |= raw.baseline.len() >= 2;
-        presence.last = presence.last.max(raw.recent.last().map_or(0, |(at, _)| *at));
-        presence.is_job |= identity.origin.0 == "job_name";
-        if identity.is_from_pod {
-            pods.insert(identity.instance.1);
-        }
-        series.members.push(Member { labels, entry, identity, raw, values: Values::default() });
+        series.members.push(Member {
+            labels,
+            identity: Identity::of(&entry, labels, &listing.roles),
+            entry,
+            instance: String::new(),
+            is_callee_instance: false,
+            is_shared_machine: false,
+            raw,
+            values: Values::default(),
+            limit: None,
+        });
     }
-    let mut builder = Builder {
-        listing,
-        grid,
-        services,
-        pods,
-        groups: BTreeMap::new(),
-        separating_labels: BTreeMap::new(),
-    };
-    for (name, MetricSeries { metric, members }) in metrics {
-        let stated = listing.find_stated_type(name);
-        let reader = Reader::new(name, &metric, stated, &members, samples, grid);
-        for member in &members {
-            for deciding in metric.list_deciding_labels() {
-                if let Some((label, _)) = find_first(member.labels, [deciding]) {
-                    builder.separate(name, label);
-                }
-            }
-            let presence = builder.services.get(&member.identity.service);
-            let is_job = presence.is_some_and(|presence| presence.is_job);
-            builder.add(name, member, reader.read(member, is_job));
-        }
-    }
-    let groups = std::mem::take(&mut builder.groups);
-    groups.into_iter().filter_map(|(key, members)| builder.finish(key, members)).collect()
+    metrics
 }
 
-/// Whether the series are part of all requests that a service serves, or that it sends to a callee.
+/// Whether the reading is part of all requests that a service serves or sends to a callee, of all
+/// its messages, or of all work that an untitled counter counts.
 fn is_part_of_total(entry: &Entry, key: &Key<'_>) -> bool {
+    let is_overall = SignalKind::OVERALL.contains(&key.kind);
     match entry.meaning {
-        Meaning::Requests | Meaning::Messages | Meaning::Success => true,
-        Meaning::Calls => key.callee.is_some(),
+        Meaning::Requests | Meaning::Messages | Meaning::Success => is_overall,
+        Meaning::Calls => is_overall && (key.callee.is_some() || key.messages.is_some()),
         // Some sources have only a gauge for the latency of requests. A client's needs its callee.
-        Meaning::Latency => entry.is_guess && (entry.needs_known_callee || key.callee.is_some()),
+        Meaning::Latency => {
+            is_overall
+                && entry.title.is_empty()
+                && (entry.needs_known_callee || key.callee.is_some())
+        }
+        Meaning::Lag => key.messages.is_some(),
+        Meaning::Work => entry.title.is_empty() && key.measure == Measure::Rate,
         _ => false,
     }
 }
@@ -196,91 +302,177 @@ fn is_part_of_total(entry: &Entry, key: &Key<'_>) -> bool {
 struct Builder<'a, 'b> {
     listing: &'b Listing,
     grid: Grid,
+    directory: &'b Directory,
     services: BTreeMap<String, Presence>,
     pods: BTreeSet<&'a str>,
     groups: BTreeMap<Key<'a>, Vec<Member<'a>>>,
     /// By metric.
-    separating_labels: BTreeMap<&'a str, BTreeSet<&'a str>>,
+    surroundings: BTreeMap<&'a str, Surroundings<'a>>,
 }
 
 impl<'a> Builder<'a, '_> {
-    fn separate(&mut self, metric: &'a str, label: &'a str) {
-        self.separating_labels.entry(metric).or_default().insert(label);
+    fn note_presence(&mut self, Member { identity, raw, .. }: &Member<'a>) {
+        let presence = self.services.entry(identity.service.clone()).or_default();
+        presence.has_baseline |= raw.baseline.len() >= 2;
+        presence.last = presence.last.max(raw.recent.last().map_or(0, |(at, _)| *at));
+        presence.is_job |= identity.origin.name == "job_name";
+        if identity.is_from_pod {
+            self.pods.insert(identity.instance.value);
+        }
     }
 
-    fn add(&mut self, metric: &'a str, member: &Member<'a>, readings: Vec<Reading>) {
-        let Some(key) = self.place(metric, member) else { return };
-        let has_total = is_part_of_total(&member.entry, &key) && !member.raw.is_picked;
-        for Reading { kind, measure, values } in readings {
+    fn separate(&mut self, metric: &'a str, label: &'a str) {
+        self.surroundings.entry(metric).or_default().separating_labels.insert(label);
+    }
+
+    fn add(&mut self, metric: &'a str, mut member: Member<'a>, readings: Vec<Reading>) {
+        if readings.is_empty() {
+            return;
+        }
+        if let Some(label) = health::find_label(&member.entry, member.labels) {
+            let checks = &mut self.surroundings.entry(metric).or_default().health_checks;
+            checks.entry(label).or_default().extend(member.labels.get(label).map(String::as_str));
+            return;
+        }
+        let Some(key) = self.place(metric, &mut member) else { return };
+        for Reading { kind, measure, values, limit } in readings {
             let mut key = Key { kind, measure, ..key.clone() };
-            let member = Member { values, ..member.clone() };
+            let member = Member { values, limit, ..member.clone() };
             if member.raw.is_picked {
                 key.scope.clone_from(member.labels);
             } else if key.covers_all_statuses() {
                 key.scope.retain(|label, _| !member.entry.is_status(label));
             }
-            if has_total && SignalKind::OVERALL.contains(&kind) {
-                let mut total = Key { is_total: true, ..key.clone() };
-                total.scope.retain(|label, _| LabelRole::AlertPlace.includes(label));
-                self.groups.entry(total).or_default().push(member.clone());
+            if is_part_of_total(&member.entry, &key) && !member.raw.is_picked {
+                self.add_to_totals(&key, &member);
             }
             self.groups.entry(key).or_default().push(member);
         }
     }
 
-    /// Finds whose series it is, and whom it calls. `None` for calls to the same host, which are
-    /// mostly the exports of telemetry.
-    fn place(&mut self, metric: &'a str, member: &Member<'a>) -> Option<Key<'a>> {
-        let Member { entry, identity, .. } = member;
-        let labels = member.labels;
-        let mut scope = identity.keep_lasting(entry, labels, &self.listing.roles);
-        // A proxy names the pods behind it. The name of a workload is no such name.
-        scope.retain(|_, value| {
-            !self.pods.contains(value.as_str()) || self.services.contains_key(value.as_str())
-        });
-        let is_known = |service: &str| self.services.contains_key(service);
-        let callee = entry.list_peers(&entry.callee, labels).into_iter().find(|peer| {
-            peer.service != identity.service
-                && (!entry.needs_known_callee || is_known(&peer.service))
-        });
-        let callers = entry.list_peers(&entry.caller, labels);
-        let caller = callers.into_iter().find(|peer| is_known(&peer.service));
-        for peer in callee.iter().chain(&caller) {
-            self.separate(metric, peer.label);
+    fn add_to_totals(&mut self, key: &Key<'a>, member: &Member<'a>) {
+        let mut total = Key { is_total: true, ..key.clone() };
+        total.scope.retain(|label, _| LabelRole::AlertPlace.includes(label));
+        // A proxy serves the requests that it passes on.
+        if member.entry.meaning == Meaning::Requests && total.callee.is_some() {
+            let own = Key { callee: None, ..total.clone() };
+            self.groups.entry(own).or_default().push(member.clone());
         }
-        if let Some(callee) = &callee {
-            if matches!(callee.service.as_str(), "127.0.0.1" | "localhost")
-                || labels.get(callee.label).is_some_and(|host| host == "::1")
-            {
+        self.groups.entry(total).or_default().push(member.clone());
+    }
+
+    fn add_totals_of_all_topics(&mut self) {
+        let mut topics: BTreeMap<Key<'a>, Vec<&Vec<Member<'a>>>> = BTreeMap::new();
+        for (key, members) in &self.groups {
+            if key.is_total && key.messages.is_some() {
+                topics.entry(key.without_topic()).or_default().push(members);
+            }
+        }
+        let several = topics.into_iter().filter(|(_, parts)| parts.len() > 1);
+        let totals: Vec<(Key<'a>, Vec<Member<'a>>)> = several
+            .map(|(key, parts)| (key, parts.into_iter().flatten().cloned().collect()))
+            .collect();
+        self.groups.extend(totals);
+    }
+
+    /// Finds whose series it is, whom it calls, and its topic. `None` for calls to an unknown port of
+    /// the same host, which are mostly the exports of telemetry.
+    fn place(&mut self, metric: &'a str, member: &mut Member<'a>) -> Option<Key<'a>> {
+        let directory = self.directory;
+        let entry = Arc::clone(&member.entry);
+        let labels = member.labels;
+        let mut key = Key {
+            service: member.identity.service.clone(),
+            callee: None,
+            messages: None,
+            kind: SignalKind::Other,
+            metric,
+            measure: Measure::Level,
+            scope: member.identity.keep_lasting(&entry, labels, &self.listing.roles),
+            is_total: false,
+        };
+        // A proxy names the pods behind it. The name of a workload is no such name.
+        key.scope
+            .retain(|_, value| !self.pods.contains(value.as_str()) || directory.has_service(value));
+
+        let callers = entry.list_peers(&entry.caller, labels);
+        let caller = (callers.iter())
+            .find_map(|peer| Some((peer.label, directory.find_caller(&peer.service)?)));
+        if let Some((label, service)) = caller {
+            self.separate(metric, label);
+            service.clone_into(&mut key.service);
+        }
+        // An exporter consumes nothing, so an unknown group's topic is just a label.
+        if caller.is_some() || callers.is_empty() {
+            self.place_messages(&entry, labels, &mut key);
+        }
+
+        for peer in entry.list_peers(&entry.callee, labels) {
+            let callee = directory.find_callee(&peer, &entry, labels);
+            let is_known = directory.has_service(&callee.service);
+            if callee.service == member.identity.service || entry.needs_known_callee && !is_known {
+                continue;
+            }
+            self.separate(metric, peer.label);
+            if !is_known && (is_loopback(&peer.service) || is_loopback(peer.value)) {
                 return None;
             }
-            scope.remove(callee.label);
+            key.scope.remove(peer.label);
+            if let Some(instance) = callee.instance {
+                member.instance = instance;
+                member.is_callee_instance = true;
+                if let Some((label, _)) = find_first(labels, PORT_LABELS) {
+                    self.separate(metric, label);
+                    key.scope.remove(label);
+                }
+            }
+            key.callee = Some(callee.service).filter(|name| *name != key.service);
+            break;
         }
-        let service = caller.map_or_else(|| identity.service.clone(), |peer| peer.service);
-        let callee = callee.map(|peer| peer.service).filter(|name| *name != service);
-        let (kind, measure) = (SignalKind::Other, Measure::Level);
-        Some(Key { service, callee, kind, metric, measure, scope, is_total: false })
+        Some(key)
+    }
+
+    fn place_messages(&mut self, entry: &Entry, labels: &'a Labels, key: &mut Key<'a>) {
+        let mut topic = String::new();
+        if let Some(label) = entry.find_topic(labels) {
+            self.separate(key.metric, label.name);
+            key.scope.remove(label.name);
+            topic = self.directory.spell_topic(label.value);
+        }
+        if entry.meaning == Meaning::Messages || !entry.consumes.is_empty() {
+            key.messages = Some(Messages::Consumed { topic });
+        } else if !entry.publishes.is_empty() {
+            key.messages = Some(Messages::Published { topic });
+        }
     }
 
     /// Many series exist only while they have something to count. They are zero while the rest of
     /// their service is reported.
     fn finish(&self, key: Key<'a>, members: Vec<Member<'a>>) -> Option<Track<'a>> {
         let entry = Arc::clone(&members.first()?.entry);
-        let mut values = combine(key.measure, members.iter().map(|it| &it.values));
+        let mut values = if entry.is_share_of_time(key.metric) {
+            combine_busiest(&members)
+        } else {
+            combine(key.measure, members.iter().map(|member| &member.values))
+        };
         let slots = self.grid.find_slots();
-        let present = values.sums.iter().take(slots.baseline.end).filter(|it| !it.is_nan()).count();
-        let services: BTreeSet<&String> = members.iter().map(|it| &it.identity.service).collect();
-        let presence = services.into_iter().find_map(|name| self.services.get(name));
-        let (has_baseline, last) = presence.map_or((false, 0), |it| (it.has_baseline, it.last));
-        let is_count = matches!(key.measure, Measure::Rate | Measure::Share)
-            || key.kind == SignalKind::Gauge && key.measure == Measure::Level;
+        let baseline = values.sums.iter().take(slots.baseline.end);
+        let present = baseline.filter(|sum| !sum.is_nan()).count();
+        let reporter = members.iter().map(|member| &member.identity.service).min()?;
+        let Presence { has_baseline, last, .. } = *self.services.get(reporter)?;
+        let is_count = match key.measure {
+            Measure::Rate | Measure::Share => true,
+            Measure::Level => matches!(key.kind, SignalKind::Gauge | SignalKind::Saturation),
+            _ => false,
+        };
         let is_failure = matches!(key.kind, SignalKind::Errors | SignalKind::Restarts);
         let is_new = is_count && present == 0 && (has_baseline || is_failure);
-        let own_last =
-            members.iter().filter_map(|it| Some(it.raw.recent.last()?.0)).max().unwrap_or(0);
+        let ends = members.iter().filter_map(|member| Some(member.raw.recent.last()?.0));
+        let own_last = ends.max().unwrap_or(0);
+        // A series that misses less than a third of the window may only be late.
         let has_ended = is_count
-            && 5 * present >= 4 * slots.baseline.len()
-            && members.iter().all(|it| !it.raw.is_picked)
+            && present as f64 >= LASTING_PART * slots.baseline.len() as f64
+            && members.iter().all(|member| !member.raw.is_picked)
             && own_last + self.grid.rate_secs().max((last - self.grid.start) / 3) < last;
         for list in [&mut values.sums, &mut values.counts] {
             for ((slot, at), value) in self.grid.times().enumerate().zip(list) {
@@ -292,7 +484,8 @@ impl<'a> Builder<'a, '_> {
                 }
             }
         }
-        let separating_labels = self.separating_labels.get(key.metric).cloned().unwrap_or_default();
-        Some(Track { key, entry, separating_labels, members, values, is_new, has_ended })
+        let surroundings = self.surroundings.get(key.metric).cloned().unwrap_or_default();
+        let service_end = last;
+        Some(Track { key, entry, surroundings, members, values, is_new, has_ended, service_end })
     }
 }

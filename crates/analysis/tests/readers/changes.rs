@@ -68,7 +68,7 @@ fn scan_with<'a>(
         );
     }
     for signal in report.signals.iter().filter(|it| it.stands_out()) {
-        println!("  * {} {} ({})", signal.shift.score, signal.shift.title, signal.shift.scope);
+        println!("  * {} {}: {}", signal.shift.score, signal.service, signal.text);
     }
     for change in &report.changes {
         println!(
@@ -177,7 +177,38 @@ fn the_kafka_faults_lead_to_their_brokers_and_a_failed_scrape_is_no_restart() {
         assert!(signals.iter().any(|signal| signal.contains(broker)), "{signals:?}");
         let restarts = report.changes.iter().filter(|change| change.kind == ChangeKind::Restart);
         let restarts: Vec<_> = restarts.map(|it| (it.detail.as_str(), it.at.short())).collect();
-        assert_eq!(restarts, [("broker-23.parcels.example:7071", "24 Dec 23:41".to_owned())]);
+        assert_eq!(restarts, [("broker-23", "24 Dec 23:41".to_owned())]);
+    }
+}
+
+/// What happened is in the recording's `TRUTH.md`.
+#[test]
+#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+fn the_parcel_incidents_show_the_stopped_calls_and_the_instance_that_differs() {
+    let folder = tempfile::tempdir().unwrap();
+    let server = serve(folder.path(), "parcels/tsdb.tar.gz");
+    let day = |times| between("2026-12-29", times);
+    let assert_says = |report: &Report, service: &str, start: &str| {
+        let mut signals = report.signals.iter().filter(|signal| signal.stands_out());
+        let is_found =
+            signals.any(|signal| signal.service == service && signal.text.starts_with(start));
+        assert!(is_found, "{service}: {start}");
+    };
+    for baseline in [["03:11:10", "03:14:10"], ["03:08:00", "03:13:00"]] {
+        let report = compare(&server, day(baseline), day(["03:15:00", "03:17:50"]));
+        assert_says(&report, "notification-service", "Calls to api.msgrelay.example fell to 0");
+    }
+    let report = compare(&server, day(["03:19:00", "03:22:50"]), day(["03:27:00", "03:30:10"]));
+    assert_says(&report, "rating-service", "Garbage collection takes");
+    assert_says(&report, "rating-service", "The heap is");
+    assert_says(&report, "shipment-service", "Calls to rating-02 take");
+    let versions = report.instances.iter().filter(|instance| instance.service == "rating-service");
+    let versions: Vec<String> =
+        versions.map(|instance| format!("{} {}", instance.name, instance.version)).collect();
+    assert_eq!(versions, ["rating-01 2.7.0", "rating-02 2.8.0"]);
+    for signal in &report.signals {
+        let mut names = [&signal.service].into_iter().chain(&signal.callee);
+        assert!(names.all(|name| !name.contains("larkpost")), "{}", signal.text);
     }
 }
 
@@ -290,7 +321,7 @@ fn a_large_cluster_is_scored_at_the_source_and_within_its_policy() {
         (lead.before.map(f64::round), lead.after.map(f64::round), similar.len())
     };
     assert_eq!(find("errors_total"), (Some(0.0), Some(5.0), 0));
-    assert_eq!(find("backlog"), (Some(0.0), Some(250.0), 0));
+    assert_eq!(find("backlog"), (Some(0.0), Some(300.0), 0));
     assert_eq!(find("replicas_in_sync"), (Some(3.0), None, 0));
     assert_eq!(find("queue_depth").2, 1);
     let signals = list_signals(&report);

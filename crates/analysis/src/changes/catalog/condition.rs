@@ -6,13 +6,22 @@ use crate::changes::series::Labels;
 use evidence::promql::quote;
 use promql_parser::label::Matcher;
 use promql_parser::parser::{Expr, parse};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// Matchers that must all hold. Without any, it holds for every series.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(try_from = "String")]
-pub(in crate::changes) struct Condition(Arc<[Matcher]>);
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub(in crate::changes) struct Condition {
+    text: Arc<str>,
+    matchers: Arc<[Matcher]>,
+}
+
+impl From<Condition> for String {
+    fn from(condition: Condition) -> Self {
+        condition.text.to_string()
+    }
+}
 
 impl TryFrom<String> for Condition {
     type Error = String;
@@ -20,7 +29,7 @@ impl TryFrom<String> for Condition {
     fn try_from(text: String) -> Result<Self, String> {
         match parse(&format!("metric{{{text}}}")) {
             Ok(Expr::VectorSelector(selector)) if selector.matchers.or_matchers.is_empty() => {
-                Ok(Self(selector.matchers.matchers.into()))
+                Ok(Self { text: text.into(), matchers: selector.matchers.matchers.into() })
             }
             Ok(_) => Err(format!("`{text}` is not a list of label matchers")),
             Err(cause) => Err(format!("`{text}` is not a list of label matchers: {cause}")),
@@ -30,25 +39,25 @@ impl TryFrom<String> for Condition {
 
 impl Condition {
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.matchers.is_empty()
     }
 
     pub fn matches(&self, labels: &Labels) -> bool {
-        self.0.iter().all(|matcher| {
+        self.matchers.iter().all(|matcher| {
             let found = find_first(labels, [matcher.name.as_str()]);
             matcher.is_match(found.map_or("", |(_, value)| value))
         })
     }
 
     pub fn list_labels(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().map(|matcher| matcher.name.as_str())
+        self.matchers.iter().map(|matcher| matcher.name.as_str())
     }
 
     /// The matchers for series that have only the labels that `spell` finds, under the names that
     /// it returns. `None` if no such series can match.
     pub fn write<'a>(&self, spell: impl Fn(&str) -> Option<&'a str>) -> Option<String> {
         let mut parts = Vec::new();
-        for matcher in self.0.iter() {
+        for matcher in self.matchers.iter() {
             match spell(&matcher.name) {
                 Some(label) => {
                     let value = quote(&matcher.value);

@@ -100,11 +100,17 @@ fn list_allowed_types(meaning: Meaning) -> Vec<String> {
 
 pub(in crate::changes) fn can_have_type(meaning: Meaning, metric_type: MetricType) -> bool {
     match meaning {
-        Meaning::Requests | Meaning::Messages | Meaning::Calls => metric_type != MetricType::Gauge,
+        Meaning::Requests | Meaning::Messages | Meaning::Calls | Meaning::Busy => {
+            metric_type != MetricType::Gauge
+        }
         Meaning::Errors | Meaning::Cpu | Meaning::Memory | Meaning::Restarts => {
             metric_type != MetricType::Histogram
         }
-        Meaning::Success | Meaning::Ready | Meaning::Percentile => metric_type == MetricType::Gauge,
+        Meaning::Success
+        | Meaning::Ready
+        | Meaning::Percentile
+        | Meaning::Waiting
+        | Meaning::Alarm => metric_type == MetricType::Gauge,
         _ => true,
     }
 }

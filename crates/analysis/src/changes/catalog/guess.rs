@@ -30,6 +30,8 @@ const CALLEE_LABELS: &[&str] = &[
 /// Labels by which a database or a proxy names its client.
 const CALLER_LABELS: &[&str] =
     &["usename", "user", "application_name", "client_id", "consumergroup"];
+/// Labels that name a route.
+const ROUTE_LABELS: &[&str] = &["route", "http_route", "uri", "path", "handler"];
 /// Labels that hold an HTTP status, or sometimes a word.
 const CODE_LABELS: &[&str] = &[
     "status",
@@ -56,6 +58,8 @@ const GRPC_FAILURES: &str = "(?i)2|4|8|12|13|14|15|unknown|deadline_?exceeded|re
                              unimplemented|internal|unavailable|data_?loss";
 const SUCCESS_WORDS: &[&str] = &["ok", "success", "successful", "succeeded"];
 const REQUEST_WORDS: &[&str] = &["request", "respons", "rpc", "call", "operation", "query"];
+/// Words of the queries that a program sends, which are no requests that it serves.
+const DATABASE_WORDS: &[&str] = &["database", "db", "jdbc", "sql"];
 /// Words of levels that can rise for a long time without a fall.
 const SIZE_WORDS: &[&str] = &["memory", "resident", "heap", "max_", "average"];
 /// Words of levels that rise in a few steps and stay, as a rare event's counter does.
@@ -95,8 +99,9 @@ impl Guesser {
     pub fn guess(&self, name: &str, metric_type: Option<MetricType>) -> Entry {
         let name = name.to_ascii_lowercase();
         let is_client = name.contains("client");
+        let is_of_database = name.split('_').any(|word| DATABASE_WORDS.contains(&word));
         let meaning = match guess_meaning(&name, metric_type) {
-            Meaning::Requests if is_client => Meaning::Calls,
+            Meaning::Requests if is_client || is_of_database => Meaning::Calls,
             meaning => meaning,
         };
         // On a server's metrics, an address is its own.
@@ -109,6 +114,7 @@ impl Guesser {
             callee: if is_server { Vec::new() } else { to_strings(CALLEE_LABELS) },
             needs_known_callee: !is_client,
             caller: to_strings(CALLER_LABELS),
+            route: if meaning.is_traffic() { to_strings(ROUTE_LABELS) } else { Vec::new() },
             failure: self.failure.clone(),
             status: to_strings(&["error"]),
             is_guess: true,
@@ -221,6 +227,8 @@ fn guess_meaning(name: &str, metric_type: Option<MetricType>) -> Meaning {
         && !(is_histogram && name.ends_with("_sum"))
     {
         Meaning::Requests
+    } else if metric_type == Some(MetricType::Counter) {
+        Meaning::Work
     } else {
         Meaning::Other
     }

@@ -2,7 +2,7 @@ use super::*;
 use crate::changes::samples::Raw;
 use crate::changes::series::parse_labels;
 use regex::Regex;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 fn find(name: &str, declared: Option<MetricType>, labels: &str) -> Arc<Entry> {
@@ -31,7 +31,8 @@ fn the_example_in_the_manual_is_valid() {
 #[test]
 fn an_error_names_the_file_and_the_entry() {
     for (keys, cause) in [
-        ("meaning = 'work'\nlimit = 'b'", "unknown field `limit`"),
+        ("meaning = 'work'\nsize = 'b'", "unknown field `size`"),
+        ("meaning = 'saturation'\nlimit = ['b{c']", "not the name of a metric"),
         ("meaning = 'work'\nis_guess = true", "unknown field `is_guess`"),
         ("meaning = 'load'", "unknown variant `load`"),
         ("unit = 'bytes'", "`meaning` is missing"),
@@ -77,12 +78,13 @@ fn an_unknown_metric_is_guessed_from_its_type_and_name() {
     for (name, declared, meaning) in [
         ("mail.request.duration_sum", Some(MetricType::Histogram), Meaning::Requests),
         ("mail_client_requests_total", None, Meaning::Calls),
+        ("jdbc_query_seconds_count", Some(MetricType::Histogram), Meaning::Calls),
         ("mail_latency_seconds", None, Meaning::Latency),
         ("mail_latency_p99", None, Meaning::Percentile),
         ("mail_max_connections", None, Meaning::Other),
-        ("mail_rate_limit_hits_total", None, Meaning::Other),
+        ("mail_rate_limit_hits_total", None, Meaning::Work),
         ("mail_queue_limit", None, Meaning::Detail),
-        ("alerts_sent_total", None, Meaning::Other),
+        ("alerts_sent_total", None, Meaning::Work),
     ] {
         let entry = find(name, declared, "");
         assert_eq!((entry.meaning, entry.is_guess), (meaning, true), "{name}");

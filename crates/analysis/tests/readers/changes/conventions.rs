@@ -3,9 +3,12 @@
 
 use super::{LIMITS, between, scan_with};
 use analysis::changes::Report;
-use api::changes::SignalKind::{Errors, Gauge, Latency, Other, Traffic};
-use api::changes::{Signal, SignalKind, Windows};
+use api::changes::SignalKind::{
+    Cpu, Errors, Gauge, Lag, Latency, Other, Percentile, Saturation, Stopped, Traffic,
+};
+use api::changes::{MetricShift, Signal, SignalKind, Windows};
 use lab::prometheus::Prometheus;
+use regex::Regex;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -38,10 +41,18 @@ struct Case {
     /// Nothing else may stand out.
     standing_out: Vec<Figure>,
     others: Vec<Figure>,
+    /// Each is a pattern for the whole text of some signal.
+    texts: &'static [&'static str],
+}
+
+impl Case {
+    fn saying(self, texts: &'static [&'static str]) -> Self {
+        Self { texts, ..self }
+    }
 }
 
 fn case(clusters: &'static [&'static str], standing_out: &[Figure], others: &[Figure]) -> Case {
-    Case { clusters, standing_out: standing_out.to_vec(), others: others.to_vec() }
+    Case { clusters, standing_out: standing_out.to_vec(), others: others.to_vec(), texts: &[] }
 }
 
 fn list_cases() -> Vec<Case> {
@@ -77,7 +88,7 @@ fn list_cases() -> Vec<Case> {
         case(
             &["ingress"],
             &[calls(ingress, "checkout", Errors, 1.0)],
-            &[calls(ingress, "web", Errors, 0.0)],
+            &[calls(ingress, "web", Errors, 0.0), own(ingress, Traffic, 310.0)],
         ),
         case(
             &["traefik"],
@@ -92,7 +103,7 @@ fn list_cases() -> Vec<Case> {
         ),
         case(&["django"], &[own("site", Errors, 0.4), own("site", Latency, 0.3)], &[]),
         case(&["aspnet"], &[own("api", Errors, 0.4)], &[own("api", Traffic, 50.0)]),
-        case(&["kafka"], &[own("mailer", Gauge, 4_000.0)], &[]),
+        case(&["kafka"], &[own("mailer", Lag, 4_000.0)], &[]),
         case(&["own-label"], &[own("orders", Latency, 0.9)], &[]),
         // 10 of the route's 50 requests fail, and so 10 of the service's 100.
         case(
@@ -101,12 +112,12 @@ fn list_cases() -> Vec<Case> {
             &[],
         ),
         case(&["health-checks"], &[own("orders", Errors, 0.2)], &[own("orders", Traffic, 50.0)]),
-        case(&["pool"], &[own("orders", Gauge, 50.0)], &[]),
+        case(&["pool"], &[own("orders", Saturation, 50.0)], &[]),
         case(&["page-faults"], &[], &[own("orders", Other, 1_000.0)]),
         case(&["rate-limited"], &[own("orders", Errors, 40.0)], &[]),
         case(&["sql-wait"], &[own("orders", Gauge, 8.0)], &[]),
         case(&["alerts-sent"], &[], &[own("pager", Other, 40.0)]),
-        case(&["percentile"], &[], &[own("orders", Other, 4_000.0)]),
+        case(&["percentile"], &[], &[own("orders", Percentile, 4_000.0)]),
         case(
             &["large-spring"],
             &[own("orders", Errors, 0.25)],
@@ -117,6 +128,62 @@ fn list_cases() -> Vec<Case> {
             &[own("pricing", Errors, 0.25), calls("web", "pricing", Errors, 0.25)],
             &[own("pricing", Traffic, 6_000.0)],
         ),
+    ]
+}
+
+/// Instances, limits, consumers and work that stopped.
+fn list_service_cases() -> Vec<Case> {
+    let relay = "relay.example";
+    vec![
+        case(
+            &["hosts", "addresses"],
+            &[
+                calls("web", "quote", Latency, 4.0),
+                calls("web", "quote", Latency, 8.0),
+                own("quote", Saturation, 0.6),
+                own("quote", Saturation, 0.98),
+                own("quote", Cpu, 9.0),
+            ],
+            &[calls("web", "quote", Traffic, 20.0)],
+        )
+        .saying(&[
+            r"Calls to (quote-02|10\.0\.0\.2) take 8 s, up from 20 ms",
+            r"Garbage collection takes \d\d% of the time, up from [\d.]+%, on (quote-02|10\.0\.0\.2)",
+        ]),
+        case(&["limits"], &[own("orders", Saturation, 1.0)], &[])
+            .saying(&["Database connections in use rose to 100% of the limit, from 50%"]),
+        case(&["memory-limit"], &[own("orders", Saturation, 0.98)], &[]),
+        case(&["breaker"], &[calls("edge", "pricing", Saturation, 1.0)], &[]),
+        case(
+            &["stuck"],
+            &[own("mailer", Lag, 2_400.0), own("mailer", Stopped, 0.0)],
+            &[own("mailer", Traffic, 0.5), own("web", Traffic, 4.0)],
+        )
+        .saying(&[
+            r"Committed offsets have stopped, down from [\d.]+/s, for mail\.out",
+            r"Messages published to mail\.out stayed near [\d.]+/s",
+        ]),
+        case(
+            &["silent"],
+            &[calls("mailer", relay, Stopped, 0.0)],
+            &[own("mailer", Lag, 0.0), own("mailer", Traffic, 4.0), own("mailer", Traffic, 0.5)],
+        )
+        .saying(&[r"Calls to relay\.example fell to 0, from [\d.]+/s"]),
+        case(&["no-input"], &[own("web", Stopped, 0.0)], &[]),
+        case(&["stops", "never-counts"], &[own("mailer", Stopped, 0.0)], &[])
+            .saying(&["Letters sent fell to 0, from 5/s"]),
+        case(&["periodic", "pauses", "restarts", "data-ends"], &[], &[]),
+        case(
+            &["unknown-health"],
+            &[
+                own("edge", Errors, 0.2),
+                calls("edge", "web", Errors, 0.2),
+                calls("edge", "web", Errors, 0.4),
+            ],
+            &[own("edge", Traffic, 50.0)],
+        ),
+        case(&["database"], &[calls("web", "orders database", Latency, 0.5)], &[]),
+        case(&["traefik-namespace"], &[calls("traefik", "cart", Errors, 1.0)], &[]),
     ]
 }
 
@@ -170,10 +237,21 @@ impl Figure {
     }
 }
 
-/// What Prometheus returns for a query, eight minutes into the fault.
-fn evaluate(server: &Prometheus, query: &str) -> Option<f64> {
+/// Each figure must be a point of the chart, and what Prometheus returns at that time.
+fn check_figures(server: &Prometheus, shift: &MetricShift) -> Option<String> {
+    for figure in [shift.before, shift.after].into_iter().flatten() {
+        let point = shift.points.iter().find(|(_, value)| *value == figure);
+        let returned = point.and_then(|(at, _)| evaluate(server, &shift.query, at.secs()));
+        if returned.is_none_or(|returned| (returned - figure).abs() > 1e-4 * figure.abs()) {
+            return Some(format!("{} gives {returned:?}, not {figure}", shift.query));
+        }
+    }
+    None
+}
+
+fn evaluate(server: &Prometheus, query: &str, at: i64) -> Option<f64> {
     let agent: ureq::Agent = ureq::Agent::config_builder().proxy(None).build().into();
-    let time = (ONSET + 480).to_string();
+    let time = at.to_string();
     let request = agent.post(format!("{}/api/v1/query", server.url));
     let mut response = request.send_form([("query", query), ("time", &time)]).expect(query);
     let body = response.body_mut().read_to_vec().expect("a body");
@@ -188,23 +266,40 @@ fn list_faults(server: &Prometheus, case: &Case, report: &Report) -> BTreeSet<St
             faults.insert(format!("no signal has {figure:?}"));
         }
     }
+    for text in case.texts {
+        let pattern = Regex::new(&format!("^{text}$")).expect("a pattern");
+        if !report.signals.iter().any(|signal| pattern.is_match(&signal.text)) {
+            faults.insert(format!("no signal says {text}"));
+        }
+    }
     for signal in &report.signals {
         let shift = &signal.shift;
         // Of a large metric, screening also finds single series, which the cases do not list.
         if shift.scope.contains(NUMBERED_PATH) {
             continue;
         }
+        // Traffic that falls to nothing moves far enough to stand out, whatever the reason.
+        let has_dried_up = signal.kind == Traffic && shift.after == Some(0.0);
         let is_expected = case.standing_out.iter().any(|figure| figure.describes(signal));
-        if signal.stands_out() != is_expected {
+        if signal.stands_out() != is_expected && !has_dried_up {
             let verb = if is_expected { "does not stand out" } else { "stands out" };
             faults.insert(format!("{} ({}) {verb} at {:?}", shift.title, shift.scope, shift.after));
         }
-        let returned = evaluate(server, &shift.query);
-        if shift.after.is_some_and(|after| !is_close(returned, after)) {
-            faults.insert(format!("{} gives {returned:?}, not {:?}", shift.query, shift.after));
+        for shift in [shift].into_iter().chain(&signal.peers) {
+            faults.extend(check_figures(server, shift));
         }
     }
     faults
+}
+
+fn check_instances(report: &Report) {
+    let instances = report.instances.iter().filter(|instance| instance.service == "quote");
+    let names: Vec<&str> = instances.map(|instance| instance.name.as_str()).collect();
+    assert_eq!(names, ["quote-01", "quote-02"]);
+    let slow = report.signals.iter().find(|signal| signal.callee.is_some() && !signal.is_total);
+    let slow = slow.expect("calls to one instance");
+    assert_eq!(slow.instance.as_deref(), Some("quote-02"));
+    assert_eq!(slow.peers.as_ref().map(|peers| peers.after_text.as_str()), Some("20 ms"));
 }
 
 #[test]
@@ -221,12 +316,15 @@ fn common_instrumentation_is_read_as_its_makers_mean_it() {
         incident: between("2026-12-29", ["01:00:00", "01:10:00"]),
     };
     let mut faults = Vec::new();
-    for case in list_cases() {
+    for case in list_cases().into_iter().chain(list_service_cases()) {
         for cluster in case.clusters {
             let (report, _) = scan_with(&server, windows, &format!("cluster={cluster:?}"), LIMITS);
             let mut found = list_faults(&server, &case, &report);
             if *cluster == "percentile" && !report.leads.is_empty() {
                 found.insert("a percentile is a lead".to_owned());
+            }
+            if *cluster == "hosts" {
+                check_instances(&report);
             }
             if cluster.starts_with("large-") && !report.coverage.contains("The source scored") {
                 found.insert("it was read whole".to_owned());

@@ -121,6 +121,73 @@ count("alerts_sent_total", pod("alerts-sent", "pager"), (1, 40))
 gauge("request_latency_p99", pod("percentile", "orders"), (20, 4000))
 gauge("request_latency_seconds", dict(pod("percentile", "orders"), quantile="0.99"), (0.02, 4))
 
+def host(case, service, name, port=8080):
+    labels = dict(cluster=case, job=service, instance=f"{name}:{port}")
+    gauge("up", labels, 1)
+    return labels
+
+def total(name, labels, rate, is_scraped=lambda at: True):
+    """A counter whose rate is a function of the seconds since the onset. It restarts after a gap."""
+    value, points = 0, []
+    for at in TIMES:
+        value = value + round(rate(at - STEP - ONSET) * STEP) if is_scraped(at - ONSET) else 0
+        points += [(at, value)] if is_scraped(at - ONSET) else []
+    emit(name, labels, points)
+
+# One of two hosts runs out of heap. Its caller knows it by name, or by address and port.
+for case, names in [("hosts", ["quote-01.dc.example", "quote-02.dc.example"]), ("addresses", ["10.0.0.1", "10.0.0.2"])]:
+    web = host(case, "web", "web-01.dc.example")
+    for name, is_bad in zip(names, [False, True]):
+        own = host(case, "quote", name)
+        count("http_client_request_duration_seconds", dict(web, server_address=name, server_port=8080, http_response_status_code=200), 10, (0.02, 8) if is_bad else 0.02)
+        count("jvm_gc_pause_seconds", dict(own, gc="G1"), 1, (0.01, 0.6) if is_bad else 0.01)
+        gauge("jvm_memory_usage_after_gc", own, (0.3, 0.98) if is_bad else 0.3)
+        count("node_cpu_seconds_total", dict(host(case, "node", name, 9100), cpu=0, mode="user"), (1, 9) if is_bad else 1)
+
+# The pool is full although it only doubled. The threads rose more, but are far from their limit.
+for name, value in [("hikaricp_connections_active", (5, 10)), ("hikaricp_connections_max", 10), ("tomcat_threads_busy_threads", (4, 20)), ("tomcat_threads_config_max_threads", 200)]:
+    gauge(name, pod("limits", "orders"), value)
+labels = dict(pod("memory-limit", "orders"), container="app")
+gauge("container_memory_working_set_bytes", dict(labels, job="kubelet", id="/a"), (600e6, 980e6))
+for resource, value in [("memory", 1e9), ("cpu", 2)]:
+    gauge("kube_pod_container_resource_limits", dict(labels, job="state", instance="state:8080", resource=resource), value)
+gauge("envoy_cluster_circuit_breakers_default_rq_open", dict(pod("breaker", "edge"), envoy_cluster_name="pricing"), (0, 1))
+
+# A consumer whose group has another name. It is stuck, or nothing is published, or it stops calling.
+for case, published, handled, called in [("stuck", 4, (4, 0), (3, 0)), ("no-input", (4, 0), (4, 0), (3, 0)), ("silent", 4, 4, (3, 0))]:
+    own, group = pod(case, "mailer"), dict(pod(case, "kafka-exporter"), consumergroup="senders", topic="mail.out")
+    count("http_server_requests_seconds", dict(own, status=200, uri="/preview"), 0.5, 0.05)
+    count("spring_kafka_listener_seconds", dict(own, error="none", messaging_source_name="mail.out", messaging_kafka_consumer_group="senders"), handled, 0.05)
+    count("http_client_requests_seconds", dict(own, status=200, client_name="relay.example"), called, 0.05)
+    count("kafka_producer_topic_record_send_total", dict(pod(case, "web"), topic="mail_out"), published)
+    count("kafka_consumergroup_current_offset", dict(group, partition=0), handled)
+    for partition in [0, 1]:
+        emit("kafka_consumergroup_lag", dict(group, partition=partition), [(at, 2 * max(0, at - ONSET) if case == "stuck" else 0) for at in TIMES])
+
+# Only the first two of these have stopped. The second has no series after the deploy at the onset.
+for case, rate, is_scraped in [
+    ("stops", lambda t: 5 * (t < 0), lambda t: True),
+    ("never-counts", lambda t: 5, lambda t: t <= 0),
+    ("periodic", lambda t: 20 * (t % 300 < 60), lambda t: True),
+    ("pauses", lambda t: 5 * (not 120 <= t < 210), lambda t: True),
+    ("restarts", lambda t: 5, lambda t: not 60 < t < 480),
+    ("data-ends", lambda t: 5, lambda t: t <= 120),
+]:
+    labels = dict(cluster=case, job="mailer", instance="mailer:8080")
+    total("letters_sent_total", labels, rate, is_scraped)
+    total("http_requests_total", labels, lambda t: 5, (lambda t: True) if case == "never-counts" else is_scraped)
+
+for route, rate in [("/healthz", 50), ("/a", (25, 15)), ("/b", 25)]:
+    count("edge_requests_total", dict(pod("unknown-health", "edge"), route=route, code=200, upstream="web"), rate)
+count("edge_requests_total", dict(pod("unknown-health", "edge"), route="/a", code=503, upstream="web"), (0, 10))
+pod("unknown-health", "web")
+
+count("http_server_request_duration_seconds", dict(pod("database", "orders"), http_response_status_code=200), 50, 0.05)
+count("db_client_operation_duration_seconds", dict(pod("database", "web"), server_address="orders"), 50, (0.01, 0.5))
+for status, rate in [(200, (10, 0)), (503, (0, 10))]:
+    count("traefik_service_requests_total", dict(pod("traefik-namespace", "traefik"), service="my-team-cart-80@kubernetes", code=status), rate)
+gauge("up", dict(cluster="traefik-namespace", namespace="my-team", job="cart", instance="cart:80"), 1)
+
 for lines in out.values():
     print("\n".join(lines))
 print("# EOF")
