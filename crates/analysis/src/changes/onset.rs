@@ -1,7 +1,11 @@
 //! Estimates when the series behind an alert left its normal level.
 //!
 //! This module chooses the normal level, and decides whether the change is clear.
-//! [`evidence::onset`] dates it.
+//! [`evidence::onset`] dates it. It also finds a healthy time to compare with: the latest stretch
+//! before the onset in which the series was normal, and no more alerts fired than usual.
+//!
+//! For example, a latency is normal from 13:10 and rises at 14:00. Three other alerts fired from 13:52
+//! to 13:56. The stretch after them is too short, so the healthy time is 13:40 to 13:50.
 
 use evidence::onset::{Levels, MIN_RECOVERY_SECS, Sample};
 use evidence::reading::Series;
@@ -28,8 +32,14 @@ const RIPPLE_SHARE: f64 = 0.1;
 const MIN_ACCELERATION: f64 = 3.0;
 /// A fault begins before its symptom shows, so a healthy time ends at least this long before it.
 const MARGIN_SECS: i64 = 120;
+/// A shorter baseline has too few samples to show its noise.
 const MIN_HEALTHY_SECS: i64 = 120;
+/// As long as the window that it is compared with.
 const MAX_HEALTHY_SECS: i64 = 600;
+/// On a large system some alerts always fire, and their number drifts by about this factor.
+const USUAL_ALERTS_FACTOR: f64 = 1.25;
+/// Queues drain and instances warm up for about this long after an alert has resolved.
+const SETTLING_SECS: i64 = 60;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -52,6 +62,17 @@ impl Onset {
     /// Like [`estimate_onset`], for an expression whose ranges can hide a fault for
     /// `hidden_secs`. The healthy time ends at least so long before a symptom.
     pub fn estimate(series: &Series, window: Window, hidden_secs: i64) -> Option<Self> {
+        Self::estimate_among_alerts(series, window, hidden_secs, None)
+    }
+
+    /// Like [`Self::estimate`], where `firing` counts the alerts at the times of the series. The
+    /// healthy time avoids an unusual number of them, if that leaves one.
+    pub fn estimate_among_alerts(
+        series: &Series,
+        window: Window,
+        hidden_secs: i64,
+        firing: Option<&Series>,
+    ) -> Option<Self> {
         let all: Vec<Sample> = (series.points.iter())
             .map(|point| Sample { at: point.at, value: point.value.value() })
             .filter(|sample| sample.value.is_finite())
@@ -73,10 +94,13 @@ impl Onset {
             });
         };
         let before = samples.get(..=last_normal)?;
+        let troubled = firing.map(|firing| list_troubled_times(before, firing)).unwrap_or_default();
+        let margin_secs = hidden_secs.max(MARGIN_SECS);
         Some(Self {
             at: before.last()?.at,
             has_risen: Some(levels.rise() > 0.0),
-            healthy: find_healthy_time(before, levels, hidden_secs.max(MARGIN_SECS)),
+            healthy: find_healthy_time(before, levels, margin_secs, &troubled)
+                .or_else(|| find_healthy_time(before, levels, margin_secs, &[])),
             ended: find_recovery(later, levels),
         })
     }
@@ -135,10 +159,29 @@ fn find_early_change(samples: &[Sample], count: usize, alerting: f64) -> Option<
     (is_in_place && is_clear).then_some(Change { levels, last_normal })
 }
 
+/// The times of the samples at which more alerts fired than at most of them.
+fn list_troubled_times(before: &[Sample], firing: &Series) -> Vec<Micros> {
+    // A count has no point while nothing fires.
+    let count_at = |sample: &Sample| {
+        let point = firing.points.iter().find(|point| point.at == sample.at);
+        point.map_or(0.0, |point| point.value.value())
+    };
+    let usual = median(&mut before.iter().map(count_at).collect::<Vec<_>>()).unwrap_or(0.0);
+    let troubled = before.iter().filter(|sample| count_at(sample) > usual * USUAL_ALERTS_FACTOR);
+    troubled.map(|sample| sample.at).collect()
+}
+
 /// The latest calm stretch that is long enough, or else the longest.
-fn find_healthy_time(before: &[Sample], levels: Levels, margin_secs: i64) -> Option<Window> {
-    let is_unhealthy =
-        |sample: &Sample| levels.to_progress(sample.value) > levels.noise.max(UNHEALTHY_SHARE);
+fn find_healthy_time(
+    before: &[Sample],
+    levels: Levels,
+    margin_secs: i64,
+    troubled: &[Micros],
+) -> Option<Window> {
+    let is_unhealthy = |sample: &Sample| {
+        levels.to_progress(sample.value) > levels.noise.max(UNHEALTHY_SHARE)
+            || troubled.iter().any(|at| (*at..=at.plus_secs(SETTLING_SECS)).contains(&sample.at))
+    };
     let windows = before.split(is_unhealthy).filter_map(|stretch| {
         let end = stretch.last()?.at.plus_secs(-margin_secs);
         let start = stretch.first()?.at.max(end.plus_secs(-MAX_HEALTHY_SECS));

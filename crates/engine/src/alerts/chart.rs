@@ -6,6 +6,9 @@
 //! For example, `latency{service="cart"} > 1` with `for: 30m` fires at 14:00, so it held from
 //! 13:30. The chart of the latency starts 2 × 30 + 20 = 80 minutes before the alert. If it shows no
 //! change, a second one starts eight hours before, and is pinned only if it shows one.
+//!
+//! An earlier incident need not show in this chart, so one more query counts the alerts that fired
+//! during it, and the healthy time avoids them.
 
 use super::first_pass::{FirstPass, Skip};
 use super::lanes::{Lane, Turn};
@@ -19,7 +22,9 @@ use analysis::changes::Onset;
 use analysis::registry::EvidenceStore;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
-use evidence::promql::{measure_delay, measure_lookback, parse, remove_threshold};
+use evidence::promql::{
+    Threshold, find_threshold, measure_delay, measure_lookback, parse, remove_threshold,
+};
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window, default_step};
@@ -27,6 +32,7 @@ use ledger::alert::Alert;
 use ledger::event::{Attribute, Direction, Event, Pin};
 use ledger::id::EvidenceId;
 use ledger::state::State;
+use ledger::view::timeline;
 use std::cmp::Reverse;
 use std::time::Duration;
 
@@ -45,6 +51,11 @@ const MAX_POINTS: u32 = 750;
 /// The chart's samples and the rule's evaluations fall on different times, so a change may show
 /// this long after the condition began to hold.
 const EVALUATION_SECS: i64 = 60;
+/// A symptom can follow the first errors by this long. Older errors may be another fault, and the
+/// baseline ends here.
+const MAX_ERROR_LEAD_SECS: i64 = 120;
+/// One small series, however many alerts there are.
+const FIRING_ALERTS: &str = r#"count(ALERTS{alertstate="firing"})"#;
 
 type Labels = Vec<(String, String)>;
 
@@ -71,6 +82,8 @@ struct Measurement {
 
 struct Chart {
     id: EvidenceId,
+    window: Window,
+    step_secs: u32,
     estimate: Option<Onset>,
     /// How long the source took to answer.
     took: Duration,
@@ -95,19 +108,26 @@ impl FirstPass {
             self.record(|state| update_alert(state, |alert| alert.held_since = Some(held_since)))
                 .await?;
         }
-        let lookback = parse(&rule.condition).map(|condition| measure_lookback(&condition));
-        let lookback_secs = to_secs(lookback.unwrap_or_default());
+        let condition = parse(&rule.condition).ok();
+        let lookback_secs = to_secs(condition.as_ref().map(measure_lookback).unwrap_or_default());
+        let threshold = condition.as_ref().and_then(find_threshold);
         timing.hidden_secs = lookback_secs;
 
         let turn = self.wait_for_turn(&rule.target.source, Lane::Charts).await?;
         let labels = self.find_own_labels(&turn, &rule).await?;
         let text = write_measurement(&rule, &labels)?;
         let measurement = Measurement { text, labels, started, held_since, lookback_secs };
-        let Chart { id, estimate, .. } = self.draw_until_onset(&turn, &rule, &measurement).await?;
-        drop(turn);
+        let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
+        self.record(|state| list_chart_events(state, &chart, threshold)).await?;
 
-        self.record(|state| list_chart_events(state, id, estimate)).await?;
-        let estimate = estimate.ok_or_else(|| Skip::because("the chart shows no clear change"))?;
+        let mut estimate =
+            chart.estimate.ok_or_else(|| Skip::because("the chart shows no clear change"))?;
+        // If this query fails, the chart alone gives the healthy time.
+        if estimate.healthy.is_some()
+            && let Ok(Some(healthy)) = self.avoid_alerts(&turn, &rule, &measurement, &chart).await
+        {
+            estimate.healthy = Some(healthy);
+        }
         *timing = Timing { estimate: Some(estimate), hidden_secs: measurement.hidden_secs() };
         Ok(())
     }
@@ -164,12 +184,33 @@ impl FirstPass {
         let ask = Ask::promql_range(&measurement.text, step_secs);
         let measurement = measurement.clone();
         let estimate = move |all: Vec<Series>| {
-            if all.is_empty() { None } else { Some(measurement.find_onset(&all, start)) }
+            if all.is_empty() { None } else { Some(measurement.find_onset(&all, start, None)) }
         };
         let Read { id, took, found } =
             self.read_series(turn, rule, Query { ask, window }, estimate).await?;
         let no_series = || Skip::because(format!("its expression returned no series ({id})"));
-        Ok(Chart { id, estimate: found.ok_or_else(no_series)?, took })
+        Ok(Chart { id, window, step_secs, estimate: found.ok_or_else(no_series)?, took })
+    }
+
+    /// A healthy time of the chart in which no more alerts fired than usual. `None` if none fired.
+    async fn avoid_alerts(
+        &self,
+        turn: &Turn,
+        rule: &Rule,
+        measurement: &Measurement,
+        chart: &Chart,
+    ) -> Result<Option<Window>, Skip> {
+        let window = chart.window;
+        let query = Query { ask: Ask::promql_range(FIRING_ALERTS, chart.step_secs), window };
+        let take_first = |all: Vec<Series>| all.into_iter().next();
+        let Some(firing) = self.read_series(turn, rule, query, take_first).await?.found else {
+            return Ok(None);
+        };
+        let measurement = measurement.clone();
+        let estimate =
+            move |all: Vec<Series>| measurement.find_onset(&all, window.start, Some(&firing));
+        let state = self.engine.state(&self.ledger).await?;
+        Ok(self.parse_series(&state, chart.id, estimate).await?.and_then(|onset| onset.healthy))
     }
 
     /// Runs a query, and applies `read` to its series on a blocking thread.
@@ -189,10 +230,20 @@ impl FirstPass {
         };
         let (id, state) = self.run_query(turn, submit).await?;
         let took_us = state.find_run(id).and_then(|run| run.answer()).map_or(0, |run| run.took_us);
-        let store: &dyn EvidenceStore =
-            &StoredEvidence { bodies: engine.bodies.as_ref(), ledger, state: &state };
-        let found = store.parse(id, |body| Some(read(series_of(body.response()?.1.data)))).await?;
+        let found = self.parse_series(&state, id, read).await?;
         Ok(Read { id, took: Duration::from_micros(took_us.unsigned_abs()), found })
+    }
+
+    async fn parse_series<T: Send + 'static>(
+        &self,
+        state: &State,
+        id: EvidenceId,
+        read: impl FnOnce(Vec<Series>) -> T + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let Self { engine, ledger, .. } = self;
+        let store: &dyn EvidenceStore =
+            &StoredEvidence { bodies: engine.bodies.as_ref(), ledger, state };
+        store.parse(id, |body| Some(read(series_of(body.response()?.1.data)))).await
     }
 }
 
@@ -212,12 +263,12 @@ impl Measurement {
 
     /// The earliest change among the alert's series. One that merely appeared counts only without
     /// a change, because it may be a new instance, or a branch of the rule that never fired.
-    fn find_onset(&self, all: &[Series], start: Micros) -> Option<Onset> {
+    fn find_onset(&self, all: &[Series], start: Micros, firing: Option<&Series>) -> Option<Onset> {
         let contradicts = |(name, value): &(String, String)| {
             self.labels.iter().any(|(own_name, own_value)| own_name == name && own_value != value)
         };
         let own = all.iter().filter(|series| !series.labels.iter().any(contradicts));
-        let onsets = own.filter_map(|series| self.estimate(series, start));
+        let onsets = own.filter_map(|series| self.estimate(series, start, firing));
         let mut onset = onsets.min_by_key(|onset| (onset.has_risen.is_none(), onset.at))?;
         let delay = parse(&self.text).map(|expr| measure_delay(&expr, onset.has_risen));
         onset.at = onset.at.min(self.held_since).plus_secs(-to_secs(delay.unwrap_or_default()));
@@ -226,10 +277,11 @@ impl Measurement {
 
     /// The change of one series. One that came while the condition already held only made things
     /// worse, so an earlier one is then looked for.
-    fn estimate(&self, series: &Series, start: Micros) -> Option<Onset> {
+    fn estimate(&self, series: &Series, start: Micros, firing: Option<&Series>) -> Option<Onset> {
         let latest = self.held_since.plus_secs(EVALUATION_SECS).min(self.started);
-        let estimate_until =
-            |end| Onset::estimate(series, Window { start, end }, self.hidden_secs());
+        let estimate_until = |end| {
+            Onset::estimate_among_alerts(series, Window { start, end }, self.hidden_secs(), firing)
+        };
         match estimate_until(self.started) {
             Some(onset) if onset.at <= latest => Some(onset),
             _ => estimate_until(latest),
@@ -259,20 +311,41 @@ fn to_secs(range: Duration) -> i64 {
 }
 
 /// Names and pins the chart, and records it with its onset in the alert.
-fn list_chart_events(state: &State, chart: EvidenceId, estimate: Option<Onset>) -> Vec<Event> {
+fn list_chart_events(state: &State, chart: &Chart, threshold: Option<Threshold>) -> Vec<Event> {
     let name = state.alert().unwrap_or_default().name;
-    let item = Some(chart.into());
+    let item = Some(chart.id.into());
     let mut events = vec![
         Event::AttributeSet { item, attribute: Attribute::Title, value: name, cites: Vec::new() },
-        Event::ChartPinned { pin: Pin { evidence: chart, view: String::new() }, pinned: true },
+        Event::ChartPinned { pin: Pin { evidence: chart.id, view: String::new() }, pinned: true },
     ];
+    let has_risen = chart.estimate.and_then(|onset| onset.has_risen);
+    let fires_above = threshold.map(|threshold| !threshold.fires_below).or(has_risen);
     events.extend(update_alert(state, |alert| {
-        alert.chart = Some(chart);
-        alert.onset = estimate.map(|onset| onset.at);
-        alert.recovery = (estimate.and_then(|onset| onset.has_risen))
-            .map(|has_risen| if has_risen { Direction::Down } else { Direction::Up });
+        alert.chart = Some(chart.id);
+        alert.onset = chart.estimate.map(|onset| onset.at);
+        alert.threshold = threshold.map(|threshold| threshold.value.to_string());
+        alert.recovery =
+            fires_above.map(|is_above| if is_above { Direction::Down } else { Direction::Up });
     }));
     events
+}
+
+/// Moves an onset that Inquest chose back to errors that began shortly before it. Empty if there are
+/// none, and once the pass must end.
+pub(super) fn list_earlier_onset_events(state: &State, error_starts: &[Micros]) -> Vec<Event> {
+    let Some(onset) = timeline::onset(state) else { return Vec::new() };
+    let has_moved = state.alert().is_some_and(|alert| alert.first_errors.is_some());
+    if has_moved || state.qualify_onset().is_none() || !state.permits_first_pass() {
+        return Vec::new();
+    }
+    let shortly_before = onset.secs() - MAX_ERROR_LEAD_SECS..onset.secs();
+    let starts = error_starts.iter().map(|start| start.secs());
+    match starts.filter(|secs| shortly_before.contains(secs)).min() {
+        Some(secs) => {
+            update_alert(state, |alert| alert.first_errors = Some(Micros::from_secs(secs)))
+        }
+        None => Vec::new(),
+    }
 }
 
 /// Changes the alert, and moves the incident's onset with it unless a person has entered one.
@@ -280,7 +353,7 @@ fn update_alert(state: &State, change: impl FnOnce(&mut Alert)) -> Vec<Event> {
     let Some(mut alert) = state.alert() else { return Vec::new() };
     change(&mut alert);
     let mut events = vec![alert.to_event()];
-    let onset = alert.onset.or(alert.held_since);
+    let onset = alert.first_errors.or(alert.onset).or(alert.held_since);
     let current = state.incident.as_ref().and_then(|incident| incident.onset);
     let is_from_person = current.is_some() && state.qualify_onset().is_none();
     if onset.is_some() && onset != current && !is_from_person {
