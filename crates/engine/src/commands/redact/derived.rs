@@ -21,6 +21,9 @@ pub(super) struct Reach {
     /// The probes of the queries that contain the text, which can hold its single words. They are
     /// part of `deleted`.
     pub probes: BTreeSet<EvidenceId>,
+    /// The results that have lost their own blob or that of a probe. They are not part of `deleted`
+    /// in the second case.
+    pub affected: BTreeSet<EvidenceId>,
     /// Whether a scan or a list of patterns is affected. A dismissed lead quotes one, and does not
     /// say which.
     pub has_leads: bool,
@@ -70,6 +73,7 @@ impl Reach {
             }
         }
         reach.has_leads = affected.iter().filter_map(|id| state.find_run(*id)).any(gives_leads);
+        reach.affected = affected;
         reach
     }
 

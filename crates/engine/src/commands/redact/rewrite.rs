@@ -116,8 +116,8 @@ impl<'a> Rewriter<'a> {
                 ..
             } if self.reach.has_leads => edit(record, |body| erase(body, &["/value"])),
             Event::AttributeSet { attribute: Attribute::FirstPassLeads, value, .. } => {
-                let is_deleted = |scan: &EvidenceId| self.reach.deleted.contains(scan);
-                if self.reach.has_leads || Leads::parse(value)?.scans.iter().any(is_deleted) {
+                let is_affected = |scan: &EvidenceId| self.reach.affected.contains(scan);
+                if self.reach.has_leads || Leads::parse(value)?.scans.iter().any(is_affected) {
                     edit(record, |body| replace(body, "/value", "".into()))
                 } else {
                     None
