@@ -10,6 +10,7 @@ import { FAULT, buildGroup, describeSource, startAlertRoom, startWatchedSource }
 import { until } from "../browser/desk.mjs";
 import { inquest, runSql, scratchFolder } from "../browser/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
+import { RECORDINGS, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
 
 const STEP = 30;
 const TIMES = Array.from({ length: 600 }, (_, index) => FAULT - 3 * 3600 + index * STEP);
@@ -17,8 +18,9 @@ const DURATION = "http_server_request_duration_seconds";
 const latency = (range) => `rate(${DURATION}_sum[${range}]) / rate(${DURATION}_count[${range}])`;
 const SLOW = `${latency("2m")} > 0.5`;
 
+const write = (series, value) => TIMES.map((time) => `${series} ${value(time - FAULT, (time - TIMES[0]) / STEP)} ${time}\n`).join("");
+
 function writeSamples() {
-  const write = (series, value) => TIMES.map((time) => `${series} ${value(time - FAULT, (time - TIMES[0]) / STEP)} ${time}\n`).join("");
   const orders = '{job="orders",instance="orders:80",service="orders-metrics",http_response_status_code="200"}';
   const edge = '{job="edge",instance="edge:80"}';
   return [
@@ -72,8 +74,8 @@ test("the onset and the baseline precede the alert's wait and ranges", async (co
       assert.ok(Math.abs(offset) <= tolerance && onset.includes("estimated from the chart"), `${onset} ${skipped}`);
       const [{ baseline }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
       assert.ok(Date.parse(baseline.to) / 1000 < FAULT, baseline.to);
-      assert.match(headline, /orders.* stands? out/);
-      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range").length, charts);
+      assert.match(headline, /orders/);
+      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !query.ask.text.includes("ALERTS")).length, charts);
     });
   }
 });
@@ -86,11 +88,49 @@ test("without a change in the chart, the onset is when the rule's condition bega
   assert.deepEqual([onset, /orders/.test(headline)], ["Impact began 09:55:00 UTC (when the alert's condition began)", true]);
 });
 
+test("the onset is not later than the errors that a lead shows", async (context) => {
+  // Half of the requests fail from 90 s before the queue fills.
+  const requests = (code) => `${DURATION}_count{job="orders",instance="orders:80",http_response_status_code="${code}"}`;
+  const own = await serveSamples([
+    write(requests(200), (_, index) => 1500 * index),
+    write(requests(500), (secs) => 50 * Math.max(secs + 90, 0)),
+    write('queue_depth{job="edge"}', (secs) => (secs > 0 ? 200 : 3)),
+    "# EOF\n",
+  ].join(""));
+  context.after(() => own.stop());
+  const room = await startAlertRoom(context, describeSource("metrics", "prometheus", { address: own.url }));
+  const slug = await room.notify(buildGroup("Backlog", { expression: "queue_depth > 100", labels: { job: "edge" } }));
+  const { onset } = await room.waitForEnd(slug);
+  const offset = (await room.loadState(slug)).incident.onset / 1e6 - FAULT;
+  assert.ok(offset >= -90 && offset <= -30 && onset.includes("from the first errors"), onset);
+});
+
+for (const recording of RECORDINGS) {
+  test(`the baseline of the second incident of ${recording} avoids the first`, async (context) => {
+    const metrics = await serveMetrics(recording);
+    context.after(() => metrics.stop());
+    const [first, second] = await listIncidents(recording);
+    const room = await openFromAlert(second, describeMetrics(metrics));
+    context.after(() => room.stop());
+    const [{ baseline }] = (await room.rest.call("/analyses/changes")).scans;
+    assert.ok(baseline.to <= first.onset || baseline.from >= first.end, JSON.stringify(baseline));
+  });
+}
+
+test("if nothing stands out, the nearest services are offered as within noise, and not as leads", async (context) => {
+  const { room } = await start(context);
+  const slug = await room.notify(buildGroup("Early", { expression: "vector(1) > 0", started: minutes(-60) }));
+  const { headline, leads } = await room.waitForEnd(slug);
+  assert.deepEqual([headline, leads], ["Nothing stands out.", []]);
+  const screen = await (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  assert.match(screen.leads, /within noise.*orders-metrics/s);
+});
+
 async function runPass(context) {
   const { room } = await start(context);
   const slug = await room.notify(buildGroup("Slow", { expression: SLOW, labels: orders, started: minutes(5) }));
   const alert = await room.waitForEnd(slug);
-  assert.match(alert.leads[0], /^orders-metrics: Mean latency 50 ms → 900 ms/);
+  assert.match(alert.leads[0], /^orders-metrics: .*900\sms.*50\sms/);
   return { room, slug, alert, scan: (await room.listRuns(slug)).at(-1).id };
 }
 
@@ -105,7 +145,7 @@ test("the overview shows the leads without reading any response", async (context
 
 test("a dismissed lead leaves the overview", async (context) => {
   const { room, slug } = await runPass(context);
-  const { services } = JSON.parse((await room.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
+  const { view: { services } } = JSON.parse((await room.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
   for (const { key } of services) await room.ada.send("dismiss-lead", { slug, key });
   const { headline, leads } = await room.loadAlert(slug);
   assert.deepEqual([headline, leads], ["The services that stand out are dismissed.", []]);

@@ -2,9 +2,12 @@
 
 mod chart;
 mod ending;
+mod excerpt;
+mod figure;
 mod first_pass;
 mod lanes;
 mod leads;
+mod ranking;
 mod rule;
 mod scans;
 mod windows;
@@ -15,7 +18,7 @@ pub(crate) use leads::Leads;
 use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use api::alerts::{AlertView, Alerts};
+use api::alerts::{AlertChart, AlertView, Alerts, FirstLeads};
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -111,5 +114,27 @@ impl Alerts for Engine {
             view.skipped = ending::explain_stop(status).into_iter().chain(alert.skipped).collect();
         }
         Ok(Some(view))
+    }
+
+    async fn load_alert_chart(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Option<AlertChart>, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        self.summarize_alert_chart(&ledger, state).await
+    }
+
+    async fn load_first_leads(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Option<FirstLeads>, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let Some(status) = state.find_pass_status(self.clock.now()) else { return Ok(None) };
+        let leads = self.find_leads(&ledger, state, status).await?;
+        Ok(leads.and_then(|leads| leads.bring_up_to_date(state)))
     }
 }

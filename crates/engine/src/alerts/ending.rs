@@ -1,7 +1,8 @@
 //! Records the end of a first pass with what it left out, also for a pass whose server is gone.
 
+use super::chart::list_earlier_onset_events;
 use super::first_pass::{Skip, name_lease};
-use super::leads::Ranking;
+use super::ranking::Ranking;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
 use api::changes::ScanStatus;
@@ -108,14 +109,20 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let author = ids::SYSTEM.into();
         self.record_events(ledger, &author, list_cancellations).await?;
-        let state = self.state(ledger).await?;
+        let mut state = self.state(ledger).await?;
         if !state.has_running_pass() {
             return Ok(());
         }
-        let ranking = timeout(MAX_WAIT_FOR_LEADS, self.rank_leads(ledger, &state)).await;
-        let ranking = ranking.unwrap_or_else(|_| {
-            Err(refuse("could not rank the leads", "the server was busy", "Open What changed."))
-        });
+        let mut ranking = self.rank_in_time(ledger, &state).await;
+        if let Ok(Ranking { error_starts, .. }) = &ranking
+            && !list_earlier_onset_events(&state, error_starts).is_empty()
+        {
+            let derive = |latest: &State| list_earlier_onset_events(latest, error_starts);
+            self.record_events(ledger, &author, derive).await?;
+            // The sentences say how long before the onset a change came.
+            state = self.state(ledger).await?;
+            ranking = self.rank_in_time(ledger, &state).await;
+        }
         let derive = |latest: &State| {
             if !latest.has_running_pass() {
                 return Vec::new();
@@ -140,6 +147,13 @@ impl Engine {
             events
         };
         self.record_events(ledger, &author, derive).await
+    }
+
+    async fn rank_in_time(&self, ledger: &LedgerId, state: &State) -> Result<Ranking, ApiError> {
+        let ranking = timeout(MAX_WAIT_FOR_LEADS, self.rank_leads(ledger, state)).await;
+        ranking.unwrap_or_else(|_| {
+            Err(refuse("could not rank the leads", "the server was busy", "Open What changed."))
+        })
     }
 
     /// A sentence for the chart and for each source that has no complete result.

@@ -1,16 +1,16 @@
 //! Charts an alert, estimates the onset and scans each source, under Inquest's own name.
 //!
 //! A pass finds the alert's `rule` and draws its `chart`. The onset gives the `windows` of the
-//! `scans`, whose results are ranked as `leads`. Every request waits in one of the `lanes`, and
-//! `ending` records what was left out. Passes that need the same scan copy it from each other, in
-//! `crates/engine/src/queries/runs/shared.rs`.
+//! `scans`, whose results go through `ranking` and are recorded as `leads`. Every request waits in one
+//! of the `lanes`, and `ending` records what was left out. Passes that need the same scan copy it
+//! from each other, in `crates/engine/src/queries/runs/shared.rs`.
 //!
 //! The ledger says whether a pass is running, and `may` lets it query only for so long. Its server
 //! holds a lease from before it records the start until it has recorded the end.
 
 use super::ending::Omissions;
 use super::lanes::Lanes;
-use super::leads::Ranker;
+use super::ranking::Ranker;
 use super::windows::RecentWindows;
 use crate::{Engine, failed, ids};
 use api::error::ApiError;
@@ -135,19 +135,18 @@ impl FirstPass {
     }
 
     async fn run(self, _lease: Lease) {
+        // A stopping server records no end. The one that takes over does, and can still post it to
+        // the chat.
         let status = tokio::select! {
-                    biased;
-                    // A stopping server records no end. The one that takes over does, and can still
-                    // post it
-        // to the chat.
-                    () = self.engine.0.first_passes.stopping.cancelled() => return,
-                    interruption = self.wait_for_interruption() => match interruption {
-                        Some(status) => status,
-                        None => return,
-                    },
-                    () = sleep(MAX_WORK) => PassStatus::TimedOut,
-                    () = Box::pin(self.work()) => PassStatus::Finished,
-                };
+            biased;
+            () = self.engine.0.first_passes.stopping.cancelled() => return,
+            interruption = self.wait_for_interruption() => match interruption {
+                Some(status) => status,
+                None => return,
+            },
+            () = sleep(MAX_WORK) => PassStatus::TimedOut,
+            () = Box::pin(self.work()) => PassStatus::Finished,
+        };
         let omissions = std::mem::take(&mut *self.omissions());
         self.engine.end_first_pass(&self.ledger, status, &omissions).await;
     }

@@ -1,33 +1,27 @@
-//! The leads of a first pass. They are recorded, so that the overview reads no evidence.
+//! The leads of a first pass. They are recorded, so that the overview reads no scan.
+//!
+//! What can change afterwards is applied when they are read: dismissals, later scans, and the text
+//! of timeline entries.
 
-use crate::parsing::{has_read_all, hold_memory, require_reads};
-use crate::{Engine, failed};
-use api::alerts::AlertView;
-use api::analyses::Params;
-use api::changes::{ChangesView, EventKind, NAME, ScanStatus, Service, ServiceState, ServicesView};
-use api::error::ApiError;
+use super::excerpt::{MAX_TEXT_CHARS, excerpt_rows};
+use api::alerts::{AlertView, FirstLeads};
+use api::changes::{
+    ChangesView, Event as Change, EventKind, NAME, Sentence, Service, ServiceState, ServicesView,
+    Windows,
+};
 use evidence::display::shorten;
-use evidence::time::Micros;
-use ledger::alert::PassStatus;
 use ledger::event::{Attribute, Event};
-use ledger::id::{EvidenceId, LedgerId};
-use ledger::record::MAX_BODY_BYTES;
+use ledger::id::EvidenceId;
 use ledger::state::State;
+use ledger::text::one_line;
 use ledger::view::timeline;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::collections::{BTreeMap, HashMap};
-use std::sync::{Mutex, MutexGuard, PoisonError};
-use tokio::sync::Semaphore;
 
-/// The overview has this many, and links to "What changed" for the rest.
-const MAX_SHOWN: usize = 3;
-/// Names come from telemetry, and may have any length.
-const MAX_TEXT_CHARS: usize = 400;
-/// Leaves half of the event for its other fields.
-const MAX_SERVICES_BYTES: usize = MAX_BODY_BYTES / 2;
-/// Ranking parses every scan, so a storm of alerts would otherwise starve people's pages.
-const MAX_CONCURRENT_RANKINGS: usize = 2;
+/// The chat gets this many, like the overview.
+const MAX_POSTED: usize = 3;
+/// About one line beneath the chart.
+const MAX_ENTRY_CHARS: usize = 80;
 const OUTDATED: &str = "The scans have changed since the first pass.";
 
 /// It is stored, so its JSON must stay readable.
@@ -36,134 +30,58 @@ const OUTDATED: &str = "The scans have changed since the first pass.";
 pub(crate) struct Leads {
     /// The last event that they take into account.
     seq: u64,
+    /// All evidence that they copy from.
     pub scans: Vec<EvidenceId>,
     /// Empty without a scan.
     headline: String,
-    /// Those that changed, in the order in which to check them.
-    services: Vec<Lead>,
+    windows: Option<Windows>,
+    /// The rows that are listed, in the order in which to check them.
+    view: ServicesView,
+    /// How many other services there are.
+    unchanged: usize,
+    /// Earlier versions recorded these instead of the view.
+    #[serde(rename = "services", skip_serializing)]
+    lines: Vec<LeadLine>,
 }
 
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Deserialize)]
 #[serde(default)]
-struct Lead {
+struct LeadLine {
     key: String,
     name: String,
     stands_out: bool,
+    /// Starts with the name.
     text: String,
 }
 
-pub(super) struct Ranking {
-    pub leads: Leads,
-    /// Of each source's latest scan.
-    pub statuses: BTreeMap<String, ScanStatus>,
-    /// Whether no stored response was missing.
-    has_read_all: bool,
-}
-
-pub(super) struct Ranker {
-    turns: Semaphore,
-    /// Version 0.3.0 recorded no leads, so they are ranked once, by ledger and number of
-    /// redactions.
-    unrecorded: Mutex<HashMap<(LedgerId, usize), Leads>>,
-}
-
-impl Default for Ranker {
-    fn default() -> Self {
-        Self { turns: Semaphore::new(MAX_CONCURRENT_RANKINGS), unrecorded: Mutex::default() }
-    }
-}
-
-impl Ranker {
-    fn unrecorded(&self) -> MutexGuard<'_, HashMap<(LedgerId, usize), Leads>> {
-        self.unrecorded.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Engine {
-    /// Runs the analysis of "What changed" on the scans so far.
-    pub(super) async fn rank_leads(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-    ) -> Result<Ranking, ApiError> {
-        let _turn = self.0.first_passes.ranker.turns.acquire().await.map_err(failed)?;
-        let analysis = self.registry().find(NAME).ok_or(ApiError::Missing)?;
-        let context = self.open_context(ledger, state);
-        let params = Params::default();
-        let analyze = async {
-            let details = analysis.analyze(&context, &params).await?.details;
-            let changes: ChangesView = serde_json::from_str(&details).map_err(failed)?;
-            let rows: ServicesView = serde_json::from_str(&details).map_err(failed)?;
-            let scans = changes.scans.iter().map(|scan| (scan.source.clone(), scan.status.clone()));
-            let comparisons =
-                rows.comparisons.iter().map(|scan| (scan.source.clone(), scan.status.clone()));
-            Ok(Ranking {
-                leads: Leads::new(state, &changes, &rows),
-                statuses: scans.chain(comparisons).collect(),
-                has_read_all: has_read_all(),
-            })
-        };
-        require_reads(hold_memory(analyze)).await
-    }
-
-    /// The recorded leads, or for a pass of version 0.3.0 those that its scans give.
-    pub(super) async fn find_leads(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        status: PassStatus,
-    ) -> Result<Option<Leads>, ApiError> {
-        if state.first_pass().is_some() || status == PassStatus::Running {
-            return Ok(state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse));
-        }
-        let ranker = &self.0.first_passes.ranker;
-        let key = (ledger.clone(), state.redactions.len());
-        let known = ranker.unrecorded().get(&key).cloned();
-        if let Some(leads) = known.filter(|leads| leads.seq <= state.seq) {
-            return Ok(Some(leads));
-        }
-        let ranking = self.rank_leads(ledger, state).await?;
-        if ranking.has_read_all {
-            ranker.unrecorded().entry(key).or_insert_with(|| ranking.leads.clone());
-        }
-        Ok(Some(ranking.leads))
-    }
-
-    pub(crate) fn forget_leads(&self, ledger: &LedgerId) {
-        self.0.first_passes.ranker.unrecorded().retain(|(own, _), _| own != ledger);
-    }
-}
-
 impl Leads {
-    fn new(state: &State, changes: &ChangesView, rows: &ServicesView) -> Self {
-        let comparisons = rows.comparisons.iter().map(|comparison| comparison.evidence);
-        let scans: Vec<_> =
-            changes.scans.iter().map(|scan| scan.evidence).chain(comparisons).collect();
-        let mut headline = String::new();
-        if !scans.is_empty() {
-            headline = shorten(&rows.summarize(changes, &|_| true), MAX_TEXT_CHARS);
+    pub(super) fn new(state: &State, changes: &ChangesView, rows: &ServicesView) -> Self {
+        let mut scans: Vec<_> = changes.scans.iter().map(|scan| scan.evidence).collect();
+        scans.extend(rows.comparisons.iter().map(|comparison| comparison.evidence));
+        if scans.is_empty() {
+            return Self { seq: state.seq, ..Self::default() };
         }
-        let onset = timeline::onset(state);
-        let mut services = Vec::new();
-        let mut bytes = 0;
-        for service in rows.services.iter().filter(|row| row.state != ServiceState::Unchanged) {
-            let lead = Lead {
-                key: shorten(&service.key, MAX_TEXT_CHARS),
-                name: shorten(&service.name, MAX_TEXT_CHARS),
-                stands_out: service.state == ServiceState::StandsOut,
-                text: shorten(&describe_service(service, onset), MAX_TEXT_CHARS),
-            };
-            bytes += json!(lead).to_string().len();
-            if bytes > MAX_SERVICES_BYTES {
-                break;
-            }
-            services.push(lead);
+        let view = excerpt_rows(rows, timeline::onset(state));
+        scans.extend(view.events.iter().filter_map(|change| change.evidence));
+        scans.sort();
+        scans.dedup();
+        let of_comparison = rows.comparisons.first().map(|comparison| comparison.windows);
+        let unchanged = rows.services.iter().filter(|row| row.state == ServiceState::Unchanged);
+        Self {
+            seq: state.seq,
+            scans,
+            headline: shorten(&rows.summarize(changes, &|_| true), MAX_TEXT_CHARS),
+            windows: changes.scans.first().map(|scan| scan.windows).or(of_comparison),
+            view,
+            unchanged: unchanged.count(),
+            lines: Vec::new(),
         }
-        Self { seq: state.seq, scans, headline, services }
     }
 
     pub fn parse(value: &str) -> Option<Self> {
-        serde_json::from_str(value).ok()
+        let mut leads: Self = serde_json::from_str(value).ok()?;
+        leads.view.services.extend(leads.lines.drain(..).map(LeadLine::into_service));
+        Some(leads)
     }
 
     pub(super) fn to_event(&self) -> Event {
@@ -172,24 +90,50 @@ impl Leads {
         Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
     }
 
-    /// Adds the headline and the first services that nobody has dismissed.
-    pub(super) fn describe(&self, state: &State, view: &mut AlertView) {
+    /// Adds the headline, and a line for each of the first leads.
+    pub(super) fn describe(self, state: &State, view: &mut AlertView) {
+        let Some(current) = self.bring_up_to_date(state) else { return };
+        let services = current.view.services.iter();
+        let leads = services.filter(|service| service.state != ServiceState::WithinNoise);
+        view.leads = leads.take(MAX_POSTED).map(write_line).collect();
+        view.headline = current.headline;
+    }
+
+    /// `None` without a scan.
+    pub(super) fn bring_up_to_date(self, state: &State) -> Option<FirstLeads> {
+        let mut current = FirstLeads::default();
         if self.is_outdated(state) {
-            OUTDATED.clone_into(&mut view.headline);
-            return;
+            OUTDATED.clone_into(&mut current.headline);
+            return Some(current);
         }
+        if self.headline.is_empty() {
+            return None;
+        }
+        let Self { headline, windows, mut view, unchanged, .. } = self;
         let is_shown = |key: &str| !state.is_lead_dismissed(key);
-        let shown = self.services.iter().filter(|lead| is_shown(&lead.key));
-        view.leads = shown.take(MAX_SHOWN).map(|lead| lead.text.clone()).collect();
-        let flagged = self.services.iter().filter(|lead| lead.stands_out);
-        view.headline = if flagged.clone().all(|lead| is_shown(&lead.key)) {
-            self.headline.clone()
+        let mut flagged = view.services.iter().filter(|row| row.state == ServiceState::StandsOut);
+        current.headline = if flagged.all(|row| is_shown(&row.key)) {
+            headline
         } else {
-            // The recorded headline names a dismissed service, so it is written again without it.
-            let mut rows = ServicesView::default();
-            rows.services = flagged.map(Lead::to_flagged_service).collect();
-            rows.summarize(&ChangesView::default(), &is_shown)
+            // The recorded headline may be about a dismissed service.
+            view.summarize(&ChangesView::default(), &is_shown)
         };
+        if let Some(first) = view.find_first_lead(&is_shown) {
+            current.second_line.clone_from(&first.second_line);
+        }
+        view.services.retain(|service| is_shown(&service.key));
+        view.events = view.events.into_iter().filter_map(|event| add_entry(state, event)).collect();
+        for service in &mut view.services {
+            service.sentences.retain(|sentence| is_shown(&sentence.key));
+            service.charts.retain(|chart| is_shown(&chart.shift.key));
+            let own = view.events.iter().filter(|event| event.subject == service.name);
+            service.events = own.cloned().collect();
+            service.events.sort_by_key(|event| event.at);
+        }
+        current.windows = windows;
+        current.view = view;
+        current.unchanged = unchanged;
+        Some(current)
     }
 
     /// Whether one of the scans was retracted, or somebody has scanned again.
@@ -199,33 +143,66 @@ impl Leads {
         self.scans.iter().any(|scan| state.fallen.contains_key(&(*scan).into()))
             || later.map(|record| record.id).any(|id| !state.is_from_first_pass(id) && is_scan(id))
     }
+
+    pub(super) fn is_known_at(&self, state: &State) -> bool {
+        self.seq <= state.seq
+    }
 }
 
-impl Lead {
-    fn to_flagged_service(&self) -> Service {
+impl LeadLine {
+    fn into_service(self) -> Service {
         let mut service = Service::default();
-        service.key.clone_from(&self.key);
-        service.name.clone_from(&self.name);
-        service.state = ServiceState::StandsOut;
+        if let Some(facts) = self.text.strip_prefix(&format!("{}: ", self.name)) {
+            let mut sentence = Sentence::default();
+            facts.clone_into(&mut sentence.text);
+            service.sentences.push(sentence);
+        }
+        service.key = self.key;
+        service.name = self.name;
+        service.state = if self.stands_out { ServiceState::StandsOut } else { ServiceState::Moved };
         service
     }
 }
 
-/// Its strongest signal and its last deploy or other change before the onset.
-fn describe_service(service: &Service, onset: Option<Micros>) -> String {
-    let signals = service.signals.iter().chain(service.overall.iter().flatten());
-    let strongest = signals.max_by(|one, other| one.weigh().total_cmp(&other.weigh()));
-    let signal = strongest.map(|signal| {
-        let shift = &signal.shift;
-        format!("{} {} → {}", shift.title, shift.before_text, shift.after_text)
-    });
-    let earlier = (service.events.iter())
-        .filter(|event| Some(event.at.plus_secs(-event.uncertainty_secs)) <= onset);
-    let last = earlier.max_by_key(|event| (event.kind == EventKind::Deploy, event.at));
-    let event = last.map(|event| {
-        let what = event.title.strip_prefix(service.name.as_str()).unwrap_or(&event.title);
-        format!("{} at {}", what.trim_start_matches([':', ' ']), event.at.clock())
-    });
-    let facts = Vec::from_iter(signal.into_iter().chain(event)).join("; ");
-    format!("{}: {facts}", service.name).trim_end_matches(": ").to_owned()
+/// Gives a change from the timeline the present text and time of its entry. `None` if that was
+/// retracted.
+fn add_entry(state: &State, mut change: Change) -> Option<Change> {
+    if change.kind == EventKind::Timeline {
+        let entry = state.moments.get(&change.entry?)?;
+        if state.fallen.contains_key(&entry.id.into()) {
+            return None;
+        }
+        change.title = one_line(&entry.text, MAX_ENTRY_CHARS);
+        change.at = entry.occurred.at;
+    }
+    Some(change)
+}
+
+/// Such as `api: Calls to db take 4 s, up from 21 ms; 2.1 was deployed 3 min before impact`.
+fn write_line(service: &Service) -> String {
+    let facts: Vec<&str> = service.sentences.iter().map(|fact| fact.text.as_str()).collect();
+    if facts.is_empty() {
+        return service.name.clone();
+    }
+    format!("{}: {}", service.name, facts.join("; "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn leads_that_were_recorded_as_lines_keep_their_text() {
+        let text = "api: Errors 0% → 9%; deployed at 09:50:00";
+        let recorded = json!({
+            "seq": 9,
+            "scans": ["E-3"],
+            "headline": "api stands out.",
+            "services": [{ "key": "service api", "name": "api", "stands_out": true, "text": text }],
+        });
+        let mut view = AlertView::default();
+        Leads::parse(&recorded.to_string()).unwrap().describe(&State::default(), &mut view);
+        assert_eq!(view.headline, "api stands out.");
+        assert_eq!(view.leads, [text]);
+    }
 }

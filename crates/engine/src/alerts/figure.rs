@@ -1,0 +1,116 @@
+//! Reduces the chart of an alert to one line and one figure.
+//!
+//! The line is the series that moved most. If it stops before the chart ends, its last samples are
+//! dropped: Prometheus goes on computing a range from fewer and fewer samples, and repeats a plain
+//! value for five minutes. The figure is the worst value since the onset, and it is compared with the
+//! median before the onset.
+//!
+//! For example, `rate(errors_total[1m]) > 2` fires at 14:00, and the data ends at 14:03. The series
+//! goes on until 14:04, and is cut at 14:03. With a median of 0.1 before the onset and a peak of 9
+//! after it, the figure is `9/s`, `up from 0.1/s`.
+
+use crate::Engine;
+use api::alerts::AlertChart;
+use api::error::ApiError;
+use evidence::display::{format_value, query_title};
+use evidence::promql::{measure_lookback, parse};
+use evidence::query::Query;
+use evidence::statistics::median;
+use evidence::time::Micros;
+use ledger::alert::Alert;
+use ledger::event::Direction;
+use ledger::id::LedgerId;
+use ledger::state::State;
+use ledger::view::timeline;
+
+/// A series that lacks this many samples at the end of the chart has stopped. One may only be late.
+const MISSING_SAMPLES: i64 = 2;
+/// How long Prometheus repeats the last sample of a series.
+const STALE_SECS: i64 = 300;
+
+type Point = (Micros, f64);
+
+impl Engine {
+    /// `None` unless the alert has a chart with values. It is parsed once, for the pinned chart too.
+    pub(crate) async fn summarize_alert_chart(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Option<AlertChart>, ApiError> {
+        let (Some(alert), Some(id)) = (state.alert(), state.find_alert_chart()) else {
+            return Ok(None);
+        };
+        let chart = match self.load_chart(ledger, state, id.into(), true, None).await {
+            Err(ApiError::Missing) => return Ok(None),
+            chart => chart?,
+        };
+        let query = &state.find_run(id).ok_or(ApiError::Missing)?.query;
+        let lines = chart.list_samples().into_iter().filter(|line| !line.is_empty());
+        let by_spread =
+            |one: &Vec<Point>, other: &Vec<Point>| spread(one).total_cmp(&spread(other));
+        let Some(mut points) = lines.max_by(by_spread) else { return Ok(None) };
+        let data_end = find_data_end(&points, query).max(alert.started);
+        points.retain(|(at, _)| *at <= data_end);
+
+        let onset = timeline::onset(state).unwrap_or(alert.started).min(alert.started);
+        let mut summary = summarize(&alert, points, onset, chart.unit());
+        summary.title = write_title(query);
+        summary.evidence = Some(id);
+        Ok(Some(summary))
+    }
+}
+
+fn summarize(alert: &Alert, points: Vec<Point>, onset: Micros, unit: &str) -> AlertChart {
+    let (before, after) = points.split_at(points.partition_point(|(at, _)| *at <= onset));
+    let normal = median(&mut list_values(before).collect::<Vec<_>>());
+    let fires_below = alert.recovery == Some(Direction::Up);
+    let worse = if fires_below { f64::min } else { f64::max };
+    let worst = list_values(after).reduce(worse).or(list_values(before).last());
+
+    let mut chart = AlertChart::default();
+    chart.name.clone_from(&alert.name);
+    chart.figure = worst.map(|value| format_value(value, unit)).unwrap_or_default();
+    if let (Some(normal), Some(worst)) = (normal, worst)
+        && format_value(normal, unit) != chart.figure
+    {
+        let direction = if worst > normal { "up" } else { "down" };
+        chart.comparison = format!("{direction} from {}", format_value(normal, unit));
+    }
+    unit.clone_into(&mut chart.unit);
+    chart.threshold = alert.threshold.as_ref().and_then(|text| text.parse().ok());
+    chart.fires_below = fires_below;
+    chart.fired = alert.started;
+    chart.points = points;
+    chart
+}
+
+/// The time of the last point that rests on all the data that the query reads.
+fn find_data_end(points: &[Point], query: &Query) -> Micros {
+    let [.., (previous, _), (last, last_value)] = points else { return query.window.end };
+    let step_secs = last.secs() - previous.secs();
+    if query.window.end.secs() - last.secs() < MISSING_SAMPLES * step_secs {
+        return *last;
+    }
+    let lookback = parse(query.ask.text()).map(|expr| measure_lookback(&expr)).unwrap_or_default();
+    if !lookback.is_zero() {
+        return last.plus_secs(-i64::try_from(lookback.as_secs()).unwrap_or(STALE_SECS));
+    }
+    let repeats = points.iter().rev().take_while(|(_, value)| value.total_cmp(last_value).is_eq());
+    repeats.last().map_or(*last, |(at, _)| *at).max(last.plus_secs(-STALE_SECS))
+}
+
+/// The query's title without its groups, which a single line does not have.
+fn write_title(query: &Query) -> String {
+    let title = query_title(&query.ask);
+    let (measure, filters) = title.split_at(title.find(" (").unwrap_or(title.len()));
+    let ungrouped = measure.split_once(" by ").map_or(measure, |(ungrouped, _)| ungrouped);
+    format!("{ungrouped}{filters}")
+}
+
+fn spread(points: &[Point]) -> f64 {
+    list_values(points).fold(f64::MIN, f64::max) - list_values(points).fold(f64::MAX, f64::min)
+}
+
+fn list_values(points: &[Point]) -> impl Iterator<Item = f64> {
+    points.iter().map(|(_, value)| *value)
+}
