@@ -26,12 +26,15 @@ use tokio::time::{sleep, timeout};
 
 /// How long other sources wait for the chart's onset before they are scanned without it.
 const MAX_WAIT_FOR_CHART: Duration = Duration::from_secs(10);
-/// How often a pass looks whether a scan of logs has ended.
+/// How often a pass looks whether a scan of logs has ended: the first while the wait is short enough
+/// for the delay to be noticed, and then the second.
 ///
 /// There is no signal to wait for. No event marks that end, and a scan's progress is an expiring
 /// shared value, which signals nothing; a durable one would cost a disk sync for each step of every
 /// scan. Each server polls for at most one scan per source.
+const FIRST_PROGRESS_INTERVAL: Duration = Duration::from_millis(20);
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
+const SHORT_WAIT: Duration = Duration::from_secs(2);
 
 /// The windows that follow from the chart.
 type ChartWindows<'a> = Shared<BoxFuture<'a, Windows>>;
@@ -54,7 +57,7 @@ impl Engine {
             let Some(source) = source else { continue };
             let config = source.config();
             let is_recording = source.recorded_until().is_some();
-            let kind = config.descriptor();
+            let kind = source.descriptor();
             let has_metrics = kind.has_metrics();
             let has_traces = kind.find_language(api::traces::NAME).is_some();
             let is_new = targets.iter().all(|target| target.source != config.name);
@@ -136,8 +139,12 @@ impl FirstPass {
         let (scan, _) = self.run_query(&turn, || self.submit_scan(target, windows)).await?;
         // A scan of logs goes on after its first result. Its progress expires unless it is renewed,
         // so this also ends if the scan dies.
+        let mut waited = Duration::ZERO;
         while self.engine.read_progress(&self.ledger, scan).await.is_some() {
-            sleep(PROGRESS_INTERVAL).await;
+            let interval =
+                if waited < SHORT_WAIT { FIRST_PROGRESS_INTERVAL } else { PROGRESS_INTERVAL };
+            sleep(interval).await;
+            waited += interval;
         }
         self.scan_ended.notify_one();
         Ok(())
