@@ -41,6 +41,41 @@ test("every query of the alert's expression is on record", async (context) => {
   assert.deepEqual(metrics.requests.filter(isOfAlert).map(({ query }) => query), recorded);
 });
 
+test("the baseline avoids an earlier incident that only other alerts show", async (context) => {
+  // One alert always fires. Three more did from 8 to 3 minutes before the fault.
+  const [from, to] = [FAULT - 480, FAULT - 180];
+  const { room } = await start(context, (request) => {
+    if (!request.query.startsWith("count(ALERTS")) return answerAsQueue(request);
+    const answer = answerAsQueue({ ...request, query: "depth" }, {});
+    answer.result[0].values = answer.result[0].values.map(([time]) => [time, time >= from && time <= to ? "4" : "1"]);
+    return answer;
+  });
+  const slug = await room.notify(buildGroup("Backlog"));
+  await room.waitForEnd(slug);
+  const [{ baseline }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
+  const [begin, end] = [baseline.from, baseline.to].map((time) => Date.parse(time) / 1000);
+  assert.ok(end < from && end - begin >= 300, JSON.stringify(baseline));
+});
+
+test("the alert's figure and chart end with its data", async (context) => {
+  // The data covers 10 minutes before the fault and 6 after it. For one more minute, the range yields values from too few samples.
+  const { room } = await start(context, (request) => {
+    const answer = answerAsQueue(request);
+    if (answer.resultType !== "matrix") return answer;
+    const kept = answer.result[0].values.filter(([time]) => time >= FAULT - 600 && time <= FAULT + 420);
+    answer.result[0].values = kept.map(([time, value]) => [time, time > FAULT + 360 ? "9000" : value]);
+    return answer;
+  });
+  const slug = await room.notify(buildGroup("Backlog", { expression: "avg_over_time(depth[1m]) > 100" }));
+  await room.waitForEnd(slug);
+  const { dashboard, alert } = (await (await room.ada.get(`/rpc/overview-page?slug=${slug}`)).json()).view;
+  const [{ figure, detail, html }] = dashboard.charts.cards;
+  assert.deepEqual([figure, detail], ["500", "at worst, up from 3"]);
+  assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
+  assert.match(alert.caption, /"figure">500<.*up from 3</);
+  assert.match(alert.plot, /Alerts above 100/);
+});
+
 test("no chart follows a query that timed out", async (context) => {
   const { metrics, room } = await start(context, (request) => (isOfAlert(request) ? 504 : answerAsQueue(request)));
   const { skipped } = await room.waitForEnd(await room.notify(buildGroup("Heavy")));

@@ -51,6 +51,19 @@ impl Chart {
         measured.map(|line| line.samples().map(convert).collect()).collect()
     }
 
+    /// Limits a time chart to `range`, so that points outside it do not stretch its scale.
+    #[must_use]
+    pub fn crop(mut self, range: Window) -> Self {
+        if let Plot::Time(plot) = &mut self.plot {
+            let millis = range.start.millis()..=range.end.millis();
+            for line in &mut plot.lines {
+                line.points.retain(|(at, _)| millis.contains(at));
+            }
+            plot.range = range;
+        }
+        self
+    }
+
     /// Overrides the range of a time axis, so that several charts can be aligned.
     #[must_use]
     pub fn with_time_range(mut self, range: Option<Window>) -> Self {

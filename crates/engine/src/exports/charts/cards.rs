@@ -9,6 +9,8 @@ use crate::{Engine, is_redacted, raw_of};
 use analysis::registry::{Context, Registry};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use api::error::ApiError;
+use charts::Chart;
+use charts::inline::ChartSummary;
 use evidence::reading::Outcome;
 use evidence::time::Window;
 use ledger::event::{Material, Pin};
@@ -170,6 +172,12 @@ impl CardBuilder<'_> {
             }
         }
         let chart = self.engine.load_chart(self.ledger, self.state, id, false, None).await;
+        if let Ok(chart) = &chart
+            && self.state.find_alert_chart().map(AnyId::from) == Some(id)
+            && let Some(ChartSummary { figure, detail, html }) = self.crop_alert(chart).await
+        {
+            return ChartCard { figure, detail, html, as_of: None, ..card };
+        }
         let is_unreadable = matches!(chart, Err(ApiError::Failed { .. }));
         if let Some(chart) = chart.ok().and_then(|chart| chart.summarize()) {
             let headline = record.summary().filter(|_| chart.figure.is_empty());
@@ -200,6 +208,18 @@ impl CardBuilder<'_> {
             (_, None) => card.detail = "No chart available".to_owned(),
         }
         card
+    }
+
+    /// The alert's chart within its data, and with the figure of the first screen.
+    async fn crop_alert(&self, chart: &Chart) -> Option<ChartSummary> {
+        let alert = self.engine.summarize_alert_chart(self.ledger, self.state).await.ok()??;
+        let data = Window { start: alert.points.first()?.0, end: alert.points.last()?.0 };
+        let html = chart.clone().crop(data).summarize()?.html;
+        let detail = match alert.comparison.as_str() {
+            "" => "at worst".to_owned(),
+            comparison => format!("at worst, {comparison}"),
+        };
+        Some(ChartSummary { figure: alert.figure, detail, html })
     }
 }
 
