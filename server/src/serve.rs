@@ -4,6 +4,8 @@ mod file_limit;
 mod startup;
 mod tasks;
 
+pub(crate) use startup::load_custom_entries;
+
 use crate::http::build_router;
 use crate::oidc::Provider;
 use axum::serve::ListenerExt;

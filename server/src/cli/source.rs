@@ -1,12 +1,16 @@
 //! `inquest source`.
 
+mod describe;
+
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
+use crate::serve::load_custom_entries;
+use analysis::changes::CustomEntries;
 use clap::{Args, Subcommand};
 use sources::clock::Clock;
 use sources::config::Config;
 use sources::{HealthState, SourceCard, Sources};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Inspect the configured sources.
 #[derive(Args)]
@@ -18,6 +22,7 @@ pub(super) struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     Check(Check),
+    Describe(describe::Describe),
 }
 
 /// Connect to every configured source and print its version and query limits.
@@ -36,32 +41,52 @@ struct Check {
     config: PathBuf,
 }
 
+/// What a configuration file says about sources.
+struct Configured {
+    sources: Sources,
+    custom: CustomEntries,
+}
+
+impl Configured {
+    fn load(path: &Path) -> Result<Self, CliError> {
+        let unusable = |error| {
+            let context = format!("could not use the configuration {}", path.display());
+            CliError::new(context, &error, "Correct the problem and check again.")
+        };
+        let (config, options) = Config::load_with_options(path).map_err(unusable)?;
+        let custom = load_custom_entries(path).map_err(unusable)?;
+        let sources =
+            Sources::with_options(&config.sources, &options, Clock::system()).map_err(unusable)?;
+        Ok(Self { sources, custom })
+    }
+}
+
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
-    let Command::Check(check) = arguments.command;
-    let unusable = |error| {
-        let context = format!("could not use the configuration {}", check.config.display());
-        CliError::new(context, &error, "Correct the problem and check again.")
-    };
-    let (config, options) = Config::load_with_options(&check.config).map_err(unusable)?;
-    let sources =
-        Sources::with_options(&config.sources, &options, Clock::system()).map_err(unusable)?;
+    match arguments.command {
+        Command::Check(check) => run_check(&check).await,
+        Command::Describe(arguments) => describe::run(arguments).await,
+    }
+}
+
+async fn run_check(check: &Check) -> Result<u8, CliError> {
+    let Configured { sources, .. } = Configured::load(&check.config)?;
     let mut code = EXIT_SUCCESS;
     for card in sources.cards() {
         sources.probe(&card.name).await;
     }
     for card in sources.cards() {
-        println!("{}", describe(&card));
+        println!("{}", describe_health(&card));
         if matches!(card.health.state, HealthState::Fails { .. }) {
             code = EXIT_CHECK_FAILED;
         }
     }
-    if config.sources.is_empty() {
+    if sources.list().is_empty() {
         println!("no source is configured");
     }
     Ok(code)
 }
 
-fn describe(card: &SourceCard) -> String {
+fn describe_health(card: &SourceCard) -> String {
     let mut lines = vec![match card.address.as_str() {
         "" => card.name.clone(),
         address => format!("{} at {address}", card.name),

@@ -2,15 +2,18 @@
 
 use super::{Flags, Options, ServeError};
 use crate::http::build_id;
+use analysis::changes::CustomEntries;
 use analysis::playbooks::{Playbook, load_folder};
 use engine::auth::Auth;
 use engine::{Engine, Parts};
 use sources::Sources;
 use sources::clock::Clock;
-use sources::config::{AutomationConfig, Config, SignInConfig, SourceConfig, SourceOptionsMap};
+use sources::config::{
+    AutomationConfig, Config, ConfigError, SignInConfig, SourceConfig, SourceOptionsMap,
+};
 use std::io::{self, Write};
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use store::coordination::Coordination;
 use store::{Location, Storage, StoreError};
 
@@ -21,6 +24,7 @@ pub(super) struct Settings {
     config: Config,
     source_options: SourceOptionsMap,
     sign_in: SignInConfig,
+    custom_entries: CustomEntries,
     playbook_folder: PathBuf,
     max_file_mib: Option<u32>,
     demo: bool,
@@ -45,6 +49,7 @@ impl Settings {
             config,
             source_options,
             sign_in: file.map(SignInConfig::load).transpose()?.unwrap_or_default(),
+            custom_entries: file.map(load_custom_entries).transpose()?.unwrap_or_default(),
             playbook_folder: options.data.join("playbooks"),
             max_file_mib: flags.max_file_mib,
             demo: options.demo,
@@ -62,6 +67,7 @@ impl Settings {
         let engine = Engine::with_coordination(parts, Coordination::join(storage).await?);
         engine.set_playbooks(playbooks);
         engine.add_traps(traps);
+        engine.set_custom_entries(self.custom_entries.clone());
         if let Some(limit) = self.max_file_mib {
             engine.set_max_file_mib(limit);
         }
@@ -136,6 +142,17 @@ impl Settings {
             source: io::Error::other(error),
         })
     }
+}
+
+/// Reads the entries that a configuration file adds to the catalog of instrumentation.
+pub(crate) fn load_custom_entries(path: &Path) -> Result<CustomEntries, ConfigError> {
+    let text = std::fs::read_to_string(path)
+        .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
+    let file = path.file_name().unwrap_or_default().to_string_lossy();
+    CustomEntries::parse(&file, &text).map_err(|error| ConfigError::Syntax {
+        file: error.file,
+        message: format!("{}: {}", error.place, error.cause),
+    })
 }
 
 pub(super) async fn announce(engine: &Engine, address: SocketAddr, location: &Location) {

@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use analysis::changes::{
-    self, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport,
+    self, CustomEntries, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport,
 };
 use evidence::reading::Reason;
 use ledger::id::{EvidenceId, LedgerId};
@@ -16,6 +16,11 @@ use tokio_util::sync::CancellationToken;
 const PROGRESS_RETENTION: Retention = Retention::Expiring(Duration::from_secs(120));
 
 impl Engine {
+    /// Extends the catalog of instrumentation for later scans. Only the first call has an effect.
+    pub fn set_custom_entries(&self, entries: CustomEntries) {
+        self.0.custom_entries.get_or_init(|| entries);
+    }
+
     /// A scan that is stopped keeps what it has found.
     pub(super) async fn run_scan(
         &self,
@@ -41,8 +46,9 @@ impl Engine {
             cancel: cancel.clone(),
         };
         let roles = self.sources.roles(&source);
+        let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         let run = tokio::task::spawn_blocking(move || {
-            changes::scan_with_roles(&scan, roles, limits, &mut transport)
+            changes::scan_with_entries(&scan, roles, &custom, limits, &mut transport)
         });
         let finished = run.await;
         let took_us = i64::try_from(started.elapsed().as_micros()).unwrap_or(i64::MAX);

@@ -1,0 +1,54 @@
+// On each recording, the entries that Review offers give the same reading as the guesses that they replace.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createToken, restClient } from "../browser/agents.mjs";
+import { until } from "../browser/desk.mjs";
+import { runWithConfig } from "../browser/metrics-stub.mjs";
+import { METRICS, RECORDINGS, describeMetrics, freezeClock, listIncidents, serveMetrics } from "../browser/recordings.mjs";
+import { startRoom } from "../browser/stub.mjs";
+
+/** Scans the five minutes before `end` on a server with this configuration. */
+async function scan(config, end) {
+  const room = await startRoom(config, METRICS, freezeClock(end));
+  try {
+    const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+    await rest.call("/analyses/queries", { analysis: "changes", stream: METRICS, from: "now-5m", to: "now" });
+    const read = async (path) => (await room.ada.get(`/rpc/${path}slug=${room.slug}`)).json();
+    const { services } = await until("the end of the scan", async () => {
+      const { view } = await read("changes?");
+      return view.view.scans[0].status === "complete" && view;
+    });
+    const interpretation = await read(`interpretation?evidence=${services.interpretations[0].evidence}&`);
+    return { services: services.services, interpretation };
+  } finally {
+    await room.stop();
+  }
+}
+
+/** All that was measured, without the marks of guesses. */
+function listReadings(services) {
+  const describe = ({ kind, callee, shift }) => `${kind} ${callee} ${shift.title} (${shift.scope}): ${shift.before} to ${shift.after}, score ${shift.score}`;
+  return Object.fromEntries(services.map(({ name, state, signals, overall }) => [name, [state, ...[...overall.filter(Boolean), ...signals].map(describe)]]));
+}
+
+for (const recording of RECORDINGS) {
+  test(`${recording}: pasting the offered entries changes no reading`, async (t) => {
+    const prometheus = await serveMetrics(recording);
+    t.after(() => prometheus.stop());
+    const config = describeMetrics(prometheus);
+    const [{ blind_cutoff: end }] = await listIncidents(recording);
+    const guessed = await scan(config, end);
+    const { guesses, guess_count: count } = guessed.interpretation;
+    assert.ok(count > 0 && count === guesses.length, `${guesses.length} of ${count}`);
+
+    const pasted = await scan(config + guesses.map(({ entry }) => entry).join("\n"), end);
+    assert.equal(pasted.interpretation.guess_count, 0);
+    assert.deepEqual(listReadings(pasted.services), listReadings(guessed.services));
+    assert.deepEqual(pasted.interpretation.services, guessed.interpretation.services);
+
+    const { code, output } = await runWithConfig(t, config, ["source", "describe", METRICS, "--at", end]);
+    assert.equal(code, 0, output);
+    for (const { name } of guessed.interpretation.services) assert.ok(output.includes(`#   ${name}: `), name);
+  });
+}
