@@ -18,6 +18,7 @@ pub(crate) mod explore;
 pub mod files;
 pub mod hypotheses;
 pub mod incident;
+pub(crate) mod interpretation;
 pub mod leadership;
 pub(crate) mod numbers;
 pub mod overview;

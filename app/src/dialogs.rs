@@ -39,6 +39,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::overview::dialogs::build,
         crate::features::questions::dialogs::build,
         crate::features::steps::dialogs::build,
+        crate::features::changes::review::build_dialog,
     ];
     builders.iter().find_map(|build| build(request))
 }

@@ -1,0 +1,25 @@
+//! The endpoint of the dialog that shows how a scan read its source.
+
+use super::codec::Text;
+use api::changes::Interpretation;
+use api::error::ApiError;
+use ledger::id::{EvidenceId, Slug};
+use leptos::prelude::*;
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use {super::request::request_context, api::analyses::Params, api::changes::NAME};
+
+/// `Missing` unless the evidence is a finished scan of metrics that recorded it.
+#[server(prefix = "/rpc", endpoint = "interpretation", input = GetUrl, output = Text)]
+pub async fn read_interpretation(
+    slug: Slug,
+    evidence: EvidenceId,
+) -> Result<Interpretation, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, None).await?;
+    let params = Params([("review".to_owned(), evidence.to_string())].into());
+    let result =
+        backend.analyses()?.analyze(&session, &slug, &snapshot.state, NAME, &params).await?;
+    super::codec::from_json(&result.details).map_err(|detail| ApiError::Unreached { detail })
+}
