@@ -3,9 +3,10 @@
 use crate::connectors::Response;
 use evidence::display::shorten;
 use evidence::time::Window;
-use evidence::traces::{Search, Trace, Traces};
+use evidence::traces::{Search, Span, SpanKind, Trace, Traces};
 use serde::Deserialize;
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// With Cassandra, Jaeger reads this many matching spans for each trace that it is asked for.
 const INDEX_ROWS_PER_TRACE: usize = 3;
@@ -39,6 +40,14 @@ pub(super) struct FoundTrace {
     pub is_in_window: bool,
     /// The indices of the query's searches that could also return it.
     pub searches: Vec<usize>,
+    /// Those of its requests and messages, without health checks.
+    pub operations: BTreeSet<OperationName>,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct OperationName {
+    pub service: String,
+    pub name: String,
 }
 
 impl Reply {
@@ -75,8 +84,16 @@ impl FoundTrace {
         let earliest = page.window.start.plus_secs(-TIME_TOLERANCE_SECS);
         let latest = page.window.end.plus_secs(TIME_TOLERANCE_SECS);
         let matching = searches.iter().enumerate().filter(|(_, search)| search.matches(trace));
+        let is_request = |span: &&Span<'_>| {
+            matches!(span.kind, SpanKind::Server | SpanKind::Consumer) && !span.is_probe()
+        };
+        let name = |span: &Span<'_>| OperationName {
+            service: span.service.to_owned(),
+            name: span.name.to_owned(),
+        };
         Self {
             id: trace.id,
+            operations: trace.spans.iter().filter(is_request).map(name).collect(),
             spans: trace.spans.len(),
             matching_spans: page.search.count_matching_spans(trace),
             is_in_window: (trace.spans.iter())

@@ -1,20 +1,25 @@
 //! Fetches the slices of a search, and reports what is missing from them.
 
 use super::grid::{Grid, MAX_REQUESTS};
-use super::reply::{Page, Reply};
-use super::session::{Session, Stop};
+use super::reply::{OperationName, Page, Reply};
+use super::session::{Answer, Session, Stop};
 use super::{Plan, append_report, explain_failure};
 use crate::connectors::Response;
 use evidence::display::{format_count, shorten};
 use evidence::time::Window;
-use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice};
+use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_name};
 use evidence::transport::{self, Failure};
 use serde_json::json;
-use std::collections::HashSet;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 /// With more operations, each would get too few slices.
 const MAX_SEARCHES: usize = MAX_REQUESTS / 3;
+/// A comparison needs seven traces of an operation on each side at the very least.
+const RARE_OPERATION_TRACES: usize = 12;
+/// Limits the further requests, even if the names of operations contain IDs.
+const MAX_RARE_OPERATIONS: usize = 8;
 /// One failure may be chance. After this many, the server is left alone.
 const MAX_FAILURES: usize = 3;
 /// VictoriaTraces refuses a higher limit.
@@ -87,13 +92,31 @@ struct Tally {
     ids: HashSet<u128>,
     /// For each search, how many of them it matches, whichever search returned them.
     matches: Vec<usize>,
+    /// How many of them have each operation.
+    operations: BTreeMap<OperationName, usize>,
 }
 
 impl Tally {
+    fn new(window: Window, searches: usize) -> Self {
+        Self {
+            window,
+            ids: HashSet::new(),
+            matches: vec![0; searches],
+            operations: BTreeMap::new(),
+        }
+    }
+
+    fn lacks(&self, operation: &OperationName) -> bool {
+        self.operations.get(operation).is_none_or(|count| *count < RARE_OPERATION_TRACES)
+    }
+
     fn add(&mut self, reply: &Reply) {
         for trace in &reply.traces {
             if !trace.is_in_window || !self.ids.insert(trace.id) {
                 continue;
+            }
+            for operation in &trace.operations {
+                *self.operations.entry(operation.clone()).or_default() += 1;
             }
             for &search in &trace.searches {
                 if let Some(count) = self.matches.get_mut(search) {
@@ -136,7 +159,7 @@ impl SearchRun<'_> {
                 break;
             }
             let Some(operations) = self.session.list_operations(service).await? else { break };
-            for operation in operations {
+            for operation in operations.into_iter().filter(|name| !is_probe_name(name)) {
                 let mut search = narrow(service);
                 search.operation = Some(operation);
                 searches.push(search);
@@ -151,20 +174,34 @@ impl SearchRun<'_> {
     async fn fetch_slices(&mut self) -> Result<(), Stop> {
         let searches = self.searches.clone();
         let grid = Grid::new(searches.len(), self.plan.traces);
-        let mut tallies: Vec<Tally> = (self.plan.windows.iter())
-            .map(|&window| Tally { window, ids: HashSet::new(), matches: vec![0; searches.len()] })
-            .collect();
+        let mut tallies: Vec<Tally> =
+            (self.plan.windows.iter()).map(|&window| Tally::new(window, searches.len())).collect();
         self.collected.slices_planned = grid.slices * searches.len() * tallies.len();
         for slice in 0..grid.slices {
+            // With a second permit, a window and its baseline are searched at the same time. It is
+            // taken anew for each round, so that a query that waits for it comes first.
+            let spare_permit =
+                if tallies.len() == 2 { self.session.take_spare_permit().await } else { None };
             for (index, search) in searches.iter().enumerate() {
-                // The windows take turns, so that a search that stops has as much of each.
-                for tally in &mut tallies {
+                let cut = |tally: &Tally| {
                     let has_share =
                         tally.matches.get(index).is_some_and(|count| *count >= grid.share());
                     let may_end_early = has_share && self.collected.is_sample;
                     let window = grid.cut(tally.window, index, slice, may_end_early);
-                    let page = Page { search: search.clone(), window, limit: grid.limit };
-                    let replies = self.fetch_slice(page).await?;
+                    Page { search: search.clone(), window, limit: grid.limit }
+                };
+                let pages: Vec<Page> = tallies.iter().map(cut).collect();
+                let mut answers = match spare_permit {
+                    Some(_) => self.session.search_together(&pages, &searches).await.into_iter(),
+                    None => Vec::new().into_iter(),
+                };
+                // The windows take turns, so that a search that stops has as much of each.
+                for (page, tally) in pages.into_iter().zip(&mut tallies) {
+                    let answer = match answers.next() {
+                        Some(answer) => answer?,
+                        None => self.session.search(&page, &searches).await?,
+                    };
+                    let replies = self.complete_slice(page, answer).await?;
                     for reply in &replies {
                         self.keep(reply)?;
                         tally.add(reply);
@@ -173,12 +210,52 @@ impl SearchRun<'_> {
                 }
             }
         }
+        let is_by_service = searches.iter().all(|search| {
+            let mut conditions = search.clone();
+            conditions.service = None;
+            conditions == Search::default()
+        });
+        if is_by_service && tallies.len() > 1 && self.collected.is_sample {
+            self.fetch_rare_operations(&tallies).await?;
+        }
+        Ok(())
+    }
+
+    /// For a comparison whose operations were too many to search each, or could not be listed. It
+    /// fetches more of those that the samples have too few of, the most often seen first.
+    async fn fetch_rare_operations(&mut self, tallies: &[Tally]) -> Result<(), Stop> {
+        let mut totals: BTreeMap<&OperationName, usize> = BTreeMap::new();
+        for (operation, count) in tallies.iter().flat_map(|tally| &tally.operations) {
+            *totals.entry(operation).or_default() += count;
+        }
+        totals.retain(|operation, _| {
+            // A search of one service also returns the spans of others.
+            let is_asked_for =
+                self.plan.search.service.as_ref().is_none_or(|asked| *asked == operation.service);
+            is_asked_for && tallies.iter().any(|tally| tally.lacks(operation))
+        });
+        let mut rare: Vec<_> = totals.into_iter().collect();
+        rare.sort_by_key(|(_, total)| Reverse(*total));
+        for (operation, _) in rare.into_iter().take(MAX_RARE_OPERATIONS) {
+            for tally in tallies {
+                if !tally.lacks(operation) {
+                    continue;
+                }
+                let mut search = Search::default();
+                search.service = Some(operation.service.clone());
+                search.operation = Some(operation.name.clone());
+                let page = Page { search, window: tally.window, limit: RARE_OPERATION_TRACES };
+                if let Some(reply) = self.request(&page).await? {
+                    self.keep(&reply)?;
+                }
+            }
+        }
         Ok(())
     }
 
     /// One reply, unless the request fails or the server stores its traces in Cassandra.
-    async fn fetch_slice(&mut self, mut page: Page) -> Result<Vec<Reply>, Stop> {
-        let Some(mut reply) = self.request(&page).await? else { return Ok(Vec::new()) };
+    async fn complete_slice(&mut self, mut page: Page, first: Answer) -> Result<Vec<Reply>, Stop> {
+        let Some(mut reply) = self.check(first)? else { return Ok(Vec::new()) };
         // A search by duration reads the slowest spans of whole hours, which can crowd out the slice.
         let mut slowest = None;
         let has_duration = reply.page.search.min_micros.or(reply.page.search.max_micros).is_some();
@@ -201,10 +278,15 @@ impl SearchRun<'_> {
         Ok(slowest.into_iter().chain([reply]).collect())
     }
 
-    /// `None` if it failed and the search goes on.
     async fn request(&mut self, page: &Page) -> Result<Option<Reply>, Stop> {
+        let answer = self.session.search(page, &self.searches).await?;
+        self.check(answer)
+    }
+
+    /// `None` if the request failed and the search goes on.
+    fn check(&mut self, answer: Answer) -> Result<Option<Reply>, Stop> {
         let is_first = self.collected.body.is_empty();
-        let error = match self.session.search(page, &self.searches).await? {
+        let error = match answer {
             Ok(mut reply) => match reply.error.take() {
                 Some(error) if reply.traces.is_empty() => error,
                 error => {

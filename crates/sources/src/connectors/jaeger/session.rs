@@ -5,7 +5,9 @@ use super::requests::Api;
 use crate::Source;
 use crate::connectors::{Request, Response};
 use crate::offload::offload_response;
+use crate::queue::Ticket;
 use evidence::traces::{RESOURCE_PREFIX, Search};
+use futures::future::join_all;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,6 +16,8 @@ use std::time::Instant;
 /// A search may take this many times the limit of one request. By default that is two minutes, in
 /// which a server that answers in 0.6 s completes a scan.
 const TIMEOUTS_PER_SEARCH: u32 = 4;
+/// A search that takes two permits must leave one for other queries.
+const MIN_PERMITS_FOR_TWO: usize = 3;
 
 /// Why a search ends before its last request.
 pub(super) enum Stop {
@@ -22,6 +26,9 @@ pub(super) enum Stop {
     /// The first request failed, so its response is the result.
     Failed(Box<Response>),
 }
+
+/// A reply, or else the response that is a failure.
+pub(super) type Answer = Result<Reply, Box<Response>>;
 
 pub(super) struct Session<'a> {
     pub source: &'a Source,
@@ -74,25 +81,63 @@ impl<'a> Session<'a> {
         Ok(parse_operations(&response))
     }
 
-    /// Returns the response itself if it is a failure. `searches` are all those of the query.
-    pub async fn search(
-        &mut self,
-        page: &Page,
+    /// A further permit of the source, unless it is busy or stressed.
+    pub async fn take_spare_permit(&self) -> Option<Ticket> {
+        if self.source.config.policy.permits < MIN_PERMITS_FOR_TWO
+            || !self.source.allows_background_requests().await
+        {
+            return None;
+        }
+        self.source.queue.try_enter().await
+    }
+
+    /// Sends the searches at the same time, so the caller must hold a permit for each. It sends none
+    /// until the server has shown which form it accepts.
+    pub async fn search_together(
+        &self,
+        pages: &[Page],
         searches: &Arc<[Search]>,
-    ) -> Result<Result<Reply, Box<Response>>, Stop> {
+    ) -> Vec<Result<Answer, Stop>> {
+        if !self.has_accepted_search {
+            return Vec::new();
+        }
+        let search = |page| async move {
+            let (sent, response) = self.send_search(page).await?;
+            self.read_answer(sent, response, searches).await
+        };
+        join_all(pages.iter().map(search)).await
+    }
+
+    /// `searches` are all those of the query.
+    pub async fn search(&mut self, page: &Page, searches: &Arc<[Search]>) -> Result<Answer, Stop> {
         let (sent, response) = loop {
-            let sent = Page { search: self.adapt(&page.search), ..*page };
-            let response =
-                self.send(&self.api.search(self.source, &sent, !self.rejects_raw)).await?;
+            let (sent, response) = self.send_search(page).await?;
             if self.has_accepted_search || !self.learn_from_rejection(&response) {
                 break (sent, response);
             }
         };
+        let answer = self.read_answer(sent, response, searches).await?;
+        self.has_accepted_search |= answer.is_ok();
+        Ok(answer)
+    }
+
+    /// Also returns the page as it was sent.
+    async fn send_search(&self, page: &Page) -> Result<(Page, Response), Stop> {
+        let sent = Page { search: self.adapt(&page.search), ..*page };
+        let response = self.send(&self.api.search(self.source, &sent, !self.rejects_raw)).await?;
+        Ok((sent, response))
+    }
+
+    async fn read_answer(
+        &self,
+        sent: Page,
+        response: Response,
+        searches: &Arc<[Search]>,
+    ) -> Result<Answer, Stop> {
         let has_no_match = reports_no_match(&response);
         if !has_no_match && (response.failure.is_some() || response.status != Some(200)) {
             return Ok(Err(Box::new(response)));
         }
-        self.has_accepted_search = true;
         let body = if has_no_match { Vec::new() } else { response.body };
         let (size_bytes, searches) = (body.len() as u64, searches.clone());
         let mut reply = offload_response(size_bytes, move || Reply::read(sent, body, &searches))
