@@ -103,10 +103,10 @@ test("scans", async (t) => {
   const { rest, searches } = await connectStandIns(t, { east: imitateJaeger(nearWindows(passThrough(12))), west: imitateJaeger(shop) });
   for (const stream of ["east", "west"]) await rest.call("/analyses/queries", { analysis: "changes", stream, ...SCAN });
 
-  await t.test("services that share their traces still give most of the 500 of each window", async () => {
+  await t.test("services that share their traces still give most of the 300 of each window", async () => {
     const { coverage } = await rest.call("/analyses/traces?evidence=E-1");
     const [, window, baseline] = coverage.match(/^(\d+) traces of .* against (\d+) of/);
-    assert.ok(Math.min(window, baseline) >= 400, coverage);
+    assert.ok(Math.min(window, baseline) >= 240, coverage);
     assert.ok(searches.east.length <= 2 * 90);
   });
 

@@ -241,7 +241,9 @@ test("in a scan, failures have their count and a score by their share", async (c
   await rest.call("/analyses/queries", { analysis: "changes", stream: "traces", healthy_from: start, healthy_to: onset, from: onset, to: end });
   const { services } = await rest.call("/analyses/changes");
   assert.deepEqual(services.map(({ name }) => name), ["bank", "ads"]);
-  assert.match(JSON.stringify(services[0]), /"0% \(0 of 250\)".*">99% \(249 of 250\)"/);
+  // The scan is a sample, which has the one request that succeeded.
+  const [, failed, calls] = JSON.stringify(services[0]).match(/"0% \(0 of \d+\)".*">99% \((\d+) of (\d+)\)"/);
+  assert.equal(calls - failed, 1);
 });
 
 test("a missing trace is explained by sampling", async () => {

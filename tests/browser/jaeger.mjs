@@ -10,7 +10,7 @@ export const ONSET = Date.parse("2026-03-04T01:00:00Z") * 1000;
 export const WINDOW = { from: "2026-03-04T01:00:00Z", to: "2026-03-04T01:10:00Z" };
 export const SCAN = { ...WINDOW, healthy_from: "2026-03-04T00:45:00Z", healthy_to: "2026-03-04T00:55:00Z" };
 
-/** One trace every `step` from 00:00 to 02:00. `listSpans(start)` describes its spans, of which the first is the root. */
+/** One trace every `step` from 00:00 to 02:00. `listSpans(start)` describes its spans, of which the first is the root and the default `parent`. */
 export function buildTraces(step, listSpans) {
   return Array.from({ length: (2 * HOUR) / step }, (_, index) => {
     const start = ONSET - HOUR + index * step + 1000;
@@ -28,7 +28,7 @@ function writeTrace({ id, spans }) {
       traceID: id,
       spanID: writeId(index),
       operationName: span.operation,
-      references: index === 0 ? [] : [{ refType: "CHILD_OF", traceID: id, spanID: writeId(0) }],
+      references: index === 0 ? [] : [{ refType: "CHILD_OF", traceID: id, spanID: writeId(span.parent ?? 0) }],
       startTime: span.start,
       duration: span.duration,
       tags: writeTags({ "span.kind": span.kind, ...span.tags }),

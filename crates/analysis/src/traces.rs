@@ -5,7 +5,7 @@
 //! gets its view when it is added, and only then is it cited by span instead of by line.
 //!
 //! A comparison goes from `overview`, which selects the traces, through `calls` and `assessment` to
-//! `compare`, which ranks the operations. One trace goes from `timeline` through `path` to
+//! `compare`, which ranks the operations; `scan` and `signals` bring them to "What changed". One trace goes from `timeline` through `path` to
 //! `explanation` and `waterfall`. This file reads the parameters and assembles the results.
 
 mod assessment;
@@ -15,12 +15,16 @@ mod dataset;
 mod examples;
 mod explanation;
 mod headline;
+mod hosts;
 mod links;
 mod overview;
+mod parts;
 mod path;
+mod peers;
 mod rows;
 mod scan;
 mod scatter;
+mod signals;
 mod tables;
 #[cfg(test)]
 mod testing;
@@ -45,6 +49,7 @@ use api::records::{Choice, RunStarted};
 use api::traces::{NAME, TRACE_NAME, TraceNotes, TracesPage};
 use async_trait::async_trait;
 use dataset::Dataset;
+use evidence::connector::FieldName;
 use evidence::display::format_grouped;
 use evidence::query::{Query, Statement};
 use evidence::time::Window;
@@ -62,6 +67,9 @@ const SAMPLING_HINT: &str = "Most systems keep only a sample of their traces, al
     request logs its ID. A trace may also have expired, or not have arrived yet.";
 /// A trace that is asked for by its ID alone is looked for in this many recent results.
 const MAX_SEARCHED: usize = 8;
+/// For each window of a scan. Jaeger needs over a millisecond for each trace that it returns, and
+/// the first leads of an alert wait for it, so a scan asks for fewer than other searches do.
+const SCAN_TRACES: usize = 300;
 
 pub(crate) struct TracesAnalysis;
 pub(crate) struct TraceAnalysis;
@@ -99,7 +107,8 @@ impl Analysis for TracesAnalysis {
         request: QueryRequest,
     ) -> Result<Vec<RunStarted>, ApiError> {
         let windows = ScanRequest::resolve(source, &request)?.windows;
-        Ok(vec![submit(source, &request.options.get("search"), windows).await?])
+        let query = build_query(source, &request.options.get("search"), windows, None)?;
+        Ok(vec![source.submit("", query).await?])
     }
 
     async fn analyze(
@@ -225,12 +234,22 @@ impl Analysis for TraceAnalysis {
     }
 }
 
-/// Records and queues a search of both windows.
+/// Records and queues the search of both windows for "What changed".
 pub(crate) async fn submit(
     source: &dyn Source,
     text: &str,
-    Windows { baseline, incident }: Windows,
+    windows: Windows,
 ) -> Result<RunStarted, ApiError> {
+    source.submit("", build_query(source, text, windows, Some(SCAN_TRACES))?).await
+}
+
+/// Without a number of `traces` for each window, the source's default applies.
+fn build_query(
+    source: &dyn Source,
+    text: &str,
+    Windows { baseline, incident }: Windows,
+    traces: Option<usize>,
+) -> Result<Query, ApiError> {
     let refuse = |why, hint| refuse("search for traces", why, hint);
     if !source.has_language(NAME) {
         let why = format!("{} has no traces", source.name());
@@ -244,7 +263,10 @@ pub(crate) async fn submit(
             .try_with(BASELINE_SETTING, &baseline)
             .map_err(|error| refuse(error.to_string(), "Choose another baseline."))?;
     }
-    source.submit("", Query { ask: statement.into(), window: incident }).await
+    if let Some(traces) = traces {
+        statement = statement.with_field(FieldName::Size, &traces.to_string());
+    }
+    Ok(Query { ask: statement.into(), window: incident })
 }
 
 fn is_search(record: &Evidence) -> bool {

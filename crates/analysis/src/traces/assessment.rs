@@ -122,7 +122,7 @@ impl Assessment {
 }
 
 impl Shift {
-    fn find(calls: &Calls<'_>, measure: Measure) -> Option<Self> {
+    pub fn find(calls: &Calls<'_>, measure: Measure) -> Option<Self> {
         let logs = calls.map(|calls| average_by_trace(calls, |call| call.measure(measure)));
         Some(Self {
             measure,

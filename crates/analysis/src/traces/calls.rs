@@ -8,13 +8,15 @@
 //! as `GET /prices`. When `pricing` hangs and exports nothing, the calls from there to that host
 //! still count for `GET /prices`, with only the time that the caller saw.
 
+use super::hosts::{Hosts, is_ip_address, shorten_host, split_port};
+use super::peers::{PeerKind, find_topic};
 use super::timing::{
     is_answer, is_entry, is_operation, is_outgoing, is_queued, measure_connection_wait,
     measure_own_time, measure_queueing, measure_waiting, to_ms,
 };
-use evidence::telemetry::normalize_service;
+use evidence::telemetry::{normalize_service, workload_of_pod};
 use evidence::traces::{Span, SpanAttributes, SpanKind, Trace};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// No system has more. Beyond it, the names of spans contain IDs.
 pub(super) const MAX_DISTINCT_OPERATIONS: usize = 10_000;
@@ -39,8 +41,12 @@ pub(super) enum Target {
     Service,
     /// Calls to such a service that have no server span, and whose operation is not evident.
     Unanswered,
-    /// A database or a third party.
+    /// A database server or a third party.
     External,
+    /// A database that is known by its own name, or whose host is named like a service.
+    Database,
+    /// The messages that the service publishes.
+    Topic,
     /// Client spans of the service that do not say what they call.
     Unnamed,
     /// The service's own pool of connections.
@@ -82,6 +88,10 @@ pub(super) struct Call<'a> {
     /// The position of its client span, or else of its server span.
     pub row: u32,
     pub caller: Option<&'a str>,
+    /// The operation during which it was made. Empty for a request from outside.
+    pub origin: &'a str,
+    /// The pod or host that it went to.
+    pub instance: Option<&'a str>,
     /// Those of its server span, or else of its client span.
     pub attributes: SpanAttributes<'a>,
     pub has_server: bool,
@@ -119,8 +129,36 @@ struct Address<'a> {
 struct Route<'a> {
     origin: Origin<'a>,
     address: Option<Address<'a>>,
-    /// Whether it names a database or a message broker.
-    is_storage: bool,
+    peer_kind: PeerKind,
+}
+
+/// The addresses of a service that differ only in their numbers, as those of its instances do.
+#[derive(PartialEq, Eq, Hash)]
+struct AddressFamily<'a> {
+    service: &'a str,
+    host_without_digits: String,
+    port: Option<&'a str>,
+}
+
+/// What is known about the services that record spans, once all traces are read.
+struct Known<'a> {
+    /// By their names in "What changed".
+    services: BTreeMap<String, &'a str>,
+    families: HashSet<AddressFamily<'a>>,
+}
+
+/// Where a call without a server span went.
+struct Destination<'a> {
+    key: OperationKey<'a>,
+    instance: Option<&'a str>,
+}
+
+/// The calls of all traces.
+pub(super) struct Collected<'a> {
+    pub operations: BTreeMap<OperationKey<'a>, Calls<'a>>,
+    /// Of each operation that publishes or consumes messages.
+    pub topics: BTreeMap<OperationKey<'a>, Agreed<'a>>,
+    pub hosts: Hosts<'a>,
 }
 
 /// The name that all answered calls of some kind agree on, or `None` if they differ.
@@ -135,6 +173,8 @@ pub(super) struct Collector<'a> {
     service_from: HashMap<Origin<'a>, Agreed<'a>>,
     /// By the call's origin and the service that answered.
     operation_from: HashMap<(Origin<'a>, &'a str), Agreed<'a>>,
+    topics: BTreeMap<OperationKey<'a>, Agreed<'a>>,
+    hosts: Hosts<'a>,
     pub traces: Sides<usize>,
     /// The calls beyond [`MAX_DISTINCT_OPERATIONS`].
     pub left_out: usize,
@@ -143,6 +183,10 @@ pub(super) struct Collector<'a> {
 impl<T> Sides<T> {
     pub fn map<U>(&self, convert: impl Fn(&T) -> U) -> Sides<U> {
         Sides { baseline: convert(&self.baseline), window: convert(&self.window) }
+    }
+
+    pub fn as_refs(&self) -> Sides<&T> {
+        Sides { baseline: &self.baseline, window: &self.window }
     }
 
     pub fn get_mut(&mut self, side: Side) -> &mut T {
@@ -202,6 +246,8 @@ impl<'a> Call<'a> {
             trace,
             row: span.position,
             caller: None,
+            origin: "",
+            instance: None,
             attributes: span.attributes(),
             has_server: false,
             is_queued: false,
@@ -221,8 +267,16 @@ impl<'a> Route<'a> {
         Self {
             origin: Origin { service: client.service, parent_name, name: client.name },
             address: client.find_peer().map(|host| Address { host, port: attributes.find_port() }),
-            is_storage: attributes.find_system().is_some(),
+            peer_kind: PeerKind::of(client),
         }
+    }
+}
+
+impl<'a> AddressFamily<'a> {
+    fn of(service: &'a str, address: Address<'a>) -> Self {
+        let (host, port) = split_port(address.host);
+        let host_without_digits = host.replace(|letter: char| letter.is_ascii_digit(), "");
+        Self { service, host_without_digits, port: port.or(address.port) }
     }
 }
 
@@ -232,16 +286,27 @@ impl<'a> Collector<'a> {
         *self.traces.get_mut(side) += 1;
         // Once for each client span, however many spans answered it.
         let waiting: Vec<_> = trace.spans.iter().map(|span| measure_waiting(trace, span)).collect();
-        for (span, has_failed_call) in trace.spans.iter().zip(find_failed_calls(trace)) {
+        let operations = find_operations(trace);
+        let spans = trace.spans.iter().zip(find_failed_calls(trace)).zip(&operations);
+        for ((span, has_failed_call), operation) in spans {
+            if operation.is_none() {
+                continue;
+            }
+            let client = if is_answer(trace, span) { trace.find_parent(span) } else { None };
+            let is_failed = span.is_failed
+                || (!is_outgoing(span) && client.is_some_and(|client| client.is_failed));
+            let mut call = Call::new(number, span, is_failed, has_failed_call);
+            call.origin = span.parent.and_then(|index| *operations.get(index)?).unwrap_or_default();
+            if is_operation(trace, span) {
+                call.instance = self.hosts.add(side, span);
+            }
             // An inner span whose parent is lost is not a request.
             let is_fragment = span.is_orphan && span.kind < SpanKind::Server;
             if span.kind == SpanKind::Client {
-                let call = Call::new(number, span, span.is_failed, has_failed_call);
                 self.add_client(side, trace, span, call);
+            } else if span.kind == SpanKind::Producer {
+                self.add_producer(side, trace, span, call);
             } else if is_operation(trace, span) && !is_fragment {
-                let client = if is_answer(trace, span) { trace.find_parent(span) } else { None };
-                let is_failed = span.is_failed || client.is_some_and(|client| client.is_failed);
-                let mut call = Call::new(number, span, is_failed, has_failed_call);
                 call.measure_server(trace, span);
                 if let Some(client) = client {
                     call.row = client.position;
@@ -253,7 +318,30 @@ impl<'a> Collector<'a> {
                 let Span { service, name, .. } = *span;
                 let key = OperationKey { service, name, target: Target::Service };
                 self.left_out += add_call(&mut self.operations, key, side, call);
+                // With RabbitMQ, a producer names an exchange and its consumer a queue. Taking the
+                // producer's name for both joins them on the map.
+                let producer = if call.is_queued { trace.find_parent(span) } else { None };
+                let topics = producer.into_iter().chain([span]).filter_map(find_topic);
+                self.learn_topic(key, topics.min_by_key(|topic| topic.is_empty()));
             }
+        }
+    }
+
+    fn add_producer(&mut self, side: Side, trace: &Trace<'a>, span: &Span<'a>, mut call: Call<'a>) {
+        // If a client span does the sending, the time is that of its peer.
+        if !trace.list_children(span).any(|child| child.kind == SpanKind::Client) {
+            call.caller_time = Time::new(span.duration_micros());
+        }
+        let key = OperationKey { service: span.service, name: span.name, target: Target::Topic };
+        self.left_out += add_call(&mut self.operations, key, side, call);
+        self.learn_topic(key, find_topic(span));
+    }
+
+    fn learn_topic(&mut self, key: OperationKey<'a>, topic: Option<&'a str>) {
+        if let Some(topic) = topic
+            && self.operations.contains_key(&key)
+        {
+            agree(self.topics.entry(key).or_insert(Some(topic)), topic);
         }
     }
 
@@ -279,11 +367,6 @@ impl<'a> Collector<'a> {
 
     /// Notes which service and operation answered a call from this place and to this address.
     fn learn_route(&mut self, route: Route<'a>, server: &Span<'a>) {
-        let agree = |known: &mut Agreed<'a>, name: &'a str| {
-            if *known != Some(name) {
-                *known = None;
-            }
-        };
         if let Some(address) = route.address {
             agree(self.service_at.entry(address).or_insert(Some(server.service)), server.service);
         }
@@ -295,48 +378,84 @@ impl<'a> Collector<'a> {
 
     /// A call without a server span joins the answered calls that went the same way. Counted apart,
     /// the calls to a host that stopped answering would all be failures, with none in the baseline.
-    pub fn finish(mut self) -> BTreeMap<OperationKey<'a>, Calls<'a>> {
-        let traced = self.operations.keys().filter(|key| key.target == Target::Service);
-        let names: BTreeSet<&str> = traced.map(|key| key.service).collect();
-        let services = names.into_iter().map(|name| (normalize_service(name), name)).collect();
+    pub fn finish(mut self) -> Collected<'a> {
+        let known = self.list_known();
         for (route, mut calls) in std::mem::take(&mut self.unanswered) {
-            let key = self.identify(route, &calls, &services);
-            let known = self.operations.entry(key).or_default();
-            known.baseline.append(&mut calls.baseline);
-            known.window.append(&mut calls.window);
+            let Destination { key, instance } = self.identify(route, &calls, &known);
+            for call in calls.baseline.iter_mut().chain(&mut calls.window) {
+                call.instance = instance;
+            }
+            let joined = self.operations.entry(key).or_default();
+            joined.baseline.append(&mut calls.baseline);
+            joined.window.append(&mut calls.window);
         }
         for calls in self.operations.values_mut() {
             calls.baseline.sort_by_key(|call| call.trace);
             calls.window.sort_by_key(|call| call.trace);
         }
-        self.operations
+        Collected { operations: self.operations, topics: self.topics, hosts: self.hosts }
     }
 
-    /// `services` are those that record spans, by their normalized names.
-    fn identify(
-        &self,
-        route: Route<'a>,
-        calls: &Calls<'a>,
-        services: &BTreeMap<String, &'a str>,
-    ) -> OperationKey<'a> {
+    fn list_known(&self) -> Known<'a> {
+        let traced = self.operations.keys().filter(|key| key.target == Target::Service);
+        let names: BTreeSet<&str> = traced.map(|key| key.service).collect();
+        let mut services = BTreeMap::new();
+        for name in names {
+            services.insert(self.hosts.name_service(name), name);
+            services.insert(normalize_service(name), name);
+        }
+        let families = (self.service_at.iter())
+            .filter_map(|(address, service)| Some(AddressFamily::of((*service)?, *address)));
+        Known { services, families: families.collect() }
+    }
+
+    fn identify(&self, route: Route<'a>, calls: &Calls<'a>, known: &Known<'a>) -> Destination<'a> {
         let Origin { service: caller, name, .. } = route.origin;
+        let outside = |service, target| Destination {
+            key: OperationKey { service, name, target },
+            instance: None,
+        };
+        let inside = |service, instance| Destination {
+            key: self.identify_operation(route.origin, service),
+            instance,
+        };
+        // A call that succeeded without a server span probably went to something that records none.
+        let mut calls = calls.baseline.iter().chain(&calls.window);
+        let are_all_lost = calls.all(|call| call.has_failed() || call.total_ms().is_none());
+        let usual_service = self.service_from.get(&route.origin).copied().flatten();
         let Some(address) = route.address else {
-            // A call that succeeded without a server span went to something that records none.
-            let mut calls = calls.baseline.iter().chain(&calls.window);
-            let are_all_lost = calls.all(|call| call.has_failed() || call.total_ms().is_none());
-            return match self.service_from.get(&route.origin) {
-                Some(&Some(service)) if are_all_lost => {
-                    self.identify_operation(route.origin, service)
-                }
-                _ => OperationKey { service: caller, name, target: Target::Unnamed },
+            return match usual_service {
+                Some(service) if are_all_lost => inside(service, None),
+                _ => outside(caller, Target::Unnamed),
             };
         };
-        // A host such as `pricing.shop.svc` is the service of that name.
-        let by_name = || services.get(&normalize_service(address.host)).copied();
-        let service = self.service_at.get(&address).copied().flatten().or_else(by_name);
-        match service {
-            Some(service) if !route.is_storage => self.identify_operation(route.origin, service),
-            _ => OperationKey { service: address.host, name, target: Target::External },
+        // Both `pricing.shop.svc` and the pod `pricing-0.pricing.shop.svc` are the service `pricing`.
+        let host_name = normalize_service(address.host);
+        let namesake = known.services.get(&host_name).copied();
+        let owner = namesake.or_else(|| known.services.get(workload_of_pod(&host_name)).copied());
+        match route.peer_kind {
+            PeerKind::Other => {}
+            PeerKind::DatabaseName => return outside(address.host, Target::Database),
+            PeerKind::DatabaseServer if namesake.is_some() => {
+                return outside(address.host, Target::Database);
+            }
+            _ => return outside(address.host, Target::External),
+        }
+        let place = self.hosts.find(address.host);
+        if let Some(service) = self.service_at.get(&address).copied().flatten().or(owner) {
+            let place = place.filter(|place| place.service == service);
+            return inside(service, place.map(|place| place.instance));
+        }
+        // The host never answered in these traces. `rating-03` belongs with `rating-01` if the same
+        // code calls both, but an IP address may be anything unless all calls to it were lost.
+        let (host, _) = split_port(address.host);
+        let sibling = usual_service
+            .filter(|service| known.families.contains(&AddressFamily::of(service, address)));
+        match (sibling, place) {
+            (Some(service), _) if !is_ip_address(host) => inside(service, Some(shorten_host(host))),
+            (_, Some(place)) if are_all_lost => inside(place.service, Some(place.instance)),
+            (Some(service), _) if are_all_lost => inside(service, None),
+            _ => outside(address.host, Target::External),
         }
     }
 
@@ -345,6 +464,12 @@ impl<'a> Collector<'a> {
             Some(name) => OperationKey { service, name, target: Target::Service },
             None => OperationKey { service, name: origin.name, target: Target::Unanswered },
         }
+    }
+}
+
+fn agree<'a>(known: &mut Agreed<'a>, name: &'a str) {
+    if *known != Some(name) {
+        *known = None;
     }
 }
 
@@ -360,6 +485,27 @@ fn add_call<'a, K: Ord>(
     }
     groups.entry(key).or_default().get_mut(side).push(call);
     0
+}
+
+/// For each span, the name of the operation that it is part of. `None` for a health check that the
+/// request makes on its way, and for everything below it.
+fn find_operations<'a>(trace: &Trace<'a>) -> Vec<Option<&'a str>> {
+    // Such a trace is compared only if it was asked for.
+    let is_probe_trace = trace.root().is_probe();
+    let mut operations: Vec<Option<&str>> = Vec::with_capacity(trace.spans.len());
+    for span in &trace.spans {
+        let above = match span.parent {
+            Some(parent) => operations.get(parent).copied().flatten(),
+            None => Some(span.name),
+        };
+        let is_request = matches!(span.kind, SpanKind::Client | SpanKind::Server);
+        operations.push(match above {
+            Some(_) if is_request && !is_probe_trace && span.is_probe() => None,
+            Some(_) if is_operation(trace, span) => Some(span.name),
+            _ => above,
+        });
+    }
+    operations
 }
 
 /// For each span, whether a call that it waited for has failed, directly or further down.

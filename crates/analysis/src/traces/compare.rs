@@ -10,11 +10,16 @@ mod tests;
 
 use super::assessment::{Assessment, Scope, group_by_trace};
 use super::calls::{
-    Call, Calls, Collector, MAX_DISTINCT_OPERATIONS, Measure, OperationKey, Sides, Target,
+    Call, Calls, Collected, Collector, MAX_DISTINCT_OPERATIONS, Measure, OperationKey, Sides,
+    Target,
 };
 use super::examples::{describe_differences, pick_examples};
+use super::hosts::Hosts;
 use super::links::Links;
+use super::parts::{Caller, Outlier, find_outlier, list_callers};
+use super::peers::name_database;
 use crate::significance::SIGNIFICANT;
+use api::changes::{Instance, Messages};
 use api::traces::{Change, Operation, Timing};
 use evidence::display::{format_count, format_grouped};
 use evidence::statistics::median;
@@ -33,17 +38,26 @@ const MAX_EXPLAINED: usize = 5;
 /// An operation, with the reasons for its place.
 pub(super) struct Row {
     pub operation: Operation,
+    /// The name of its service in "What changed".
+    pub service: String,
+    /// The same for the service that a slowdown points to.
+    pub subject: String,
     /// The name of its spans, without any remark.
     pub span_name: String,
     pub target: Target,
     /// Whether most of its calls come through a message queue.
     pub is_queued: bool,
+    pub messages: Option<Messages>,
     pub assessment: Assessment,
+    /// Like `outlier`, it is left out without enough data.
+    pub callers: Vec<Caller>,
+    pub outlier: Option<Outlier>,
 }
 
 pub(super) struct Ranking {
     /// The leads first, and those without a clear change last.
     pub rows: Vec<Row>,
+    pub instances: Vec<Instance>,
     pub has_enough_data: bool,
     pub warnings: Vec<String>,
 }
@@ -72,7 +86,7 @@ enum Group {
 pub(super) fn compare(collector: Collector<'_>, evidence: Sides<EvidenceId>) -> Ranking {
     let Collector { traces, left_out, .. } = collector;
     let has_enough_data = traces.baseline.min(traces.window) >= MIN_TRACES;
-    let operations = collector.finish();
+    let Collected { operations, topics, hosts } = collector.finish();
     // The more operations are tested, the more of them differ by chance. Adding 2 ln n makes
     // chance about n times less likely to exceed the threshold.
     let threshold = SIGNIFICANT + 2.0 * (operations.len() as f64).ln();
@@ -91,41 +105,85 @@ pub(super) fn compare(collector: Collector<'_>, evidence: Sides<EvidenceId>) -> 
     let mut rows = Vec::new();
     let mut has_more_callers = false;
     for candidate in candidates.into_iter().take(MAX_OPERATIONS) {
-        let mut row = candidate.summarize();
+        let Candidate { key, calls, .. } = candidate;
+        let mut row = candidate.summarize(&hosts);
+        row.messages = topics.get(&key).map(|topic| {
+            let topic = topic.unwrap_or_default().to_owned();
+            match key.target {
+                Target::Topic => Messages::Published { topic },
+                _ => Messages::Consumed { topic },
+            }
+        });
         let operation = &mut row.operation;
         has_more_callers |= operation.callers.len() > MAX_CALLERS;
         operation.callers.truncate(MAX_CALLERS);
         if matches!(operation.change, Some(Change::Waiting | Change::CallTime)) && !row.is_queued {
-            let caller = links.find_slow_caller(&operation.service, &operation.callers);
+            let caller = links.find_slow_caller(key.service, &operation.callers);
             operation.slow_caller = caller.map(str::to_owned);
         }
-        operation.examples = pick_examples(candidate.calls, evidence);
+        if let Some(caller) = &operation.slow_caller {
+            row.subject = hosts.name_service(caller);
+        }
+        if has_enough_data {
+            row.callers = list_callers(key, calls, &operations, &hosts, scope);
+            row.callers.truncate(MAX_CALLERS);
+        }
+        if has_enough_data && key.target == Target::Service && operation.slow_caller.is_none() {
+            row.outlier = find_outlier(calls, scope);
+        }
+        operation.examples = pick_examples(calls, evidence);
         if rows.len() < MAX_EXPLAINED && operation.change.is_some() {
             let is_lead = row.assessment.find_strength().is_some();
-            operation.differences = describe_differences(candidate.calls, is_lead);
+            operation.differences = describe_differences(calls, is_lead);
         }
         rows.push(row);
     }
     if has_more_callers {
         warnings.push(format!("Only {MAX_CALLERS} callers of an operation are listed."));
     }
-    Ranking { rows, has_enough_data, warnings }
+    let mut instances = hosts.list_instances();
+    for row in &rows {
+        let Some(outlier) = &row.outlier else { continue };
+        for instance in &mut instances {
+            instance.differs |=
+                instance.service == row.service && instance.name == outlier.instance;
+        }
+    }
+    Ranking { rows, instances, has_enough_data, warnings }
 }
 
 /// Trouble that begins in an operation comes first, the strongest first. Its effects follow.
 fn rank(candidates: &mut [Candidate<'_, '_>]) {
-    let mut failures: Vec<_> =
-        candidates.iter_mut().filter_map(|row| row.assessment.failures.as_mut()).collect();
-    // If no operation is the origin of the new failures, each one that has them counts as an
-    // origin.
-    if !failures.iter().any(|failures| failures.is_origin) {
-        failures.iter_mut().for_each(|failures| failures.is_origin = true);
+    if !candidates.iter().filter_map(|row| row.assessment.failures).any(|rise| rise.is_origin) {
+        mark_deepest_failures(candidates);
     }
     candidates.sort_by(|one, other| {
         let (group, ratio) = classify(&one.assessment);
         let (other_group, other_ratio) = classify(&other.assessment);
         group.cmp(&other_group).then(other_ratio.total_cmp(&ratio))
     });
+}
+
+/// For failures that begin in calls too rare or too scattered to confirm. The operations nearest to
+/// those count as their origin: the ones that call no other operation with more failures.
+fn mark_deepest_failures(candidates: &mut [Candidate<'_, '_>]) {
+    let mut passing_on = BTreeSet::new();
+    for Candidate { key, calls, .. } in
+        candidates.iter().filter(|row| row.assessment.failures.is_some())
+    {
+        for call in calls.window.iter().filter(|call| call.has_failed() && !call.is_queued) {
+            let Some(service) = call.caller else { continue };
+            let caller = OperationKey { service, name: call.origin, target: Target::Service };
+            if caller != *key {
+                passing_on.insert(caller);
+            }
+        }
+    }
+    for candidate in candidates {
+        if let Some(failures) = &mut candidate.assessment.failures {
+            failures.is_origin = !passing_on.contains(&candidate.key);
+        }
+    }
 }
 
 /// Also returns the ratio that orders an operation within its group.
@@ -164,13 +222,19 @@ fn describe_omissions(operations: usize, calls_left_out: usize) -> Vec<String> {
 }
 
 impl Candidate<'_, '_> {
-    fn summarize(&self) -> Row {
+    fn summarize(&self, hosts: &Hosts<'_>) -> Row {
         let Self { key: OperationKey { service, name, target }, calls, assessment } = *self;
         let all = || calls.baseline.iter().chain(&calls.window);
         let callers: BTreeSet<&str> = all().filter_map(|call| call.caller).collect();
         let remark = if target == Target::Unanswered { " (no server span)" } else { "" };
+        let mut recorded_name = service.to_owned();
+        let mut row_name = hosts.name_service(service);
+        if target == Target::Database {
+            recorded_name = name_database(&recorded_name);
+            row_name = name_database(&row_name);
+        }
         let operation = Operation {
-            service: service.to_owned(),
+            service: recorded_name,
             name: format!("{name}{remark}"),
             callers: callers.into_iter().map(str::to_owned).collect(),
             change: assessment.change,
@@ -180,11 +244,22 @@ impl Candidate<'_, '_> {
             ..Operation::default()
         };
         let is_queued = 2 * all().filter(|call| call.is_queued).count() > all().count();
-        Row { operation, span_name: name.to_owned(), target, is_queued, assessment }
+        Row {
+            operation,
+            subject: row_name.clone(),
+            service: row_name,
+            span_name: name.to_owned(),
+            target,
+            is_queued,
+            messages: None,
+            assessment,
+            callers: Vec::new(),
+            outlier: None,
+        }
     }
 }
 
-fn summarize_calls(calls: &[Call<'_>]) -> Timing {
+pub(super) fn summarize_calls(calls: &[Call<'_>]) -> Timing {
     let find_median = |measure: Measure| {
         median(&mut calls.iter().filter_map(|call| call.measure(measure)).collect::<Vec<_>>())
     };

@@ -8,6 +8,7 @@
 //! `db`. That gives "The longest step, 800 ms of 1.0 s, is a call from api to db."
 
 use super::path::{Part, Segment, Step, find_critical_path, list_parts};
+use super::peers::{PeerKind, name_database};
 use super::timeline::{Timeline, is_unfinished};
 use super::timing::{list_answers, to_ms};
 use evidence::display::{format_count, format_latency};
@@ -102,7 +103,7 @@ impl<'t, 'a> Explanation<'t, 'a> {
     pub fn label_part(&self, part: &Part<'t, 'a>) -> String {
         let Span { service, name, .. } = part.span;
         match (part.step, find_callee(self.trace, part.span)) {
-            (Step::Waiting, callee) => format!("Waiting for {}", callee.unwrap_or(name)),
+            (Step::Waiting, callee) => format!("Waiting for {}", callee.as_deref().unwrap_or(name)),
             (Step::Call, Some(callee)) => format!("Call to {callee}"),
             (Step::Call, None) => format!("Client span of {service}"),
             (Step::Connection, _) => format!("Connection pool of {service}"),
@@ -180,11 +181,19 @@ impl<'t, 'a> Explanation<'t, 'a> {
 }
 
 /// The service or host that a client span called. A connection pool is neither.
-fn find_callee<'a>(trace: &Trace<'a>, span: &Span<'a>) -> Option<&'a str> {
+fn find_callee<'a>(trace: &Trace<'a>, span: &Span<'a>) -> Option<String> {
     if let Some(answer) = list_answers(trace, span).next() {
-        return Some(answer.service);
+        return Some(answer.service.to_owned());
     }
-    if span.kind == SpanKind::Client && !span.is_connection() { span.find_peer() } else { None }
+    if span.kind != SpanKind::Client || span.is_connection() {
+        return None;
+    }
+    let peer = span.find_peer()?;
+    Some(match PeerKind::of(span) {
+        PeerKind::DatabaseName => name_database(peer),
+        PeerKind::DatabaseServer if peer == span.service => name_database(peer),
+        _ => peer.to_owned(),
+    })
 }
 
 /// Many client spans have only a verb in capitals as their name, such as `GET` or `SELECT`, so the

@@ -3,6 +3,8 @@
 use super::assessment::Shift;
 use super::calls::{Measure, Sides, Target};
 use super::compare::{MIN_TRACES, Ranking, Row};
+use super::signals::describe_outlier;
+use api::changes::Messages;
 use api::traces::{Change, Operation, Timing};
 use evidence::display::{format_count, format_grouped, format_latency, shorten};
 
@@ -20,9 +22,9 @@ pub(super) struct Figures {
 }
 
 impl Figures {
-    pub fn choose(operation: &Operation, shift: Shift) -> Self {
-        let [before, after] = [&operation.baseline, &operation.window]
-            .map(|timing| read_median(timing, shift.measure));
+    pub fn choose(timings: Sides<&Timing>, shift: Shift) -> Self {
+        let before = read_median(timings.baseline, shift.measure);
+        let after = read_median(timings.window, shift.measure);
         let min_ratio = shift.ratio.sqrt().max(MIN_VISIBLE_RATIO);
         match before.zip(after) {
             Some((baseline, window)) if window + 1.0 >= min_ratio * (baseline + 1.0) => {
@@ -46,7 +48,8 @@ pub(super) fn write_headline(ranking: &Ranking) -> String {
     if !ranking.has_enough_data {
         return format!("Not enough data: a comparison needs {MIN_TRACES} traces on each side.");
     }
-    ranking.rows.first().and_then(describe_change).unwrap_or_else(|| {
+    let of_instance = || ranking.rows.iter().find_map(describe_outlier);
+    ranking.rows.first().and_then(describe_change).or_else(of_instance).unwrap_or_else(|| {
         "No operation is clearly slower or fails more often than in the baseline.".to_owned()
     })
 }
@@ -86,36 +89,60 @@ pub(super) fn describe_change(row: &Row) -> Option<String> {
 
 fn describe_slowdown(row: &Row, shift: Shift) -> String {
     let service = &row.operation.service;
-    let name = shorten(&row.span_name, MAX_NAME_CHARS);
-    let Figures { ms, are_medians } = Figures::choose(&row.operation, shift);
+    let name = name_operation(row);
+    let timings = Sides { baseline: &row.operation.baseline, window: &row.operation.window };
+    let Figures { ms, are_medians } = Figures::choose(timings, shift);
     let Sides { baseline: before, window: after } = ms.map(|ms| format_latency(*ms));
-    let statement = match shift.measure {
-        Measure::Own => format!("{service} spends {after} of its own in {name}"),
-        Measure::Waiting if row.is_queued => {
-            format!("Messages wait {after} in the queue before {service} ({name})")
-        }
-        Measure::Waiting => match row.operation.window.callee_ms.map(format_latency) {
-            Some(measured) if are_medians => {
-                return format!(
-                    "Callers wait {after} for {name}, which {service} measures at {measured}. \
-                     In the baseline they waited {before}."
-                );
-            }
-            _ => format!("Callers wait {after} for {service} ({name})"),
-        },
-        _ if row.target == Target::Pool => {
-            format!("{service} takes {after} to get a connection from its pool")
-        }
-        _ if row.target == Target::Unnamed => format!("Calls from {service} ({name}) take {after}"),
-        _ => format!("Calls to {service} ({name}) take {after}"),
-    };
+    if shift.measure == Measure::Waiting
+        && !row.is_queued
+        && are_medians
+        && let Some(measured) = row.operation.window.callee_ms.map(format_latency)
+    {
+        return format!(
+            "Callers wait {after} for {name}, which {service} measures at {measured}. \
+             In the baseline they waited {before}."
+        );
+    }
+    let statement = state_time(row, service, shift.measure, &after);
     let method = if are_medians { "" } else { " (geometric means per trace)" };
     format!("{statement}, against {before} in the baseline{method}.")
 }
 
+/// Such as `Calls to pricing (GET /prices) take 4 s`. `service` is what to call the row's service.
+pub(super) fn state_time(row: &Row, service: &str, measure: Measure, time: &str) -> String {
+    let name = name_operation(row);
+    match (measure, row.target) {
+        (Measure::Own, _) => format!("{service} spends {time} of its own in {name}"),
+        (Measure::Waiting, _) if row.is_queued => {
+            format!("Messages wait {time} in the queue before {service} ({name})")
+        }
+        (Measure::Waiting, _) => format!("Callers wait {time} for {service} ({name})"),
+        (_, Target::Pool) => format!("{service} takes {time} to get a connection from its pool"),
+        (_, Target::Topic) => {
+            format!("{service} takes {time} to publish{}", name_topic(row, " to "))
+        }
+        (_, Target::Unnamed) => format!("Calls from {service} ({name}) take {time}"),
+        _ => format!("Calls to {service} ({name}) take {time}"),
+    }
+}
+
+pub(super) fn name_operation(row: &Row) -> String {
+    shorten(&row.span_name, MAX_NAME_CHARS)
+}
+
+/// The row's topic after `preposition`, or nothing if it has none.
+pub(super) fn name_topic(row: &Row, preposition: &str) -> String {
+    match &row.messages {
+        Some(Messages::Published { topic } | Messages::Consumed { topic }) if !topic.is_empty() => {
+            format!("{preposition}{}", shorten(topic, MAX_NAME_CHARS))
+        }
+        _ => String::new(),
+    }
+}
+
 fn describe_failures(row: &Row) -> String {
     let Operation { service, baseline, window, .. } = &row.operation;
-    let name = shorten(&row.span_name, MAX_NAME_CHARS);
+    let name = name_operation(row);
     let group = |count: usize| format_grouped(count as u64);
     let count = |count: usize, noun: &str| format_count(group(count), noun);
     let calls = match row.target {
@@ -129,6 +156,13 @@ fn describe_failures(row: &Row) -> String {
         }
         Target::Pool => {
             format!("{} of {service} to get a connection", count(window.calls, "attempt"))
+        }
+        Target::Topic => {
+            format!(
+                "{} of {service} to publish{}",
+                count(window.calls, "attempt"),
+                name_topic(row, " to ")
+            )
         }
         Target::Unnamed => format!("{} from {service} ({name})", count(window.calls, "call")),
         _ => format!("{} to {service} ({name})", count(window.calls, "call")),

@@ -52,6 +52,8 @@ struct Survey<'a> {
     summaries: Vec<TraceSummary>,
     partial_traces: usize,
     unfinished_spans: usize,
+    /// The health checks and scrapes that were left out of either side.
+    probes: usize,
 }
 
 impl Selection {
@@ -145,6 +147,11 @@ impl Selection {
     fn survey<'a>(&self, dataset: &'a Dataset, healthy: Option<&'a Dataset>) -> Survey<'a> {
         let Windows { baseline, incident } = self.windows;
         let mut survey = Survey::default();
+        // Someone who names an operation or an attribute may be asking for a health check.
+        let is_specific =
+            |search: &Search| search.operation.is_some() || !search.attributes.is_empty();
+        let keeps_probes = is_specific(&dataset.search) || is_specific(&self.filter);
+        let is_left_out = |trace: &Trace<'_>| !keeps_probes && trace.root().is_probe();
         for trace in dataset.traces.iter() {
             for span in trace.spans.iter().filter(|span| is_entry(&trace, span)) {
                 survey.names.entry(span.service).or_default().insert(span.name);
@@ -152,15 +159,26 @@ impl Selection {
             if !self.filter.matches(&trace) {
                 continue;
             }
+            let is_in_window = contains(incident, trace.root().start);
+            let is_in_baseline = healthy.is_none() && contains(baseline, trace.root().start);
+            if is_left_out(&trace) {
+                survey.probes += usize::from(is_in_window || is_in_baseline);
+                continue;
+            }
             survey.summaries.push(TraceSummary::new(&trace));
-            if contains(incident, trace.root().start) {
+            if is_in_window {
                 survey.add(Side::Window, &trace);
-            } else if healthy.is_none() && contains(baseline, trace.root().start) {
+            } else if is_in_baseline {
                 survey.add(Side::Baseline, &trace);
             }
         }
         for trace in healthy.into_iter().flat_map(|healthy| healthy.traces.iter()) {
-            if self.filter.matches(&trace) && contains(baseline, trace.root().start) {
+            if !self.filter.matches(&trace) || !contains(baseline, trace.root().start) {
+                continue;
+            }
+            if is_left_out(&trace) {
+                survey.probes += 1;
+            } else {
                 survey.add(Side::Baseline, &trace);
             }
         }
@@ -187,6 +205,10 @@ impl Selection {
             if *search != Search::default() {
                 sentences.push(format!("Only traces with {search}."));
             }
+        }
+        if survey.probes > 0 {
+            let traces = format_count(format_grouped(survey.probes as u64), "trace");
+            sentences.push(format!("Left out {traces} of health checks and scrapes."));
         }
         if survey.partial_traces > 0 {
             let traces = format_count(survey.partial_traces, "trace");

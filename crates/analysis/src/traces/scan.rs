@@ -1,80 +1,65 @@
-//! What the latest comparison of each source adds to the services of "What changed".
-//!
-//! Each change of an operation becomes a signal of its service. The score is the number of
-//! doublings in its ratio, and at least [`STANDS_OUT`] for a confirmed change. For example, an own
-//! time that grew eightfold scores 3. Failures that went from none to all have the ratio 51 and
-//! score 5.7, and a caller that passes them on scores only [`STANDS_OUT`].
+//! What the latest comparison of each source adds to "What changed".
 
-use super::assessment::Shift;
-use super::calls::{Measure, Sides, Target};
-use super::compare::Row;
+#[cfg(test)]
+mod tests;
+
 use super::dataset::Dataset;
 use super::find_windows;
-use super::headline::{Figures, describe_change, read_median};
+use super::headline::describe_change;
 use super::overview::Selection;
-use crate::registry::EvidenceStore;
-use api::changes::{Comparison, MetricShift, STANDS_OUT, ScanStatus, Signal, SignalKind};
+use super::signals::list_signals;
+use crate::registry::{Builder, Context, Shared};
+use api::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
 use api::error::ApiError;
-use api::traces::{Change, NAME, Operation, Timing};
-use evidence::display::{format_grouped, format_latency, format_share, shorten};
-use evidence::telemetry::normalize_service;
-use ledger::id::EvidenceId;
-use ledger::state::Progress;
+use api::traces::{Change, NAME};
+use ledger::state::{Evidence, Progress, Run};
+use std::sync::{Arc, OnceLock};
 
 /// Comparisons with conditions of their own are not scans.
 const SCAN_TEXT: &str = "*";
-/// Enough to list a service as moved, and too little to make it stand out.
-const UNCONFIRMED_SCORE: f64 = 0.9 * STANDS_OUT;
-/// These two keep a signal's key short, however long the names of spans are.
-const MAX_SCOPE_CHARS: usize = 100;
-const MAX_KEY_SERVICE_CHARS: usize = 50;
+
+#[derive(Default)]
+pub(crate) struct TraceScans {
+    pub comparisons: Vec<Comparison>,
+    pub signals: Vec<Signal>,
+    pub instances: Vec<Instance>,
+}
 
 /// What one scan found.
+#[derive(Clone)]
 struct Outcome {
     status: ScanStatus,
     coverage: String,
     signals: Vec<Signal>,
+    instances: Vec<Instance>,
 }
 
-/// One measurement of an operation.
-struct Reading {
-    kind: SignalKind,
-    title: String,
-    values: Sides<Option<f64>>,
-    texts: Sides<String>,
-    /// In doublings.
-    score: f64,
-}
-
-pub(crate) async fn list_scans(
-    store: &dyn EvidenceStore,
-) -> Result<(Vec<Comparison>, Vec<Signal>), ApiError> {
-    let state = store.state();
-    let mut scans: Vec<Comparison> = Vec::new();
-    let mut signals = Vec::new();
+pub(crate) async fn list_scans(context: &dyn Context) -> Result<TraceScans, ApiError> {
+    let state = context.evidence().state();
+    let mut scans = TraceScans::default();
     for record in state.evidence.values().rev() {
         let Some(run) = record.run() else { continue };
-        let is_replaced = scans.iter().any(|newer| newer.source == run.source);
+        let is_replaced = scans.comparisons.iter().any(|newer| newer.source == run.source);
         if is_replaced
             || run.query.ask.text() != SCAN_TEXT
             || state.retraction_of(record.id).is_some()
         {
             continue;
         }
-        let Some(windows) = find_windows(&run.query)? else { continue };
-        let failure = record.summary().and_then(|summary| summary.reason.as_ref());
-        let outcome = match (&run.progress, failure) {
-            (Progress::Pending, _) => Outcome::empty(ScanStatus::Running { done: 0, total: 0 }),
-            (Progress::Ended { why, .. }, _) => Outcome::stopped(why),
-            (_, Some(reason)) => Outcome::stopped(&reason.what),
-            (_, None) => match Dataset::load(store, record.id).await {
-                Ok(dataset) => store.compute(move || Outcome::compare(&dataset)).await?,
-                Err(ApiError::Missing) => Outcome::stopped("its result is redacted"),
-                Err(error) => return Err(error),
-            },
+        let (windows, outcome) = match find_windows(&run.query) {
+            Ok(None) => continue,
+            Ok(Some(windows)) => (windows, read_outcome(context, record, run).await?),
+            Err(_) => {
+                // The scan is listed with an empty baseline, and the other scans are unaffected.
+                let incident = run.query.window;
+                let mut baseline = incident;
+                baseline.end = incident.start;
+                (Windows { baseline, incident }, Outcome::stopped("its baseline cannot be read"))
+            }
         };
-        signals.extend(outcome.signals);
-        scans.push(Comparison {
+        scans.signals.extend(outcome.signals);
+        scans.instances.extend(outcome.instances);
+        scans.comparisons.push(Comparison {
             evidence: record.id,
             stream: record.stream.clone(),
             source: run.source.clone(),
@@ -83,12 +68,48 @@ pub(crate) async fn list_scans(
             coverage: outcome.coverage,
         });
     }
-    Ok((scans, signals))
+    Ok(scans)
+}
+
+async fn read_outcome(
+    context: &dyn Context,
+    record: &Evidence,
+    run: &Run,
+) -> Result<Outcome, ApiError> {
+    let failure = record.summary().and_then(|summary| summary.reason.as_ref());
+    match (&run.progress, failure) {
+        (Progress::Pending, _) => Ok(Outcome::empty(ScanStatus::Running { done: 0, total: 0 })),
+        (Progress::Ended { why, .. }, _) => Ok(Outcome::stopped(why)),
+        (_, Some(reason)) => Ok(Outcome::stopped(&reason.what)),
+        (_, None) => match compare_once(context, record).await {
+            Err(ApiError::Missing) => Ok(Outcome::stopped("its result is redacted")),
+            outcome => outcome,
+        },
+    }
+}
+
+/// Parsing the stored traces takes far longer than the rest of a page, and their outcome never
+/// changes. It is therefore cached with the state in which the search was submitted, which later
+/// events leave alone. That state has no traces yet, so the cache holds a cell that is filled here.
+async fn compare_once(context: &dyn Context, record: &Evidence) -> Result<Outcome, ApiError> {
+    let create_cell: Builder =
+        Box::new(|_| Box::pin(async { Ok(Arc::new(OnceLock::<Outcome>::new()) as Shared) }));
+    let key = format!("{NAME} scan {}", record.id);
+    let cached = context.recall(key, record.recorded.seq, create_cell).await?;
+    let cell: Arc<OnceLock<Outcome>> = cached.downcast().map_err(|_| ApiError::Missing)?;
+    let store = context.evidence();
+    store.state().find_body(record.id).ok_or(ApiError::Missing)?;
+    if let Some(outcome) = cell.get() {
+        return Ok(outcome.clone());
+    }
+    let dataset = Dataset::load(store, record.id).await?;
+    let outcome = store.compute(move || Outcome::compare(&dataset)).await?;
+    Ok(cell.get_or_init(|| outcome).clone())
 }
 
 impl Outcome {
     fn empty(status: ScanStatus) -> Self {
-        Self { status, coverage: String::new(), signals: Vec::new() }
+        Self { status, coverage: String::new(), signals: Vec::new(), instances: Vec::new() }
     }
 
     fn stopped(why: &str) -> Self {
@@ -114,122 +135,8 @@ impl Outcome {
         outcome.coverage = sentences.join(" ");
         if has_enough_data {
             outcome.signals = rows.iter().flat_map(|row| list_signals(dataset.id, row)).collect();
+            outcome.instances = comparison.ranking.instances;
         }
         outcome
     }
-}
-
-/// A signal for each other service that calls the operation, and for each of its changes. Without a
-/// change, its own time is added with no score, so that its service still gets a row.
-pub(super) fn list_signals(evidence: EvidenceId, row: &Row) -> Vec<Signal> {
-    let Row { operation, assessment, .. } = row;
-    let build = |service: &str, reading: Reading| reading.into_signal(evidence, service, operation);
-    let mut signals = Vec::new();
-    for caller in operation.callers.iter().filter(|caller| **caller != operation.service) {
-        let mut call = build(caller, Reading::of_medians(row, Measure::Caller));
-        call.callee = Some(normalize_service(&operation.service));
-        signals.push(call);
-    }
-    if let Some(shift) = assessment.slowdown {
-        signals.push(build(operation.name_subject(), Reading::of_slowdown(row, shift)));
-    }
-    if let Some(failures) = assessment.failures {
-        // A failure that only passes one on must not outrank its origin.
-        let doublings = if failures.is_origin { failures.ratio.log2() } else { 0.0 };
-        signals
-            .push(build(&operation.service, Reading::of_failures(row, doublings.max(STANDS_OUT))));
-    } else if assessment.slowdown.is_none() {
-        signals.push(build(&operation.service, Reading::of_medians(row, Measure::Own)));
-    }
-    signals
-}
-
-impl Reading {
-    fn of_medians(row: &Row, measure: Measure) -> Self {
-        let Operation { baseline, window, .. } = &row.operation;
-        let medians = Sides { baseline, window }.map(|timing| read_median(timing, measure));
-        Self::of_times(row, measure, medians)
-    }
-
-    fn of_times(row: &Row, measure: Measure, ms: Sides<Option<f64>>) -> Self {
-        let (kind, title) = match measure {
-            Measure::Own => (SignalKind::OwnTime, "Own time"),
-            Measure::Waiting if row.is_queued => (SignalKind::Waiting, "Time in the queue"),
-            Measure::Waiting => (SignalKind::Waiting, "Waiting"),
-            _ if row.target == Target::Pool => (SignalKind::Latency, "Time to get a connection"),
-            _ => (SignalKind::Latency, "Call time"),
-        };
-        let texts = ms.map(|ms| ms.map_or_else(|| "none".to_owned(), format_latency));
-        Self { kind, title: title.to_owned(), values: ms, texts, score: 0.0 }
-    }
-
-    fn of_slowdown(row: &Row, shift: Shift) -> Self {
-        let Figures { ms, are_medians } = Figures::choose(&row.operation, shift);
-        let mut reading = Self::of_times(row, shift.measure, ms.map(|ms| Some(*ms)));
-        if !are_medians {
-            reading.title += ", geometric mean";
-        }
-        if shift.is_confirmed() {
-            reading.score = shift.ratio.log2().max(STANDS_OUT);
-        } else {
-            reading.title += ", unconfirmed";
-            reading.score = UNCONFIRMED_SCORE;
-        }
-        reading
-    }
-
-    fn of_failures(row: &Row, score: f64) -> Self {
-        let timings = Sides { baseline: &row.operation.baseline, window: &row.operation.window };
-        let kind = SignalKind::Errors;
-        // Its calls that succeeded are in other rows, so a share would mislead.
-        if row.target == Target::Unanswered {
-            return Self {
-                kind,
-                title: "Failed calls without a server span".to_owned(),
-                values: timings.map(|timing| Some(timing.failed as f64)),
-                texts: timings.map(|timing| format_grouped(timing.failed as u64)),
-                score,
-            };
-        }
-        let title = if row.target == Target::Pool {
-            "Failures to get a connection"
-        } else {
-            "Failed calls"
-        };
-        Self {
-            kind,
-            title: title.to_owned(),
-            values: timings.map(|timing| timing.failed_share()),
-            texts: timings.map(|timing| describe_failed_share(timing)),
-            score,
-        }
-    }
-
-    fn into_signal(self, evidence: EvidenceId, service: &str, operation: &Operation) -> Signal {
-        let Self { kind, title, values, texts, score } = self;
-        let scope = shorten(&format!("{} {}", operation.service, operation.name), MAX_SCOPE_CHARS);
-        let shift = MetricShift {
-            key: format!("spans {title} {} {scope}", shorten(service, MAX_KEY_SERVICE_CHARS)),
-            name: "spans".to_owned(),
-            title,
-            scope,
-            before: values.baseline,
-            after: values.window,
-            before_text: texts.baseline,
-            after_text: texts.window,
-            score,
-            ..MetricShift::default()
-        };
-        let mut signal = Signal::new(&normalize_service(service), kind, shift);
-        signal.evidence = Some(evidence);
-        signal.link = format!("analyses/{NAME}?evidence={evidence}");
-        signal
-    }
-}
-
-/// Such as `40% (8 of 20)`.
-fn describe_failed_share(timing: &Timing) -> String {
-    let Some(share) = timing.failed_share() else { return "no calls".to_owned() };
-    let [failed, calls] = [timing.failed, timing.calls].map(|count| format_grouped(count as u64));
-    format!("{} ({failed} of {calls})", format_share(share))
 }

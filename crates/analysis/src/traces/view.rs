@@ -8,6 +8,7 @@ use super::rows::{SPAN_COLUMNS, list_span_rows};
 use super::scatter::TraceSummary;
 use super::timeline::Timeline;
 use super::waterfall::{Focus, Layout, Shown};
+use super::{NOT_IN_SOURCE, SAMPLING_HINT};
 use crate::registry::EvidenceStore;
 use crate::report::build_table;
 use crate::views::{ResultView, to_line};
@@ -92,6 +93,11 @@ impl ResultView for TracesView {
 
     fn summarize(&self) -> Option<Value> {
         let dataset = self.dataset.as_ref()?;
+        if dataset.is_empty_lookup() {
+            return Some(
+                json!({ "traces": 0, "headline": NOT_IN_SOURCE, "details": SAMPLING_HINT }),
+            );
+        }
         let (headline, tool) = match dataset.find_only_trace() {
             Some(trace) => (Explanation::new(&trace).write_headline(), "analyze_trace"),
             None => (Selection::of(dataset).compare(dataset, None).headline, "analyze_traces"),

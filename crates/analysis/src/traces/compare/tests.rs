@@ -1,7 +1,7 @@
 use super::*;
 use crate::traces::calls::Side;
 use crate::traces::headline::write_headline;
-use crate::traces::scan::list_signals;
+use crate::traces::signals::list_signals;
 use crate::traces::testing::{TestSpan, read, span};
 use api::changes::{STANDS_OUT, Signal};
 
@@ -142,7 +142,7 @@ fn a_wait_points_to_a_caller_whose_other_calls_wait_too() {
 fn a_large_slowdown_in_few_traces_is_unconfirmed_and_does_not_stand_out() {
     let ranking = compare_built(|is_window, number| match number {
         0..3 => call_api(if is_window { 1_996 } else { 4 }, 10),
-        _ => vec![span(0, "SERVER web GET /health", 0..3)],
+        _ => vec![span(0, "SERVER web GET /", 0..3)],
     });
     assert_eq!(list_changes(&ranking), [("api", Change::Unconfirmed)]);
     assert!(list_scored_signals(&ranking)[0].shift.score < STANDS_OUT);
@@ -152,7 +152,7 @@ fn a_large_slowdown_in_few_traces_is_unconfirmed_and_does_not_stand_out() {
 fn one_slow_call_is_not_listed() {
     let ranking = compare_built(|is_window, number| match number {
         0 => call_api(if is_window { 1_996 } else { 4 }, 10),
-        _ => vec![span(0, "SERVER web GET /health", 0..3)],
+        _ => vec![span(0, "SERVER web GET /", 0..3)],
     });
     assert_eq!(list_changes(&ranking), []);
 }
@@ -182,7 +182,8 @@ fn total_failure_outranks_a_small_slowdown_and_its_own_effects() {
     let services: Vec<_> = list_changes(&ranking).into_iter().map(|(service, _)| service).collect();
     assert_eq!(services, ["bank", "ads", "web"]);
     let signals = list_scored_signals(&ranking);
-    assert_eq!(signals.iter().map(|signal| &*signal.service).collect::<Vec<_>>(), services);
+    let own = signals.iter().filter(|signal| signal.callee.is_none());
+    assert_eq!(own.map(|signal| &*signal.service).collect::<Vec<_>>(), services);
     assert_eq!(signals[0].shift.after_text, "100% (40 of 40)");
 }
 
