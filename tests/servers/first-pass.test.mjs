@@ -88,21 +88,24 @@ test("without a change in the chart, the onset is when the rule's condition bega
   assert.deepEqual([onset, /orders/.test(headline)], ["Impact began 09:55:00 UTC (when the alert's condition began)", true]);
 });
 
-test("the onset is not later than the errors that a lead shows", async (context) => {
-  // Half of the requests fail from 90 s before the queue fills.
-  const requests = (code) => `${DURATION}_count{job="orders",instance="orders:80",http_response_status_code="${code}"}`;
-  const own = await serveSamples([
-    write(requests(200), (_, index) => 1500 * index),
-    write(requests(500), (secs) => 50 * Math.max(secs + 90, 0)),
-    write('queue_depth{job="edge"}', (secs) => (secs > 0 ? 200 : 3)),
-    "# EOF\n",
-  ].join(""));
+async function startOnSamples(context, series) {
+  const own = await serveSamples(`${series.join("")}# EOF\n`);
   context.after(() => own.stop());
-  const room = await startAlertRoom(context, describeSource("metrics", "prometheus", { address: own.url }));
+  return startAlertRoom(context, describeSource("metrics", "prometheus", { address: own.url }));
+}
+
+test("the onset is not later than the errors that a lead shows", async (context) => {
+  // Half of the requests fail from 30 s before the queue fills.
+  const requests = (code) => `${DURATION}_count{job="orders",instance="orders:80",http_response_status_code="${code}"}`;
+  const room = await startOnSamples(context, [
+    write(requests(200), (_, index) => 1500 * index),
+    write(requests(500), (secs) => 50 * Math.max(secs + 30, 0)),
+    write('queue_depth{job="edge"}', (secs) => (secs > 0 ? 200 : 3)),
+  ]);
   const slug = await room.notify(buildGroup("Backlog", { expression: "queue_depth > 100", labels: { job: "edge" } }));
   const { onset } = await room.waitForEnd(slug);
   const offset = (await room.loadState(slug)).incident.onset / 1e6 - FAULT;
-  assert.ok(offset >= -90 && offset <= -30 && onset.includes("from the first errors"), onset);
+  assert.ok(offset >= -30 && offset <= 0 && onset.includes("from the first errors"), onset);
 });
 
 for (const recording of RECORDINGS) {
@@ -118,12 +121,17 @@ for (const recording of RECORDINGS) {
 }
 
 test("if nothing stands out, the nearest services are offered as within noise, and not as leads", async (context) => {
-  const { room } = await start(context);
-  const slug = await room.notify(buildGroup("Early", { expression: "vector(1) > 0", started: minutes(-60) }));
+  // From 50 to 90 ms, which is less than the factor of three that stands out.
+  const labels = '{job="orders",instance="orders:80",http_response_status_code="200"}';
+  const room = await startOnSamples(context, [
+    write(`${DURATION}_count${labels}`, (_, index) => 1500 * index),
+    write(`${DURATION}_sum${labels}`, (secs, index) => 75 * index + 2 * Math.max(secs, 0)),
+  ]);
+  const slug = await room.notify(buildGroup("Slower", { expression: `${latency("2m")} > 0.08` }));
   const { headline, leads } = await room.waitForEnd(slug);
   assert.deepEqual([headline, leads], ["Nothing stands out.", []]);
   const screen = await (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
-  assert.match(screen.leads, /within noise.*orders-metrics/s);
+  assert.match(screen.leads, /within noise.*orders/s);
 });
 
 async function runPass(context) {

@@ -51,9 +51,9 @@ const MAX_POINTS: u32 = 750;
 /// The chart's samples and the rule's evaluations fall on different times, so a change may show
 /// this long after the condition began to hold.
 const EVALUATION_SECS: i64 = 60;
-/// A symptom can follow the first errors by this long. Older errors may be another fault, and the
-/// baseline ends here.
-const MAX_ERROR_LEAD_SECS: i64 = 120;
+/// A chart can show a fault about one range of a rate later than the logs do. Older errors are often
+/// those of a rollout, which passed.
+const MAX_ERROR_LEAD_SECS: i64 = 60;
 /// One small series, however many alerts there are.
 const FIRING_ALERTS: &str = r#"count(ALERTS{alertstate="firing"})"#;
 
