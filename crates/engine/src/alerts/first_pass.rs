@@ -32,8 +32,9 @@ use tokio_util::sync::CancellationToken;
 
 /// A minute less than a pass may query, so that it is never refused for its age.
 const MAX_WORK: Duration = Duration::from_secs(MAX_PASS_SECS.unsigned_abs() - 60);
-/// Scans that end within this time of each other have their leads ranked once.
-const RANKING_DELAY: Duration = Duration::from_secs(2);
+/// Scans that end within this time of each other have their leads ranked once. It is short, so that
+/// the leads from metrics show while the slower logs and traces are still scanned.
+const RANKING_DELAY: Duration = Duration::from_millis(500);
 /// After the incident could not be loaded.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
