@@ -89,9 +89,11 @@ async function openIncident({ ada, ben, cleo }) {
 async function answerFirstQuestion({ ada, ben }) {
   await follow(ada, "Ask a question");
   await submit(ada, "Ask", { Question: "How many requests fail per second?" });
+  const openItems = ada.getByRole("region", { name: "Open items" });
+  await openItems.waitFor();
   const card = await runQuery(ben, "sum by (code) (rate(checkout_errors_total[2m]))", "E-1");
   await recordFinding(card, "Errors rose to 20 per second with release 4.12.");
-  await ada.getByText("No open questions.").waitFor();
+  await openItems.waitFor({ state: "detached" });
   await recordFinding(card, "The errors look like database timeouts.");
   await card.getByRole("button", { name: /^Pin/ }).first().click();
   await ada.getByRole("heading", { name: /^Checkout errors/ }).waitFor();

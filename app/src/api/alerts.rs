@@ -8,9 +8,31 @@ use super::{people::create_incident, request::request_context};
 use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::id::{ActorId, CommandId, Slug};
+use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+
+/// What the overview shows of the incident's alert. The server draws its parts, which keeps their
+/// code out of the overview's download. Each is markup in which all user text is escaped, or empty.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AlertScreen {
+    /// Whether the alert and its leads fill the page. Otherwise they take one line.
+    pub(crate) is_first_screen: bool,
+    pub(crate) is_running: bool,
+    pub(crate) has_onset: bool,
+    /// The chart that `plot` draws.
+    pub(crate) chart: Option<EvidenceId>,
+    /// The alert's name, its runbook, its figure and the onset.
+    pub(crate) caption: String,
+    /// The chart and the changes beneath it.
+    pub(crate) plot: String,
+    /// The headline, the leads and what was left out.
+    pub(crate) leads: String,
+    /// Plain text.
+    pub(crate) others: String,
+    pub(crate) map: String,
+}
 
 #[server(prefix = "/rpc", endpoint = "firing-alerts", input = GetUrl, output = Text)]
 pub async fn list_firing_alerts() -> Result<Vec<(String, String)>, ApiError> {
@@ -55,4 +77,30 @@ pub async fn load_alert(
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     backend.alerts()?.describe_alert(&session, &slug, &snapshot.state).await
+}
+
+#[server(prefix = "/rpc", endpoint = "overview-first-screen", input = GetUrl, output = Text)]
+pub async fn load_alert_screen(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Option<AlertScreen>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    draw_alert_screen(backend.alerts()?, &session, &slug, &snapshot.state).await
+}
+
+/// `None` for an incident without an alert.
+#[cfg(feature = "ssr")]
+pub(super) async fn draw_alert_screen(
+    alerts: &dyn api::alerts::Alerts,
+    session: &api::backend::Session,
+    slug: &Slug,
+    state: &ledger::state::State,
+) -> Result<Option<AlertScreen>, ApiError> {
+    use crate::features::overview::first_screen::Scene;
+    let Some(view) = alerts.describe_alert(session, slug, state).await? else { return Ok(None) };
+    let leads = alerts.load_first_leads(session, slug, state).await?;
+    // Without it the overview shows the pinned chart's card, which says why it cannot be read.
+    let chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
+    Ok(Some(Scene { slug, state, view, chart, leads }.draw()))
 }

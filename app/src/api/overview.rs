@@ -1,8 +1,8 @@
 //! Loads the dashboard of an incident.
 
+use super::alerts::AlertScreen;
 use super::charts::ChartStatus;
 use super::codec::Text;
-use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
 use api::records::Page;
@@ -33,7 +33,7 @@ pub struct OverviewData {
     pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
-    pub(crate) alert: Option<AlertView>,
+    pub(crate) alert: Option<AlertScreen>,
     pub(crate) drafts: Drafts,
 }
 
@@ -52,7 +52,9 @@ pub async fn load_overview_page(
     let charts = backend.draw_chart_cards(&session, &slug, state).await.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
     let alert = match backend.alerts() {
-        Ok(alerts) => alerts.describe_alert(&session, &slug, state).await.unwrap_or_default(),
+        Ok(alerts) => super::alerts::draw_alert_screen(alerts, &session, &slug, state)
+            .await
+            .unwrap_or_default(),
         Err(_) => None,
     };
     let view = OverviewData {

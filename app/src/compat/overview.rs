@@ -26,7 +26,7 @@ pub mod panels {
 }
 
 mod wrappers {
-    use crate::features::overview::summary::{SummaryCard, render_chat_copy};
+    use crate::features::overview::summary::{Summary, render_chat_copy};
     use crate::features::questions::list::QuestionList;
     use crate::live::Live;
     use crate::ui::chip::Chip;
@@ -35,6 +35,7 @@ mod wrappers {
     use crate::ui::prose::InlineProse;
     use crate::ui::reactive::effect;
     use ledger::id::AnyId;
+    use ledger::view::drafts::Drafts;
     use ledger::view::overview::StatusSummary;
     use ledger::view::room::WarRoom;
     use leptos::prelude::*;
@@ -62,7 +63,8 @@ mod wrappers {
             let WarRoom { impact, stand, chips, .. } = room.get();
             StatusSummary { impact, status: stand, next_step: None, chips }
         });
-        view! { <SummaryCard page summary/> }
+        Summary::new(page, summary, Drafts::default(), Memo::new(|_| false))
+            .render_card(String::new())
     }
 
     #[component]

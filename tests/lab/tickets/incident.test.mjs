@@ -82,7 +82,7 @@ async function investigate(page, act) {
     await page.getByRole("dialog").waitFor({ state: "hidden" });
   }
 
-  await page.getByRole("region", { name: "Alert" }).getByRole("listitem").filter({ hasText: truth.faulty_service }).first().waitFor();
+  await page.getByRole("region", { name: "Leads" }).getByRole("listitem").filter({ hasText: truth.faulty_service }).first().waitFor();
   await page.getByText("First pass running").waitFor({ state: "detached" });
 
   await open(CODE);
@@ -103,7 +103,8 @@ async function investigate(page, act) {
   await record(main, STEPS.impact, "impact");
 
   await open("What changed");
-  await follow(/^Measure effect: pricing/);
+  await act(main.getByRole("list", { name: "Changes" }).locator("summary", { hasText: /pricing went back/ }), "click");
+  await follow("Measure effect");
   await submit("Measure");
 
   await open("Hypotheses");

@@ -20,13 +20,14 @@ use crate::ui::time::short_time;
 use api::charts::{ChartCard, ChartCards};
 use api::records::RunStarted;
 use evidence::time::Micros;
-use ledger::id::{ActionId, StreamKey};
+use ledger::id::{ActionId, EvidenceId, StreamKey};
 use ledger::rules::Verdict;
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 
+/// `drawn` is a result that the page already draws. Its card is left out, unless it has more to show.
 #[component]
-pub(crate) fn ChartRow(initial: ChartCards) -> impl IntoView {
+pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let seq = initial.seq;
     let data = RwSignal::new(initial);
@@ -41,11 +42,21 @@ pub(crate) fn ChartRow(initial: ChartCards) -> impl IntoView {
         latest
     });
     let chips = Signal::derive(move || data.read().chips.clone());
-    let shown = memoize_cards(move || data.read().cards.clone());
+    let shown = memoize_cards(move || {
+        let watched = page.header.with(|header| Some(header.watch.as_ref()?.evidence));
+        let repeated = drawn.get().filter(|id| Some(*id) != watched);
+        let mut cards = data.read().cards.clone();
+        cards.retain(|card| Some(card.links.pin.evidence) != repeated || !card.actions.is_empty());
+        cards
+    });
     let notice = Memo::new(move |_| data.read().notice.clone());
     let cards = move || match (shown.get(), notice.get()) {
-        (cards, notice) if cards.is_empty() => empty_card(page, &notice),
-        (cards, _) => cards.into_iter().map(|one| card(one, chips)).collect_view().into_any(),
+        (cards, _) if !cards.is_empty() => {
+            cards.into_iter().map(|one| card(one, chips)).collect_view().into_any()
+        }
+        (_, notice) if !notice.is_empty() => explain_missing_leadership(&notice),
+        _ if drawn.get().is_some() => ().into_any(),
+        _ => offer_leadership(page),
     };
     view! { <div class="chart-cards">{cards}</div> }
 }
@@ -65,7 +76,7 @@ fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
                 <p class="key-figure">
                     <span class="figure">{figure}</span> " " <span class="meta">{detail}</span> " "
                     {warning.map(|text| badge(Tone::Warning, Icon::Warn, &text))}
-                    {as_of.map(|at| view! { <span class="meta push">{short_time(at)}</span> })}
+                    {as_of.map(|at| view! { <span class="meta push">"as of " {short_time(at)}</span> })}
                 </p>
                 {inline_chart(html)}
                 {actions.into_iter().map(action_row).collect_view()}
@@ -89,14 +100,9 @@ fn action_row((id, title, verdict): (ActionId, String, Option<Verdict>)) -> AnyV
     .into_any()
 }
 
-fn empty_card(page: PageContext, notice: &str) -> AnyView {
-    let content = if notice.is_empty() {
-        let text = "Query results and pinned charts appear here.";
-        empty_state(Icon::Bars, "No charts yet", text, Some(offer_leadership(page)))
-    } else {
-        let retry = dialog_button("Choose another time", "button", "query-leadership", &[]);
-        empty_state(Icon::None, "No leadership data", notice, Some(retry))
-    };
+fn explain_missing_leadership(notice: &str) -> AnyView {
+    let retry = dialog_button("Choose another time", "button", "query-leadership", &[]);
+    let content = empty_state(Icon::None, "No leadership data", notice, Some(retry));
     view! { <section class="card">{content}</section> }.into_any()
 }
 

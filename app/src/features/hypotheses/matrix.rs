@@ -48,7 +48,7 @@ pub(crate) fn EvidenceMatrix(
     let table =
         move || render_table(&matrix.get(), &cards.get(), &reviews.get(), context.can_write());
     view! {
-        <Show when=move || !matrix.read().rows.is_empty() fallback=|| no_hypotheses(false)>
+        <Show when=move || !matrix.read().rows.is_empty() fallback=no_hypotheses>
             <div class="scroll-x" tabindex="0" role="group" aria-label="Ratings">
                 <table class="table matrix" on:keydown=move |event| keyboard.handle(&event)>
                     {table}

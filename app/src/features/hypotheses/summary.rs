@@ -2,7 +2,6 @@
 
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
-use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, empty_state, status};
@@ -21,9 +20,6 @@ pub(crate) fn render_summaries(
     remarks: &[(HypothesisId, String)],
 ) -> AnyView {
     let page = use_context::<PageContext>();
-    if rows.is_empty() {
-        return no_hypotheses(page.is_some_and(PageContext::can_write));
-    }
     let rows = select_rows(rows).into_iter().map(|row| {
         let remark = remarks.iter().find(|(id, _)| *id == row.id).map(|(_, text)| text.clone());
         render_row(page, row, remark)
@@ -31,9 +27,8 @@ pub(crate) fn render_summaries(
     view! { <ul>{rows.collect_view()}</ul> }.into_any()
 }
 
-pub(super) fn no_hypotheses(can_write: bool) -> AnyView {
-    let add = can_write.then(|| dialog_button("Add hypothesis", "button", "new-hypothesis", &[]));
-    empty_state(Icon::Flask, "No hypotheses yet", "Name a possible cause and how to test it.", add)
+pub(super) fn no_hypotheses() -> AnyView {
+    empty_state(Icon::Flask, "No hypotheses yet", "Name a possible cause and how to test it.", None)
 }
 
 fn select_rows(rows: Vec<HypothesisSummary>) -> Vec<HypothesisSummary> {

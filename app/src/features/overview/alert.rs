@@ -1,24 +1,43 @@
 //! The alert that the incident began with, and the leads of its first pass.
 
-use crate::api::alerts::load_alert;
+use crate::api::alerts::{AlertScreen, load_alert_screen};
 use crate::features::charts::refresh::keep_current;
-use crate::ui::dialog::dialog_button;
-use crate::ui::list::CollectView;
+use crate::live::Live;
+use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
-use api::alerts::AlertView;
 use leptos::prelude::*;
 use std::time::Duration;
 
+/// A pass whose server is gone ends without an event.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// `initial` shows the incident at `seq`.
-pub(super) fn follow_alert(page: PageContext, initial: AlertView, seq: u64) -> AnyView {
-    let loaded = RwSignal::new(Some(initial));
-    let is_stale = keep_current(loaded, seq, move |at| load_alert(page.slug(), at));
-    let onset = Memo::new(move |_| page.header.read().onset);
+pub(super) fn follow_alert(
+    page: PageContext,
+    initial: Option<AlertScreen>,
+    seq: u64,
+) -> Memo<Option<AlertScreen>> {
+    let has_alert = initial.is_some();
+    let loaded = RwSignal::new(initial);
+    if has_alert {
+        keep_alert_current(page, loaded, seq);
+    }
+    Memo::new(move |_| loaded.get())
+}
+
+fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, seq: u64) {
+    let is_stale = keep_current(loaded, seq, move |at| load_alert_screen(page.slug(), at));
+    let live = use_context::<Live>().unwrap_or_default();
+    // The leads, their dismissals and the status of the pass are attributes of the incident.
+    let inputs = Memo::new(move |_| {
+        let attribute_seq = live.shown(|incident| {
+            incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
+        });
+        (page.header.read().onset, attribute_seq.filter(|latest| *latest > seq))
+    });
     effect(move |previous: Option<()>| {
-        onset.with(|_| ());
+        inputs.with(|_| ());
         if previous.is_some() {
             is_stale.set(true);
         }
@@ -30,33 +49,55 @@ pub(super) fn follow_alert(page: PageContext, initial: AlertView, seq: u64) -> A
             on_cleanup(move || timer.clear());
         }
     });
-    let alert = Memo::new(move |_| loaded.get().filter(|alert| *alert != AlertView::default()));
-    (move || alert.get().map(|alert| render(page, alert))).into_any()
 }
 
-fn render(page: PageContext, alert: AlertView) -> AnyView {
-    let AlertView { runbook, onset, is_running, headline, leads, skipped, .. } = alert;
-    let runbook =
-        runbook.map(|url| view! { <a href=url rel="external noopener noreferrer">"Runbook"</a> });
-    let correct = (onset.is_some() && page.can_write())
-        .then(|| dialog_button("Correct", "link", "milestone-time", &[("milestone", "onset")]));
+pub(super) fn render_alert(page: PageContext, alert: AlertScreen) -> AnyView {
+    let AlertScreen {
+        is_first_screen, is_running, has_onset, caption, plot, leads, others, ..
+    } = alert;
+    let edit_onset = (has_onset && page.can_write()).then(|| {
+        let url = dialog_url("milestone-time", &[("milestone", "onset")]);
+        view! { <a class="link" href=url aria-label="Edit the start of impact">"Edit"</a> }
+    });
     let status = is_running.then(|| {
         view! { <p role="status">"First pass running " <progress aria-hidden="true"></progress></p> }
     });
-    let leads = (!headline.is_empty()).then(|| {
-        let rows = leads.into_iter().map(|lead| view! { <li>{lead}</li> }).collect_view();
-        view! {
-            <p><b>{headline}</b> " " <a href=page.path("changes")>"What changed"</a></p>
-            <ul class="stack tight">{rows}</ul>
-        }
-    });
-    let skipped = (!skipped.is_empty()).then(|| view! { <p class="meta">{skipped.join(" ")}</p> });
+    let has_card = !plot.is_empty();
+    let class = if has_card { "card scene overview-alert" } else { "overview-alert" };
+    let leads = (is_first_screen && !leads.is_empty()).then(|| render_leads(page, leads, others));
     view! {
-        <section class="card card-body stack tight overview-alert" aria-label="Alert">
-            <header class="cluster">
-                <h2>"Alert"</h2> {runbook} <span class="meta push">{onset}</span> {correct}
-            </header>
-            {status} {leads} {skipped}
+        <section class=class aria-label="Alert">
+            <div class="alert-title"><div class="drawn" inner_html=caption></div> {edit_onset}</div>
+            <div inner_html=plot></div>
+            {status}
+        </section>
+        {leads}
+    }
+    .into_any()
+}
+
+fn render_leads(page: PageContext, leads: String, others: String) -> AnyView {
+    let add = page
+        .can_write()
+        .then(|| dialog_button("Add hypothesis", "button quiet", "new-hypothesis", &[]));
+    view! {
+        <section class="card overview-leads" aria-label="Leads">
+            <div inner_html=leads></div>
+            <footer class="card-footer">
+                <a class="button primary" href=page.path("changes")>"Open What changed"</a>
+                {add}
+                <span class="meta push">{others}</span>
+            </footer>
+        </section>
+    }
+    .into_any()
+}
+
+pub(super) fn render_map(map: String) -> AnyView {
+    view! {
+        <section class="card overview-map" aria-label="Services involved">
+            <header class="card-header"><h2>"Services involved"</h2></header>
+            <div class="card-body" inner_html=map></div>
         </section>
     }
     .into_any()

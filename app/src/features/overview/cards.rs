@@ -13,29 +13,46 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::tabs::{TabPanel, Tabs};
 use crate::ui::time::short_time;
+use ledger::event::EntryType;
 use ledger::id::HypothesisId;
+use ledger::timeline::Category;
 use ledger::view::action_list::ActionSummary;
 use ledger::view::activity::Activity;
 use ledger::view::overview::Overview;
 use ledger::view::steps::StepsView;
+use ledger::view::timeline_list::StripEntry;
 use leptos::prelude::*;
 
+/// The first screen's chart has the onset and the alert, so there the card waits for another entry.
 #[component]
-pub(super) fn TimelineCard(page: PageContext, overview: Memo<Overview>) -> impl IntoView {
+pub(super) fn TimelineCard(
+    page: PageContext,
+    overview: Memo<Overview>,
+    is_first_screen: Memo<bool>,
+) -> impl IntoView {
     let entries = Memo::new(move |_| overview.read().timeline.clone());
-    view! {
-        <section class="card overview-timeline" aria-label="Timeline">
-            <header class="card-header">
-                <h2>"Timeline"</h2>
-                <a class="link push" href=page.path("timeline")>"View all"</a>
-            </header>
-            <div class="card-body">{move || view! { <TimelineStrip entries=entries.get()/> }}</div>
-        </section>
+    move || {
+        let entries = entries.get();
+        let is_added = |entry: &StripEntry| {
+            entry.id.is_some() && entry.category != Category::Typed(EntryType::Alert)
+        };
+        if entries.is_empty() || (is_first_screen.get() && !entries.iter().any(is_added)) {
+            return None;
+        }
+        Some(view! {
+            <section class="card overview-timeline" aria-label="Timeline">
+                <header class="card-header">
+                    <h2>"Timeline"</h2>
+                    <a class="link push" href=page.path("timeline")>"View all"</a>
+                </header>
+                <div class="card-body"><TimelineStrip entries/></div>
+            </section>
+        })
     }
 }
 
-/// The hypotheses beside the open items. Written steps need the full width, so they turn both into
-/// tabs of their card.
+/// The hypotheses beside the open items, each once there is one. Written steps need the full width,
+/// so they turn both into tabs of their card.
 #[component]
 pub(super) fn InvestigationCards(
     page: PageContext,
@@ -46,9 +63,7 @@ pub(super) fn InvestigationCards(
     let rows = Memo::new(move |_| overview.read().hypotheses.clone());
     let hypotheses = move || render_summaries(rows.get(), &remarks.read());
     let link = move || {
-        let count = rows.read().len();
-        let href = page.path("hypotheses");
-        (count > 0).then(|| view! { <a class="link push" href=href>"View all " {count}</a> })
+        view! { <a class="link push" href=page.path("hypotheses")>"View all " {rows.read().len()}</a> }
     };
     let chain = move || {
         let view = steps.get()?;
@@ -58,10 +73,19 @@ pub(super) fn InvestigationCards(
     let has_steps = Memo::new(move |_| steps.read().is_some());
     let shows_open_items = Memo::new(move |_| {
         let open = overview.read().questions.len() + overview.read().contradictions.len();
-        open > 0 || !page.is_alone()
+        // As tabs they leave no card empty, so a team keeps them.
+        open > 0 || (has_steps.get() && !page.is_alone())
     });
+    let has_only_contradictions = Memo::new(move |_| {
+        overview.with(|open| open.questions.is_empty() && !open.contradictions.is_empty())
+    });
+    let has_hypotheses = Memo::new(move |_| !rows.read().is_empty());
     move || {
         let mut panels = list_open_items(page, overview);
+        if has_only_contradictions.get() && !has_steps.get() {
+            // The first tab is the one that is open.
+            panels.reverse();
+        }
         panels.retain(|_| shows_open_items.get());
         if has_steps.get() {
             let own = [
@@ -84,14 +108,15 @@ pub(super) fn InvestigationCards(
                 </section>
             }
         });
-        view! {
-            <section class="card overview-hypotheses" aria-label="Hypotheses">
-                <header class="card-header"><h2>"Hypotheses"</h2> {link}</header>
-                {hypotheses}
-            </section>
-            {open_items}
-        }
-        .into_any()
+        let hypotheses = has_hypotheses.get().then(|| {
+            view! {
+                <section class="card overview-hypotheses" aria-label="Hypotheses">
+                    <header class="card-header"><h2>"Hypotheses"</h2> {link}</header>
+                    {hypotheses}
+                </section>
+            }
+        });
+        view! { {hypotheses} {open_items} }.into_any()
     }
 }
 
@@ -116,6 +141,7 @@ pub(super) fn NoteCard(
     page: PageContext,
     overview: Memo<Overview>,
     actions: Memo<Vec<ActionSummary>>,
+    footer: AnyView,
 ) -> impl IntoView {
     let feed = Memo::new(move |_| overview.read().note.clone());
     let action_list = move || {
@@ -140,6 +166,7 @@ pub(super) fn NoteCard(
         <section id="note" class="card note" aria-label="Note and actions">
             <ExpandButton/>
             <Tabs label="Note and actions" param="tab" panels/>
+            {footer}
         </section>
     }
 }

@@ -1,10 +1,10 @@
 //! The layout of the dashboard.
 
-use super::alert::follow_alert;
+use super::alert::{follow_alert, render_alert, render_map};
 use super::cards::{InvestigationCards, NoteCard, TimelineCard};
 use super::decisions::render_decisions;
 use super::first_steps::FirstSteps;
-use super::summary::SummaryCard;
+use super::summary::Summary;
 use crate::api::overview::{Dashboard, OverviewData, load_overview_page, load_overview_steps};
 use crate::features::charts::cards::ChartRow;
 use crate::features::charts::refresh::keep_current;
@@ -57,11 +57,20 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     // Rendering the decisions again would show their raw Markdown until the parser has loaded.
     let can_decide = Memo::new(move |_| page.can_decide());
     let summary = Memo::new(move |_| overview.read().summary.clone());
-    let setup =
-        Memo::new(move |_| overview.read().setup.clone().filter(|setup| !setup.has_evidence));
-    let is_blank = move || setup.read().is_some();
     let is_note_expanded = move || query.with(is_expanded);
-    let alert = alert.map(|alert| follow_alert(page, alert, charts.seq));
+    let alert = follow_alert(page, alert, charts.seq);
+    let is_first_screen =
+        Memo::new(move |_| alert.read().as_ref().is_some_and(|alert| alert.is_first_screen));
+    let alert_chart = Signal::derive(move || alert.read().as_ref()?.chart);
+    let map = move || {
+        let map = alert.read().as_ref()?.map.clone();
+        (!map.is_empty()).then(|| render_map(map))
+    };
+    let summary = Summary::new(page, summary, drafts, is_first_screen);
+    let setup = Memo::new(move |_| {
+        let setup = overview.read().setup.clone();
+        setup.filter(|setup| !setup.has_evidence && !is_first_screen.get())
+    });
     let handover = move || {
         let name = overview.read().handover.as_ref()?.by.name.clone();
         let text = view! {
@@ -71,19 +80,23 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         Some(notice(Tone::Info, text))
     };
     view! {
-        <main id="main" class="page overview" tabindex="-1">
+        <main id="main" class="page overview" class:first-screen=is_first_screen tabindex="-1">
             <h1 class="sr-only">"Overview"</h1>
             {handover}
             {move || render_decisions(page, &actions.read(), can_decide.get())}
-            <SummaryCard page summary chat_text drafts/>
+            {summary.render_card(chat_text)}
             <div class="with-rail" class:note-expanded=is_note_expanded>
-                <div class="overview-main" class:blank=is_blank>
+                <div class="overview-main">
                     <FirstSteps page setup/>
-                    <div class="overview-charts">{alert} <ChartRow initial=charts/></div>
-                    <TimelineCard page overview/>
-                    <InvestigationCards page overview remarks steps/>
+                    {move || alert.get().map(|alert| render_alert(page, alert))}
+                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart/></div>
+                    <TimelineCard page overview is_first_screen/>
+                    <div class="overview-investigation">
+                        <InvestigationCards page overview remarks steps/>
+                    </div>
                 </div>
-                <NoteCard page overview actions/>
+                {map}
+                <NoteCard page overview actions footer=summary.render_missing()/>
             </div>
         </main>
     }

@@ -5,10 +5,11 @@ use crate::api::overview::ORIGIN_PLACEHOLDER;
 use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::can_add;
 use crate::live::{Live, live_view};
-use crate::ui::dialog::{dialog_button, dialog_icon_button};
+use crate::ui::dialog::{dialog_button, dialog_icon_button, dialog_url};
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
-use crate::ui::icon::Icon;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_prose;
 use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};
@@ -30,75 +31,202 @@ const MAX_VISIBLE_CHARS: usize = 200;
 /// About two lines. Longer texts end after a sentence and link to their full version.
 const MAX_SHORT_TEXT_CHARS: usize = 130;
 
-#[component]
-pub(crate) fn SummaryCard(
+/// The summary has a box for each field that has a text or a draft, and offers to add the others.
+#[derive(Clone, Copy)]
+pub(crate) struct Summary {
     page: PageContext,
-    summary: Memo<StatusSummary>,
-    #[prop(optional)] chat_text: String,
-    #[prop(optional)] drafts: Drafts,
-) -> impl IntoView {
-    let chips = Signal::derive(move || summary.read().chips.clone());
-    let description = Memo::new(move |_| page.header.read().description.clone());
-    let can_edit = Memo::new(move |_| page.coordinates() && can_add(page));
-    let edit = move |label: &'static str, dialog: &'static str| {
-        move || can_edit.get().then(|| dialog_icon_button(Icon::Edit, label, dialog, &[]))
-    };
-    let drafts = live_view(drafts, |incident| Some((incident.views.drafts)(&incident.state)));
-    let draft = move |name: &'static str,
-                      action: Submission<CommandResult>,
-                      choose: fn(Drafts) -> Option<String>| {
-        let text = Memo::new(move |_| choose(drafts.get()).filter(|_| can_edit.get()));
-        move || Some(render_draft(name, action, text.get()?, chips))
-    };
-    let details = move || {
-        let hides_description = summary.read().status.is_some() && !description.read().is_empty();
-        (hides_description || !page.header.read().labels.is_empty())
-            .then(|| dialog_button("Description", "link", "incident-details", &[]))
-    };
-    let origin = move || match &summary.read().status {
-        Some(written) => Some(short_time(written.at)),
-        None => (!description.read().is_empty()).then(|| "From the description".into_any()),
-    };
-    let current_status = move || match (summary.get().status, description.get()) {
-        (None, text) if !text.is_empty() => {
-            // It is written before there is any evidence, so its numbers are not checked.
-            render_start(&text, MAX_SHORT_TEXT_CHARS, |text| {
-                view! { <Prose text chips/> }.into_any()
+    written: Memo<StatusSummary>,
+    /// Empty unless the user can accept them.
+    drafts: Memo<Drafts>,
+    /// Stands in for the status, until there is one.
+    description: Memo<String>,
+    can_edit: Memo<bool>,
+    filled: Memo<Filled>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Filled {
+    impact: bool,
+    status: bool,
+    next_step: bool,
+}
+
+impl Summary {
+    /// The first screen says more about an alert than its description, and so only links to that.
+    pub(crate) fn new(
+        page: PageContext,
+        written: Memo<StatusSummary>,
+        drafts: Drafts,
+        is_first_screen: Memo<bool>,
+    ) -> Self {
+        let can_edit = Memo::new(move |_| page.coordinates() && can_add(page));
+        let offered = live_view(drafts, |incident| Some((incident.views.drafts)(&incident.state)));
+        let drafts =
+            Memo::new(move |_| if can_edit.get() { offered.get() } else { Drafts::default() });
+        let description = Memo::new(move |_| {
+            if is_first_screen.get() || written.read().status.is_some() {
+                return String::new();
+            }
+            page.header.read().description.clone()
+        });
+        let filled = Memo::new(move |_| {
+            let has_description = !description.read().is_empty();
+            let drafts = drafts.get();
+            written.with(|written| Filled {
+                impact: written.impact.is_some() || drafts.impact.is_some(),
+                status: written.status.is_some() || drafts.status.is_some() || has_description,
+                next_step: written.next_step.is_some() || drafts.next_step.is_some(),
             })
-        }
-        (written, _) => render_field(written, "No status yet.", MAX_VISIBLE_CHARS, chips),
-    };
-    view! {
-        <section class="card summary" aria-label="Summary">
+        });
+        Self { page, written, drafts, description, can_edit, filled }
+    }
+
+    pub(crate) fn render_card(self, chat_text: String) -> AnyView {
+        let card = move || {
+            let filled = self.filled.get();
+            if filled == Filled::default() {
+                return None;
+            }
+            Some(untrack(|| {
+                view! {
+                    <section class="card summary" aria-label="Summary">
+                        {filled.impact.then(|| self.render_impact())}
+                        {filled.status.then(|| self.render_status(chat_text.clone()))}
+                        {filled.next_step.then(|| self.render_next_step())}
+                    </section>
+                }
+            }))
+        };
+        card.into_any()
+    }
+
+    /// A footer with a button for each field that has no box.
+    pub(super) fn render_missing(self) -> AnyView {
+        let footer = move || {
+            let filled = self.filled.get();
+            let mut links = Vec::new();
+            for (is_filled, text, dialog) in [
+                (filled.impact, "Impact", "edit-impact"),
+                (filled.status, "Status", "edit-status"),
+                (filled.next_step, "Next step", "edit-next-step"),
+            ] {
+                if !is_filled && self.can_edit.get() {
+                    links.push(render_add_button(text, dialog));
+                }
+            }
+            if !filled.impact {
+                links.extend(self.render_details_link());
+            }
+            if links.is_empty() {
+                return None;
+            }
+            Some(
+                view! { <footer class="card-footer summary-missing">{links.into_iter().collect_view()}</footer> },
+            )
+        };
+        footer.into_any()
+    }
+
+    fn render_impact(self) -> AnyView {
+        let chips = self.chips();
+        view! {
             <div>
                 <header class="cluster">
                     <h2 class="grow">"Impact"</h2>
-                    {details}
-                    {edit("Edit impact", "edit-impact")}
+                    {move || self.render_details_link()}
+                    {self.render_edit_button("Edit impact", "edit-impact")}
                 </header>
-                {move || render_field(summary.get().impact, "No impact recorded yet.", MAX_SHORT_TEXT_CHARS, chips)}
-                {draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact)}
+                {move || render_field(self.written.get().impact, MAX_SHORT_TEXT_CHARS, chips)}
+                {self.offer_draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact)}
             </div>
+        }
+        .into_any()
+    }
+
+    fn render_status(self, chat_text: String) -> AnyView {
+        let chips = self.chips();
+        let origin = move || match &self.written.read().status {
+            Some(written) => Some(short_time(written.at)),
+            None => {
+                (!self.description.read().is_empty()).then(|| "From the description".into_any())
+            }
+        };
+        let text = move || {
+            let description = self.description.get();
+            if description.is_empty() {
+                return render_field(self.written.get().status, MAX_VISIBLE_CHARS, chips);
+            }
+            // It is written before there is any evidence, so its numbers are not checked.
+            Some(render_start(&description, MAX_SHORT_TEXT_CHARS, |text| {
+                view! { <Prose text chips/> }.into_any()
+            }))
+        };
+        view! {
             <div>
                 <header class="cluster">
                     <h2>"Current status"</h2>
                     <span class="meta grow truncate">{origin}</span>
                     {render_chat_copy(chat_text)}
-                    {edit("Edit current status", "edit-status")}
+                    {self.render_edit_button("Edit current status", "edit-status")}
                 </header>
-                {current_status}
-                {draft("current status", Submission::to::<WriteStand>(), |drafts| drafts.status)}
+                {text}
+                {self.offer_draft("current status", Submission::to::<WriteStand>(), |drafts| drafts.status)}
             </div>
+        }
+        .into_any()
+    }
+
+    fn render_next_step(self) -> AnyView {
+        let chips = self.chips();
+        view! {
             <div>
                 <header class="cluster">
                     <h2 class="grow">"Next step"</h2>
-                    {edit("Edit next step", "edit-next-step")}
+                    {self.render_edit_button("Edit next step", "edit-next-step")}
                 </header>
-                {move || render_field(summary.get().next_step, "No next step yet.", MAX_SHORT_TEXT_CHARS, chips)}
-                {draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step)}
+                {move || render_field(self.written.get().next_step, MAX_SHORT_TEXT_CHARS, chips)}
+                {self.offer_draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step)}
             </div>
-        </section>
+        }
+        .into_any()
     }
+
+    fn chips(self) -> Signal<Chips> {
+        Signal::derive(move || self.written.read().chips.clone())
+    }
+
+    /// `None` if the page shows all that the dialog has.
+    fn render_details_link(self) -> Option<AnyView> {
+        let is_description_shown = !self.description.read().is_empty();
+        let header = self.page.header.read();
+        let hides_description = !is_description_shown && !header.description.is_empty();
+        (hides_description || !header.labels.is_empty())
+            .then(|| dialog_button("Description", "link", "incident-details", &[]))
+    }
+
+    fn render_edit_button(self, label: &'static str, dialog: &'static str) -> AnyView {
+        let button =
+            move || self.can_edit.get().then(|| dialog_icon_button(Icon::Edit, label, dialog, &[]));
+        button.into_any()
+    }
+
+    fn offer_draft(
+        self,
+        field: &'static str,
+        action: Submission<CommandResult>,
+        choose: fn(Drafts) -> Option<String>,
+    ) -> AnyView {
+        let chips = self.chips();
+        let text = Memo::new(move |_| choose(self.drafts.get()));
+        (move || Some(render_draft(field, action, text.get()?, chips))).into_any()
+    }
+}
+
+fn render_add_button(text: &'static str, dialog: &str) -> AnyView {
+    let label = format!("Add {}", text.to_ascii_lowercase());
+    let href = dialog_url(dialog, &[]);
+    view! { <a class="button quiet" href=href aria-label=label>{icon(Icon::Plus)} {text}</a> }
+        .into_any()
 }
 
 fn render_draft(
@@ -120,18 +248,15 @@ fn render_draft(
 
 fn render_field(
     written: Option<WrittenView>,
-    placeholder: &'static str,
     limit: usize,
     chips: Signal<Chips>,
-) -> AnyView {
-    let Some(written) = written else {
-        return view! { <p class="meta">{placeholder}</p> }.into_any();
-    };
+) -> Option<AnyView> {
+    let written = written?;
     let warning =
         written.marked.map(|_| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"));
     let cites = list_ids(&written.text.0);
     let text = render_start(&written.text.0, limit, |start| checked_prose(start, &cites, chips));
-    view! { {text} {warning} }.into_any()
+    Some(view! { {text} {warning} }.into_any())
 }
 
 /// The start that is shown may end before the citations, and the overview has no Markdown parser.

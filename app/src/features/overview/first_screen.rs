@@ -1,0 +1,250 @@
+//! Draws the alert and the leads of its first pass, with the parts of "What changed".
+
+use crate::api::alerts::AlertScreen;
+use crate::features::changes::alert_chart::draw_alert_chart;
+use crate::features::changes::axis::Axis;
+use crate::features::changes::change_lines::{draw_change_lines, find_key};
+use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
+use crate::features::changes::map::draw_map;
+use api::alerts::{AlertChart, AlertView, FirstLeads};
+use api::changes::{Event, Sentence, Service, ServiceState, Windows};
+use evidence::display::format_count;
+use evidence::time::Window;
+use ledger::id::Slug;
+use ledger::state::State;
+use ledger::text::escape_html;
+use ledger::view::timeline;
+
+/// More would not fit on a laptop's screen beneath the chart.
+const MAX_LEADS: usize = 3;
+/// In pixels.
+const CHART_HEIGHT: f64 = 200.0;
+/// The chart always shows this much before the onset, where the trigger usually is.
+const LEAD_IN_SECS: i64 = 900;
+
+pub(crate) struct Scene<'a> {
+    pub slug: &'a Slug,
+    pub state: &'a State,
+    pub view: AlertView,
+    pub chart: Option<AlertChart>,
+    pub leads: Option<FirstLeads>,
+}
+
+impl Scene<'_> {
+    pub fn draw(&self) -> AlertScreen {
+        let mut screen = AlertScreen {
+            is_running: self.view.is_running,
+            has_onset: self.view.onset.is_some(),
+            ..AlertScreen::default()
+        };
+        let has_pass = self.state.alert().is_some_and(|alert| alert.deadline.is_some());
+        if !has_pass || !self.state.hypotheses.is_empty() {
+            screen.caption = self.draw_line();
+            return screen;
+        }
+        screen.is_first_screen = true;
+        screen.chart = self.chart.as_ref().and_then(|chart| chart.evidence);
+        screen.caption = self.draw_caption();
+        screen.plot = self.draw_plot().unwrap_or_default();
+        if let Some(leads) = &self.leads {
+            screen.leads = self.draw_leads(leads);
+            screen.others = describe_others(leads);
+            screen.map = draw_map(&list_involved(leads), &leads.view.edges, &self.link_changes());
+        }
+        if !self.view.skipped.is_empty() {
+            let skipped = escape_html(&self.view.skipped.join(" "));
+            screen.leads += &format!("<p class=\"scene meta\">{skipped}</p>");
+        }
+        screen
+    }
+
+    fn link_changes(&self) -> String {
+        format!("/i/{}/changes", self.slug)
+    }
+
+    /// Beside the hypotheses, the headline stays until one of them is the root cause.
+    fn draw_line(&self) -> String {
+        let has_cause = self.state.hypotheses.values().any(|hypothesis| hypothesis.cause.is_some());
+        let mut headline = String::new();
+        if !has_cause && let Some(leads) = &self.leads {
+            headline = draw_link(&self.link_changes(), &escape_html(&leads.headline));
+        }
+        format!(
+            "<h2>{}</h2>{}{headline}{}",
+            self.draw_name(),
+            self.draw_runbook(),
+            self.draw_onset()
+        )
+    }
+
+    fn draw_caption(&self) -> String {
+        let name = self.draw_name();
+        let runbook = self.draw_runbook();
+        let Some(chart) = &self.chart else {
+            return format!("<h2>{name}</h2>{runbook}{}", self.draw_onset());
+        };
+        // The chart has the time.
+        let onset = match self.state.qualify_onset() {
+            Some(origin) => format!("<span class=\"meta push\">Start of impact: {origin}</span>"),
+            None => String::new(),
+        };
+        let evidence = chart.evidence.map(|id| id.to_string()).unwrap_or_default();
+        let title = draw_link(&format!("/i/{}/{evidence}", self.slug), &escape_html(&chart.title));
+        format!(
+            "<div class=\"alert-name\"><h2>{title}</h2> <span class=\"meta\">{name}</span> {runbook}</div>\
+             <p><span class=\"figure\">{}</span> <span class=\"dim\">{}</span></p>{onset}",
+            escape_html(&chart.figure),
+            escape_html(&chart.comparison),
+        )
+    }
+
+    fn draw_name(&self) -> String {
+        escape_html(&self.state.alert().unwrap_or_default().name)
+    }
+
+    fn draw_runbook(&self) -> String {
+        let Some(url) = &self.view.runbook else { return String::new() };
+        format!("<a href=\"{}\" rel=\"external noopener noreferrer\">Runbook</a>", escape_html(url))
+    }
+
+    fn draw_onset(&self) -> String {
+        let Some(onset) = &self.view.onset else { return String::new() };
+        format!("<span class=\"meta push\">{}</span>", escape_html(onset))
+    }
+
+    fn draw_plot(&self) -> Option<String> {
+        let axis = self.choose_axis()?;
+        let changes = self.leads.iter().flat_map(|leads| &leads.view.events);
+        let changes: Vec<Event> = changes
+            .filter(|change| !self.state.is_lead_dismissed(&find_key(change)))
+            .cloned()
+            .collect();
+        let mut plot = String::new();
+        if let Some(chart) = &self.chart {
+            let drawing = draw_alert_chart(axis, chart, &changes, CHART_HEIGHT);
+            plot = format!("<div class=\"chart alert-plot\">{drawing}</div>");
+        }
+        Some(plot + &draw_change_lines(axis, &changes, &self.link_changes()))
+    }
+
+    /// From the baseline to the end of the alert's data. Before the first scan, the baseline is empty.
+    fn choose_axis(&self) -> Option<Axis> {
+        let onset = timeline::onset(self.state);
+        let scanned = self.leads.as_ref().and_then(|leads| leads.windows);
+        let Some(chart) = &self.chart else { return Some(Axis { windows: scanned?, onset }) };
+        let data = Window { start: chart.points.first()?.0, end: chart.points.last()?.0 };
+        let lead_in = onset.unwrap_or(chart.fired).min(chart.fired).plus_secs(-LEAD_IN_SECS);
+        let start = lead_in.max(data.start);
+        let baseline = match scanned {
+            Some(Windows { baseline, .. }) if baseline.end > data.start => {
+                Window { start: baseline.start.max(data.start), ..baseline }
+            }
+            _ => Window { start, end: start },
+        };
+        let incident = Window { start: start.max(baseline.end), end: data.end.max(chart.fired) };
+        Some(Axis { windows: Windows { baseline, incident }, onset })
+    }
+
+    fn draw_leads(&self, leads: &FirstLeads) -> String {
+        let shown = choose_rows(leads);
+        let mut lines = Vec::new();
+        if !leads.second_line.is_empty() {
+            lines.push(escape_html(&leads.second_line));
+        }
+        match shown.first().map(|service| service.state) {
+            Some(ServiceState::WithinNoise) => {
+                lines.push("These came nearest, but are within noise.".to_owned());
+            }
+            Some(_) => lines.push("Leads to check, not causes.".to_owned()),
+            None => {}
+        }
+        let mut html = format!(
+            "<header class=\"scene\"><h2 class=\"headline\">{}</h2><p>{}</p></header>",
+            escape_html(&leads.headline),
+            lines.join(" "),
+        );
+        if !shown.is_empty() {
+            let rows = shown.into_iter().zip(1..).map(|(row, rank)| self.draw_lead(row, rank));
+            html += &format!("<ol>{}</ol>", rows.collect::<String>());
+        }
+        html
+    }
+
+    fn draw_lead(&self, service: &Service, rank: u32) -> String {
+        let row = link_row(&self.link_changes(), &service.name);
+        let draw_fact = |sentence: &Sentence| {
+            format!(
+                "<p>{}{}</p>",
+                draw_link(&row, &draw_sentence(sentence)),
+                draw_start(service, sentence)
+            )
+        };
+        let mut facts = String::new();
+        for (position, sentence) in service.sentences.iter().enumerate() {
+            // There is room for the logs of only the first lead.
+            let is_change = sentence.key.is_empty();
+            if position == 0 || is_change || rank == 1 {
+                facts += &draw_fact(sentence);
+            }
+        }
+        let scanned = self.leads.as_ref().and_then(|leads| leads.windows);
+        let mut cell = String::new();
+        if let (Some(windows), Some(signal)) = (scanned, service.charts.first()) {
+            cell = draw_cell(Axis { windows, onset: timeline::onset(self.state) }, signal);
+        }
+        format!(
+            "<li class=\"svc\"><div class=\"svc-row\"><div class=\"svc-text\">\
+             <h3><span class=\"rank\">{rank}</span>{}<span class=\"meta\">{}</span></h3>\
+             {facts}</div>{cell}</div></li>",
+            draw_link(&row, &escape_html(&service.name)),
+            escape_html(&service.remark),
+        )
+    }
+}
+
+/// The first rows. If nothing stands out, those that came nearest replace those that only had a
+/// change, which the chart lists anyway.
+fn choose_rows(leads: &FirstLeads) -> Vec<&Service> {
+    let mut rows: Vec<&Service> = leads.view.services.iter().collect();
+    if rows.iter().any(|service| service.state == ServiceState::WithinNoise) {
+        rows.retain(|service| service.state == ServiceState::WithinNoise);
+    }
+    rows.truncate(MAX_LEADS);
+    rows
+}
+
+/// The leads that are shown, and the other services that stand out.
+fn list_involved(leads: &FirstLeads) -> Vec<Service> {
+    let mut involved = Vec::new();
+    for (position, service) in leads.view.services.iter().enumerate() {
+        let is_lead = position < MAX_LEADS && service.state != ServiceState::WithinNoise;
+        if is_lead || service.state == ServiceState::StandsOut {
+            involved.push(service.clone());
+        }
+    }
+    involved
+}
+
+/// When the measurement of a sentence began to move, if that is known.
+fn draw_start(service: &Service, sentence: &Sentence) -> String {
+    let signal = service.charts.iter().find(|signal| signal.shift.key == sentence.key);
+    match signal.and_then(|signal| signal.shift.began) {
+        Some(began) => format!(" <span class=\"meta\">began\u{a0}{}</span>", began.clock()),
+        None => String::new(),
+    }
+}
+
+fn describe_others(leads: &FirstLeads) -> String {
+    let more = leads.view.services.len() - choose_rows(leads).len();
+    match (more, leads.unchanged) {
+        (0, 0) => String::new(),
+        (0, 1) => "1 other service shows no clear change".to_owned(),
+        (0, unchanged) => format!("{unchanged} other services show no clear change"),
+        (more, _) => format!("{} to check", format_count(more, "more service")),
+    }
+}
+
+/// `content` is markup.
+fn draw_link(url: &str, content: &str) -> String {
+    format!("<a href=\"{}\">{content}</a>", escape_html(url))
+}
