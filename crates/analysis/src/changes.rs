@@ -11,10 +11,14 @@ mod client;
 mod deployment;
 mod deploys;
 mod describe;
+mod directory;
 mod events;
+mod figures;
 mod identity;
+mod interpretation;
 mod listing;
 mod logs;
+mod naming;
 mod onset;
 mod promql;
 mod query;
@@ -28,15 +32,22 @@ mod screen;
 mod select;
 mod series;
 mod services;
+mod settings;
+mod stopped;
+mod titles;
 mod track;
+mod versions;
 mod view;
+pub(crate) mod wording;
 
+pub use catalog::{CatalogError, CustomEntries};
 pub use client::{Interruption, Reply, Request, Transport};
 pub use deployment::find_deployment;
+pub use events::sort_events;
 pub use onset::{Onset, estimate_onset};
 pub use report::{Report, read_response};
 pub use request::{ScanRequest, suggest_matchers};
-pub use scan::{Limits, scan, scan_with_roles};
+pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
 
 use crate::registry::{Analysis, Context, Source, with_details};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
@@ -75,7 +86,15 @@ impl Analysis for ChangesAnalysis {
         Ok(vec![started])
     }
 
-    async fn analyze(&self, context: &dyn Context, _: &Params) -> Result<AnalysisResult, ApiError> {
+    async fn analyze(
+        &self,
+        context: &dyn Context,
+        params: &Params,
+    ) -> Result<AnalysisResult, ApiError> {
+        // It is too large for the details, which the page loads again and again during a scan.
+        if let Some(scan) = params.0.get("review") {
+            return interpretation::review(context, scan).await;
+        }
         let details = view::build(context).await?;
         let (view, comparisons) = (&details.leads, &details.services.comparisons);
         let mut result = with_details(&details)?;
