@@ -40,6 +40,9 @@ pub(super) struct Annotation {
     /// Set for patterns that someone explored, which are no scan for "What changed".
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_ad_hoc: bool,
+    /// Set for a page of a scan's search for settings, counted from 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub settings_page: Option<usize>,
 }
 
 /// The role of a request in its task.
@@ -79,6 +82,12 @@ impl Annotation {
         }
     }
 
+    /// Its list of words would make a poor title.
+    pub fn for_settings(self, page: usize) -> Self {
+        let title = "Logs about flags and settings".to_owned();
+        Self { title, settings_page: Some(page), ..self }
+    }
+
     /// `None` unless the explorer made the query.
     pub fn find(query: &Query) -> Option<Self> {
         query.ask.exploration()?;
@@ -109,8 +118,10 @@ pub fn find_search(query: &Query) -> Option<(LogSearch, Window)> {
 
 /// Whether the request quotes phrases from the samples of the result that it supports.
 pub fn counts_patterns(query: &Query) -> bool {
-    Annotation::find(query).is_some_and(|Annotation { part, task, .. }| {
-        matches!(part, Part::Counts | Part::Remainder) || matches!(task, Task::PatternValues { .. })
+    Annotation::find(query).is_some_and(|Annotation { part, task, settings_page, .. }| {
+        matches!(part, Part::Counts | Part::Remainder)
+            || matches!(settings_page, Some(1..))
+            || matches!(task, Task::PatternValues { .. })
     })
 }
 

@@ -59,6 +59,10 @@ impl Schema {
         Self { roles, ..self }
     }
 
+    pub(super) fn list_names(&self) -> impl Iterator<Item = &str> {
+        self.types.keys().map(String::as_str)
+    }
+
     /// The types as the mappings name them.
     pub(super) fn list_types(&self, field: &str) -> &[String] {
         self.types.get(field).map(Vec::as_slice).unwrap_or_default()

@@ -63,7 +63,7 @@ impl Planner<'_> {
     }
 
     /// The search's order. Lines with the same value of a sorted field come newest first.
-    fn build_sort(&self) -> Result<Vec<Value>, String> {
+    pub(in crate::explore) fn build_sort(&self) -> Result<Vec<Value>, String> {
         let LogSearch { sort, time_field, .. } = self.search;
         let order = if sort.is_ascending { Order::Ascending } else { Order::Descending };
         if sort.field.is_empty() || sort.field == *time_field {

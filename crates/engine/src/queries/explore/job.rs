@@ -46,7 +46,7 @@ pub(super) struct StartedTask {
     pub request: TaskRequest,
     /// Still to be sent.
     companion: Option<Query>,
-    schema: Schema,
+    pub schema: Schema,
 }
 
 /// Who carries out a task, and where. The actor has been authorized.
@@ -75,7 +75,9 @@ impl Job {
         let schema = self.load_schema(&request.search.index).await;
         let [onset, ..] = ledger::rules::milestone_times(&self.state).map(|milestone| milestone.at);
         let store = self.open(&self.state);
+        // The parts of a scan all have its window.
         if let Some(parent) = request.parent
+            && !self.is_scan
             && matches!(request.task, Task::Patterns { .. } | Task::Fields { .. })
             && let Some(active) = explore::find_active_window(&store, parent, onset).await
         {
@@ -140,6 +142,28 @@ impl Job {
         Ok(main)
     }
 
+    /// Sends the pages of a scan's search for settings, each of which is planned from those before.
+    pub async fn search_settings(
+        &self,
+        request: &TaskRequest,
+        schema: &Schema,
+        scan: EvidenceId,
+    ) -> Result<(), ApiError> {
+        let TaskRequest { search, window, .. } = request;
+        let planner = Planner { search, window: *window, schema, onset: None, all_indices: &[] };
+        let mut state = self.engine.state(&self.ledger).await?;
+        for page in 0.. {
+            let alternatives =
+                hold_memory(planner.plan_settings(&self.open(&state), scan, page)).await;
+            if alternatives.is_empty() || page > 0 && self.should_stop(&state, scan) {
+                break;
+            }
+            let query = self.choose(alternatives).await?;
+            state = self.send_round(scan, vec![query], &format!("settings-{page}")).await?;
+        }
+        Ok(())
+    }
+
     /// Empty if the source cannot be asked. Requests then take forms that work for most fields.
     async fn load_schema(&self, index: &str) -> Schema {
         let sources = &self.engine.sources;
@@ -182,7 +206,7 @@ impl Job {
     /// Sends further requests of a result, waits for them and for the result, and returns the state
     /// after that. A part that cannot be sent is left for the result's reader to report. `round` goes
     /// into the command IDs.
-    async fn send_round(
+    pub async fn send_round(
         &self,
         result: EvidenceId,
         queries: Vec<Query>,

@@ -1,10 +1,12 @@
-//! The scan of logs for "What changed". It compares the patterns of all lines with a baseline, and
-//! then their fields and their slowest lines, as probes of that result.
+//! The scan of logs for "What changed". It compares the patterns of all lines with a baseline. As
+//! probes of that result, and at the same time, it searches for lines that change a setting, and
+//! compares the fields of the windows and of the slowest lines.
 
 use super::job::{Job, StartedTask, TaskRequest};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
+use analysis::explore::Schema;
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
@@ -86,36 +88,67 @@ impl Job {
         };
         self.engine.set_progress(&self.ledger, evidence, Some(String::new())).await;
         let _ = on_queued.send(Ok(patterns.main.clone()));
-        // The view reports what is missing after an error.
-        let _ = self.finish_scan(patterns, baseline).await;
+        self.finish_scan(patterns, evidence, baseline).await;
         self.engine.set_progress(&self.ledger, evidence, None).await;
     }
 
-    /// Finishes the patterns, and then compares the fields.
-    async fn finish_scan(&self, patterns: StartedTask, baseline: Window) -> Result<(), ApiError> {
-        let of_patterns = patterns.request.clone();
-        let RunStarted::InLine { evidence: result, .. } = self.finish(patterns).await? else {
-            return Ok(());
-        };
-        for (step, selection) in [
-            ("fields", Selection::Window(Baseline::Window(baseline))),
-            ("slowest", Selection::Slowest(String::new())),
-        ] {
-            let state = self.engine.state(&self.ledger).await?;
-            if self.should_stop(&state, result) {
-                break;
-            }
-            let command_id = ids::derive_command(&self.command_id, step);
-            let job = Self { state, command_id, ..self.clone() };
-            let task = Task::Fields { selection };
-            job.run(TaskRequest { task, parent: Some(result), ..of_patterns.clone() }).await?;
+    /// Errors are dropped, because the view reports whatever is missing.
+    async fn finish_scan(&self, patterns: StartedTask, result: EvidenceId, baseline: Window) {
+        let request = patterns.request.clone();
+        let schema = patterns.schema.clone();
+        let (finished, ..) = tokio::join!(
+            Box::pin(self.finish(patterns)),
+            Box::pin(self.add_probes(&request, &schema, result, baseline)),
+        );
+        // A smaller sample has replaced the result, which had nothing added if it was too large itself.
+        if let Ok(RunStarted::InLine { evidence, .. }) = finished
+            && evidence != result
+        {
+            let command_id = ids::derive_command(&self.command_id, "replaced");
+            let job = Self { command_id, ..self.clone() };
+            Box::pin(job.add_probes(&request, &schema, evidence, baseline)).await;
         }
+    }
+
+    async fn add_probes(
+        &self,
+        request: &TaskRequest,
+        schema: &Schema,
+        result: EvidenceId,
+        baseline: Window,
+    ) {
+        let changed = Selection::Window(Baseline::Window(baseline));
+        let slowest = Selection::Slowest(String::new());
+        let _ = tokio::join!(
+            self.search_settings(request, schema, result),
+            self.compare_fields(request, result, changed, "fields"),
+            self.compare_fields(request, result, slowest, "slowest"),
+        );
+    }
+
+    /// Waits for the first sample, so that a source that fails it is spared more. `step` goes into the
+    /// command IDs.
+    async fn compare_fields(
+        &self,
+        request: &TaskRequest,
+        result: EvidenceId,
+        selection: Selection,
+        step: &str,
+    ) -> Result<(), ApiError> {
+        let state = self.send_round(result, Vec::new(), step).await?;
+        if self.should_stop(&state, result) {
+            return Ok(());
+        }
+        let command_id = ids::derive_command(&self.command_id, step);
+        let job = Self { state, command_id, ..self.clone() };
+        let task = Task::Fields { selection };
+        job.run(TaskRequest { task, parent: Some(result), ..request.clone() }).await?;
         Ok(())
     }
 
     /// Whether the patterns failed, someone has since cancelled a request of the stream, or the source
     /// is stressed.
-    fn should_stop(&self, state: &State, result: EvidenceId) -> bool {
+    pub(super) fn should_stop(&self, state: &State, result: EvidenceId) -> bool {
         let summary = state.evidence.get(&result).and_then(|record| record.summary());
         let has_failed = summary.is_none_or(|summary| summary.reason.is_some());
         let is_cancelled = state.evidence.range(result..).any(|(_, record)| {

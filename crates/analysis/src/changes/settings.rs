@@ -1,0 +1,219 @@
+//! Turns the log lines that give a flag or setting a value into changes, and keeps the one-off ones.
+//!
+//! The lines of one service and setting are taken in the order of time. Those with the same values
+//! that follow closely on different instances are one *occasion*. A setting is dropped if its occasions
+//! are many or evenly spaced. A line that only states a value is dropped if that is the value before, or
+//! if its program is starting.
+//!
+//! For example, `mail-01` and `mail-02` log `Flag beta updated: 5 -> 50` a second apart, which is one
+//! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
+
+use super::titles::{find_instance, name_instance};
+use crate::explore::settings::{Assignment, SettingLines, load_setting_lines, read_assignments};
+use crate::record;
+use crate::registry::EvidenceStore;
+use api::changes::{Event, EventKind, Instance};
+use api::explore::{LineRef, Severity};
+use evidence::display::format_count;
+use evidence::telemetry::{FieldRole, normalize_service};
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Instances poll for a change, commonly at up to five minutes.
+const SPREAD_SECS: i64 = 300;
+/// Lines without a host may be those of several instances, or periodic. Most polls are within this time.
+const HOSTLESS_SPREAD_SECS: i64 = 60;
+/// One instance may log a change twice, from two components.
+const REPEAT_SECS: i64 = 2;
+/// A rollout in steps and its reversal take this many. More are the work of a program.
+const MAX_OCCASIONS: usize = 5;
+/// Occasions are periodic if the longest pause between them is at most this times the shortest.
+const MAX_PERIOD_RATIO: f64 = 1.2;
+/// A program that states this many settings within `LISTING_SECS` is listing them as it starts.
+const MIN_LISTED_SETTINGS: usize = 3;
+const LISTING_SECS: i64 = 10;
+/// An instance is starting for this long before and after it was seen with a new version.
+const STARTUP_SECS: i64 = 120;
+/// A reload of a whole file must not crowd out the deploys.
+const MAX_EVENTS: usize = 15;
+const MAX_NAMED_INSTANCES: usize = 3;
+
+/// One assignment in one line.
+struct Logged {
+    assignment: Assignment,
+    title: String,
+    line: LineRef,
+    at: Micros,
+    /// Either may be empty.
+    service: String,
+    host: String,
+}
+
+/// The lines in which the instances of a service logged one change.
+struct Occasion<'a> {
+    first: &'a Logged,
+    /// When each first logged it.
+    hosts: BTreeMap<&'a str, Micros>,
+}
+
+/// The changes in the search that supports a scan, newest first. Adds to `skipped` what it left out.
+pub(super) async fn find_events(
+    store: &dyn EvidenceStore,
+    scan: EvidenceId,
+    instances: &[Instance],
+    skipped: &mut Vec<String>,
+) -> Vec<Event> {
+    let found = load_setting_lines(store, scan).await;
+    if let Some(why) = &found.failure {
+        skipped.push(format!("The search for changed settings is incomplete: {why}."));
+    } else if let Some(at) = found.unsearched_before {
+        skipped.push(format!("Changed settings were sought only back to {} UTC.", at.day_time()));
+    }
+    let mut events = list_events(&read_lines(&found, instances), instances);
+    if events.len() > MAX_EVENTS {
+        let count = format_count(events.len() - MAX_EVENTS, "earlier changed setting");
+        skipped.push(format!("Left out {count}."));
+        events.truncate(MAX_EVENTS);
+    }
+    events
+}
+
+/// In the order of time.
+fn read_lines(
+    SettingLines { lines, roles, .. }: &SettingLines,
+    instances: &[Instance],
+) -> Vec<Logged> {
+    let mut logged = Vec::new();
+    for line in lines.iter().filter(|line| line.severity != Severity::Error) {
+        let Some(at) = line.at else { continue };
+        let host = record::find(line, roles, FieldRole::Origin).map_or("", |(_, host)| host);
+        let service = match find_instance(host, instances) {
+            Some(instance) if line.service.is_empty() => instance.service.clone(),
+            _ => normalize_service(&line.service),
+        };
+        for assignment in read_assignments(&line.message, &line.fields) {
+            // Without the name of a setting, only the service says what the line is about.
+            let origin = if assignment.has_name() || service.is_empty() {
+                "logged".to_owned()
+            } else {
+                format!("logged by {service}")
+            };
+            logged.push(Logged {
+                title: format!("{} ({origin})", assignment.describe(&line.message)),
+                assignment,
+                line: line.id,
+                at,
+                service: service.clone(),
+                host: host.to_owned(),
+            });
+        }
+    }
+    logged.sort_by_key(|one| one.at);
+    logged
+}
+
+/// Newest first.
+fn list_events(logged: &[Logged], instances: &[Instance]) -> Vec<Event> {
+    let mut settings: BTreeMap<(&str, &str), Vec<&Logged>> = BTreeMap::new();
+    for one in logged {
+        settings.entry((&one.service, &one.assignment.name)).or_default().push(one);
+    }
+    let mut events = Vec::new();
+    for lines in settings.values() {
+        let occasions = list_occasions(lines);
+        if occasions.len() > MAX_OCCASIONS || is_periodic(&occasions) {
+            continue;
+        }
+        for (position, occasion) in occasions.iter().enumerate() {
+            let first = occasion.first;
+            // Of two lines that only state the same value, nothing shows that the first changed it.
+            let previous = occasions.get(position.checked_sub(1).unwrap_or(1));
+            let is_repeated = previous
+                .is_some_and(|other| other.first.assignment.has_same_value(&first.assignment));
+            if first.assignment.is_change
+                || !(is_repeated || is_at_startup(first, logged, instances))
+            {
+                events.push(occasion.to_event(instances));
+            }
+        }
+    }
+    events.sort_by_key(|event| std::cmp::Reverse(event.at));
+    events
+}
+
+fn list_occasions<'a>(lines: &[&'a Logged]) -> Vec<Occasion<'a>> {
+    let mut occasions: Vec<Occasion<'a>> = Vec::new();
+    for &line in lines {
+        let includes = |occasion: &&mut Occasion<'a>| {
+            let end = match occasion.hosts.get(line.host.as_str()) {
+                Some(at) if line.host.is_empty() => at.plus_secs(HOSTLESS_SPREAD_SECS),
+                Some(at) => at.plus_secs(REPEAT_SECS),
+                None => occasion.first.at.plus_secs(SPREAD_SECS),
+            };
+            occasion.first.assignment == line.assignment && line.at <= end
+        };
+        match occasions.iter_mut().rfind(includes) {
+            Some(occasion) => {
+                occasion.hosts.entry(&line.host).or_insert(line.at);
+            }
+            None => {
+                let hosts = [(line.host.as_str(), line.at)].into();
+                occasions.push(Occasion { first: line, hosts });
+            }
+        }
+    }
+    occasions
+}
+
+/// Whether at least three occasions have the same values and even pauses. A rollout on a schedule is
+/// evenly spaced too, but its values differ.
+fn is_periodic(occasions: &[Occasion<'_>]) -> bool {
+    let mut pauses = Vec::new();
+    for (earlier, later) in occasions.iter().zip(occasions.iter().skip(1)) {
+        if earlier.first.assignment != later.first.assignment {
+            return false;
+        }
+        pauses.push(later.first.at.secs() - earlier.first.at.secs());
+    }
+    pauses.sort_unstable();
+    match pauses.as_slice() {
+        [shortest, .., longest] => *longest as f64 <= MAX_PERIOD_RATIO * *shortest as f64,
+        _ => false,
+    }
+}
+
+fn is_at_startup(line: &Logged, logged: &[Logged], instances: &[Instance]) -> bool {
+    let is_within = |at: Micros, secs: i64| (at.secs() - line.at.secs()).abs() <= secs;
+    let beside = logged.iter().filter(|other| {
+        other.service == line.service
+            && other.host == line.host
+            && is_within(other.at, LISTING_SECS)
+    });
+    let names: BTreeSet<&str> = beside.map(|other| other.assignment.name.as_str()).collect();
+    let own = instances.iter().filter(|instance| instance.service == line.service);
+    names.len() >= MIN_LISTED_SETTINGS
+        || own.filter_map(|instance| instance.deployed).any(|at| is_within(at, STARTUP_SECS))
+}
+
+impl Occasion<'_> {
+    fn to_event(&self, instances: &[Instance]) -> Event {
+        let Logged { title, line, at, service, .. } = self.first;
+        let hosts = self.hosts.keys().filter(|host| !host.is_empty());
+        let names: Vec<String> = hosts.map(|host| name_instance(host, instances)).collect();
+        Event {
+            kind: EventKind::Setting,
+            at: *at,
+            subject: service.clone(),
+            title: title.clone(),
+            detail: if names.len() > MAX_NAMED_INSTANCES {
+                format!("{} instances", names.len())
+            } else {
+                names.join(", ")
+            },
+            evidence: Some(line.evidence),
+            row: usize::try_from(line.index).ok(),
+            ..Event::default()
+        }
+    }
+}

@@ -1,0 +1,108 @@
+// What a scan of logs makes of one-off lines about settings, and of errors with stack traces, on a real search engine.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { connect, describeSource } from "../browser/connected.mjs";
+import { until } from "../browser/desk.mjs";
+import { at, callSearch } from "./diagnosis-cases.mjs";
+
+const START = Date.parse(at("13:00"));
+const WINDOWS = { healthy_from: at("13:00"), healthy_to: at("13:08"), from: at("13:10"), to: at("13:20") };
+
+const line = (seconds, message, fields) => ({
+  "@timestamp": new Date(START + 1000 * seconds).toISOString(),
+  level: "info",
+  service: "mail",
+  host: "mail-01",
+  message,
+  ...fields,
+});
+const repeat = (count, make) => Array.from({ length: count }, (_, n) => make(n));
+
+/** Scans these lines and one ordinary line every two seconds. */
+async function scan(t, lines, properties = {}) {
+  const index = `settings${randomUUID().slice(0, 8)}`;
+  const url = `${process.env.LAB_SEARCH}/${index}`;
+  await callSearch(url, "PUT", JSON.stringify({ settings: { number_of_replicas: 0 }, mappings: { properties } }));
+  t.after(() => callSearch(url, "DELETE"));
+  const documents = [...repeat(600, (n) => line(2 * n, `delivered in ${n % 50} ms`)), ...lines];
+  await callSearch(`${url}/_bulk?refresh=true`, "POST", documents.map((one) => `{"index":{}}\n${JSON.stringify(one)}\n`).join(""));
+  const { rest, read, ada, slug } = await connect(t, { logs: describeSource("search", process.env.LAB_SEARCH, `index = "${index}"`) });
+  await rest.call("/analyses/queries", { analysis: "changes", stream: "logs", ...WINDOWS });
+  const result = await until("the scan", async () => {
+    const changes = await rest.call("/analyses/changes");
+    return !changes.pending && changes;
+  });
+  return { rest, read, ada, slug, result, titles: result.changes.map(({ title }) => title).sort() };
+}
+
+for (const type of ["text", "keyword"]) {
+  test(`a flag that each instance logs between the windows is one change that cites its line, in a ${type} field`, async (t) => {
+    const message = "Flag mail.short-links updated: 5 -> 50";
+    const { rest, result } = await scan(t, [line(540, message, { host: "mail-02" }), line(547, message)], { message: { type } });
+    assert.deepEqual(result.warnings, []);
+    const [{ cite, ...change }, ...others] = result.changes;
+    assert.deepEqual([change, others], [{ kind: "setting", at: "2026-09-10T13:09:00Z", title: "Flag mail.short-links 5 → 50 (logged)", detail: "mail-01, mail-02" }, []]);
+    const [id, number] = cite.split(":");
+    const cited = (await rest.call(`/evidence/${id}`)).data.lines[number - 1];
+    assert.match(JSON.stringify(cited), /short-links updated.*mail-02/);
+  });
+}
+
+test("settings are found behind thousands of other changes, and in fields", async (t) => {
+  const { titles, result } = await scan(t, [
+    line(-600, "Config cache.ttl changed from 60 to 1"),
+    line(100, "audit", { action: "toggled", flag: "beta", old_value: "off", new_value: "on" }),
+    line(101, "Raised the pool size from 10 to 50"),
+    ...repeat(3000, (n) => line(n / 3, `order ${n} changed from paid to shipped`)),
+  ]);
+  assert.deepEqual(titles, ["Flag beta off → on (logged)", "Setting cache.ttl 60 → 1 (logged)", "Setting pool size 10 → 50 (logged)"]);
+  assert.deepEqual(result.warnings, []);
+});
+
+test("periodic lines, a controller's steps and the settings listed at a start are no changes", async (t) => {
+  const { titles } = await scan(t, [
+    ...repeat(4, (n) => line(300 * n, "Config routes.yaml updated")),
+    ...repeat(2, (n) => line(7 + 600 * n, "Flag beta set to true")),
+    ...repeat(9, (n) => line(11 * n * n, `Concurrency limit changed from ${n} to ${n + 1}`)),
+    ...["a", "b", "c"].map((name) => line(450, `Property ${name}.size set to 1`)),
+    ...[5, 20, 50].map((share, n) => line(200 * n + 30, `Flag ramp changed to ${share}`)),
+  ]);
+  assert.deepEqual(titles, ["Flag ramp set to 20 (logged)", "Flag ramp set to 5 (logged)", "Flag ramp set to 50 (logged)"]);
+});
+
+test("the value of a secret is neither in the result nor on the page", async (t) => {
+  const { titles, result, read } = await scan(t, [line(540, "Setting smtp.password changed from swordfish to haddock")]);
+  assert.deepEqual(titles, ["Setting smtp.password changed (logged)"]);
+  assert.doesNotMatch(JSON.stringify(result) + (await read("changes")), /swordfish|haddock/);
+});
+
+test("errors with one message and frame are told apart by their root exceptions", async (t) => {
+  const fail = (cause, period) => (n) =>
+    line(610 + period * n, "Servlet threw an exception while it was handling a request that some client had sent to it", {
+      level: "error",
+      stack_trace: `java.lang.IllegalStateException: failed\n\tat com.shop.Api.get(Api.java:1)\nCaused by: ${cause}\n\tat com.shop.Prices.load(Prices.java:2)`,
+    });
+  const { result, ada, slug, rest } = await scan(t, [...repeat(60, fail("java.net.SocketTimeoutException: Read timed out", 9)), ...repeat(30, fail("java.io.EOFException: closed", 18))]);
+  const [sentence] = result.services[0].sentences;
+  assert.deepEqual(sentence, { text: "New error SocketTimeoutException: Read timed out, in Prices.load", detail: "60 lines", cite: result.patterns[0].cite });
+
+  const dismiss = async (key) => {
+    await ada.send("dismiss-lead", { slug, key });
+    return (await rest.call("/analyses/changes")).patterns.map(({ exception }) => exception);
+  };
+  const { frame, template } = result.patterns[0];
+  assert.deepEqual(await dismiss(`pattern java.io.EOFException ${frame} ${template}`), ["java.net.SocketTimeoutException"]);
+  // The key that release 0.3.0 stored.
+  assert.deepEqual(await dismiss(`pattern ${frame} ${template}`), []);
+});
+
+test("an error whose traceback was shipped line by line names its exception", async (t) => {
+  const fail = (n) => [
+    line(610 + 9 * n, `Exception on /v1/mails/${n} [POST]`, { level: "error" }),
+    ...["Traceback (most recent call last):", '  File "/app/mail.py", line 3, in send', "KeyError: 'to'"].map((text) => line(610 + 9 * n, text, { level: undefined })),
+  ];
+  const { result } = await scan(t, repeat(60, fail).flat());
+  assert.equal(result.services[0].sentences[0].text, "New error KeyError: 'to'");
+});
