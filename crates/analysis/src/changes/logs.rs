@@ -1,10 +1,21 @@
 //! Picks leads from the log explorer's comparison of two windows.
+//!
+//! A pattern is a lead if its rate changed significantly, or if it is a new error with a few lines. A
+//! field is one if it sets the window's lines, or their slowest, apart. For example, `timeout <*>` with
+//! 40 lines against none is a lead, and so is `region: north` in 60% of the lines against 5%.
 
+mod sentence;
+
+pub(super) use sentence::{describe, has_stopped};
+
+use super::settings;
+use super::titles::find_instance;
 use super::view::to_key;
-use crate::explore::{find_comparison, read};
+use crate::explore::{describe_members, find_comparison, read};
 use crate::registry::Context;
 use api::changes::{
-    ChangesView, FieldLead, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE, Windows,
+    ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,
+    Windows,
 };
 use api::error::ApiError;
 use api::explore::{
@@ -13,14 +24,17 @@ use api::explore::{
 };
 use evidence::display::format_grouped;
 use evidence::query::Query;
-use evidence::telemetry::FieldRole;
+use evidence::telemetry::{FieldRole, normalize_service};
 use ledger::id::EvidenceId;
+use ledger::state::State;
 
+/// The page lists them all, and the explorer has the rest.
 const MAX_PATTERNS: usize = 8;
 /// What has ended says less about an incident than what has begun.
 const MAX_DECLINING_PATTERNS: usize = 2;
 /// A new error counts even if it is too rare for a statistical test.
 const MIN_NEW_ERRORS: u64 = 3;
+/// Both comparisons together then take as many rows as the patterns.
 const MAX_FIELDS_PER_COMPARISON: usize = 4;
 /// The patterns, and two comparisons of fields.
 const STEPS: usize = 3;
@@ -30,41 +44,33 @@ pub(super) fn find_windows(query: &Query) -> Option<Windows> {
     Some(Windows { baseline: find_comparison(query)?, incident: query.window })
 }
 
-/// Adds the leads of a scan to `view`, and completes its status.
+/// Adds the leads of a scan to `view`, and completes its status. Returns the settings that changed.
 pub(super) async fn add_leads(
     context: &dyn Context,
     scan: &mut Scan,
     view: &mut ChangesView,
-) -> Result<(), ApiError> {
+    instances: &[Instance],
+) -> Result<Vec<Event>, ApiError> {
     // Read first, so that a scan that ends meanwhile is not taken for complete too early.
     let mut is_running = context.read_progress(scan.evidence).await.is_some();
     let Exploration { evidence, status, notices, supporting, content, .. } =
         read(context.evidence(), scan.evidence).await?;
     is_running |= status == Status::Pending;
-    let (mut done, mut skipped) = (0, notices);
+    let mut done = 0;
+    let mut skipped = notices;
+    let events = settings::find_events(context.evidence(), evidence, instances, &mut skipped).await;
     if let Content::Patterns(patterns) = content {
         scan.coverage = describe_coverage(&patterns);
         if patterns.baseline.is_some_and(|(_, size)| size.total == 0) {
             scan.status =
                 ScanStatus::Stopped("the baseline has no lines. Choose another".to_owned());
-            return Ok(());
+            return Ok(events);
         }
-        let (declining, growing): (Vec<_>, Vec<_>) =
-            (patterns.patterns.into_iter()).filter(is_lead).partition(|it| {
-                matches!(it.change, Some(Change::Gone | Change::PossiblyGone | Change::Shrunk))
-            });
-        // A release that rewords a rare error is no sign of an outage.
-        let frequent = patterns.baseline.map_or(0, |(_, size)| size.total / 100);
-        let mut errors = declining.iter().filter(|it| it.severity == Severity::Error);
-        if errors.any(|it| it.current.count == 0 && it.baseline.count > frequent) {
+        if has_unhealthy_baseline(&patterns) {
             skipped.push(UNHEALTHY_BASELINE.to_owned());
         }
-        let changed = growing.into_iter().chain(declining.into_iter().take(MAX_DECLINING_PATTERNS));
-        view.patterns.extend(changed.take(MAX_PATTERNS).map(|pattern| PatternLead {
-            key: to_key(&format!("pattern {} {}", pattern.frame, pattern.template)),
-            evidence,
-            pattern,
-        }));
+        let rows = choose_patterns(patterns.patterns);
+        view.patterns.extend(to_leads(context, evidence, rows, instances).await);
         done += 1;
     }
     let window = Selection::Window(Baseline::Window(scan.windows.baseline));
@@ -86,12 +92,84 @@ pub(super) async fn add_leads(
         [Some(changed), slow] => add_fields(changed, slow.unwrap_or_default(), &mut view.fields),
         _ => skipped.push("Fields were not compared. Scan the logs again to add them.".to_owned()),
     }
-    (scan.status, scan.skipped) = match status {
-        Status::Failed(why) => (ScanStatus::Stopped(why), Vec::new()),
-        _ if is_running => (ScanStatus::Running { done, total: STEPS }, Vec::new()),
-        _ => (ScanStatus::Complete, skipped),
+    scan.status = match status {
+        Status::Failed(why) => ScanStatus::Stopped(why),
+        _ if is_running => ScanStatus::Running { done, total: STEPS },
+        _ => ScanStatus::Complete,
     };
-    Ok(())
+    if scan.status == ScanStatus::Complete {
+        scan.skipped = skipped;
+    }
+    Ok(events)
+}
+
+/// The name of the row that a pattern counts for: that of its most frequent service.
+pub(super) fn find_service(lead: &PatternLead) -> Option<String> {
+    lead.pattern.services.first().map(|name| normalize_service(name))
+}
+
+fn is_declining(pattern: &PatternRow) -> bool {
+    matches!(pattern.change, Some(Change::Gone | Change::PossiblyGone | Change::Shrunk))
+}
+
+/// Whether an error with over 1% of the baseline's lines has ended. A release that rewords a rarer one
+/// is no sign of an outage.
+fn has_unhealthy_baseline(view: &PatternsView) -> bool {
+    let frequent = view.baseline.map_or(0, |(_, size)| size.total / 100);
+    let mut ended = view.patterns.iter().filter(|row| is_declining(row) && row.current.count == 0);
+    ended.any(|row| row.severity == Severity::Error && row.baseline.count > frequent)
+}
+
+/// What has begun comes first, but leaves room for what has ended.
+fn choose_patterns(patterns: Vec<PatternRow>) -> Vec<PatternRow> {
+    let (mut declining, mut growing): (Vec<_>, Vec<_>) =
+        patterns.into_iter().filter(is_lead).partition(is_declining);
+    declining.truncate(MAX_DECLINING_PATTERNS);
+    growing.truncate(MAX_PATTERNS - declining.len());
+    growing.append(&mut declining);
+    growing
+}
+
+/// Completes each row from its sampled lines: a host stands for its service, and the example gains
+/// the root exception, if that is in another field or line than the message.
+async fn to_leads(
+    context: &dyn Context,
+    evidence: EvidenceId,
+    rows: Vec<PatternRow>,
+    instances: &[Instance],
+) -> Vec<PatternLead> {
+    let store = context.evidence();
+    let members = describe_members(store, evidence, &rows).await;
+    let mut leads = Vec::new();
+    for (mut pattern, members) in rows.into_iter().zip(members) {
+        if pattern.services.is_empty() {
+            for host in members.hosts.iter().filter_map(|host| find_instance(host, instances)) {
+                if !pattern.services.contains(&host.service) {
+                    pattern.services.push(host.service.clone());
+                }
+            }
+        }
+        // The key must not depend on what a sample happens to hold.
+        let key = choose_key(store.state(), &pattern);
+        if let Some(cause) = members.cause {
+            if !cause.message.is_empty() {
+                let first_line = pattern.example.lines().next().unwrap_or_default();
+                pattern.example = format!("{first_line}\n{}: {}", cause.exception, cause.message);
+            }
+            pattern.exception = cause.exception;
+        }
+        leads.push(PatternLead { key, evidence, pattern });
+    }
+    leads
+}
+
+/// Keys of releases up to 0.3.0 lack the exception. Such a key stays in use while it is dismissed.
+fn choose_key(state: &State, PatternRow { exception, frame, template, .. }: &PatternRow) -> String {
+    let earlier = to_key(&format!("pattern {frame} {template}"));
+    if state.is_lead_dismissed(&earlier) {
+        return earlier;
+    }
+    to_key(&format!("pattern {exception} {frame} {template}"))
 }
 
 fn is_lead(pattern: &PatternRow) -> bool {
@@ -104,17 +182,19 @@ fn list_fields(evidence: EvidenceId, fields: FieldsView) -> Vec<FieldLead> {
     let FieldsView { differences, selection_label, others_label, .. } = fields;
     // One long request is no change.
     let is_trace = |field: &str| FieldRole::TraceId.rank(field).is_some();
-    let leads =
-        differences.into_iter().filter(|it| !is_trace(&it.value.filter.field)).map(|difference| {
-            FieldLead {
+    let mut leads = Vec::new();
+    for difference in differences {
+        if !is_trace(&difference.value.filter.field) {
+            leads.push(FieldLead {
                 key: to_key(&format!("field {}", difference.value.filter.label())),
                 evidence,
                 difference,
                 selection_label: selection_label.clone(),
                 others_label: others_label.clone(),
-            }
-        });
-    leads.collect()
+            });
+        }
+    }
+    leads
 }
 
 /// Some lines are always the slowest, so what they share is a lead only if the lines have changed.

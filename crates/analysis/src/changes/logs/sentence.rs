@@ -1,0 +1,166 @@
+//! Words a log pattern as a sentence of its service's row.
+//!
+//! An error is named by its root exception, since the message around it is often a framework's:
+//! `New error SocketTimeoutException: Read timed out, in Prices.load`. Only the message is ever cut.
+
+use api::changes::{PatternLead, Sentence, Windows};
+use api::explore::{Change, PatternRow, Severity};
+use evidence::display::shorten;
+use evidence::stack_trace::describe_briefly;
+
+/// With an exception and its frame, this fills one line of a row.
+const MAX_MESSAGE_CHARS: usize = 80;
+/// A line is steady work from one in 20 seconds. A rarer one can pause for minutes by chance.
+const MIN_STEADY_LINES_PER_MINUTE: u64 = 3;
+/// It must also span most of the baseline. A burst, such as that of a startup, does not.
+const MIN_STEADY_SHARE: f64 = 0.5;
+/// A line has stopped once it is missing for as long as this many took in the baseline. By chance,
+/// that happens less than once in 20,000 times.
+const MIN_MISSED_LINES: f64 = 10.0;
+
+pub(in crate::changes) fn describe(lead: &PatternLead) -> Sentence {
+    let pattern = &lead.pattern;
+    let noun = match pattern.severity {
+        Severity::Error => "error",
+        Severity::Warn => "warning",
+        Severity::Info | Severity::Other => "log line",
+    };
+    let count = pattern.current.format_count();
+    let lines = format!("{count} line{}", if pattern.current.count == 1 { "" } else { "s" });
+    let before = pattern.baseline.format_count();
+    let compared = format!("{lines}, {before} in the baseline");
+    let (start, detail) = match (pattern.change, pattern.current.last) {
+        (Some(Change::Gone), _) => {
+            ("No longer logs".to_owned(), format!("{before} in the baseline"))
+        }
+        (Some(Change::PossiblyGone), _) => ("May no longer log".to_owned(), compared),
+        (Some(Change::Shrunk), Some(last)) if has_ended_early(pattern) => {
+            ("No longer logs".to_owned(), format!("last at {}", last.clock()))
+        }
+        (Some(Change::Shrunk), _) => (format!("Fewer {noun}s:"), compared),
+        (Some(Change::PossiblyNew), _) => (format!("Possibly new {noun}"), lines),
+        _ if pattern.baseline.count == 0 => (format!("New {noun}"), lines),
+        _ => (format!("More {noun}s:"), compared),
+    };
+    let name = name_pattern(pattern);
+    let place = if pattern.frame.is_empty() {
+        String::new()
+    } else {
+        format!(", in {}", name_frame(&pattern.frame))
+    };
+    let mut sentence = Sentence::default();
+    sentence.text = format!("{start} {name}{place}");
+    sentence.emphasis = name;
+    sentence.detail = detail;
+    sentence.key.clone_from(&lead.key);
+    sentence.citation = Some(lead.evidence.to_string());
+    sentence
+}
+
+/// Whether a line that is no error or warning was steady in the baseline, and has stopped.
+pub(in crate::changes) fn has_stopped(lead: &PatternLead, windows: Windows) -> bool {
+    let PatternRow { severity, baseline, current, change, .. } = &lead.pattern;
+    let Some((first, last)) = baseline.first.zip(baseline.last) else { return false };
+    let secs = windows.baseline.secs().max(1);
+    let is_steady = (last.secs() - first.secs()) as f64 >= MIN_STEADY_SHARE * secs as f64
+        && 60.0 * baseline.count as f64 >= MIN_STEADY_LINES_PER_MINUTE as f64 * secs as f64;
+    let silent_since = match (change, current.last) {
+        (Some(Change::Gone), _) => windows.incident.start,
+        (Some(Change::Shrunk), Some(last)) if has_ended_early(&lead.pattern) => last,
+        _ => return false,
+    };
+    let silent_secs = windows.incident.end.secs() - silent_since.secs();
+    let missed = baseline.count as f64 * silent_secs as f64 / secs as f64;
+    is_steady && missed >= MIN_MISSED_LINES && !matches!(severity, Severity::Error | Severity::Warn)
+}
+
+/// Whether the second half of the window has none of its lines. Only a count at the source shows that.
+fn has_ended_early(PatternRow { trend, current, .. }: &PatternRow) -> bool {
+    let second_half = trend.get(trend.len() / 2..).unwrap_or_default();
+    !current.is_estimate && !second_half.is_empty() && second_half.iter().all(|count| *count == 0)
+}
+
+/// The root exception with its own message, or else with the pattern's.
+fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) -> String {
+    let template = template.lines().next().unwrap_or_default().replace("<*>", "…");
+    if exception.is_empty() {
+        return shorten(template.trim(), MAX_MESSAGE_CHARS);
+    }
+    let title = format!("{exception}: ");
+    let own = example.lines().rev().find_map(|line| line.rsplit_once(&title));
+    let message = own.map_or(template.as_str(), |(_, message)| message);
+    let message = shorten(message.trim().trim_end_matches('.'), MAX_MESSAGE_CHARS);
+    // JavaScript's plain class would only repeat the word before it.
+    if exception == "Error" {
+        return message;
+    }
+    format!("{}: {message}", describe_briefly(exception, ""))
+}
+
+/// Without its package. The JVM calls a lambda in the method `load` `lambda$load$0`.
+fn name_frame(frame: &str) -> String {
+    let brief = describe_briefly("", frame);
+    match brief.split_once("lambda$") {
+        Some((class, lambda)) => format!("{class}{}", lambda.split('$').next().unwrap_or(lambda)),
+        None => brief,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use api::explore::Tally;
+    use evidence::time::{Micros, Window};
+    use ledger::id::EvidenceId;
+
+    fn lead(pattern: PatternRow) -> PatternLead {
+        PatternLead { key: String::new(), evidence: EvidenceId(1), pattern }
+    }
+
+    fn tally(count: u64, first: i64, last: i64) -> Tally {
+        let [first, last] = [first, last].map(|secs| Some(Micros::from_secs(secs)));
+        Tally { count, is_estimate: false, first, last }
+    }
+
+    #[test]
+    fn an_error_is_named_by_its_root_exception_and_frame() {
+        let template = "Servlet threw an exception ".repeat(20);
+        let sentence = describe(&lead(PatternRow {
+            example: format!("{template}\njava.net.SocketTimeoutException: Read timed out"),
+            template,
+            severity: Severity::Error,
+            exception: "java.net.SocketTimeoutException".to_owned(),
+            frame: "com.shop.Prices.lambda$load$0".to_owned(),
+            current: tally(35, 0, 9),
+            change: Some(Change::New),
+            ..PatternRow::default()
+        }));
+        assert_eq!(
+            sentence.text,
+            "New error SocketTimeoutException: Read timed out, in Prices.load"
+        );
+        assert_eq!(sentence.detail, "35 lines");
+    }
+
+    #[test]
+    fn only_a_steady_line_stops() {
+        let window =
+            |start| Window { start: Micros::from_secs(start), end: Micros::from_secs(start + 300) };
+        let windows = Windows { baseline: window(0), incident: window(600) };
+        let ended = |baseline| {
+            lead(PatternRow {
+                template: "Sent <*> for <*>".to_owned(),
+                baseline,
+                current: tally(4, 600, 603),
+                trend: vec![4, 0, 0, 0],
+                change: Some(Change::Shrunk),
+                ..PatternRow::default()
+            })
+        };
+        let steady = ended(tally(400, 1, 299));
+        assert!(has_stopped(&steady, windows));
+        assert_eq!(describe(&steady).text, "No longer logs Sent … for …");
+        assert_eq!(describe(&steady).detail, "last at 00:10:03");
+        assert!(!has_stopped(&ended(tally(400, 10, 30)), windows));
+    }
+}
