@@ -70,7 +70,7 @@ test("a scan of each source is one record, and together they show the leak withi
   assert.deepEqual(result.warnings, []);
   const { changes } = await rest.call("/analyses/changes?max_bytes=40000");
   const deploys = changes.filter(({ kind }) => kind === "deploy").map(({ title, labels }) => [title, labels.version]);
-  assert.deepEqual(deploys.sort(), [["checkout deployed", ["1.2.0", "1.3.0"]], ["payments deployed", ["1.2.0", "1.2.1"]]]);
+  assert.deepEqual(deploys.sort(), [["checkout 1.3.0 deployed", ["1.2.0", "1.3.0"]], ["payments 1.2.1 deployed", ["1.2.0", "1.2.1"]]]);
   const service = result.services.slice(0, 3).find(({ name }) => name === leak.cause_service);
   assert.deepEqual([service.state, service.changes.find(({ kind }) => kind === "deploy").after], ["stands_out", "1.3.0"]);
   assert.match(JSON.stringify([service.log, result.patterns]), /timeout exceeded when trying to connect/);

@@ -1,4 +1,10 @@
 //! Finds deploys: new values of the version labels of `*_info` metrics.
+//!
+//! A *unit* is what gets deployed, such as a job or a container of a workload. One query finds the units
+//! that had several versions in the last day, and another their versions at each step. A version that
+//! begins to run is a deploy, and a rollback if it has run before.
+//!
+//! For example, the steps `a a ab b b a` have a deploy of `b` at the third, and a rollback at the last.
 
 use super::client::{Client, Range};
 use super::events::Search;
@@ -8,70 +14,187 @@ use super::promql::{
     WORKLOAD_LABEL, join_matchers, join_with_or, match_any, match_labels, select, tag, write_label,
 };
 use super::series::{Labels, Series};
+use super::titles::Variant;
 use api::changes::{Event, EventKind, LabelChange};
 use evidence::telemetry::{LabelRole, POD_SUFFIX, Roles, VERSION_WORDS};
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Keeps a query that groups by them short.
 const MAX_VERSION_LABELS: usize = 40;
+/// The history of each is fetched, so this bounds the load on a source with many releases.
 const MAX_UNITS: usize = 50;
 /// A version that is missing from fewer steps than this may only have had failed scrapes.
 const MIN_ABSENT_STEPS: usize = 3;
 /// The info metrics of one process change within this time.
 const SAME_DEPLOY_SECS: i64 = 60;
+/// A service counts its requests in one of a few metrics, and each has many series to read.
 const MAX_ORDINARY_METRICS: usize = 3;
-const SUBJECT: &str = "deploys";
+pub(super) const SUBJECT: &str = "deploys";
 
 /// The versions that were running, by time.
 type History = BTreeMap<i64, BTreeSet<Labels>>;
-/// By metric and unit, each with the seconds between its samples.
-type Histories = BTreeMap<(String, Labels), (History, i64)>;
 
-pub(super) fn find_deploys(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Event> {
-    let (mut deploys, roles) = (Vec::<Event>::new(), &search.listing.roles);
-    let mut histories = Vec::from_iter(load_histories(client, search));
+/// What one metric says about the versions of one unit.
+struct UnitHistory {
+    metric: String,
+    unit: Labels,
+    history: History,
+    /// The seconds between the samples of the metric.
+    interval: i64,
+}
+
+/// A version began to run beside or instead of another.
+struct Replacement<'a> {
+    at: i64,
+    old: &'a Labels,
+    new: &'a Labels,
+}
+
+#[derive(Clone)]
+pub(super) struct Deploy {
+    /// Without a title.
+    pub event: Event,
+    pub variant: Variant,
+    /// Whether the old version kept running until the next deploy, or the end of the window.
+    pub is_partial: bool,
+    /// When each instance got the version. `versions` fills it.
+    pub instances: BTreeMap<String, Micros>,
+    /// The metric that shows it, the series of its unit within the scan's filter, and their interval.
+    pub metric: String,
+    pub selector: String,
+    interval: i64,
+}
+
+impl Deploy {
+    pub fn choose_lookback(&self, step: i64) -> i64 {
+        choose_lookback(step, self.interval)
+    }
+
+    /// The rollback in which these instances got the old version again. `None` without any.
+    pub fn reverse(
+        &self,
+        instances: BTreeMap<String, Micros>,
+        uncertainty_secs: i64,
+    ) -> Option<Self> {
+        let mut event = self.event.clone();
+        event.at = *instances.values().min()?;
+        event.uncertainty_secs = uncertainty_secs;
+        std::mem::swap(&mut event.before, &mut event.after);
+        for label in &mut event.labels {
+            std::mem::swap(&mut label.before, &mut label.after);
+        }
+        Some(Self {
+            event,
+            variant: Variant::Rollback,
+            is_partial: false,
+            instances,
+            ..self.clone()
+        })
+    }
+}
+
+/// A step must contain a sample, even if a scrape is a little late.
+fn choose_lookback(step: i64, interval: i64) -> i64 {
+    step.max(3 * interval / 2)
+}
+
+/// Where a source may have versions.
+pub(super) struct VersionLabels<'a> {
+    pub metrics: Vec<&'a str>,
+    /// The labels that name a unit, and those that hold a version.
+    pub units: Vec<&'a str>,
+    pub versions: Vec<&'a str>,
+}
+
+impl<'a> VersionLabels<'a> {
+    pub fn of(listing: &'a Listing) -> Self {
+        let is_version = |name: &&str| {
+            *name != "resource_version" && listing.roles.rank_version_label(name).is_some()
+        };
+        let mut versions =
+            Vec::from_iter(listing.list_labels().filter(is_version).take(MAX_VERSION_LABELS));
+        versions.extend(VERSION_WORDS);
+        let mut units: Vec<&str> = LabelRole::Deployable.names().to_vec();
+        units.extend(listing.roles.service.as_deref());
+        let is_relayed =
+            |label: &&str| RELAYED_SERVICE_LABELS.iter().any(|name| is_named(label, name));
+        units.extend(listing.list_labels().filter(is_relayed));
+        Self { metrics: list_versioned_metrics(listing), units, versions }
+    }
+}
+
+/// In the order of time.
+pub(super) fn find_deploys(
+    client: &mut Client<'_>,
+    search: &Search<'_>,
+    labels: &VersionLabels<'_>,
+) -> Vec<Deploy> {
+    let mut histories = load_histories(client, search, labels);
     // A program's own version says more than that of its runtime.
-    histories.sort_by_key(|((name, _), _)| !name.ends_with("build_info"));
-    for ((name, unit), (history, interval)) in &histories {
-        let subject = search.listing.identify(name, unit).service;
+    histories.sort_by_key(|history| !history.metric.ends_with("build_info"));
+    let mut deploys: Vec<Deploy> = Vec::new();
+    for history in &histories {
         let known = deploys.len();
-        for (at, old, new) in find_replacements(history) {
-            let step = search.far.filter(|far| at <= far.end).unwrap_or(search.near).step;
-            let (time, uncertainty_secs) = (Micros::from_secs(at), step + interval);
+        for deploy in history.list_deploys(search) {
+            let Event { at, uncertainty_secs, ref subject, .. } = deploy.event;
             let is_same = |other: &&mut Event| {
-                other.subject == subject
-                    && (other.at.secs() - at).abs() <= SAME_DEPLOY_SECS.max(uncertainty_secs)
+                other.subject == *subject
+                    && (other.at.secs() - at.secs()).abs() <= SAME_DEPLOY_SECS.max(uncertainty_secs)
             };
-            if let Some(other) = deploys.iter_mut().take(known).find(is_same) {
-                if time < other.at {
-                    (other.at, other.uncertainty_secs) = (time, uncertainty_secs);
+            match deploys.iter_mut().take(known).map(|other| &mut other.event).find(is_same) {
+                Some(other) if at < other.at => {
+                    other.at = at;
+                    other.uncertainty_secs = uncertainty_secs;
                 }
-                continue;
+                Some(_) => {}
+                None => deploys.push(deploy),
             }
+        }
+    }
+    deploys.sort_by_key(|deploy| deploy.event.at);
+    deploys
+}
+
+impl UnitHistory {
+    fn list_deploys(&self, search: &Search<'_>) -> Vec<Deploy> {
+        let Self { metric, unit, history, interval } = self;
+        let subject = search.listing.identify(metric, unit).service;
+        let matchers = match_unit(unit, search.listing);
+        let replacements = find_replacements(history);
+        let mut deploys = Vec::new();
+        for &Replacement { at, old, new } in &replacements {
+            let step = search.far.filter(|far| at <= far.end).unwrap_or(search.near).step;
             let has_run_before = history.range(..at).any(|(_, running)| running.contains(new));
-            let verb = if has_run_before { "rolled back" } else { "deployed" };
-            let labels = compare(old, new, roles);
+            let next = replacements.iter().find(|other| other.at > at);
+            let last_step = history.range(at..next.map_or(i64::MAX, |next| next.at)).next_back();
+            let labels = compare(old, new, &search.listing.roles);
             let (before, after) = labels.first().map(shorten_images).unwrap_or_default();
-            deploys.push(Event {
+            let event = Event {
                 kind: EventKind::Deploy,
-                at: time,
-                uncertainty_secs,
+                at: Micros::from_secs(at),
+                uncertainty_secs: step + interval,
                 subject: subject.clone(),
-                title: format!("{subject} {verb}"),
                 before,
                 after,
                 labels,
-                query: select(name, &match_unit(unit, search.listing)),
+                query: select(metric, &matchers),
                 ..Event::default()
+            };
+            deploys.push(Deploy {
+                event,
+                variant: if has_run_before { Variant::Rollback } else { Variant::Plain },
+                // At its first step, a version still shares the lookback with the one that it replaced.
+                is_partial: last_step
+                    .is_some_and(|(last, running)| *last > at && running.contains(old)),
+                instances: BTreeMap::new(),
+                metric: metric.clone(),
+                selector: select(metric, &join_matchers(&matchers, &search.request.matchers)),
+                interval: *interval,
             });
         }
+        deploys
     }
-    deploys.sort_by_key(|deploy| deploy.at);
-    let mut services = BTreeSet::new();
-    for deploy in deploys.iter_mut().rev() {
-        deploy.is_live = services.insert(deploy.subject.clone());
-    }
-    deploys
 }
 
 /// The `pod` of a unit is its workload.
@@ -84,24 +207,16 @@ fn match_unit(unit: &Labels, listing: &Listing) -> String {
 }
 
 /// Those of the units that had more than one version.
-fn load_histories(client: &mut Client<'_>, search: &Search<'_>) -> Histories {
-    let (listing, matchers) = (search.listing, &search.request.matchers);
-    let (start, end) = (search.far.unwrap_or(search.near).start, search.near.end);
-    let is_version = |name: &&str| {
-        *name != "resource_version" && listing.roles.rank_version_label(name).is_some()
-    };
-    let mut versions =
-        Vec::from_iter(listing.list_labels().filter(is_version).take(MAX_VERSION_LABELS));
-    versions.extend(VERSION_WORDS);
-    let mut units = Vec::from_iter(
-        LabelRole::Deployable.names().iter().copied().chain(listing.roles.service.as_deref()),
-    );
-    units.extend(
-        listing
-            .list_labels()
-            .filter(|label| RELAYED_SERVICE_LABELS.iter().any(|name| is_named(label, name))),
-    );
-    let labels = [&["__name__"], units.as_slice(), &versions].concat();
+fn load_histories(
+    client: &mut Client<'_>,
+    search: &Search<'_>,
+    VersionLabels { metrics, units, versions }: &VersionLabels<'_>,
+) -> Vec<UnitHistory> {
+    let listing = search.listing;
+    let matchers = &search.request.matchers;
+    let start = search.far.unwrap_or(search.near).start;
+    let end = search.near.end;
+    let labels = [&["__name__"], units.as_slice(), versions].concat();
     let list_versions = |selector: &str, secs: i64| {
         listing.group("count", &labels, &format!("last_over_time({selector}[{secs}s])"))
     };
@@ -114,7 +229,7 @@ fn load_histories(client: &mut Client<'_>, search: &Search<'_>) -> Histories {
         )
     };
     let mut changed = Vec::new();
-    for text in listing.write_for_all(&list_versioned_metrics(listing), matchers, &find_changed) {
+    for text in listing.write_for_all(metrics, matchers, &find_changed) {
         changed.extend(client.query_instant(SUBJECT, &text, end).unwrap_or_default());
     }
     if changed.len() >= MAX_UNITS {
@@ -124,17 +239,17 @@ fn load_histories(client: &mut Client<'_>, search: &Search<'_>) -> Histories {
         ));
     }
     let last = Range { start: search.near.start, end, step: (end - search.near.start).max(1) };
-    let names: BTreeSet<&str> = changed.iter().map(|it| it.name.as_str()).collect();
+    let names: BTreeSet<&str> = changed.iter().map(|series| series.name.as_str()).collect();
     let intervals: BTreeMap<&str, i64> = names
         .into_iter()
         .map(|name| (name, find_scrape_interval(client, name, matchers, last)))
         .collect();
     let find_interval = |name: &str| intervals.get(name).copied().unwrap_or(search.scrape_secs);
-    let mut histories = Histories::new();
+    let mut histories = BTreeMap::<(String, Labels), History>::new();
     for range in search.ranges() {
         let write = |Series { name, labels, .. }: &Series| {
             let selector = select(name, &join_matchers(&match_unit(labels, listing), matchers));
-            tag(&list_versions(&selector, range.step.max(3 * find_interval(name) / 2)), name)
+            tag(&list_versions(&selector, choose_lookback(range.step, find_interval(name))), name)
         };
         for text in join_with_or(&changed.iter().map(write).collect::<Vec<_>>()) {
             for Series { name, labels, points, .. } in
@@ -144,15 +259,18 @@ fn load_histories(client: &mut Client<'_>, search: &Search<'_>) -> Histories {
                     .into_iter()
                     .partition(|(name, _)| name == "pod" || units.contains(&name.as_str()));
                 let Some(version) = settle_image(version) else { continue };
-                let empty = (History::new(), find_interval(&name));
-                let (history, _) = histories.entry((name, unit)).or_insert(empty);
+                let history = histories.entry((name, unit)).or_default();
                 for (at, _) in points {
                     history.entry(at).or_default().insert(version.clone());
                 }
             }
         }
     }
-    histories
+    let finish = |((metric, unit), history): ((String, Labels), History)| {
+        let interval = find_interval(&metric);
+        UnitHistory { metric, unit, history, interval }
+    };
+    histories.into_iter().map(finish).collect()
 }
 
 /// Some sources put the attributes of an OpenTelemetry resource on every series, and in no `target_info`.
@@ -176,7 +294,8 @@ fn settle_image(mut version: Labels) -> Option<Labels> {
     };
     let is_specific =
         find_tag(image).contains(|letter: char| letter.is_ascii_digit()) || image.contains('@');
-    let (label, is_requested) = (label.to_owned(), label == "image_spec");
+    let is_requested = label == "image_spec";
+    let label = label.to_owned();
     version.retain(|name, _| {
         *name == label || !name.starts_with("image") || name == "image_id" && !is_specific
     });
@@ -184,7 +303,7 @@ fn settle_image(mut version: Labels) -> Option<Labels> {
 }
 
 /// The tag of an image, or else the start of its digest. Any other text is unchanged.
-fn find_tag(image: &str) -> &str {
+pub(super) fn find_tag(image: &str) -> &str {
     let (name, digest) = image.split_once("sha256:").unwrap_or((image, ""));
     let tag = name.trim_end_matches('@').rsplit('/').next().and_then(|last| last.split_once(':'));
     tag.map(|(_, tag)| tag).or(digest.get(..12)).unwrap_or(image)
@@ -214,8 +333,7 @@ fn compare(old: &Labels, new: &Labels, roles: &Roles) -> Vec<LabelChange> {
     changes
 }
 
-/// Each time that a version began to run beside or instead of another, with the old and the new.
-fn find_replacements(history: &History) -> Vec<(i64, &Labels, &Labels)> {
+fn find_replacements(history: &History) -> Vec<Replacement<'_>> {
     let steps: Vec<(&i64, &BTreeSet<Labels>)> = history.iter().collect();
     let mut last_seen: BTreeMap<&Labels, usize> = BTreeMap::new();
     let mut replacements = Vec::new();
@@ -223,11 +341,10 @@ fn find_replacements(history: &History) -> Vec<(i64, &Labels, &Labels)> {
         let previous = index.checked_sub(1).and_then(|index| steps.get(index));
         for new in running.iter() {
             let absent = last_seen.insert(new, index).map(|last| index - last - 1);
-            let Some((_, previous)) =
-                previous.filter(|_| absent.is_none_or(|it| it >= MIN_ABSENT_STEPS))
-            else {
+            let Some((_, previous)) = previous else { continue };
+            if absent.is_some_and(|steps| steps < MIN_ABSENT_STEPS) {
                 continue;
-            };
+            }
             let later = steps.get(index..).unwrap_or_default();
             let is_replaced = |old: &&Labels| {
                 let is_gone = |(_, running): &(&i64, &BTreeSet<Labels>)| {
@@ -236,9 +353,10 @@ fn find_replacements(history: &History) -> Vec<(i64, &Labels, &Labels)> {
                 later.windows(MIN_ABSENT_STEPS.min(later.len())).any(|run| run.iter().all(is_gone))
             };
             // A version that returns is a rollback only if it replaces another. A first one may be a canary.
-            let old =
-                previous.iter().find(is_replaced).or(previous.last().filter(|_| absent.is_none()));
-            replacements.extend(old.map(|old| (**at, old, new)));
+            let beside = if absent.is_none() { previous.last() } else { None };
+            if let Some(old) = previous.iter().find(is_replaced).or(beside) {
+                replacements.push(Replacement { at: **at, old, new });
+            }
         }
     }
     replacements
@@ -253,7 +371,7 @@ mod tests {
     fn find(steps: &str) -> Vec<String> {
         let version = |letter: char| Labels::from([("version".to_owned(), letter.to_string())]);
         let history = (0..).zip(steps.split(' ').map(|step| step.chars().map(version).collect()));
-        let describe = |(at, old, new): (i64, &Labels, &Labels)| {
+        let describe = |Replacement { at, old, new }: Replacement<'_>| {
             format!("{at} {}>{}", old["version"], new["version"])
         };
         find_replacements(&history.collect()).into_iter().map(describe).collect()

@@ -1,31 +1,45 @@
 //! Finds restarts, rollouts, jobs, targets and alerts, by the conventions of common exporters.
 //!
 //! Each query returns only the steps at which something happened, so its response stays small.
+//! Events of one kind and subject that follow closely are merged, and a side effect of another event
+//! is dropped.
+//!
+//! For example, `mail-01` restarts at 10:00:03 and `mail-02` at 10:04:10, and each then reports a new
+//! version. That is one deploy, at 10:00:03, and no restart.
 
 use super::ScanRequest;
 use super::client::{Client, Range};
-use super::deploys::find_deploys;
+use super::deploys::{Deploy, VersionLabels, find_deploys};
+use super::directory::shorten_instance;
 use super::listing::Listing;
 use super::promql::{join_matchers, match_labels, select};
 use super::samples::divide_up;
 use super::series::{Series, round};
-use api::changes::{Event, EventKind};
+use super::titles::{Untitled, Variant};
+use super::versions::{self, InstanceVersion};
+use api::changes::{Event, EventKind, Instance};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 /// A release can do harm hours later.
 const LOOKBACK_SECS: i64 = 86_400;
+/// A day at this step stays within the points of one query.
 const FAR_STEP_SECS: i64 = 300;
 /// This long before the window, times are as exact as the scrapes.
 const NEAR_SECS: i64 = 900;
+/// An hour and a half at a usual scrape interval. A longer window gets a coarser step.
 const MAX_NEAR_POINTS: i64 = 360;
 /// Events of one kind and subject that follow within this time are one change.
 const MERGE_SECS: i64 = 60;
+/// A program may take this long to start, and fails its scrapes meanwhile.
+const STARTUP_SECS: i64 = 180;
+/// Keeps a response small when a whole cluster restarts.
 const MAX_EVENTS_PER_STEP: usize = 20;
+/// Nobody reads a longer list. The last deploy of each service is kept beyond it.
 const MAX_CHANGES: usize = 30;
+/// Each metric with a start or reload time takes two queries, and few sources have more than this.
 const MAX_TIME_METRICS: usize = 6;
-const MAX_NAMED_INSTANCES: usize = 3;
 
 const CONTAINER_RESTARTS: &str = "kube_pod_container_status_restarts_total";
 const TERMINATION_REASON: &str = "kube_pod_container_status_last_terminated_reason";
@@ -56,8 +70,8 @@ impl<'a> Search<'a> {
         max_secs: i64,
         max_points: i64,
     ) -> Self {
-        let (start, end) =
-            (request.windows.incident.start.secs(), request.windows.incident.end.secs());
+        let start = request.windows.incident.start.secs();
+        let end = request.windows.incident.end.secs();
         let intervals = MAX_NEAR_POINTS.min(max_points - 1).max(1);
         // A query frontend moves a range to multiples of its step, so the two meet at one.
         let earliest = (start - LOOKBACK_SECS).max(end - max_secs);
@@ -105,11 +119,12 @@ impl<'a> Search<'a> {
             .listing
             .names
             .iter()
-            .filter(|it| it.contains("reload") && it.contains("_timestamp"));
+            .filter(|name| name.contains("reload") && name.contains("_timestamp"));
         for name in reloads.take(MAX_TIME_METRICS) {
             add(EventKind::Reload, name.as_str(), rose(name));
         }
-        let (jobs, active) = (now(&all(JOB_START)), now(&all("kube_job_status_active")));
+        let jobs = now(&all(JOB_START));
+        let active = now(&all("kube_job_status_active"));
         add(EventKind::JobStart, JOB_START, format!("{jobs} unless {}", earlier(&all(JOB_START))));
         add(
             EventKind::JobUnfinished,
@@ -135,11 +150,10 @@ impl<'a> Search<'a> {
             }
             add(EventKind::Rollout, generation, text);
         }
-        let (up, span) = (all("up"), step.max(3 * self.scrape_secs));
-        let (seen, seen_before) = (
-            format!("max_over_time({up}[{span}s])"),
-            format!("max_over_time({up}[{span}s] offset {span}s)"),
-        );
+        let up = all("up");
+        let span = step.max(3 * self.scrape_secs);
+        let seen = format!("max_over_time({up}[{span}s])");
+        let seen_before = format!("max_over_time({up}[{span}s] offset {span}s)");
         // When the source itself starts or stops, no target has changed.
         let text = format!("{} unless {} and on() count({seen_before})", now(&up), earlier(&up));
         add(EventKind::TargetAppeared, "up", text);
@@ -156,12 +170,12 @@ impl<'a> Search<'a> {
         rules
     }
 
-    /// When the events of a series happened, how much earlier that may have been, and their values.
-    fn list_times(&self, rule: &Rule<'_>, series: &Series, range: Range) -> Vec<(i64, i64, f64)> {
-        let (step, scrape) = (range.step, self.scrape_secs);
+    fn list_occurrences(&self, rule: &Rule<'_>, series: &Series, range: Range) -> Vec<Occurrence> {
+        let step = range.step;
+        let scrape = self.scrape_secs;
         let find = |&(at, value): &(i64, f64)| {
             let is_time = (at - LOOKBACK_SECS..=at).contains(&round(value));
-            let (at, uncertainty) = match rule.kind {
+            let (at, uncertainty_secs) = match rule.kind {
                 EventKind::JobUnfinished if at + step <= range.end => return None,
                 // When an exporter starts, it reports all earlier jobs.
                 EventKind::JobStart if round(value) < range.start - step => return None,
@@ -172,7 +186,7 @@ impl<'a> Search<'a> {
                 }
                 _ => (at, step + scrape),
             };
-            Some((at, uncertainty, value))
+            Some(Occurrence { at, uncertainty_secs, value })
         };
         series.points.iter().filter_map(find).collect()
     }
@@ -181,7 +195,7 @@ impl<'a> Search<'a> {
         &self,
         rule: &Rule<'_>,
         Series { labels, .. }: &Series,
-        (at, uncertainty_secs, value): (i64, i64, f64),
+        Occurrence { at, uncertainty_secs, value }: Occurrence,
     ) -> Merged {
         let identity = self.listing.identify(rule.metric, labels);
         let find = |name: &str| labels.get(name).map_or("", String::as_str);
@@ -190,24 +204,10 @@ impl<'a> Search<'a> {
         } else {
             identity.service.as_str()
         };
-        let what = match rule.kind {
-            EventKind::Rollout => " rolled out",
-            EventKind::OomKill => ": out-of-memory kill",
-            EventKind::JobStart => ": job started",
-            EventKind::JobUnfinished => ": job started and has not finished",
-            EventKind::Scaling => " scaled",
-            EventKind::Reload => " reloaded its configuration",
-            EventKind::TargetAppeared => ": target appeared",
-            EventKind::TargetVanished => ": target vanished",
-            EventKind::TargetDown => ": scrapes failed",
-            EventKind::Alert => " fired",
-            _ if rule.metric == "node_boot_time_seconds" => " rebooted",
-            _ => " restarted",
-        };
-        let place = match (rule.kind, identity.instance.1) {
+        let place = match (rule.kind, identity.instance.value) {
             (EventKind::Rollout | EventKind::Scaling, _) => find("namespace"),
             (EventKind::JobStart | EventKind::JobUnfinished, _) => find("job_name"),
-            (EventKind::Alert, "") => identity.origin.1,
+            (EventKind::Alert, "") => identity.origin.value,
             (_, instance) => instance,
         };
         let event = Event {
@@ -215,7 +215,6 @@ impl<'a> Search<'a> {
             at: Micros::from_secs(at),
             uncertainty_secs,
             subject: subject.to_owned(),
-            title: format!("{subject}{what}"),
             after: if rule.kind == EventKind::Scaling {
                 format_count(round(value), "replica")
             } else {
@@ -224,7 +223,11 @@ impl<'a> Search<'a> {
             query: select(rule.metric, &match_labels(labels)),
             ..Event::default()
         };
-        Merged { last: event.at, event, instances: [place.to_owned()].into() }
+        let is_reboot = rule.metric == "node_boot_time_seconds";
+        let variant = if is_reboot { Variant::Reboot } else { Variant::Plain };
+        let last = event.at;
+        let places = [place.to_owned()].into();
+        Merged { change: Untitled { event, variant, places, is_partial: false }, last }
     }
 }
 
@@ -241,68 +244,173 @@ struct Rule<'a> {
     text: String,
 }
 
-/// An event, with the instances and the last time of those that it stands for.
+/// One step at which a rule's query returned a series.
+struct Occurrence {
+    at: i64,
+    /// How much earlier it may have happened.
+    uncertainty_secs: i64,
+    value: f64,
+}
+
+/// A change, with the last time of the events that it stands for.
 struct Merged {
-    event: Event,
-    instances: BTreeSet<String>,
+    change: Untitled,
     last: Micros,
 }
 
-/// The most relevant first.
-pub(super) fn find_events(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Event> {
-    let mut events = find_deploys(client, search);
-    let mut found = Vec::new();
-    for range in search.ranges() {
-        let is_near = range.start == search.near.start;
-        for rule in
-            search.list_rules(range.step).iter().filter(|it| is_near || rank_kind(it.kind) == 0)
-        {
-            let text = format!("topk({MAX_EVENTS_PER_STEP}, {})", rule.text);
-            let subject = format!("changes in {}", rule.metric);
-            for series in client.query_range(&subject, &text, range).unwrap_or_default() {
-                let times = search.list_times(rule, &series, range).into_iter();
-                found.extend(times.map(|time| search.build_event(rule, &series, time)));
-            }
+/// The discrete changes of a scan. Their titles wait until the instances of services are known.
+pub(super) struct Changes {
+    /// The most relevant first.
+    changes: Vec<Untitled>,
+    pub versions: Vec<InstanceVersion>,
+}
+
+impl Changes {
+    /// The most relevant first. Without `instances`, a host is not traced to its service.
+    pub fn to_events(&self, instances: &[Instance]) -> Vec<Event> {
+        self.changes.iter().map(|change| change.clone().finish(instances)).collect()
+    }
+}
+
+pub(super) fn find_changes(client: &mut Client<'_>, search: &Search<'_>) -> Changes {
+    let labels = VersionLabels::of(search.listing);
+    let mut deploys = find_deploys(client, search, &labels);
+    versions::add_instances(client, search, &labels, &mut deploys);
+    let is_of_deploy =
+        |merged: &Merged| deploys.iter().any(|deploy| repeats(deploy, &merged.change));
+    let (repeated, found): (Vec<_>, Vec<_>) =
+        load_events(client, search).into_iter().partition(is_of_deploy);
+    for deploy in &mut deploys {
+        for Merged { change, .. } in &repeated {
+            date_by_restart(deploy, change);
         }
     }
+    let versions = versions::list_running(client, search, &labels, &deploys);
+
+    let mut changes = list_deploys(deploys);
     let mut found = merge(found);
-    found.sort_by_key(|it| list_explanations(it.event.kind).len());
-    for Merged { mut event, instances, .. } in found {
-        event.detail = list_instances(&instances);
-        let explains = |other: &&mut Event| {
-            let margin = MERGE_SECS + other.uncertainty_secs.max(event.uncertainty_secs);
-            other.subject == event.subject
-                && list_explanations(event.kind).contains(&other.kind)
-                && (other.at.secs() - event.at.secs()).abs() <= margin
-        };
-        match events.iter_mut().find(explains) {
-            // The start of its process, or an earlier rollout, dates a deploy better than its version.
-            Some(deploy) if deploy.kind == EventKind::Deploy => {
-                let is_restart = event.kind == EventKind::Restart;
-                let is_start =
-                    is_restart && event.uncertainty_secs == 0 || event.kind == EventKind::Rollout;
-                if is_start && event.at < deploy.at {
-                    (deploy.at, deploy.uncertainty_secs) = (event.at, event.uncertainty_secs);
-                }
-                if is_restart && deploy.detail.is_empty() {
-                    deploy.detail = event.detail;
+    found.sort_by_key(|merged| list_explanations(merged.change.event.kind).len());
+    for Merged { change, .. } in found {
+        match changes.iter_mut().find(|other| explains(&other.event, &change.event)) {
+            Some(deploy) if deploy.event.kind == EventKind::Deploy => {
+                date_deploy(&mut deploy.event, &change.event);
+                if change.event.kind == EventKind::Restart && deploy.places.is_empty() {
+                    deploy.places = change.places;
                 }
             }
             Some(_) => {}
-            None => events.push(event),
+            None => changes.push(change),
         }
     }
-    sort_events(&mut events, search.request.windows.incident.start);
-    let (found, mut position) = (events.len(), 0);
-    events.retain(|event| {
-        position += 1;
-        position <= MAX_CHANGES || event.is_live
-    });
-    if events.len() < found {
-        let count = format_count(found - events.len(), "more distant event");
+    let onset = search.request.windows.incident.start;
+    changes.sort_by_key(|change| rank(&change.event, onset));
+    let distant = changes.split_off(MAX_CHANGES.min(changes.len()));
+    let (live, omitted): (Vec<_>, Vec<_>) =
+        distant.into_iter().partition(|change| change.event.is_live);
+    changes.extend(live);
+    if !omitted.is_empty() {
+        let count = format_count(omitted.len(), "more distant event");
         client.skip(format!("Left out {count}, such as restarts and alerts."));
     }
-    events
+    Changes { changes, versions }
+}
+
+/// One for each series and step. Long before the window, only actions on the system are sought.
+fn load_events(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Merged> {
+    let mut found = Vec::new();
+    for range in search.ranges() {
+        let is_near = range.start == search.near.start;
+        let mut rules = search.list_rules(range.step);
+        rules.retain(|rule| is_near || rank_kind(rule.kind) == 0);
+        for rule in &rules {
+            let text = format!("topk({MAX_EVENTS_PER_STEP}, {})", rule.text);
+            let subject = format!("changes in {}", rule.metric);
+            for series in client.query_range(&subject, &text, range).unwrap_or_default() {
+                for occurrence in search.list_occurrences(rule, &series, range) {
+                    found.push(search.build_event(rule, &series, occurrence));
+                }
+            }
+        }
+    }
+    found
+}
+
+/// Marks the last deploy of each service as live. `deploys` is in the order of time.
+fn list_deploys(deploys: Vec<Deploy>) -> Vec<Untitled> {
+    let mut services = BTreeSet::new();
+    let mut changes = Vec::new();
+    for Deploy { mut event, variant, is_partial, instances, .. } in deploys.into_iter().rev() {
+        event.is_live = services.insert(event.subject.clone());
+        changes.push(Untitled {
+            event,
+            variant,
+            places: instances.into_keys().collect(),
+            is_partial,
+        });
+    }
+    changes.reverse();
+    changes
+}
+
+/// Whether an event of one instance only repeats a deploy, however long that took to reach all
+/// instances.
+fn repeats(deploy: &Deploy, change: &Untitled) -> bool {
+    let event = &change.event;
+    if event.subject != deploy.event.subject || change.variant == Variant::Reboot {
+        return false;
+    }
+    let uncertainty = deploy.event.uncertainty_secs.max(event.uncertainty_secs);
+    // A restart after the new version was seen is a failure of its own.
+    let is_near = |first: Micros, last: Micros| {
+        let start = first.plus_secs(-STARTUP_SECS - uncertainty);
+        (start..=last.plus_secs(event.uncertainty_secs)).contains(&event.at)
+    };
+    match event.kind {
+        // The old pods of a rollout vanish one by one, and are not among its instances.
+        EventKind::TargetAppeared | EventKind::TargetVanished => {
+            let last = deploy.instances.values().max();
+            last.is_some_and(|last| is_near(deploy.event.at, last.plus_secs(MERGE_SECS)))
+        }
+        EventKind::Restart | EventKind::Reload | EventKind::TargetDown => {
+            deploy.instances.iter().any(|(name, at)| is_on(change, name) && is_near(*at, *at))
+        }
+        _ => false,
+    }
+}
+
+/// The exporters of one host have different ports, so only the hosts are compared.
+fn is_on(change: &Untitled, instance: &str) -> bool {
+    change.places.iter().any(|place| shorten_instance(place) == shorten_instance(instance))
+}
+
+/// An instance got its version when its process started, if that start was part of the deploy.
+fn date_by_restart(deploy: &mut Deploy, change: &Untitled) {
+    if is_exact_start(&change.event) && repeats(deploy, change) {
+        for (_, at) in deploy.instances.iter_mut().filter(|(name, _)| is_on(change, name)) {
+            *at = change.event.at.min(*at);
+        }
+        date_deploy(&mut deploy.event, &change.event);
+    }
+}
+
+fn is_exact_start(event: &Event) -> bool {
+    event.kind == EventKind::Restart && event.uncertainty_secs == 0
+}
+
+/// The start of its process, or an earlier rollout, dates a deploy better than its version does.
+fn date_deploy(deploy: &mut Event, effect: &Event) {
+    if (is_exact_start(effect) || effect.kind == EventKind::Rollout) && effect.at < deploy.at {
+        deploy.at = effect.at;
+        deploy.uncertainty_secs = effect.uncertainty_secs;
+    }
+}
+
+/// Whether `effect` is a side effect of `cause`, going by their kinds and times alone.
+fn explains(cause: &Event, effect: &Event) -> bool {
+    let margin = MERGE_SECS + cause.uncertainty_secs.max(effect.uncertainty_secs);
+    cause.subject == effect.subject
+        && list_explanations(effect.kind).contains(&cause.kind)
+        && (cause.at.secs() - effect.at.secs()).abs() <= margin
 }
 
 /// The kinds of which an event at the same time is a side effect. Each has a shorter list itself.
@@ -331,41 +439,33 @@ fn rank_kind(kind: EventKind) -> u8 {
     }
 }
 
-/// What precedes the onset can have caused it, so it counts as nearer than what follows.
-pub(super) fn sort_events(events: &mut [Event], onset: Micros) {
-    events.sort_by_key(|event| {
-        let secs = event.at.secs() - onset.secs();
-        (rank_kind(event.kind), if secs < 0 { -secs } else { 4 * secs })
-    });
+/// Puts the most relevant first.
+pub fn sort_events(events: &mut [Event], onset: Micros) {
+    events.sort_by_key(|event| rank(event, onset));
+}
+
+/// What precedes the onset can have caused it, so it counts as four times nearer than what follows.
+fn rank(event: &Event, onset: Micros) -> (u8, i64) {
+    let secs = event.at.secs() - onset.secs();
+    (rank_kind(event.kind), if secs < 0 { -secs } else { 4 * secs })
 }
 
 fn merge(mut events: Vec<Merged>) -> Vec<Merged> {
-    events.sort_by(|Merged { event: left, .. }, Merged { event: right, .. }| {
-        (left.kind, &left.title, left.at).cmp(&(right.kind, &right.title, right.at))
-    });
+    let identify =
+        |Untitled { event, variant, .. }: &Untitled| (event.kind, event.subject.clone(), *variant);
+    events.sort_by_cached_key(|merged| (identify(&merged.change), merged.change.event.at));
     events.dedup_by(|next, kept| {
-        let is_same = next.event.title == kept.event.title
-            && match next.event.kind {
-                // One target that stops must not hide among others that fail now and then.
-                EventKind::TargetDown => next.event.at <= kept.event.at.plus_secs(MERGE_SECS),
-                _ => next.event.at <= kept.last.plus_secs(MERGE_SECS),
-            };
+        let Event { kind, at, .. } = kept.change.event;
+        // One target that stops must not hide among others that fail now and then.
+        let previous = if kind == EventKind::TargetDown { at } else { kept.last };
+        let is_same = identify(&next.change) == identify(&kept.change)
+            && next.change.event.at <= previous.plus_secs(MERGE_SECS);
         if is_same {
             kept.last = next.last;
-            kept.event.after.clone_from(&next.event.after);
-            kept.instances.append(&mut next.instances);
+            kept.change.event.after.clone_from(&next.change.event.after);
+            kept.change.places.append(&mut next.change.places);
         }
         is_same
     });
     events
-}
-
-fn list_instances(instances: &BTreeSet<String>) -> String {
-    let names: Vec<&str> =
-        instances.iter().map(String::as_str).filter(|it| !it.is_empty()).collect();
-    if names.len() > MAX_NAMED_INSTANCES {
-        format!("{} instances", names.len())
-    } else {
-        names.join(", ")
-    }
 }
