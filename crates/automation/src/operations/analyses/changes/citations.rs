@@ -4,7 +4,7 @@ use crate::context::Context;
 use crate::operations::results::{Citer, LogPattern, find_query_writer, number_differences};
 use crate::problem::Problem;
 use analysis::explore::QueryWriter;
-use api::changes::{Change, ChangesView, FieldLead, MetricLead, PatternLead, ScanKind};
+use api::changes::{ChangesView, Event, FieldLead, MetricLead, PatternLead, ScanKind};
 use api::error::ApiError;
 use api::explore::{Content, Explorer};
 use evidence::reading::Line;
@@ -59,9 +59,13 @@ impl ScanRows {
         })
     }
 
-    pub fn cite_change(&self, change: &Change) -> Option<String> {
-        self.cite_scan_row(change.evidence?, |row| {
-            row.at == Some(change.at) && row.message.starts_with(&change.title)
+    /// An event that was made from a released change has lost its row.
+    pub fn cite_event(&self, event: &Event) -> Option<String> {
+        if event.row.is_some() {
+            return event.cite();
+        }
+        self.cite_scan_row(event.evidence?, |row| {
+            row.at == Some(event.at) && row.message.starts_with(&event.title)
         })
     }
 
@@ -70,11 +74,17 @@ impl ScanRows {
         Some(format!("{id}:{}", row.index))
     }
 
-    pub fn describe_pattern(&self, lead: PatternLead) -> Option<LogPattern> {
-        let LogResult { content, writer, citer } = self.logs.get(&lead.evidence)?;
+    pub fn cite_pattern(&self, lead: &PatternLead) -> Option<String> {
+        let LogResult { content, citer, .. } = self.logs.get(&lead.evidence)?;
         let Content::Patterns(view) = content else { return None };
-        let row = (1..).zip(&view.patterns).find(|(_, pattern)| pattern.id == lead.pattern.id);
-        let cite = row.and_then(|(number, _)| citer.cite(number));
+        let (number, _) =
+            (1..).zip(&view.patterns).find(|(_, pattern)| pattern.id == lead.pattern.id)?;
+        citer.cite(number)
+    }
+
+    pub fn describe_pattern(&self, lead: PatternLead) -> Option<LogPattern> {
+        let writer = &self.logs.get(&lead.evidence)?.writer;
+        let cite = self.cite_pattern(&lead);
         Some(LogPattern::brief(lead.pattern, writer, cite))
     }
 
