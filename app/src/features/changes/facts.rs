@@ -10,6 +10,8 @@ use leptos_router::location::Url;
 /// In pixels. Two lines need more room than one.
 const SPARK_HEIGHT: f64 = 32.0;
 const SPARK_HEIGHT_WITH_PEERS: f64 = 44.0;
+/// A longer name might not fit across a phone.
+const MAX_UNBROKEN_BYTES: usize = 24;
 /// Keeps a line that did not move away from the top, where it would look like a peak.
 const STEADY_HEADROOM: f64 = 1.4;
 
@@ -41,11 +43,23 @@ pub(super) fn emphasize(text: &str, emphasis: &str) -> String {
         let is_inside = before.ends_with(|letter: char| letter.is_alphanumeric() || letter == '.')
             || after.starts_with(char::is_alphanumeric);
         if !is_inside {
-            let [before, emphasis, after] = [before, emphasis, after].map(escape_html);
+            let [before, emphasis, after] = [before, emphasis, after].map(escape_words);
             return format!("{before}<b>{emphasis}</b>{after}");
         }
     }
-    escape_html(text)
+    escape_words(text)
+}
+
+/// Keeps a short name such as `db-02` on one line.
+fn escape_words(text: &str) -> String {
+    let escape = |word: &str| {
+        if word.contains('-') && word.len() <= MAX_UNBROKEN_BYTES {
+            format!("<span class=\"unbroken\">{}</span>", escape_html(word))
+        } else {
+            escape_html(word)
+        }
+    };
+    text.split(' ').map(escape).collect::<Vec<_>>().join(" ")
 }
 
 /// A sentence about a log pattern: its first words in the colour of `tone`, and its message as code.
@@ -162,8 +176,8 @@ mod tests {
     #[test]
     fn a_figure_is_not_found_inside_a_name() {
         assert_eq!(
-            emphasize("Calls to <db-01> fell to 0, from 1.0/s", "0"),
-            "Calls to &lt;db-01&gt; fell to <b>0</b>, from 1.0/s"
+            emphasize("Calls to <db01> fell to 0, from 1.0/s", "0"),
+            "Calls to &lt;db01&gt; fell to <b>0</b>, from 1.0/s"
         );
     }
 }

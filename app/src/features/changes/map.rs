@@ -124,7 +124,8 @@ impl Map<'_> {
     }
 
     fn draw_node(&self, name: &str) -> String {
-        let text = escape_html(name);
+        // A host name wraps at its dots.
+        let text = escape_html(name).replace('.', ".<wbr>");
         let Some(rank) = self.services.iter().position(|service| service.name == name) else {
             return format!("<p class=\"map-node\">{text}</p>");
         };
