@@ -1,0 +1,167 @@
+//! Lists the calls and topics between services, with what was measured on them.
+//!
+//! Any signal of calls gives an edge from the caller to the callee. A topic gives one from each of its
+//! publishers to each of its consumers, with the consumer's figures.
+//!
+//! For example, `web` publishes to `orders`, which `mail` consumes at 2 messages a second without
+//! falling behind. The edge from `web` to `mail` has the text "2/s, no lag".
+
+use super::row::{find_callee, find_consumed_topic, find_published_topic, has_moved};
+use crate::changes::score::DETAIL_WEIGHT;
+use api::changes::{Call, Edge, STANDS_OUT, Signal, SignalKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Pair<'a> {
+    caller: &'a str,
+    callee: &'a str,
+}
+
+#[derive(Default)]
+struct Topic<'a> {
+    publishers: BTreeSet<&'a str>,
+    /// The signals of each consumer.
+    consumers: BTreeMap<&'a str, Vec<&'a Signal>>,
+}
+
+fn group_calls(signals: &[Signal]) -> BTreeMap<Pair<'_>, Vec<&Signal>> {
+    let mut pairs: BTreeMap<Pair<'_>, Vec<&Signal>> = BTreeMap::new();
+    for signal in signals {
+        if let Some(callee) = find_callee(signal) {
+            pairs.entry(Pair { caller: &signal.service, callee }).or_default().push(signal);
+        }
+    }
+    pairs
+}
+
+/// Three times the calls can overload a callee.
+fn has_changed(signal: &Signal) -> bool {
+    let shift = &signal.shift;
+    if signal.kind == SignalKind::Traffic {
+        shift.score >= STANDS_OUT * DETAIL_WEIGHT && shift.after > shift.before
+    } else {
+        signal.stands_out()
+    }
+}
+
+/// A total if one has changed, since its figure is true of the whole edge.
+fn find_changed<'a>(signals: &[&'a Signal], kind: SignalKind) -> Option<&'a Signal> {
+    let changed =
+        signals.iter().copied().filter(|signal| signal.kind == kind && has_changed(signal));
+    changed.min_by_key(|signal| !signal.is_total)
+}
+
+fn find_total<'a>(signals: &[&'a Signal], kind: SignalKind) -> Option<&'a Signal> {
+    let mut measured = signals.iter().copied().filter(|signal| signal.shift.after.is_some());
+    measured.find(|signal| signal.is_total && signal.kind == kind)
+}
+
+pub(super) fn list_calls(signals: &[Signal]) -> Vec<Call> {
+    let mut calls = Vec::new();
+    for (Pair { caller, callee }, signals) in group_calls(signals) {
+        let mut changed = SignalKind::OVERALL.to_vec();
+        changed.retain(|kind| find_changed(&signals, *kind).is_some());
+        calls.push(Call { caller: caller.to_owned(), callee: callee.to_owned(), changed });
+    }
+    calls
+}
+
+pub(super) fn list_edges(signals: &[Signal]) -> Vec<Edge> {
+    let mut edges = Vec::new();
+    for (Pair { caller, callee }, signals) in group_calls(signals) {
+        let mut edge = Edge::default();
+        edge.stands_out = signals.iter().any(|signal| has_changed(signal));
+        // The topic shows where messages go, so their broker is drawn only if it is in trouble.
+        if edge.stands_out || signals.iter().any(|signal| signal.messages.is_none()) {
+            caller.clone_into(&mut edge.from);
+            callee.clone_into(&mut edge.to);
+            edge.text = describe_calls(&signals);
+            edges.push(edge);
+        }
+    }
+    for (name, mut topic) in group_topics(signals) {
+        if topic.publishers.is_empty() {
+            topic.publishers.insert("");
+        }
+        if topic.consumers.is_empty() {
+            topic.consumers.insert("", Vec::new());
+        }
+        for publisher in &topic.publishers {
+            for (consumer, signals) in &topic.consumers {
+                let mut edge = Edge::default();
+                edge.from = (*publisher).to_owned();
+                edge.to = (*consumer).to_owned();
+                edge.topic = Some(name.to_owned());
+                edge.text = describe_topic(signals);
+                edge.stands_out = signals.iter().any(|signal| signal.stands_out());
+                edges.push(edge);
+            }
+        }
+    }
+    edges
+}
+
+/// By name, without the signals whose topic is unknown.
+fn group_topics(signals: &[Signal]) -> BTreeMap<&str, Topic<'_>> {
+    let mut topics: BTreeMap<&str, Topic<'_>> = BTreeMap::new();
+    for signal in signals {
+        if let Some(name) = find_published_topic(signal) {
+            topics.entry(name).or_default().publishers.insert(&signal.service);
+        } else if let Some(name) = find_consumed_topic(signal) {
+            let consumers = &mut topics.entry(name).or_default().consumers;
+            consumers.entry(&signal.service).or_default().push(signal);
+        }
+    }
+    topics.remove("");
+    topics
+}
+
+fn describe_calls(signals: &[&Signal]) -> String {
+    let name = |signal: &Signal| if signal.is_total { "Calls" } else { "Some calls" };
+    let latency = find_changed(signals, SignalKind::Latency);
+    let errors = find_changed(signals, SignalKind::Errors);
+    // Errors may also be a rate, or a share of some calls only.
+    let failed_share = errors
+        .filter(|errors| errors.is_total && errors.shift.after_text.ends_with('%'))
+        .map(|errors| &errors.shift.after_text);
+    if let Some(latency) = latency {
+        let time = format!("{} take {}", name(latency), latency.shift.after_text);
+        return match failed_share {
+            Some(share) if latency.is_total => format!("{time}, {share} fail"),
+            _ if errors.is_some() => format!("{time}, some fail"),
+            _ => time,
+        };
+    }
+    if errors.is_some() {
+        return failed_share.map_or_else(
+            || "Some calls fail".to_owned(),
+            |share| format!("{share} of calls fail"),
+        );
+    }
+    let has_stopped = find_changed(signals, SignalKind::Stopped).is_some();
+    let Some(total) = find_total(signals, SignalKind::Traffic) else {
+        return if has_stopped { "Fewer calls" } else { "" }.to_owned();
+    };
+    let rate = &total.shift.after_text;
+    if !has_moved(total) {
+        format!("{rate}, as before")
+    } else if total.shift.after > total.shift.before {
+        format!("Calls rose to {rate}")
+    } else {
+        format!("Calls fell to {rate}")
+    }
+}
+
+fn describe_topic(signals: &[&Signal]) -> String {
+    let mut parts = Vec::new();
+    parts
+        .extend(find_total(signals, SignalKind::Traffic).map(|rate| rate.shift.after_text.clone()));
+    if let Some(lag) = find_total(signals, SignalKind::Lag) {
+        parts.push(if lag.shift.after == Some(0.0) {
+            "no lag".to_owned()
+        } else {
+            format!("lag {}", lag.shift.after_text)
+        });
+    }
+    parts.join(", ")
+}

@@ -1,0 +1,72 @@
+//! The times of the incident to which rows relate their facts.
+
+use api::changes::{Event, EventKind, Windows};
+use evidence::display::format_duration;
+use evidence::time::Micros;
+
+/// A change this long before the window is near its onset.
+const NEAR_SECS: i64 = 900;
+/// Whole minutes would leave out up to half of a shorter time.
+const EXACT_SECS: i64 = 120;
+
+#[derive(Clone, Copy)]
+pub(in crate::changes) struct Times {
+    pub windows: Windows,
+    /// When impact began, if that is recorded and near the window.
+    onset: Option<Micros>,
+    /// When the incident's alert fired, if that was within the window.
+    alert: Option<Micros>,
+}
+
+impl Times {
+    pub fn new(windows: Windows, onset: Option<Micros>, alert: Option<Micros>) -> Self {
+        let window = windows.incident;
+        Self {
+            windows,
+            onset: onset
+                .filter(|at| (window.start.plus_secs(-NEAR_SECS)..=window.end).contains(at)),
+            alert: alert.filter(|at| (window.start..=window.end).contains(at)),
+        }
+    }
+
+    /// The onset, or else the start of the window.
+    pub(super) fn start(self) -> Micros {
+        self.onset.unwrap_or(self.windows.incident.start)
+    }
+
+    /// Whether something began more than `grace_secs` after the alert fired.
+    pub(super) fn is_after_alert(self, began: Option<Micros>, grace_secs: i64) -> bool {
+        began.zip(self.alert).is_some_and(|(began, alert)| began > alert.plus_secs(grace_secs))
+    }
+
+    /// Whether it happened shortly before the window or later, or still goes on.
+    pub(super) fn is_near(self, event: &Event) -> bool {
+        event.at >= self.windows.incident.start.plus_secs(-NEAR_SECS)
+            || event.kind == EventKind::JobUnfinished
+    }
+
+    /// Whether it is near, and may have happened before the start.
+    pub(super) fn may_precede(self, event: &Event) -> bool {
+        self.is_near(event) && event.at.plus_secs(-event.uncertainty_secs) <= self.start()
+    }
+
+    /// Such as `17 s before impact`. An event may have happened earlier than it was seen.
+    pub(super) fn describe(self, event: &Event) -> String {
+        let start = if self.onset.is_some() { "impact" } else { "the incident window" };
+        let least_secs = self.start().secs() - event.at.secs();
+        let most_secs = least_secs + event.uncertainty_secs;
+        let format = |secs: i64| match secs {
+            ..EXACT_SECS => format!("{secs} s"),
+            _ => format_duration(Micros::from_secs(secs).0),
+        };
+        if most_secs < 0 {
+            format!("after {start} began")
+        } else if least_secs <= 0 {
+            format!("around the start of {start}")
+        } else if format(least_secs) == format(most_secs) {
+            format!("{} before {start}", format(least_secs))
+        } else {
+            format!("at least {} before {start}", format(least_secs))
+        }
+    }
+}

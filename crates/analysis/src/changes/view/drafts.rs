@@ -1,0 +1,65 @@
+//! Lists what Inquest itself says about the scans, so that the check of numbers can confirm a finding
+//! that repeats it.
+
+use super::Details;
+use crate::changes::services::draft_clause;
+use api::analyses::Draft;
+use api::changes::{ScanKind, Service};
+use ledger::id::EvidenceId;
+
+#[derive(Default)]
+struct Drafts(Vec<Draft>);
+
+impl Drafts {
+    fn add(&mut self, text: String, evidence: Option<EvidenceId>, row: Option<usize>) {
+        let row = row.and_then(|row| u32::try_from(row).ok());
+        self.0.extend(evidence.map(|evidence| Draft::new(text, evidence, row)));
+    }
+
+    fn add_service(&mut self, service: &Service) {
+        for sentence in &service.sentences {
+            let Some(citation) = &sentence.citation else { continue };
+            let (evidence, row) = citation.split_once(':').unwrap_or((citation, ""));
+            self.add(draft_clause(sentence), evidence.parse().ok(), row.parse().ok());
+        }
+        let totals = service.overall.iter().flatten();
+        for signal in service.signals.iter().chain(&service.charts).chain(totals) {
+            self.add(signal.draft_clause(), signal.evidence, signal.row);
+            // The findings of earlier releases have this wording.
+            self.add(signal.shift.draft_clause(), signal.evidence, signal.row);
+        }
+        for event in &service.events {
+            self.add(event.draft_clause(), event.evidence, event.row);
+        }
+    }
+}
+
+impl Details {
+    /// Every sentence that **Record finding** offers on the page.
+    pub fn list_drafts(&self) -> Vec<Draft> {
+        let Self { leads, services } = self;
+        let mut drafts = Drafts::default();
+        for service in &services.services {
+            drafts.add_service(service);
+        }
+        for event in &services.events {
+            drafts.add(event.draft_clause(), event.evidence, event.row);
+        }
+        for lead in &leads.metrics {
+            for shift in std::iter::once(&lead.shift).chain(&lead.similar) {
+                drafts.add(shift.draft_clause(), Some(lead.evidence), None);
+            }
+        }
+        let scan = leads.scans.iter().find(|scan| scan.kind == ScanKind::Metrics);
+        for shift in &leads.weaker {
+            drafts.add(shift.draft_clause(), scan.map(|scan| scan.evidence), None);
+        }
+        for lead in &leads.patterns {
+            drafts.add(lead.draft_finding(), Some(lead.evidence), None);
+        }
+        for lead in &leads.fields {
+            drafts.add(lead.draft_finding(), Some(lead.evidence), None);
+        }
+        drafts.0
+    }
+}
