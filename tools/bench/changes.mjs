@@ -17,11 +17,18 @@ import { serveArchive, serveSamples } from "../../tests/browser/prometheus.mjs";
 import { sample, startRoom, startSource } from "../../tests/browser/stub.mjs";
 
 /** @typedef {import("./scale.mjs").Report} Report */
-/** @typedef {{ services: { name: string, state: string }[], metrics: { query: string }[], warnings: string[], pending: boolean }} Result */
+/** @typedef {{ name: string, state: string }} Row */
+/** @typedef {{ services: Row[], within_noise?: Row[], metrics: { query: string }[], warnings: string[], pending: boolean }} Result */
+/** @typedef {{ service: string, points: { secs: number, value: number }[] }} Column */
+/** @typedef {{ baseline: number[], window: number[] }} Windows the first and last second of each, from the onset */
 /** @typedef {(fields: Record<string, string>) => Promise<Result>} Scan */
 
 const ONSET = 1_790_000_400;
 const [LARGE_METRICS, SERIES_PER_METRIC] = [400, 500];
+/** Ten minutes from the onset, and the baseline that Inquest chooses for them. */
+const DEFAULT_WINDOWS = { baseline: [-720, -120], window: [0, 600] };
+const WHOLE_CASE = { baseline: [-Infinity, -1], window: [0, Infinity] };
+const MAX_PERCENT_WITH_LEAD = 20;
 /** @param {number} seconds after the onset */
 const at = (seconds) => new Date((ONSET + seconds) * 1000).toISOString();
 
@@ -115,49 +122,111 @@ async function readCase(folder, set, name) {
   const [header, ...rows] = String(gunzipSync(await readFile(join(folder, set, name, "metrics.csv.gz")))).trim().split(/\r?\n/).map((line) => line.split(","));
   const before = rows.filter(([time]) => Number(time) < truth.onset).length;
   const id = `${set}/${name}`;
-  const series = header.slice(1).map((column, index) => {
+  const toSecs = (/** @type {number} */ position) => (position - before) * truth.step;
+  /** @type {Column[]} */
+  const columns = [];
+  let text = "";
+  for (const [index, column] of header.slice(1).entries()) {
     const [service, metric] = column.split("|");
     const selector = `${metric.replace(/([a-z])([A-Z])/g, "$1_$2").replace(/\W+/g, "_").toLowerCase()}{case="${id}",job="${service}"}`;
+    const cells = rows.map((row) => row[index + 1]);
     // Prometheus would repeat the previous sample in a gap.
-    return rows.map((row, position) => `${selector} ${row[index + 1] || "NaN"} ${ONSET + (position - before) * truth.step}\n`).join("");
-  });
-  return { set, cause: truth.root_cause, text: series.join(""), matchers: `case="${id}"` };
+    text += cells.map((cell, position) => `${selector} ${cell || "NaN"} ${ONSET + toSecs(position)}\n`).join("");
+    columns.push({ service, points: cells.flatMap((cell, position) => (cell ? [{ secs: toSecs(position), value: Number(cell) }] : [])) });
+  }
+  const cause = truth.root_cause;
+  const zRanks = { sameWindows: rankByZScore(columns, cause, DEFAULT_WINDOWS), wholeCase: rankByZScore(columns, cause, WHOLE_CASE) };
+  return { set, cause, text, matchers: `case="${id}"`, ...zRanks };
 }
 
-/** A service that only had a deploy is no lead. */
+/**
+ * The position of a service, from 1, if each scores the largest deviation of any of its series from the baseline's mean, in standard
+ * deviations. A constant series has no score.
+ * @param {Column[]} columns
+ * @param {string} service
+ * @param {Windows} windows
+ */
+function rankByZScore(columns, service, { baseline, window }) {
+  const average = (/** @type {number[]} */ values) => values.reduce((sum, value) => sum + value, 0) / values.length;
+  /** @type {Map<string, number>} */
+  const scores = new Map();
+  for (const column of columns) {
+    const read = (/** @type {number[]} */ [from, to]) => column.points.filter(({ secs }) => from <= secs && secs <= to).map(({ value }) => value);
+    const usual = read(baseline);
+    if (new Set(usual).size < 2) continue;
+    const mean = average(usual);
+    const deviation = Math.sqrt(average(usual.map((value) => (value - mean) ** 2)));
+    const zScores = read(window).map((value) => Math.abs(value - mean) / deviation);
+    scores.set(column.service, Math.max(scores.get(column.service) ?? 0, ...zScores));
+  }
+  return [...scores].sort(([, left], [, right]) => right - left).findIndex(([name]) => name === service) + 1 || Infinity;
+}
+
+/** A service that only had a deploy is no lead, and neither is one within noise. */
 const hasLead = (/** @type {Result} */ { services, metrics }) => metrics.length > 0 || services.some(({ state }) => state !== "changed");
-/** The position of a service's row, from 1; infinite if it is folded away. */
-const findRank = (/** @type {Result} */ { services }, /** @type {string} */ service) => services.findIndex(({ name }) => name === service.toLowerCase().split("/").at(-1)) + 1 || Infinity;
+
+/**
+ * The position of a service's row on the page, from 1; infinite if it is folded away. The rows within noise follow the others.
+ * @param {Result} result
+ * @param {string} service
+ */
+function findRank({ services, within_noise: withinNoise = [] }, service) {
+  return [...services, ...withinNoise].findIndex(({ name }) => name === service.toLowerCase().split("/").at(-1)) + 1 || Infinity;
+}
+
 /** @type {<T>(list: T[], holds: (item: T) => boolean) => number} */
 const share = (list, holds) => (100 * list.filter(holds).length) / list.length;
 
+/** @typedef {{ set: string, cause: string | null, hasLead: boolean, rank: number, sameWindows: number, wholeCase: number }} Outcome */
+
 /**
- * Each case is scanned with the default windows: ten minutes from the onset, and the baseline that goes with them.
+ * @param {Report} report
+ * @param {string} title
+ * @param {Outcome[]} outcomes of one set
+ */
+function reportSet(report, title, outcomes) {
+  const quiet = outcomes.filter(({ cause }) => !cause);
+  const faulty = outcomes.filter(({ cause }) => cause);
+  if (quiet.length > 0) {
+    const noisy = share(quiet, (outcome) => outcome.hasLead);
+    report(`${title}: windows with a lead, of ${quiet.length}`, noisy, "%", `<= ${MAX_PERCENT_WITH_LEAD}`, noisy <= MAX_PERCENT_WITH_LEAD);
+  }
+  if (faulty.length === 0) return;
+  for (const [place, rows] of Object.entries({ "in the first row": 1, "in the first three rows": 3 })) {
+    const found = share(faulty, ({ rank }) => rank <= rows);
+    const sameWindows = share(faulty, (outcome) => outcome.sameWindows <= rows);
+    const wholeCase = share(faulty, (outcome) => outcome.wholeCase <= rows);
+    const goal = `above the z-score's ${sameWindows.toFixed(1)} on the same windows, and ${wholeCase.toFixed(1)} on all samples`;
+    report(`${title}: faulty service ${place}, of ${faulty.length}`, found, "%", goal, found > Math.max(sameWindows, wholeCase));
+  }
+}
+
+/**
+ * Scans each case with the default windows. Every second case of a set is held out: do not tune on it.
  * @param {Report} report
  * @param {string} folder
  */
 async function measureRanking(report, folder) {
-  const listFolders = async (/** @type {string} */ path) => (await readdir(path, { withFileTypes: true })).filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  const listFolders = async (/** @type {string} */ path) => (await readdir(path, { withFileTypes: true })).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort();
+  const sets = await listFolders(folder);
   /** @type {Awaited<ReturnType<typeof readCase>>[]} */
   const cases = [];
-  for (const set of await listFolders(folder)) {
+  for (const set of sets) {
     for (const name of await listFolders(join(folder, set))) cases.push(await readCase(folder, set, name));
   }
   await withServer(await serveSamples([...cases.map(({ text }) => text), "# EOF\n"]), async (scan) => {
-    /** @type {{ set: string, isQuiet: boolean, hasLead: boolean, rank: number }[]} */
+    /** @type {Outcome[]} */
     const outcomes = [];
-    for (const { set, cause, matchers } of cases) {
-      const result = await scan({ from: at(0), to: at(600), matchers });
-      outcomes.push({ set, isQuiet: !cause, hasLead: hasLead(result), rank: findRank(result, cause ?? "") });
+    const [from, to] = DEFAULT_WINDOWS.window.map(at);
+    for (const { set, cause, matchers, sameWindows, wholeCase } of cases) {
+      const result = await scan({ from, to, matchers });
+      outcomes.push({ set, cause, hasLead: hasLead(result), rank: findRank(result, cause ?? ""), sameWindows, wholeCase });
     }
-    const faulty = outcomes.filter(({ isQuiet }) => !isQuiet);
-    for (const set of [...new Set(faulty.map(({ set }) => set)), "all sets"]) {
-      const list = faulty.filter((outcome) => set === "all sets" || outcome.set === set);
-      const [first, three] = [share(list, ({ rank }) => rank === 1), share(list, ({ rank }) => rank <= 3)];
-      report(`${set}: faulty service among the first three rows (first ${first.toFixed(1)}%)`, three, "%", ">= 65", three >= 65);
+    for (const set of sets) {
+      const own = outcomes.filter((outcome) => outcome.set === set);
+      reportSet(report, set, own);
+      reportSet(report, `${set}, held out`, own.filter((_, position) => position % 2 === 1));
     }
-    const noisy = share(outcomes.filter(({ isQuiet }) => isQuiet), ({ hasLead }) => hasLead);
-    report("quiet windows with a lead", noisy, "%", "<= 25", noisy <= 25);
   });
 }
 
@@ -174,7 +243,7 @@ async function measureRecordings(report, folders) {
     await withServer(await serveArchive(join(folder, "tsdb.tar.gz")), async (scan) => {
       for (const { title, onset, blind_cutoff, cause_service, faulty_service } of incidents) {
         const rank = findRank(await scan({ from: onset, to: blind_cutoff }), faulty_service ?? cause_service);
-        report(`${title}: row of the faulty service`, rank, "", "<= 4", rank <= 4);
+        report(`${title}: row of the faulty service`, rank, "", "<= 3", rank <= 3);
       }
       const { start, end } = incidents[0].healthy_window ?? incidents[0].baseline;
       const cut = (/** @type {number} */ part) => new Date(Math.round((Date.parse(start) * (1 - part) + Date.parse(end) * part) / 1000) * 1000).toISOString();
@@ -184,7 +253,7 @@ async function measureRecordings(report, folders) {
     });
   }
   const noisy = share(healthy, Boolean);
-  report(`healthy stretches with a lead, of ${healthy.length}`, noisy, "%", "<= 25", noisy <= 25);
+  report(`healthy stretches with a lead, of ${healthy.length}`, noisy, "%", `<= ${MAX_PERCENT_WITH_LEAD}`, noisy <= MAX_PERCENT_WITH_LEAD);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
