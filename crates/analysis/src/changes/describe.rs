@@ -79,7 +79,7 @@ impl Describer<'_> {
         let is_count = key.measure == Measure::Rate && entry.is_histogram_count(key.metric);
         let has_template = !has_limit && !is_count && key.measure != Measure::Share;
         let wording = Wording {
-            route: &route,
+            route: if self.is_only_route_of_callee(track, &route) { "" } else { &route },
             requests,
             is_of_requests: Some(is_of_requests(track)),
             template: &fill_in(if has_template { &entry.sentence } else { "" }, track),
@@ -255,6 +255,13 @@ impl Describer<'_> {
             (!track.entry.is_route(label), label.ends_with("id") && value.parse::<u64>().is_ok())
         });
         distinct
+    }
+
+    /// Naming the route then adds nothing to naming the callee.
+    fn is_only_route_of_callee(&self, track: &Track<'_>, route: &str) -> bool {
+        let mut others =
+            self.list_siblings(&track.key).filter(|key| key.callee == track.key.callee);
+        track.key.callee.is_some() && others.all(|key| write_route(track, &key.scope) == route)
     }
 
     /// Whether only one instance has these series, although its service has several.

@@ -94,8 +94,10 @@ fn infer_requests(signal: &Signal, wording: &Wording<'_>) -> bool {
 fn find_trend(shift: &MetricShift) -> Trend {
     let Some(before) = shift.before else { return Trend::New };
     let after = shift.after.unwrap_or(0.0);
+    // A few failures are many times none, which says nothing unless they scored.
+    let is_stray_failure = before == 0.0 && shift.after_text.ends_with('%');
     let has_moved = shift.score >= MOVED * DETAIL_WEIGHT
-        || before > 0.0 && after.max(before) >= NOTABLE_RATIO * after.min(before);
+        || !is_stray_failure && after.max(before) >= NOTABLE_RATIO * after.min(before);
     if !has_moved || shift.before_text == shift.after_text {
         Trend::Steady
     } else if after > before {

@@ -202,6 +202,9 @@ fn the_parcel_incidents_show_the_stopped_calls_and_the_instance_that_differs() {
     assert_says(&report, "rating-service", "Garbage collection takes");
     assert_says(&report, "rating-service", "The heap is");
     assert_says(&report, "shipment-service", "Calls to rating-02 take");
+    let collecting =
+        report.signals.iter().find(|signal| signal.shift.title == "Garbage collection");
+    assert_eq!(collecting.and_then(|signal| signal.instance.as_deref()), Some("rating-02"));
     let versions = report.instances.iter().filter(|instance| instance.service == "rating-service");
     let versions: Vec<String> =
         versions.map(|instance| format!("{} {}", instance.name, instance.version)).collect();
