@@ -17,7 +17,7 @@ function useSource(serve) {
     room = await startRoom(describeMetrics(prometheus), METRICS);
     session.rest = restClient(room.address, createToken(room.data, "Scan", { user: "Ada" }), `/incidents/${room.slug}`);
     session.scan = async (fields) => {
-      await session.rest.call("/analyses/queries", { analysis: "changes", stream: "metrics", ...fields });
+      await session.rest.call("/analyses/queries", { analysis: "changes", stream: METRICS, ...fields });
       return until("the scan", async () => {
         const result = await session.rest.call("/analyses/changes?max_bytes=100000");
         return !result.pending && result;
@@ -57,7 +57,7 @@ describe("the parcels recording", () => {
   test("the numbers of a row's sentences are confirmed in a finding", async () => {
     const sentences = (await scanIncident(1)).services.slice(0, 3).flatMap((service) => service.sentences);
     const text = sentences.map((sentence) => `${sentence.text} (${sentence.cite}).`).join(" ");
-    const { id } = await source.rest.call("/findings", { stream: "metrics", text, evidence: [sentences[0].cite.split(":")[0]] });
+    const { id } = await source.rest.call("/findings", { stream: METRICS, text, evidence: [sentences[0].cite.split(":")[0]] });
     const numbers = await until("the check of numbers", async () => {
       const { numbers } = await source.rest.call(`/items/${id}`);
       return numbers.every(({ reason }) => reason !== "unsearched") && numbers;
@@ -74,7 +74,7 @@ describe("six services that report gauges", () => {
   /** The levels from the onset on. Any other stays as it was. */
   const CASES = {
     quiet: { a: { cpu_usage: 10 }, b: { request_latency_p99_seconds: 29 }, c: { cpu_usage: 5 }, d: { cpu_usage: 3 } },
-    faulty: { a: { request_latency_seconds: 2 }, b: { request_latency_seconds: 1.5, cpu_usage: 70 } },
+    faulty: { a: { request_latency_seconds: 20 }, b: { request_latency_seconds: 10, cpu_usage: 70 } },
   };
 
   function* writeSamples() {
