@@ -66,10 +66,10 @@ pub(super) fn draw_lead_chart(
     plot.include(shift.after.unwrap_or(0.0));
     plot.high *= HEADROOM;
     let mut shapes = plot.draw_baseline() + &plot.draw_level(0.0, "grid");
-    shapes += &plot.draw_line(&shift.points, "series-1");
     if let Some(after) = shift.after {
         shapes += &draw_labelled_level(plot, after, "grid", &shift.after_text);
     }
+    shapes += &plot.draw_line(&shift.points, "series-1");
     shapes += &draw_times(plot, None, events);
     wrap_chart(height, &format!("{} over time", shift.title), &shapes)
 }

@@ -74,8 +74,8 @@ fn draw_figure(leads: Leads) -> Option<Figure> {
     let events = leads.list_events();
     let alert = leads.alert.read();
     let alert = alert.as_ref().filter(|chart| !keep_visible(axis, &chart.points).is_empty());
-    if !alert.is_some_and(|chart| covers_window(axis, chart))
-        && let Some(LeadSeries { shift, sentence, place }) = find_first_series(leads)
+    if let Some(LeadSeries { shift, sentence, place }) = find_first_series(leads)
+        && alert.is_none_or(|chart| ends_early(axis, chart, &shift))
     {
         let caption = format!(
             "<span>{}</span> <span class=\"meta push\">{}</span>",
@@ -98,11 +98,12 @@ fn draw_figure(leads: Leads) -> Option<Figure> {
     Some(Figure { caption, chart: draw_alert_chart(axis, alert, &events, CHART_HEIGHT) })
 }
 
-/// The alert's series was read once, so a later scan can leave its chart mostly blank.
-fn covers_window(axis: Axis, chart: &AlertChart) -> bool {
-    let window = axis.windows.incident;
-    let middle = window.start.plus_secs(window.secs() / 2);
-    chart.points.last().is_some_and(|(at, _)| *at >= middle)
+/// The alert's series was read once, so it can lack most of what a later scan has of the window.
+fn ends_early(axis: Axis, chart: &AlertChart, scanned: &MetricShift) -> bool {
+    let start = axis.windows.incident.start.secs();
+    let [own_secs, scanned_secs] = [&chart.points, &scanned.points]
+        .map(|points| points.last().map_or(0, |(at, _)| at.secs() - start));
+    2 * own_secs < scanned_secs
 }
 
 struct LeadSeries {

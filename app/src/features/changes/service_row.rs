@@ -48,7 +48,8 @@ pub(super) fn render_service(leads: Leads, axis: Axis, rank: usize, service: &Se
         view! { <p>{render_sentence(leads, service, sentence)} " " {commits}</p> }
     });
     let sentences = sentences.collect_view();
-    let cells = service.charts.iter().map(|signal| {
+    let has_values = |signal: &&Measured| signal.shift.before.or(signal.shift.after).is_some();
+    let cells = service.charts.iter().filter(has_values).map(|signal| {
         let cell = Cell::of_signal(axis, signal, &label_chart(service, signal));
         render_cell(cell, Link::to_signal(leads, signal))
     });
@@ -93,16 +94,21 @@ fn label_chart(service: &Service, signal: &Measured) -> String {
 
 /// A service that counts no errors itself shows those that a caller saw, and says so.
 fn name_observers(service: &Service) -> Option<String> {
+    let mut labels: Vec<String> = Vec::new();
     let mut callers: Vec<&str> = Vec::new();
-    for signal in service.charts.iter().filter(|signal| signal.service != service.name) {
-        if signal.callee.is_some() && !callers.contains(&signal.service.as_str()) {
-            callers.push(&signal.service);
+    for signal in &service.charts {
+        if signal.callee.is_some() && signal.service != service.name {
+            labels.push(label_chart(service, signal));
+            if !callers.contains(&signal.service.as_str()) {
+                callers.push(&signal.service);
+            }
         }
     }
-    if callers.is_empty() {
-        None
-    } else {
-        Some(format!("Calls as seen by {}", callers.join(" and ")))
+    let callers = callers.join(" and ");
+    match labels.len() {
+        0 => None,
+        count if count == service.charts.len() => Some(format!("As seen by {callers}")),
+        _ => Some(format!("{}: as seen by {callers}", labels.join(", "))),
     }
 }
 

@@ -19,7 +19,7 @@ const MAX_BANDS: usize = 4;
 #[derive(Default)]
 pub(super) struct Layout<'a> {
     pub bands: Vec<Band<'a>>,
-    /// The services that stand out, but for which there is no room.
+    /// The services that stand out, but have no room or no edge.
     pub others: Vec<&'a str>,
 }
 
@@ -84,6 +84,7 @@ fn choose_leads<'a>(services: &'a [Service], edges: &[&Edge]) -> Choice<'a> {
         let name = service.name.as_str();
         let is_called_by =
             |caller: &&str| edges.iter().any(|edge| edge.from == *caller && edge.to == name);
+        let has_edge = edges.iter().any(|edge| edge.from == name || edge.to == name);
         let has_room = choice.leads.len() < MAX_BANDS;
         if service.state != ServiceState::StandsOut {
             if has_room
@@ -92,7 +93,7 @@ fn choose_leads<'a>(services: &'a [Service], edges: &[&Edge]) -> Choice<'a> {
             {
                 choice.leads.push(name);
             }
-        } else if !has_room {
+        } else if !has_room || !choice.leads.is_empty() && !has_edge {
             choice.others.push(name);
         } else if edges.iter().any(|edge| edge.from == name)
             || !choice.leads.iter().any(is_called_by)
