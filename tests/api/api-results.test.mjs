@@ -60,7 +60,7 @@ test("a finding that What changed prefills does not round 99.6% to 100%", async 
   await script.call("/analyses/queries", { analysis: "changes", stream: "logs", ...window });
   await until("the scan", async () => !(await script.call("/analyses/changes")).pending);
   const page = await (await room.ada.get(`/i/${room.slug}/changes`)).text();
-  const links = [...page.matchAll(/href="[^"?]*\?([^"]*)" title="Record finding"/g)];
+  const links = [...page.matchAll(/href="\?(dialog=kafka-finding[^"]*)"/g)];
   const findings = links.map(([, params]) => new URLSearchParams(params.replaceAll("&amp;", "&")).get("text"));
   assert.deepEqual(findings, ["`pod: web-2` is in >99% of `This window` and <1% of `Baseline`."]);
 });

@@ -10,11 +10,14 @@ export const TUTORIAL = {
     await you.click("Solve an incident");
     await you.page.waitForURL("**/i/*");
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
-    await you.main.getByRole("region", { name: "Alert" }).getByText(/^pricing: /).waitFor({ timeout: 180_000 });
+    const leads = you.main.getByRole("region", { name: "Leads" });
+    await leads.getByRole("link", { name: "pricing", exact: true }).waitFor({ timeout: 180_000 });
+    await you.main.getByText("First pass running").waitFor({ state: "detached", timeout: 180_000 });
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
-    await you.takePicture("tutorial-start", you.page.locator("body"), you.main.getByRole("region", { name: "Timeline" }));
-    await you.click("What changed", you.sidebar);
-    for (const text of ["pricing", "catalog deployed"]) await you.see(text, findServices(you));
+    await you.takePicture("tutorial-start", you.page.locator("body"), leads);
+    await you.click("Open What changed");
+    await you.see("pricing", findServices(you));
+    await you.see("catalog 1.9.0 deployed");
     await you.takePicture("changes", you.main, findServices(you));
   },
 
@@ -32,7 +35,8 @@ export const TUTORIAL = {
   async "Read the logs"(you) {
     await you.click("What changed", you.sidebar);
     await you.see("seating", findServices(you));
-    await you.click("Open query", await findLead(you, "The operation was aborted"));
+    await you.see("The operation was aborted", findRow(you, "seating"));
+    await findRow(you, "seating").getByRole("link", { name: "The operation was aborted" }).click();
     await you.main.getByRole("button", { name: /^Details of E-\d+:1$/ }).click();
     await you.takePicture("logs", you.main, you.main.getByRole("article"));
     await you.main.getByRole("link", { name: /seating\/main\.js:17$/ }).click();
@@ -49,7 +53,7 @@ export const TUTORIAL = {
 
   async "Find the commit"(you) {
     await you.click("What changed", you.sidebar);
-    await you.click("Commits", await findLead(you, "pricing deployed"));
+    await you.click("pricing", findRow(you, "pricing").getByRole("heading"));
     await you.click("pricing: stop reading voucher codes in clear text");
     await you.click("Cite changes", you.dialog.locator(".code-listing > *", { hasText: "@@" }).last());
     await you.type("Each voucher check hashes the code once per voucher, which blocks pricing.");
@@ -78,8 +82,7 @@ export const TUTORIAL = {
 
   async "Rule out the alternative"(you) {
     await you.click("What changed", you.sidebar);
-    await you.see("Latency");
-    await findServices(you).locator("li.service", { hasText: "catalog deployed" }).getByRole("link", { name: /latency/i }).first().click();
+    await you.click("Latency", findRow(you, "catalog"));
     await you.main.getByRole("article").getByText('"catalog"').first().waitFor({ state: "attached" });
     await you.fill(FINDING, "Catalog answers as fast as before.");
     await you.choose("Meaning", "Rules out", you.main);
@@ -108,13 +111,12 @@ function findServices(you) {
 }
 
 /**
- * The first row with this text among the services of What changed.
+ * The row of a service on What changed.
  * @param {Visitor} you
- * @param {string} text
+ * @param {string} service
  */
-async function findLead(you, text) {
-  await you.see(text, findServices(you));
-  return findServices(you).locator(".lead", { hasText: text }).first();
+function findRow(you, service) {
+  return findServices(you).locator(`#service-${service}`);
 }
 
 /**

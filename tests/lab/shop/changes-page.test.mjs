@@ -28,48 +28,57 @@ after(() => Promise.all([browser?.close(), room?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const list = (name, scope = page) => scope.getByRole("list", { name, exact: true });
-const metricRows = (scope = page) => list("Strongest series", scope).locator("> li > .lead");
-const faultyRow = () => list("Services").locator("> li").filter({ has: page.getByRole("heading", { name: leak.cause_service }) });
-const findDeploy = () => faultyRow().getByRole("listitem").filter({ hasText: /deployed.*1\.2\.0.*1\.3\.0/s });
+const seriesRows = (scope = page) => list("Single series", scope).locator("> li > .single-lead");
+const faultyRow = () => list("Services").locator(`#service-${leak.cause_service}`);
+const findDeploy = () => list("Changes").getByRole("listitem").filter({ hasText: `${leak.cause_service} 1.3.0 deployed` });
+
+async function waitForLeads() {
+  await faultyRow().waitFor({ timeout: 180_000 });
+  await page.getByText("Early results").waitFor({ state: "detached", timeout: 180_000 });
+}
 
 step("a new incident has its first leads after two clicks", async () => {
   await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "What changed" }).click();
   await page.getByRole("button", { name: "Work solo and compare" }).click();
-  await page.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
-  await faultyRow().getByRole("link", { name: `Record finding: ${leak.cause_service}`, exact: true }).waitFor();
-  assert.ok((await list("Services").getByRole("heading").allInnerTexts()).slice(0, 3).includes(leak.cause_service));
+  await faultyRow().getByText("timeout exceeded when trying to connect").first().waitFor({ state: "attached", timeout: 180_000 });
+  await waitForLeads();
+  assert.ok((await list("Services").locator("h3 > a").allInnerTexts()).slice(0, 3).includes(leak.cause_service));
   await findDeploy().waitFor();
-  await faultyRow().getByText("timeout exceeded when trying to connect").first().waitFor({ state: "attached" });
-  await page.getByRole("img", { name: /gateway calls checkout/ }).waitFor();
+  await page.getByRole("figure", { name: "Services involved" }).getByText("gateway calls checkout").waitFor({ state: "attached" });
   assert.deepEqual(await findBarriers(page), []);
 });
 
 step("a deploy goes to the timeline, and a service becomes a finding that cites its rows", async () => {
-  await findDeploy().getByRole("button", { name: /^Add to timeline/ }).click();
+  await findDeploy().locator("summary").click();
+  await findDeploy().getByRole("button", { name: "Add to timeline" }).click();
   await findDeploy().getByRole("link", { name: /^M-\d+$/ }).waitFor();
 
-  await faultyRow().getByRole("link", { name: `Record finding: ${leak.cause_service}`, exact: true }).click();
+  await faultyRow().getByRole("heading").getByRole("link", { name: leak.cause_service }).click();
+  await faultyRow().getByRole("link", { name: "Record finding" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
   await page.getByText("F-1 saved").waitFor();
   const { state } = await (await room.ada.get(`/i/${slug}/state`)).json();
-  assert.match(state.findings["F-1"].text, /rose from .* \(E-\d+:\d+\)/);
+  assert.match(state.findings["F-1"].text, /from .* \(E-\d+:\d+\)/);
 });
 
 step("a lead is dismissed for everyone, and restored", async () => {
-  const other = await room.open(browser, room.ben, `/i/${slug}/changes`);
-  await metricRows().first().getByRole("button", { name: /^Dismiss/ }).click();
-  await other.page.locator(".lead.dismissed").waitFor();
+  const other = await room.open(browser, room.ben, `/i/${slug}/changes?all_metrics=true`);
+  const count = await seriesRows(other.page).count();
+  await page.getByRole("link", { name: /^Single series/ }).click();
+  await seriesRows().first().locator("summary").click();
+  await seriesRows().first().getByRole("button", { name: /^Dismiss/ }).click();
+  await other.page.locator(".single-lead.dismissed").waitFor();
   await other.page.reload();
   await hydrated(other.page);
-  assert.equal(await metricRows(other.page).first().locator(".rank").innerText(), "2");
-  await page.getByRole("button", { name: /^Undo dismissal/ }).click();
-  await metricRows(other.page).first().locator(".rank").getByText("1", { exact: true }).waitFor();
+  assert.equal(await seriesRows(other.page).count(), count - 1);
+  await page.getByRole("button", { name: "Undo dismissal" }).click();
+  await seriesRows(other.page).nth(count - 1).waitFor();
   await other.context.close();
 });
 
 step("a lead opens as a query, and the metric browser finds another", async () => {
-  await metricRows().first().getByRole("link", { name: /^Open query/ }).click();
-  await page.locator(".headline").getByText(/rose (steadily )?(starting )?at 21:5\d:\d\d.* from /).waitFor();
+  await seriesRows().first().getByRole("link").first().click();
+  await page.locator(".result > .headline").getByText(/rose (steadily )?(starting )?at 21:5\d:\d\d.* from /).waitFor();
 
   await page.getByRole("button", { name: "Browse metrics" }).click();
   await page.getByLabel("Search metrics").fill("waiting pool");
@@ -93,6 +102,5 @@ step("a coordinator asks with one click, and sees what an agent finds", async ()
   await page.getByText("was asked for a comparison").first().waitFor();
   assert.match(JSON.stringify(await agent.call("/items/Q-1")), /What changed\?/);
   await agent.call("/analyses/queries", { analysis: "changes" });
-  await page.getByRole("heading", { name: /stands? out\.$/ }).waitFor({ timeout: 180_000 });
-  await metricRows().first().waitFor();
+  await waitForLeads();
 });

@@ -1,0 +1,162 @@
+// The What changed page on a made-up system of 40 services, through a real Prometheus.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { hydrated } from "./demo.mjs";
+import { serveSamples } from "./prometheus.mjs";
+import { describeMetrics, METRICS } from "./recordings.mjs";
+import { startRoom } from "./stub.mjs";
+import { findBarriers, launchBrowser, openPage } from "./support.mjs";
+import { failWithPage } from "./ui.mjs";
+
+/** That of the room's incident, in seconds. */
+const ONSET = Date.parse("2026-09-10T13:00:00Z") / 1000;
+const STEP = 30;
+const LONG_NAME = "customer-loyalty-points-reconciliation-and-settlement-worker";
+const LEAVES = Array.from({ length: 36 }, (_, index) => `leaf-${index + 10}`);
+
+/** Each call with the share that fails after the onset. `web` branches, `cart` is in a cycle, and `search` calls 36 services. */
+const CALLS = [["web", "cart", 0.5], ["web", "search", 0.5], ["cart", LONG_NAME, 0.5], [LONG_NAME, "cart", 0], ...LEAVES.map((leaf) => ["search", leaf, 0])];
+/** Each service with the share of its requests that fails. Four leaves fail too, but less. */
+const SERVED = [...["web", "cart", "search", LONG_NAME].map((name) => [name, 0.5]), ...LEAVES.map((leaf, index) => [leaf, index < 4 ? 0.15 : 0])];
+
+/** Ten requests a second, of 50 ms each, from half an hour before the onset to ten minutes after it. */
+function writeRequests(metric, labels, failing) {
+  const lines = [];
+  for (const status of [200, 500]) {
+    for (const [suffix, unit] of [["count", 1], ["sum", 0.05]]) {
+      for (let secs = -1800; secs <= 600; secs += STEP) {
+        const failed = 10 * failing * Math.max(secs, 0);
+        const count = status === 500 ? failed : 10 * (secs + 1800) - failed;
+        lines.push(`${metric}_${suffix}{${labels},http_response_status_code="${status}"} ${count * unit} ${ONSET + secs}`);
+      }
+    }
+  }
+  return lines;
+}
+
+let prometheus, room, browser, page, complaints;
+
+before(async () => {
+  const served = SERVED.flatMap(([name, share]) => writeRequests("http_server_request_duration_seconds", `job="${name}"`, share));
+  const called = CALLS.flatMap(([from, to, share]) => writeRequests("http_client_request_duration_seconds", `job="${from}",server_address="${to}"`, share));
+  [prometheus, browser] = await Promise.all([serveSamples([...served, ...called, "# EOF\n"].join("\n")), launchBrowser()]);
+  room = await startRoom(describeMetrics(prometheus), METRICS);
+  // With a known onset, the page compares by itself.
+  ({ page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/changes`));
+  await findRow("web").getByRole("link", { name: "Record finding", includeHidden: true }).waitFor({ state: "attached", timeout: 120_000 });
+});
+after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
+
+const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
+const findMap = (scope = page) => scope.getByRole("figure", { name: "Services involved" });
+const findRow = (name, scope = page) => scope.locator(`#service-${name}`);
+const findToggle = (name, scope = page) => findRow(name, scope).getByRole("heading").getByRole("link", { name, exact: true });
+const findFirstRow = () => page.getByRole("list", { name: "Services", exact: true }).locator("> li").first();
+
+/** Runs in the page. Lists the texts of the map that are cut off, outside it, or on top of another. */
+function listClipped(map) {
+  const frame = map.getBoundingClientRect();
+  const boxes = [...map.querySelectorAll(".map-node, .map-edge > span, li:not(.rest)")].filter((element) => element.checkVisibility());
+  const overlap = (one, other) => one.left < other.right - 1 && other.left < one.right - 1 && one.top < other.bottom - 1 && other.top < one.bottom - 1;
+  const isClipped = (element) => {
+    const box = element.getBoundingClientRect();
+    const isOutside = box.left < frame.left || box.right > Math.min(frame.right, innerWidth) + 1;
+    return isOutside || element.scrollWidth > element.clientWidth + 1 || boxes.some((other) => other !== element && overlap(box, other.getBoundingClientRect()));
+  };
+  return boxes.filter(isClipped).map((element) => element.textContent);
+}
+
+step("the map stacks the leads in call order, and says each call in words", async () => {
+  assert.equal(SERVED.length, 40);
+  const stacked = await findMap().locator(".map-node > b").allInnerTexts();
+  assert.deepEqual(stacked.toSorted(), ["cart", LONG_NAME, "search", "web"]);
+  for (const [caller, callee] of CALLS.filter(([, , share]) => share === 0.5)) {
+    assert.ok(stacked.indexOf(caller) < stacked.indexOf(callee), `${caller} is not above ${callee}`);
+    await findMap().locator(".map-edge", { hasText: `${caller} calls ${callee}.` }).getByRole("img", { name: "Stands out" }).waitFor();
+  }
+  assert.match(await findMap().getByRole("list", { name: `Neighbours of ${LONG_NAME}` }).textContent(), /^Calls cart$/);
+});
+
+step("a service shows two neighbours, and the rest unfold by keyboard", async () => {
+  const neighbours = findMap().getByRole("list", { name: "Neighbours of search" });
+  assert.equal(await neighbours.getByRole("link").count(), 2);
+  await neighbours.getByText("34 more").press("Enter");
+  assert.deepEqual((await neighbours.getByRole("link").allInnerTexts()).toSorted(), LEAVES);
+});
+
+step("nothing in the map is clipped, on a laptop or a phone", async () => {
+  await findMap().getByText("4 more leads").click();
+  for (const width of [390, 1440]) {
+    await page.setViewportSize({ width, height: 900 });
+    assert.deepEqual(await findMap().evaluate(listClipped), [], `${width} px`);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${width} px`);
+    assert.deepEqual(await findBarriers(page), []);
+  }
+});
+
+step("a node opens its row, also among the services with no clear change", async () => {
+  for (const name of ["cart", "leaf-44"]) {
+    await findMap().getByRole("link", { name: new RegExp(`^${name}`) }).first().press("Enter");
+    await findToggle(name).and(page.locator(":focus[aria-expanded=true]")).waitFor();
+    await findRow(name).getByText("_request_duration_seconds").first().waitFor();
+  }
+  assert.deepEqual(await findBarriers(page), []);
+});
+
+step("dragging on a small chart sets the baseline", async () => {
+  const chart = findFirstRow().getByRole("img").first();
+  await chart.scrollIntoViewIfNeeded();
+  const { x, y, width } = await chart.boundingBox();
+  const picker = page.locator(".baseline-picker > summary");
+  const [, start, end] = (await picker.innerText()).match(/([\d:]{8})–([\d:]{8})/);
+  await page.mouse.move(x + 0.1 * width, y + 10);
+  await page.mouse.down();
+  await page.mouse.move(x + 0.3 * width, y + 10, { steps: 3 });
+  await page.mouse.up();
+  await picker.filter({ hasNotText: start }).waitFor();
+  const [, from, to] = (await picker.innerText()).match(/([\d:]{8})–([\d:]{8})/);
+  assert.ok(start < from && from < to && to < end, `${from}–${to}`);
+});
+
+step("a finding is prefilled with the row's plain sentences", async () => {
+  await findRow("cart").getByRole("link", { name: "Record finding" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
+  await page.getByText("F-1 saved").waitFor();
+  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  assert.match(state.findings["F-1"].text, /^[^`]*50% [^`]* fail[^`]*\(E-\d+:\d+\)[^`]*$/);
+});
+
+step("a dismissed service leaves the map until that is undone", async () => {
+  const node = findMap().locator(".map-node > b", { hasText: "cart" });
+  await findRow("cart").getByRole("button", { name: "Dismiss for everyone" }).click();
+  await node.waitFor({ state: "detached" });
+  await findRow("cart").getByRole("button", { name: "Undo dismissal" }).click();
+  await node.waitFor();
+  assert.deepEqual(complaints, []);
+});
+
+step("without JavaScript, a node opens its row", async () => {
+  const plain = await openPage(browser, { javaScriptEnabled: false });
+  await room.enter(plain.context, room.ada);
+  await plain.page.goto(`${room.address}/i/${room.slug}/changes`);
+  await findMap(plain.page).getByRole("link", { name: /^search/ }).click();
+  await findRow("search", plain.page).getByRole("button", { name: "Dismiss for everyone" }).waitFor();
+  await plain.context.close();
+});
+
+step("the text of a lead opens its query", async () => {
+  await findRow("web").getByRole("link", { name: /50%.* fail/ }).first().click();
+  await page.getByRole("article").getByText("_request_duration_seconds_count").first().waitFor({ state: "attached" });
+});
+
+step("before the fault nothing stands out, and no service is a lead", async () => {
+  const windows = { window: "custom", from: "2026-09-10T12:48:00Z", to: "2026-09-10T12:58:00Z" };
+  await room.ada.send("find-changes", { slug: room.slug, ...windows });
+  await page.goto(`${room.address}/i/${room.slug}/changes`);
+  await hydrated(page);
+  await page.getByRole("heading", { name: /^Nothing stands out/ }).waitFor({ timeout: 120_000 });
+  assert.equal(await page.getByRole("list", { name: "Within noise" }).locator("> li").count(), 3);
+  assert.equal(await page.getByText("Check in this order").or(findMap()).count(), 0);
+  assert.deepEqual(await findBarriers(page), []);
+});
