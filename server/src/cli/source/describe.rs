@@ -68,12 +68,15 @@ pub(super) async fn run(arguments: Describe) -> Result<u8, CliError> {
         .await
         .map_err(|error| CliError::new(&context, &error, "Please report this bug."))?;
 
-    let Some(interpretation) = report.interpretation.as_ref().filter(|read| read.service_count > 0) else {
+    let Some(interpretation) = report.interpretation.as_ref().filter(|read| read.service_count > 0)
+    else {
         return Err(match report.stopped {
             Some(reason) => explain(&context, reason),
             None => CliError::with_cause(
                 context,
-                escape_controls(report.skipped.first().map_or("no service was found", String::as_str)),
+                escape_controls(
+                    report.skipped.first().map_or("no service was found", String::as_str),
+                ),
                 "Choose another time with --at, or another filter with --matchers.",
             ),
         });
@@ -154,7 +157,8 @@ fn write_report(source: &str, report: &Report, interpretation: &Interpretation) 
         text += &comment(&format!("  {}: {}", entry.names, entry.description));
     }
     if !guesses.is_empty() {
-        text += "\n# Guessed. To correct a guess, copy its entry to the end of the configuration.\n";
+        text +=
+            "\n# Guessed. To correct a guess, copy its entry to the end of the configuration.\n";
     }
     for guess in guesses {
         text += "\n";

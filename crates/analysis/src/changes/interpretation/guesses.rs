@@ -9,7 +9,9 @@
 
 use super::toml_text::{to_table, write_table};
 use super::{Inputs, ReadMetric, ReadSeries, join_names};
-use crate::changes::catalog::{Condition, Entry, Meaning, MetricType, can_have_type, escape_name, guess};
+use crate::changes::catalog::{
+    Condition, Entry, Meaning, MetricType, can_have_type, escape_name, guess,
+};
 use crate::changes::identity::find_first;
 use crate::changes::samples::Raw;
 use api::changes::GuessedMetric;
@@ -46,7 +48,8 @@ pub(super) fn list(inputs: &Inputs<'_>, metrics: &[ReadMetric<'_>]) -> Guesses {
         guesses.extend(join_parts(stem, own, parts.len()));
     }
     let signals = inputs.report.signals.iter().filter(|signal| signal.stands_out());
-    let leads: BTreeSet<&str> = signals.map(|signal| find_stem(inputs, &signal.shift.name)).collect();
+    let leads: BTreeSet<&str> =
+        signals.map(|signal| find_stem(inputs, &signal.shift.name)).collect();
     guesses.sort_by_key(|guess| {
         let is_lead = leads.contains(find_stem(inputs, guess.name));
         (!is_lead, !guess.meaning.is_symptom_or_traffic(), guess.meaning == Meaning::Detail)
@@ -130,13 +133,6 @@ fn settle(read: &ReadMetric<'_>, guessed: &Entry) -> Entry {
             entry.meaning = Meaning::Other;
         }
     }
-    // Such as the requests in flight, which are read as a level.
-    let is_level = entry.metric_type.is_none()
-        && !series.is_empty()
-        && !guess::behaves_as_counter(read.name, None, &series);
-    if is_level && entry.meaning.is_traffic() {
-        entry.meaning = Meaning::Other;
-    }
     let is_foreign = |series: &ReadSeries<'_>| guess::has_foreign_status(guessed, series.labels);
     if entry.meaning.is_traffic() && read.series.iter().any(is_foreign) {
         let is_mean = entry.times_requests() && read.name.ends_with("_sum");
@@ -144,10 +140,9 @@ fn settle(read: &ReadMetric<'_>, guessed: &Entry) -> Entry {
             entry.meaning = Meaning::Other;
         }
     }
-    match entry.metric_type {
-        Some(stated) if can_have_type(entry.meaning, stated) => {}
-        Some(MetricType::Gauge) => entry.meaning = Meaning::Other,
-        _ => entry.metric_type = None,
+    // The meaning stays, since it also decides which metrics of a large source are read whole.
+    if entry.metric_type.is_some_and(|stated| !can_have_type(entry.meaning, stated)) {
+        entry.metric_type = None;
     }
     entry
 }
@@ -189,6 +184,15 @@ fn write_description(inputs: &Inputs<'_>, read: &ReadMetric<'_>, entry: &Entry) 
         Some(MetricType::Histogram) => ", from a histogram",
         None => "",
     };
+    let series: Vec<&Raw> = read.series.iter().map(|series| series.raw).collect();
+    let stated = inputs.listing.find_stated_type(read.name);
+    let is_level = entry.meaning.is_traffic()
+        && entry.metric_type.is_none()
+        && !guess::behaves_as_counter(read.name, stated, &series);
+    if is_level {
+        return "A level, such as requests in flight, since it does not behave as a counter"
+            .to_owned();
+    }
     let mut parts = vec![format!("{}{source}", name_meaning(entry.meaning))];
     let find_present = |name: &str| {
         let mut found = read.series.iter().filter_map(|series| find_first(series.labels, [name]));
