@@ -11,6 +11,7 @@
 use super::row::{
     Row, Rows, find_callee, find_consumed_topic, find_published_topic, has_recovered,
 };
+use super::sentences::find_own_instance;
 use api::changes::{Event, EventKind, Instance, Service, ServiceState, Signal, SignalKind};
 use evidence::display::format_count;
 use std::cmp::Reverse;
@@ -39,14 +40,26 @@ pub(super) fn write_headline(row: &Row<'_>, service: &Service) -> String {
             instance.name, instance.version
         ),
         Some(instance) => format!(
-            "{} stands out among the {} instances of {name}.{first}",
+            "{} stands out among the {} instances of {name}.{}",
             instance.name,
-            service.instances.len()
+            service.instances.len(),
+            describe_instance(instance, row, service)
         ),
         None => {
             describe_stopped_output(row).unwrap_or_else(|| format!("{name} stands out.{first}"))
         }
     }
+}
+
+/// The first sentence about that instance, after a space; empty if the row has none.
+fn describe_instance(instance: &Instance, row: &Row<'_>, service: &Service) -> String {
+    let is_about_instance = |key: &str| {
+        service.signals.iter().any(|signal| {
+            signal.shift.key == key && find_own_instance(signal, row) == Some(&instance.name)
+        })
+    };
+    let sentence = service.sentences.iter().find(|sentence| is_about_instance(&sentence.key));
+    sentence.map(|sentence| format!(" {}.", sentence.text)).unwrap_or_default()
 }
 
 fn find_differing(service: &Service) -> Option<&Instance> {

@@ -177,7 +177,8 @@ fn an_instance_is_the_only_one_on_its_version_if_all_others_are_known() {
         let mut heap = signal("mail", Saturation, 3.0);
         heap.instance = Some("mail-02".to_owned());
         let instances = vec![instance("mail-01", peer_version), instance("mail-02", "2.8")];
-        view(Findings { instances, ..find(vec![heap]) }).services[0].headline.clone()
+        let signals = vec![heap, since(-60, signal("mail", Errors, 2.0))];
+        view(Findings { instances, ..find(signals) }).services[0].headline.clone()
     };
     assert_eq!(
         write_headline("2.7"),
