@@ -7,9 +7,9 @@ use crate::features::changes::change_lines::{draw_change_lines, find_key};
 use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::features::changes::map::draw_map;
 use api::alerts::{AlertChart, AlertView, FirstLeads};
-use api::changes::{Event, Sentence, Service, ServiceState, Windows};
+use api::changes::{Event, MetricShift, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 use ledger::id::Slug;
 use ledger::state::State;
 use ledger::text::escape_html;
@@ -21,6 +21,8 @@ const MAX_LEADS: usize = 3;
 const CHART_HEIGHT: f64 = 200.0;
 /// The chart always shows this much before the onset, where the trigger usually is.
 const LEAD_IN_SECS: i64 = 900;
+/// The points of a first pass's scan are closer than this, unless data is missing.
+const MAX_GAP_SECS: i64 = 60;
 
 pub(crate) struct Scene<'a> {
     pub slug: &'a Slug,
@@ -228,10 +230,17 @@ fn list_involved(leads: &FirstLeads) -> Vec<Service> {
 /// When the measurement of a sentence began to move, if that is known.
 fn draw_start(service: &Service, sentence: &Sentence) -> String {
     let signal = service.charts.iter().find(|signal| signal.shift.key == sentence.key);
-    match signal.and_then(|signal| signal.shift.began) {
+    match signal.and_then(|signal| find_observed_start(&signal.shift)) {
         Some(began) => format!(" <span class=\"meta\">began\u{a0}{}</span>", began.clock()),
         None => String::new(),
     }
+}
+
+/// A measurement that had already moved after a gap in its data may have begun at any time in it.
+fn find_observed_start(shift: &MetricShift) -> Option<Micros> {
+    let began = shift.began?;
+    let just_before = began.plus_secs(-MAX_GAP_SECS)..began;
+    shift.points.iter().any(|(at, _)| just_before.contains(at)).then_some(began)
 }
 
 fn describe_others(leads: &FirstLeads) -> String {
