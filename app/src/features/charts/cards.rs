@@ -76,7 +76,7 @@ fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
                 <p class="key-figure">
                     <span class="figure">{figure}</span> " " <span class="meta">{detail}</span> " "
                     {warning.map(|text| badge(Tone::Warning, Icon::Warn, &text))}
-                    {as_of.map(|at| view! { <span class="meta push">"as of " {short_time(at)}</span> })}
+                    {as_of.map(|at| view! { <span class="meta push">{short_time(at)}</span> })}
                 </p>
                 {inline_chart(html)}
                 {actions.into_iter().map(action_row).collect_view()}
