@@ -43,7 +43,7 @@ test("it has no sideways scrolling on a phone", async (context) => {
 test("a lead's text opens its row, under the same headline", async () => {
   const headline = await region("Leads").getByRole("heading", { level: 2 }).innerText();
   await region("Leads").getByRole("listitem").first().getByRole("paragraph").first().getByRole("link").click();
-  await page.locator("#service-rating-service").getByRole("button", { expanded: true }).first().waitFor();
+  await page.locator("#service-rating-service").getByRole("link", { expanded: true }).first().waitFor();
   await page.getByRole("heading", { name: headline }).waitFor();
   await page.goBack();
 });

@@ -95,17 +95,17 @@ async function startOnSamples(context, series) {
 }
 
 test("the onset is not later than the errors that a lead shows", async (context) => {
-  // Half of the requests fail from 30 s before the queue fills.
+  // Half of the requests fail from a minute before the queue fills.
   const requests = (code) => `${DURATION}_count{job="orders",instance="orders:80",http_response_status_code="${code}"}`;
   const room = await startOnSamples(context, [
     write(requests(200), (_, index) => 1500 * index),
-    write(requests(500), (secs) => 50 * Math.max(secs + 30, 0)),
+    write(requests(500), (secs) => 50 * Math.max(secs + 60, 0)),
     write('queue_depth{job="edge"}', (secs) => (secs > 0 ? 200 : 3)),
   ]);
   const slug = await room.notify(buildGroup("Backlog", { expression: "queue_depth > 100", labels: { job: "edge" } }));
   const { onset } = await room.waitForEnd(slug);
   const offset = (await room.loadState(slug)).incident.onset / 1e6 - FAULT;
-  assert.ok(offset >= -30 && offset <= 0 && onset.includes("from the first errors"), onset);
+  assert.ok(offset >= -60 && offset <= 0 && onset.includes("from the first errors"), onset);
 });
 
 for (const recording of RECORDINGS) {
