@@ -13,22 +13,33 @@ import { failWithPage } from "./ui.mjs";
 const ONSET = Date.parse("2026-09-10T13:00:00Z") / 1000;
 const STEP = 30;
 const LONG_NAME = "customer-loyalty-points-reconciliation-and-settlement-worker";
-const LEAVES = Array.from({ length: 36 }, (_, index) => `leaf-${index + 10}`);
+const LEAVES = Array.from({ length: 35 }, (_, index) => `leaf-${index + 10}`);
 
-/** Each call with the share that fails after the onset. `web` branches, `cart` is in a cycle, and `search` calls 36 services. */
-const CALLS = [["web", "cart", 0.5], ["web", "search", 0.5], ["cart", LONG_NAME, 0.5], [LONG_NAME, "cart", 0], ...LEAVES.map((leaf) => ["search", leaf, 0])];
-/** Each service with the share of its requests that fails. Four leaves fail too, but less. */
-const SERVED = [...["web", "cart", "search", LONG_NAME].map((name) => [name, 0.5]), ...LEAVES.map((leaf, index) => [leaf, index < 4 ? 0.15 : 0])];
+/** Each call with the share that fails after the onset. `web` branches, `cart` is in a cycle, and `search` calls 20 services. */
+const CALLS = [
+  ["edge", "web", 0.5],
+  ["web", "cart", 0.5],
+  ["web", "search", 0.5],
+  ["cart", LONG_NAME, 0.5],
+  [LONG_NAME, "cart", 0],
+  ...LEAVES.map((leaf, index) => [index < 20 ? "search" : "leaf-29", leaf, 0]),
+];
+/** Each service with the share of its requests that fails. */
+const SERVED = [...["edge", "web", "cart", "search", LONG_NAME].map((name) => [name, 0.5]), ...LEAVES.map((leaf) => [leaf, 0])];
+
+/** They take 90 ms from twelve minutes before the onset, which is too little for a lead. */
+const SLOWER = ["leaf-30", "leaf-31", "leaf-32"];
 
 /** Ten requests a second, of 50 ms each, from half an hour before the onset to ten minutes after it. */
-function writeRequests(metric, labels, failing) {
+function writeRequests(metric, labels, failing, isSlower = false) {
   const lines = [];
   for (const status of [200, 500]) {
     for (const [suffix, unit] of [["count", 1], ["sum", 0.05]]) {
       for (let secs = -1800; secs <= 600; secs += STEP) {
         const failed = 10 * failing * Math.max(secs, 0);
         const count = status === 500 ? failed : 10 * (secs + 1800) - failed;
-        lines.push(`${metric}_${suffix}{${labels},http_response_status_code="${status}"} ${count * unit} ${ONSET + secs}`);
+        const delay = isSlower && suffix === "sum" && status === 200 ? 10 * 0.04 * Math.max(secs + 720, 0) : 0;
+        lines.push(`${metric}_${suffix}{${labels},http_response_status_code="${status}"} ${count * unit + delay} ${ONSET + secs}`);
       }
     }
   }
@@ -38,7 +49,7 @@ function writeRequests(metric, labels, failing) {
 let prometheus, room, browser, page, complaints;
 
 before(async () => {
-  const served = SERVED.flatMap(([name, share]) => writeRequests("http_server_request_duration_seconds", `job="${name}"`, share));
+  const served = SERVED.flatMap(([name, share]) => writeRequests("http_server_request_duration_seconds", `job="${name}"`, share, SLOWER.includes(name)));
   const called = CALLS.flatMap(([from, to, share]) => writeRequests("http_client_request_duration_seconds", `job="${from}",server_address="${to}"`, share));
   [prometheus, browser] = await Promise.all([serveSamples([...served, ...called, "# EOF\n"].join("\n")), launchBrowser()]);
   room = await startRoom(describeMetrics(prometheus), METRICS);
@@ -71,7 +82,7 @@ step("the map stacks the leads in call order, and says each call in words", asyn
   assert.equal(SERVED.length, 40);
   const stacked = await findMap().locator(".map-node > b").allInnerTexts();
   assert.deepEqual(stacked.toSorted(), ["cart", LONG_NAME, "search", "web"]);
-  for (const [caller, callee] of CALLS.filter(([, , share]) => share === 0.5)) {
+  for (const [caller, callee] of CALLS.filter(([caller, , share]) => share > 0 && caller !== "edge")) {
     assert.ok(stacked.indexOf(caller) < stacked.indexOf(callee), `${caller} is not above ${callee}`);
     await findMap().locator(".map-edge", { hasText: `${caller} calls ${callee}.` }).getByRole("img", { name: "Stands out" }).waitFor();
   }
@@ -81,12 +92,12 @@ step("the map stacks the leads in call order, and says each call in words", asyn
 step("a service shows two neighbours, and the rest unfold by keyboard", async () => {
   const neighbours = findMap().getByRole("list", { name: "Neighbours of search" });
   assert.equal(await neighbours.getByRole("link").count(), 2);
-  await neighbours.getByText("34 more").press("Enter");
-  assert.deepEqual((await neighbours.getByRole("link").allInnerTexts()).toSorted(), LEAVES);
+  await neighbours.getByText("18 more").press("Enter");
+  assert.deepEqual((await neighbours.getByRole("link").allInnerTexts()).toSorted(), LEAVES.slice(0, 20));
 });
 
 step("nothing in the map is clipped, on a laptop or a phone", async () => {
-  await findMap().getByText("4 more leads").click();
+  await findMap().getByText("1 more lead").click();
   for (const width of [390, 1440]) {
     await page.setViewportSize({ width, height: 900 });
     assert.deepEqual(await findMap().evaluate(listClipped), [], `${width} px`);
@@ -96,7 +107,7 @@ step("nothing in the map is clipped, on a laptop or a phone", async () => {
 });
 
 step("a node opens its row, also among the services with no clear change", async () => {
-  for (const name of ["cart", "leaf-44"]) {
+  for (const name of ["cart", "leaf-25"]) {
     await findMap().getByRole("link", { name: new RegExp(`^${name}`) }).first().press("Enter");
     await findToggle(name).and(page.locator(":focus[aria-expanded=true]")).waitFor();
     await findRow(name).getByText("_request_duration_seconds").first().waitFor();
@@ -156,7 +167,7 @@ step("before the fault nothing stands out, and no service is a lead", async () =
   await page.goto(`${room.address}/i/${room.slug}/changes`);
   await hydrated(page);
   await page.getByRole("heading", { name: /^Nothing stands out/ }).waitFor({ timeout: 120_000 });
-  assert.equal(await page.getByRole("list", { name: "Within noise" }).locator("> li").count(), 3);
+  assert.deepEqual(await page.getByRole("list", { name: "Within noise" }).locator("h3 > a").allInnerTexts(), SLOWER);
   assert.equal(await page.getByText("Check in this order").or(findMap()).count(), 0);
   assert.deepEqual(await findBarriers(page), []);
 });

@@ -1,15 +1,15 @@
 //! Chooses the services of the map, and stacks them in call order.
 //!
-//! 1. The first leads each get a band, except one that calls nothing and follows its caller in the
-//!    list, such as a database. While there is room, so does a service that links two of them, and
-//!    the publisher of a topic that a lead without a caller consumes.
+//! 1. The first lead gets a band, and so do the next ones that call anything. The others, such as a
+//!    database, fit beside their callers. While there is room, a service that links two leads gets
+//!    a band too, and so does the publisher of a topic that a lead without a caller consumes.
 //! 2. A depth-first search puts callers above their callees, and keeps chains together.
 //! 3. Each band draws one edge from a band above it. All other edges of a lead are its neighbours,
 //!    including the one that closes a cycle.
 //!
-//! For example, `web` calls `cart` and `search`, `cart` calls `db`, and `db` calls `web`. If all but
+//! For example, `web` calls `cart` and `search`, both call `db`, and `db` calls `web`. If all but
 //! `db` are leads, the bands are `web`, `cart` and `search`. The edge to `search` goes around
-//! `cart`, and `db` is a neighbour of both `web` and `cart`.
+//! `cart`, and `db` is a neighbour of all three.
 
 use api::changes::{Edge, Service, ServiceState};
 
@@ -19,7 +19,7 @@ const MAX_BANDS: usize = 4;
 #[derive(Default)]
 pub(super) struct Layout<'a> {
     pub bands: Vec<Band<'a>>,
-    /// The services that stand out, but have no room or no edge.
+    /// The services that stand out, but have no band and are not beside a caller.
     pub others: Vec<&'a str>,
 }
 
@@ -79,26 +79,24 @@ struct Choice<'a> {
 
 /// The services that stand out, and those with a change that the first of them calls.
 fn choose_leads<'a>(services: &'a [Service], edges: &[&Edge]) -> Choice<'a> {
+    let calls_any = |name: &str| edges.iter().any(|edge| edge.from == name);
+    let (callers, ends): (Vec<&Service>, Vec<&Service>) =
+        services.iter().skip(1).partition(|service| calls_any(&service.name));
     let mut choice = Choice::default();
-    for service in services {
+    for service in services.iter().take(1).chain(callers).chain(ends) {
         let name = service.name.as_str();
         let is_called_by =
             |caller: &&str| edges.iter().any(|edge| edge.from == *caller && edge.to == name);
-        let has_edge = edges.iter().any(|edge| edge.from == name || edge.to == name);
         let has_room = choice.leads.len() < MAX_BANDS;
         if service.state != ServiceState::StandsOut {
-            if has_room
-                && !service.events.is_empty()
-                && choice.leads.first().is_some_and(is_called_by)
-            {
+            let is_called_by_first = choice.leads.first().is_some_and(is_called_by);
+            if has_room && !service.events.is_empty() && is_called_by_first {
                 choice.leads.push(name);
             }
-        } else if !has_room || !choice.leads.is_empty() && !has_edge {
-            choice.others.push(name);
-        } else if edges.iter().any(|edge| edge.from == name)
-            || !choice.leads.iter().any(is_called_by)
-        {
+        } else if choice.leads.is_empty() || has_room && calls_any(name) {
             choice.leads.push(name);
+        } else if calls_any(name) || !choice.leads.iter().any(is_called_by) {
+            choice.others.push(name);
         }
     }
     choice
@@ -201,7 +199,7 @@ mod tests {
 
     #[test]
     fn a_branch_goes_around_the_bands_between() {
-        assert_eq!(describe("csw", &["wc", "ws", "cd", "dw"]), ["w< dw", "c<w cd", "s<w"]);
+        assert_eq!(describe("csw", &["wc", "ws", "cd", "sd", "dw"]), ["w< dw", "c<w cd", "s<w sd"]);
     }
 
     #[test]
