@@ -68,12 +68,13 @@ test("the alert's figure and chart end with its data", async (context) => {
   });
   const slug = await room.notify(buildGroup("Backlog", { expression: "avg_over_time(depth[1m]) > 100" }));
   await room.waitForEnd(slug);
-  const { dashboard, alert } = (await (await room.ada.get(`/rpc/overview-page?slug=${slug}`)).json()).view;
+  const { dashboard, alert: released, alert_screen: alert } = (await (await room.ada.get(`/rpc/overview-page?slug=${slug}`)).json()).view;
   const [{ figure, detail, html }] = dashboard.charts.cards;
   assert.deepEqual([figure, detail], ["500", "at worst, up from 3"]);
   assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
   assert.match(alert.caption, /"figure">500<.*up from 3</);
   assert.match(alert.plot, /Alerts above 100/);
+  assert.deepEqual(Object.keys(released), ["runbook", "onset", "is_running", "headline", "leads", "skipped"]);
 });
 
 test("no chart follows a query that timed out", async (context) => {

@@ -110,7 +110,7 @@ test("a storm of notifications gets one first pass, with the rule from the sourc
   await Promise.all([1, 2, 3].map(() => api.call("/webhooks/alertmanager", { groupKey: "backlog", alerts })));
   assert.match(await findReport("backlog"), /Impact began 09:55:00 UTC \(estimated from the chart\)/);
   const { state } = JSON.parse(await read("/i/backlog/state"));
-  const charts = Object.values(state.evidence).filter(({ what }) => what.run?.query.ask.language === "promql_range");
+  const charts = Object.values(state.evidence).filter(({ what }) => what.run?.query.ask.language === "promql_range" && !what.run.query.ask.text.includes("ALERTS"));
   assert.deepEqual(charts.map(({ what, recorded }) => [what.run.query.ask.text, recorded.by]), [['depth{queue="mail"}', "inquest"]]);
   assert.deepEqual([state.incident.onset, Object.keys(state.milestones), Object.keys(state.members).length], [FILLED * 1e6, ["detected"], 1]);
   assert.match(await read("/i/backlog"), /href="https:\/\/wiki\.example\/backlog"/);

@@ -86,7 +86,9 @@ pub async fn load_alert_screen(
 ) -> Result<Option<AlertScreen>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    draw_alert_screen(backend.alerts()?, &session, &slug, &snapshot.state).await
+    let alerts = backend.alerts()?;
+    let view = alerts.describe_alert(&session, &slug, &snapshot.state).await?;
+    draw_alert_screen(alerts, &session, &slug, &snapshot.state, view).await
 }
 
 /// `None` for an incident without an alert.
@@ -96,9 +98,10 @@ pub(super) async fn draw_alert_screen(
     session: &api::backend::Session,
     slug: &Slug,
     state: &ledger::state::State,
+    view: Option<AlertView>,
 ) -> Result<Option<AlertScreen>, ApiError> {
     use crate::features::overview::first_screen::Scene;
-    let Some(view) = alerts.describe_alert(session, slug, state).await? else { return Ok(None) };
+    let Some(view) = view else { return Ok(None) };
     let leads = alerts.load_first_leads(session, slug, state).await?;
     // Without it the overview shows the pinned chart's card, which says why it cannot be read.
     let chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();

@@ -3,6 +3,7 @@
 use super::alerts::AlertScreen;
 use super::charts::ChartStatus;
 use super::codec::Text;
+use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
 use api::records::Page;
@@ -33,7 +34,11 @@ pub struct OverviewData {
     pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
-    pub(crate) alert: Option<AlertScreen>,
+    /// Released. The page uses `alert_screen` instead.
+    #[serde(skip_deserializing)]
+    pub(crate) alert: Option<AlertView>,
+    #[serde(default)]
+    pub(crate) alert_screen: Option<AlertScreen>,
     pub(crate) drafts: Drafts,
 }
 
@@ -51,14 +56,17 @@ pub async fn load_overview_page(
     // The status and the note must stay readable when the charts cannot be drawn.
     let charts = backend.draw_chart_cards(&session, &slug, state).await.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
-    let alert = match backend.alerts() {
-        Ok(alerts) => super::alerts::draw_alert_screen(alerts, &session, &slug, state)
-            .await
-            .unwrap_or_default(),
-        Err(_) => None,
-    };
+    let mut alert = None;
+    let mut alert_screen = None;
+    if let Ok(alerts) = backend.alerts() {
+        alert = alerts.describe_alert(&session, &slug, state).await.unwrap_or_default();
+        let screen =
+            super::alerts::draw_alert_screen(alerts, &session, &slug, state, alert.clone());
+        alert_screen = screen.await.unwrap_or_default();
+    }
     let view = OverviewData {
         alert,
+        alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::drafts::draft_summary(state),

@@ -64,11 +64,16 @@ impl Scene<'_> {
         format!("/i/{}/changes", self.slug)
     }
 
-    /// Beside the hypotheses, the headline stays until one of them is the root cause.
+    /// Beside the hypotheses, the headline stays until one of them is the root cause. The line has no
+    /// room for sources that were skipped, without which the headline could mislead.
     fn draw_line(&self) -> String {
         let has_cause = self.state.hypotheses.values().any(|hypothesis| hypothesis.cause.is_some());
+        let is_complete = self.state.alert().is_some_and(|alert| alert.skipped.is_empty());
         let mut headline = String::new();
-        if !has_cause && let Some(leads) = &self.leads {
+        if !has_cause
+            && is_complete
+            && let Some(leads) = &self.leads
+        {
             headline = draw_link(&self.link_changes(), &escape_html(&leads.headline));
         }
         format!(

@@ -37,8 +37,9 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         steps,
         chart_statuses,
         chat_text,
-        alert,
+        alert_screen,
         drafts,
+        ..
     } = data;
     provide_context(StoredValue::new(chart_statuses));
     let (query, live) = (use_query_map(), use_context::<Live>().unwrap_or_default());
@@ -58,7 +59,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let can_decide = Memo::new(move |_| page.can_decide());
     let summary = Memo::new(move |_| overview.read().summary.clone());
     let is_note_expanded = move || query.with(is_expanded);
-    let alert = follow_alert(page, alert, charts.seq);
+    let alert = follow_alert(page, alert_screen, charts.seq);
     let is_first_screen =
         Memo::new(move |_| alert.read().as_ref().is_some_and(|alert| alert.is_first_screen));
     let alert_chart = Signal::derive(move || alert.read().as_ref()?.chart);
@@ -84,7 +85,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
             <h1 class="sr-only">"Overview"</h1>
             {handover}
             {move || render_decisions(page, &actions.read(), can_decide.get())}
-            {summary.render_card(chat_text)}
+            {summary.render_card(chat_text.clone())}
             <div class="with-rail" class:note-expanded=is_note_expanded>
                 <div class="overview-main">
                     <FirstSteps page setup/>
@@ -96,7 +97,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                     </div>
                 </div>
                 {map}
-                <NoteCard page overview actions footer=summary.render_missing()/>
+                <NoteCard page overview actions footer=summary.render_missing(chat_text)/>
             </div>
         </main>
     }

@@ -100,8 +100,8 @@ impl Summary {
         card.into_any()
     }
 
-    /// A footer with a button for each field that has no box.
-    pub(super) fn render_missing(self) -> AnyView {
+    /// A footer with a button for each field that has no box, and with the buttons of those boxes.
+    pub(super) fn render_missing(self, chat_text: String) -> AnyView {
         let footer = move || {
             let filled = self.filled.get();
             let mut links = Vec::new();
@@ -116,6 +116,9 @@ impl Summary {
             }
             if !filled.impact {
                 links.extend(self.render_details_link());
+            }
+            if !filled.status {
+                links.push(untrack(|| render_chat_copy(chat_text.clone())));
             }
             if links.is_empty() {
                 return None;
