@@ -362,7 +362,7 @@ const queries = [
   ["traps", "", MEMBERS],
   ["trap-warnings", "evidence=E-2", MEMBERS],
   ["suggest-trap", "retraction=R-1", MEMBERS],
-  ["interpretation", "evidence=E-2", everyone(404).with(0, 401)],
+  ["interpretation", "evidence=E-2", MEMBERS],
   ["since", "version=1", MEMBERS],
   ["navigation", "", MEMBERS],
   ["analysis", "name=leadership", MEMBERS],

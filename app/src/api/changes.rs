@@ -114,7 +114,13 @@ pub async fn read_changes(
     let unreadable = |detail| ApiError::Unreached { detail };
     let view = super::codec::from_json(&result.details).map_err(unreadable)?;
     let services = super::codec::from_json(&result.details).map_err(unreadable)?;
-    let alert = backend.alerts()?.load_alert_chart(&session, &slug, &snapshot.state).await?;
+    // The leads must stay readable when the alert's chart is not.
+    let alert = match backend.alerts() {
+        Ok(alerts) => {
+            alerts.load_alert_chart(&session, &slug, &snapshot.state).await.unwrap_or_default()
+        }
+        Err(_) => None,
+    };
     let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
     Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, alert, shared } })
 }

@@ -10,16 +10,19 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {super::request::request_context, api::analyses::Params, api::changes::NAME};
 
-/// `Missing` unless the evidence is a finished scan of metrics that recorded it.
+/// `None` unless the evidence is a finished scan of metrics that recorded it.
 #[server(prefix = "/rpc", endpoint = "interpretation", input = GetUrl, output = Text)]
 pub async fn read_interpretation(
     slug: Slug,
     evidence: EvidenceId,
-) -> Result<Interpretation, ApiError> {
+) -> Result<Option<Interpretation>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, None).await?;
     let params = Params([("review".to_owned(), evidence.to_string())].into());
-    let result =
-        backend.analyses()?.analyze(&session, &slug, &snapshot.state, NAME, &params).await?;
+    let analyses = backend.analyses()?;
+    let result = match analyses.analyze(&session, &slug, &snapshot.state, NAME, &params).await {
+        Err(ApiError::Missing) => return Ok(None),
+        result => result?,
+    };
     super::codec::from_json(&result.details).map_err(|detail| ApiError::Unreached { detail })
 }

@@ -103,7 +103,7 @@ async function investigate(page, act) {
   await record(main, STEPS.impact, "impact");
 
   await open("What changed");
-  await act(main.getByRole("list", { name: "Changes" }).locator("summary", { hasText: /pricing went back/ }), "click");
+  await act(main.getByRole("list", { name: "Changes" }).locator("summary", { hasText: /pricing 3\.5\.1 deployed/ }), "click");
   await follow("Measure effect");
   await submit("Measure");
 
@@ -152,7 +152,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.match(await read("#proof ins:last-of-type"), /^25: \+ {2}return rows\.find/);
   assert.match(await read("#proof"), /× .*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
-  assert.match(await read("#resolution"), /pricing deployed.*3\.5\.1.*Improved.*a median of [\d.]+% before/);
+  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Improved.*a median of [\d.]+% before/);
 });
 
 test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {

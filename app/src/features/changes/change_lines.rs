@@ -104,7 +104,12 @@ pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
     )
 }
 
-/// The title with its subject in bold. That of an earlier release's deploy lacks the versions.
+/// The title of a deploy that an earlier release found lacks the version.
+pub(super) fn names_its_version(event: &Event) -> bool {
+    event.kind == EventKind::Deploy && event.title.contains(&event.after)
+}
+
+/// The title with its subject in bold, and the values that it lacks.
 fn draw_title(event: &Event) -> String {
     let Event { title, subject, after, .. } = event;
     let with_version = format!("{subject} {after}");
@@ -116,7 +121,7 @@ fn draw_title(event: &Event) -> String {
         }
         _ => escape_html(title),
     };
-    if !title.contains(after.as_str()) {
+    if !after.is_empty() && !names_its_version(event) {
         html += &escape_html(&match event.find_versions() {
             Some((old, new)) => format!(", {old} → {new}"),
             None => format!(": {after}"),

@@ -143,10 +143,10 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
 /// For a timeline entry or an action, which the scan recognizes by the title at its start.
 fn name_event(change: &Event) -> String {
     let title = escape_markdown(&change.title);
-    if change.title.contains(&change.after) {
-        return title;
-    }
+    let has_version = super::change_lines::names_its_version(change);
     match change.find_versions() {
+        Some((old, _)) if has_version => format!("{title}, replacing {}", quote_name(old)),
+        None if has_version || change.after.is_empty() => title,
         Some((old, new)) => format!("{title} from {} to {}", quote_name(old), quote_name(new)),
         None => format!("{title}: {}", quote_name(&change.after)),
     }

@@ -53,7 +53,8 @@ pub(crate) fn build_dialog(request: &DialogRequest<'_>) -> Option<Dialog> {
     let interpretation = resource(|| (), move |()| read_interpretation(slug.clone(), scan));
     let content = move || {
         interpretation.get().map(|loaded| match loaded {
-            Ok(interpretation) => render_sections(interpretation),
+            Ok(Some(interpretation)) => render_sections(interpretation),
+            Ok(None) => view! { <p>"This scan can no longer be read."</p> }.into_any(),
             Err(error) => notice(Tone::Danger, describe(&error)),
         })
     };
