@@ -16,6 +16,7 @@ const SMALLEST_SHARE: f64 = 0.001;
 const LONG_UNITS_SECS: [f64; 3] = [86_400.0, 3_600.0, 60.0];
 /// A figure that doubled or halved is worded as a change, even if that is no trouble.
 const NOTABLE_RATIO: f64 = 2.0;
+const HTTP_METHODS: [&str; 7] = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
 
 /// What a sentence can say beyond the fields of its signal. Texts may be empty.
 #[derive(Clone, Copy, Default)]
@@ -56,29 +57,46 @@ pub(crate) fn write_sentence_with(signal: &Signal, wording: &Wording<'_>) -> Str
         if wording.place.is_empty() { own_instance.unwrap_or("") } else { wording.place };
     let is_of_requests = wording.is_of_requests.unwrap_or_else(|| infer_requests(signal, wording));
     let has_risen = find_trend(shift) != Trend::Steady && shift.after > shift.before.or(Some(0.0));
+    let mut qualifier = drop_repeated_parts(wording.qualifier, &shift.title);
     let mut text = if is_of_requests {
-        word_requests(signal, wording)
+        let is_method = wording.route.is_empty() && HTTP_METHODS.contains(&qualifier.as_str());
+        let method = if is_method { std::mem::take(&mut qualifier) } else { String::new() };
+        word_requests(signal, wording, &method)
     } else if wording.template.contains("{instance}") && has_risen {
+        // The count is the window's highest, but the time is that of the first one.
+        let is_several = place.is_empty() && shift.after.is_some_and(|count| count > 1.0);
+        let joint = if is_several { ", the first at" } else { " at" };
         let who = match std::mem::take(&mut place) {
             "" => format_count(&shift.after_text, "instance"),
             name => name.to_owned(),
         };
-        let when = shift.began.map(|at| format!(" at {}", at.clock())).unwrap_or_default();
+        let when = shift.began.map(|at| format!("{joint} {}", at.clock())).unwrap_or_default();
         wording.template.replace("{instance}", &who) + &when
     } else if wording.template.contains("{value}") && shift.after.is_some() {
         wording.template.replace("{value}", &shift.after_text) + &compare(shift)
     } else if *kind == SignalKind::Stopped && !wording.template.is_empty() {
         wording.template.to_owned() + &compare(shift)
-    } else {
+    } else if qualifier.is_empty() || shift.title.ends_with(')') {
         word_level(&shift.title, shift, wording.suffix)
+    } else {
+        let subject = format!("{} ({})", shift.title, std::mem::take(&mut qualifier));
+        word_level(&subject, shift, wording.suffix)
     };
-    if !wording.qualifier.is_empty() {
-        text = format!("{text}, for {}", wording.qualifier);
+    if !qualifier.is_empty() {
+        text = format!("{text}, for {qualifier}");
     }
     if !place.is_empty() {
         text = format!("{text}, on {place}");
     }
     text
+}
+
+/// Leaves out each part of several words that the title has already. A single word may be a name.
+fn drop_repeated_parts(qualifier: &str, title: &str) -> String {
+    let title = title.to_lowercase();
+    let is_in_title = |word: &str| title.split(' ').any(|other| other == word);
+    let is_repeated = |part: &str| part.contains(' ') && part.split(' ').all(is_in_title);
+    qualifier.split(", ").filter(|part| !is_repeated(part)).collect::<Vec<_>>().join(", ")
 }
 
 fn infer_requests(signal: &Signal, wording: &Wording<'_>) -> bool {
@@ -139,15 +157,15 @@ struct Subject {
 }
 
 impl Subject {
-    fn of(signal: &Signal, route: &str) -> Self {
+    /// `method` is an HTTP method without a route, or empty.
+    fn of(signal: &Signal, route: &str, method: &str) -> Self {
         let join = |start: &str, word: &str, name: &str| match name {
             "" => start.to_owned(),
             _ => format!("{start} {word} {name}"),
         };
-        let new = |plural: String, noun| Self {
-            taking: format!("{} take", capitalize(&plural)),
-            plural,
-            noun,
+        let new = |plural: String, noun| {
+            let plural = if method.is_empty() { plural } else { format!("{method} {plural}") };
+            Self { taking: format!("{} take", capitalize(&plural)), plural, noun }
         };
         match (&signal.messages, &signal.callee) {
             (Some(Messages::Consumed { topic }), _) => Self {
@@ -164,6 +182,8 @@ impl Subject {
                 new(format!("calls to {callee}{route}"), "call")
             }
             _ if route.is_empty() => new("requests".to_owned(), "request"),
+            // The name of a command or an operation is no place to which requests go.
+            _ if !route.contains('/') => new(format!("requests ({route})"), "request"),
             _ => Self {
                 taking: format!("{route} takes"),
                 ..new(format!("requests to {route}"), "request")
@@ -172,9 +192,9 @@ impl Subject {
     }
 }
 
-fn word_requests(signal: &Signal, wording: &Wording<'_>) -> String {
+fn word_requests(signal: &Signal, wording: &Wording<'_>, method: &str) -> String {
     let shift = &signal.shift;
-    let Subject { plural, noun, taking } = Subject::of(signal, wording.route);
+    let Subject { plural, noun, taking } = Subject::of(signal, wording.route, method);
     let after = &shift.after_text;
     let change = compare(shift);
     match signal.kind {
@@ -185,6 +205,9 @@ fn word_requests(signal: &Signal, wording: &Wording<'_>) -> String {
                 }
                 _ => plural,
             };
+            if shift.before.is_none() && shift.after.is_some_and(|rate| rate > 0.0) {
+                return format!("{} are new, at {after}", capitalize(&subject));
+            }
             word_level(&capitalize(&subject), shift, "")
         }
         _ if shift.after.is_none() => format!("No {plural} were measured"),
@@ -287,5 +310,37 @@ mod tests {
         let wording = Wording { route: "GET /a", requests: Some(3.0), ..Wording::default() };
         let text = write_sentence_with(&failing, &wording);
         assert_eq!(text, "100% of requests to GET /a fail (about 3 requests)");
+    }
+
+    #[test]
+    fn the_time_of_several_instances_is_that_of_the_first() {
+        let write = |count| {
+            let mut down = measure(SignalKind::Down, Some(0.0), count, "");
+            down.shift.began = Some(evidence::time::Micros::from_secs(60));
+            write_sentence_with(
+                &down,
+                &Wording { template: "{instance} left", ..Wording::default() },
+            )
+        };
+        assert_eq!(write(1.0), "1 instance left at 00:01:00");
+        assert_eq!(write(4.0), "4 instances left, the first at 00:01:00");
+    }
+
+    #[test]
+    fn what_sets_a_series_apart_is_in_the_subject() {
+        let write = |signal: &Signal, route, qualifier| {
+            write_sentence_with(signal, &Wording { route, qualifier, ..Wording::default() })
+        };
+        let queue = measure(SignalKind::Gauge, Some(0.0), 50.0, "");
+        assert_eq!(
+            write(&queue, "", "mail, tasks queued"),
+            "Queued tasks (mail) rose to 50, from 0"
+        );
+        let mut rate = measure(SignalKind::Traffic, Some(8.0), 2.0, "/s");
+        assert_eq!(write(&rate, "del", ""), "Requests (del) fell to 2/s, from 8/s");
+        rate.callee = Some("db".to_owned());
+        assert_eq!(write(&rate, "", "POST"), "POST calls to db fell to 2/s, from 8/s");
+        rate.shift.before = None;
+        assert_eq!(write(&rate, "", ""), "Calls to db are new, at 2/s");
     }
 }
