@@ -2,6 +2,7 @@
 //!
 //! An error is named by its root exception, since the message around it is often a framework's:
 //! `New error SocketTimeoutException: Read timed out, in Prices.load`. Only the message is ever cut.
+//! A message without an exception is quoted, so that it does not read as part of the sentence.
 
 use api::changes::{PatternLead, Sentence, Windows};
 use api::explore::{Change, PatternRow, Severity};
@@ -37,10 +38,10 @@ pub(in crate::changes) fn describe(lead: &PatternLead) -> Sentence {
         (Some(Change::Shrunk), Some(last)) if has_ended_early(pattern) => {
             ("No longer logs".to_owned(), format!("last at {}", last.clock()))
         }
-        (Some(Change::Shrunk), _) => (format!("Fewer {noun}s:"), compared),
+        (Some(Change::Shrunk), _) => (format!("Less frequent {noun}"), compared),
         (Some(Change::PossiblyNew), _) => (format!("Possibly new {noun}"), lines),
         _ if pattern.baseline.count == 0 => (format!("New {noun}"), lines),
-        _ => (format!("More {noun}s:"), compared),
+        _ => (format!("More frequent {noun}"), compared),
     };
     let name = name_pattern(pattern);
     let place = if pattern.frame.is_empty() {
@@ -84,17 +85,30 @@ fn has_ended_early(PatternRow { trend, current, .. }: &PatternRow) -> bool {
 fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) -> String {
     let template = template.lines().next().unwrap_or_default().replace("<*>", "…");
     if exception.is_empty() {
-        return shorten(template.trim(), MAX_MESSAGE_CHARS);
+        return format!("“{}”", shorten_message(template.trim()));
     }
     let title = format!("{exception}: ");
     let own = example.lines().rev().find_map(|line| line.rsplit_once(&title));
     let message = own.map_or(template.as_str(), |(_, message)| message);
-    let message = shorten(message.trim().trim_end_matches('.'), MAX_MESSAGE_CHARS);
+    let message = shorten_message(message.trim().trim_end_matches('.'));
     // JavaScript's plain class would only repeat the word before it.
     if exception == "Error" {
-        return message;
+        return format!("“{message}”");
     }
     format!("{}: {message}", describe_briefly(exception, ""))
+}
+
+/// Ends with a whole word, unless that would lose more than half of what fits.
+fn shorten_message(message: &str) -> String {
+    let Some((end, _)) = message.char_indices().nth(MAX_MESSAGE_CHARS) else {
+        return message.to_owned();
+    };
+    match message.split_at(end).0.rsplit_once(' ') {
+        Some((words, _)) if 2 * words.len() >= end => {
+            format!("{} …", words.trim_end_matches([' ', ',', ':', ';', '…']))
+        }
+        _ => shorten(message, MAX_MESSAGE_CHARS),
+    }
 }
 
 /// Without its package. The JVM calls a lambda in the method `load` `lambda$load$0`.
@@ -159,8 +173,20 @@ mod tests {
         };
         let steady = ended(tally(400, 1, 299));
         assert!(has_stopped(&steady, windows));
-        assert_eq!(describe(&steady).text, "No longer logs Sent … for …");
+        assert_eq!(describe(&steady).text, "No longer logs “Sent … for …”");
         assert_eq!(describe(&steady).detail, "last at 00:10:03");
         assert!(!has_stopped(&ended(tally(400, 10, 30)), windows));
+    }
+
+    #[test]
+    fn a_plain_message_is_quoted_and_cut_between_words() {
+        let sentence = describe(&lead(PatternRow {
+            template: format!("{}(total=10, active=10)", "slow ".repeat(15)),
+            severity: Severity::Warn,
+            baseline: tally(2, 0, 9),
+            change: Some(Change::Grown),
+            ..PatternRow::default()
+        }));
+        assert_eq!(sentence.text, format!("More frequent warning “{}…”", "slow ".repeat(15)));
     }
 }
