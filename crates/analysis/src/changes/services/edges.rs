@@ -11,6 +11,9 @@ use crate::changes::score::DETAIL_WEIGHT;
 use api::changes::{Call, Edge, STANDS_OUT, Signal, SignalKind};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The rate of steady traffic varies by about a quarter from minute to minute.
+const CLOSE_RATIO: f64 = 1.25;
+
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Pair<'a> {
     caller: &'a str,
@@ -143,9 +146,16 @@ fn describe_calls(signals: &[&Signal]) -> String {
         return if has_stopped { "Fewer calls" } else { "" }.to_owned();
     };
     let rate = &total.shift.after_text;
-    if !has_moved(total) {
+    let after = total.shift.after.unwrap_or(0.0);
+    let Some(before) = total.shift.before else {
+        return if after > 0.0 { format!("New calls, {rate}") } else { String::new() };
+    };
+    if after.max(before) <= CLOSE_RATIO * after.min(before) {
         format!("{rate}, as before")
-    } else if total.shift.after > total.shift.before {
+    } else if !has_moved(total) {
+        // The baseline varied as much, so neither a change nor its absence is certain.
+        format!("{rate}, was {}", total.shift.before_text)
+    } else if after > before {
         format!("Calls rose to {rate}")
     } else {
         format!("Calls fell to {rate}")
