@@ -3,8 +3,9 @@
 //! Signals that measure the same thing, such as the latency of a route and of all routes, become one
 //! fact. The facts that stand out come first, and among them what moved first. What is over, such as
 //! the errors of a rollout, follows what goes on. A fact that began after the alert comes first only if
-//! there is nothing else to say. One place is kept for the strongest log pattern, and one for the change
-//! that preceded the impact.
+//! there is nothing else to say. What callers saw follows the service's own symptoms, and so does a
+//! guessed gauge. One place is kept for the change that preceded the impact, one for the strongest log
+//! pattern, and one for the service's restarts or saturation.
 //!
 //! For example, a heap fills at 10:00, requests slow down at 10:01 and fail at 10:02, and a release
 //! went out at 09:56. The row has the heap, the latency and the release.
@@ -15,7 +16,7 @@ use super::row::{
 };
 use crate::changes::logs;
 use api::changes::{
-    Event, STANDS_OUT, Sentence, Service, ServiceState, Signal, SignalKind, quote_text,
+    Event, EventKind, STANDS_OUT, Sentence, Service, ServiceState, Signal, SignalKind, quote_text,
 };
 use evidence::time::Micros;
 use std::collections::BTreeSet;
@@ -27,6 +28,8 @@ const SAME_TIME_SECS: i64 = 30;
 const METRIC_DELAY_SECS: i64 = 60;
 /// A part, such as a route, is described instead of its total if it moved twice as far.
 const TOTAL_BONUS: f64 = 1.0;
+/// What was half full cannot triple, so reaching this share of a limit counts as much.
+const NEARLY_FULL: f64 = 0.9;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Importance {
@@ -124,16 +127,52 @@ pub(super) fn list_facts<'a>(row: &Row<'a>) -> Vec<Fact<'a>> {
         }
     }
     facts.extend(row.patterns.first().map(|pattern| Fact::of_pattern(pattern, row)));
-    sort_facts(facts, row)
+    let mut facts = sort_facts(facts, row);
+    put_own_symptom_first(&mut facts, row);
+    facts
+}
+
+/// What callers saw only repeats a service's own symptom, and a guessed gauge may mean nothing.
+fn put_own_symptom_first(facts: &mut [Fact<'_>], row: &Row<'_>) {
+    let is_own_symptom = |fact: &Fact<'_>| {
+        let is_symptom = |kind: SignalKind| kind.is_symptom() && kind != SignalKind::Stopped;
+        fact.importance == Importance::Lead && fact.find_own_kind(row).is_some_and(is_symptom)
+    };
+    if !facts.iter().any(is_own_symptom) {
+        return;
+    }
+    facts.sort_by_key(|fact| {
+        let is_seen = fact.signal.is_some_and(|signal| signal.service != row.name);
+        (fact.importance, is_seen)
+    });
+    let is_guessed_gauge = |fact: &Fact<'_>| {
+        fact.sentence.is_guess && fact.find_own_kind(row) == Some(SignalKind::Gauge)
+    };
+    if facts.first().is_some_and(is_guessed_gauge)
+        && let Some(position) = facts.iter().position(is_own_symptom)
+        && let Some(first_facts) = facts.get_mut(..=position)
+    {
+        first_facts.rotate_right(1);
+    }
+}
+
+fn is_nearly_full(signal: &Signal) -> bool {
+    signal.kind == SignalKind::Saturation
+        && has_moved(signal)
+        && signal.shift.after_text.ends_with('%')
+        && signal.shift.after.is_some_and(|share| (NEARLY_FULL..=1.0).contains(&share))
+}
+
+fn is_demand(signal: &Signal, row: &Row<'_>) -> bool {
+    signal.service != row.name && matches!(signal.kind, SignalKind::Traffic | SignalKind::Stopped)
 }
 
 impl<'a> Fact<'a> {
     fn of_signal(signal: &'a Signal, row: &Row<'_>) -> Self {
         let shift = &signal.shift;
+        let is_lead = signal.stands_out() || row.stands_out() && is_nearly_full(signal);
         // How often others call a service says little about it.
-        let is_demand = signal.service != row.name
-            && matches!(signal.kind, SignalKind::Traffic | SignalKind::Stopped);
-        let importance = if signal.stands_out() && !is_demand {
+        let importance = if is_lead && !is_demand(signal, row) {
             Importance::Lead
         } else if !has_moved(signal) {
             Importance::Unchanged
@@ -144,6 +183,10 @@ impl<'a> Fact<'a> {
         };
         let is_after_alert = row.times.is_after_alert(shift.began, 0);
         let mut sentence = describe_signal(signal, &row.name);
+        let is_kill = |event: &&Event| event.kind == EventKind::OomKill && row.times.is_near(event);
+        if signal.kind == SignalKind::Restarts && is_lead && row.events.iter().any(is_kill) {
+            sentence.text.push_str(", with out-of-memory kills");
+        }
         if is_after_alert {
             "began after the alert".clone_into(&mut sentence.detail);
         }
@@ -168,6 +211,11 @@ impl<'a> Fact<'a> {
             is_after_alert: row.times.is_after_alert(*began, 0),
             score: *score,
         }
+    }
+
+    /// `None` for a log pattern, and for what a caller saw.
+    fn find_own_kind(&self, row: &Row<'_>) -> Option<SignalKind> {
+        self.signal.filter(|signal| signal.service == row.name).map(|signal| signal.kind)
     }
 
     /// Whether it says where the trouble is. A service's own errors and latency do not, and work stops
@@ -210,15 +258,16 @@ fn describe_event(event: &Event, row: &Row<'_>) -> Sentence {
         Some(place) => format!("{} was deployed{place}", event.after),
         None => event.title.clone(),
     };
-    let separator = if title.contains(", ") { ", " } else { " " };
+    let ends_with_number = title.ends_with(|letter: char| letter.is_ascii_digit());
+    let separator = if title.contains(", ") || ends_with_number { ", " } else { " " };
     sentence.emphasis = row.times.describe(event);
     sentence.text = format!("{title}{separator}{}", sentence.emphasis);
     sentence.citation = event.cite();
     sentence
 }
 
-/// Of the facts that began at the same time, a specific one precedes a general one, a known one a
-/// guess, and a stronger one a weaker one.
+/// Of the facts that began at the same time, a specific one precedes a general one, any other the
+/// work that it stopped, a known one a guess, and a stronger one a weaker one.
 fn sort_facts<'a>(mut facts: Vec<Fact<'a>>, row: &Row<'_>) -> Vec<Fact<'a>> {
     facts.sort_by_key(|fact| (fact.importance, fact.is_after_alert, fact.began));
     let mut sorted = Vec::new();
@@ -232,7 +281,13 @@ fn sort_facts<'a>(mut facts: Vec<Fact<'a>>, row: &Row<'_>) -> Vec<Fact<'a>> {
         let mut group: Vec<Fact<'a>> = facts.drain(..count).collect();
         group.sort_by(|left, right| right.score.total_cmp(&left.score));
         if group.iter().any(|fact| fact.importance <= Importance::Over) {
-            group.sort_by_key(|fact| (!fact.is_specific(row), fact.sentence.is_guess));
+            let has_trouble = group.iter().any(|fact| {
+                matches!(fact.find_own_kind(row), Some(SignalKind::Errors | SignalKind::Latency))
+            });
+            group.sort_by_key(|fact| {
+                let is_effect = has_trouble && fact.find_own_kind(row) == Some(SignalKind::Stopped);
+                (!fact.is_specific(row), is_effect, fact.sentence.is_guess)
+            });
         }
         sorted.append(&mut group);
     }
@@ -280,11 +335,13 @@ pub(super) fn choose_sentences(
         chosen.retain(|fact| !std::ptr::eq(*fact, timely));
         chosen.insert(0, timely);
     }
-    let room = MAX_SENTENCES - usize::from(change.is_some());
-    while chosen.len() > room
-        && let Some(last_signal) = chosen.iter().rposition(|fact| fact.signal.is_some())
-    {
-        chosen.remove(last_signal);
+    // The caller's row and the map say how often it is called.
+    let is_of_demand = |fact: &&Fact<'_>| fact.signal.is_some_and(|signal| is_demand(signal, row));
+    if !chosen.iter().all(is_of_demand) {
+        chosen.retain(|fact| !is_of_demand(fact));
+    }
+    while chosen.len() > MAX_SENTENCES - usize::from(change.is_some()) {
+        chosen.remove(find_least_needed(&chosen, row));
     }
     let mut sentences: Vec<Sentence> = chosen.iter().map(|fact| fact.sentence.clone()).collect();
     if let Some(change) = change {
@@ -293,6 +350,22 @@ pub(super) fn choose_sentences(
         sentences.insert(position, describe_event(change, row));
     }
     sentences
+}
+
+/// The position of the fact to leave out of at least three. Ordinary signals go first, from the end.
+/// Restarts say more than a log pattern, and that more than a second sentence about saturation.
+fn find_least_needed(facts: &[&Fact<'_>], row: &Row<'_>) -> usize {
+    let find_lead = |kind: SignalKind| {
+        facts.iter().position(|fact| {
+            fact.importance == Importance::Lead && fact.find_own_kind(row) == Some(kind)
+        })
+    };
+    let restarts = find_lead(SignalKind::Restarts);
+    let saturation = find_lead(SignalKind::Saturation);
+    let pattern = facts.iter().position(|fact| fact.signal.is_none());
+    let kept = [saturation, pattern, restarts];
+    let rank_need = |position: &usize| kept.iter().position(|other| *other == Some(*position));
+    (1..facts.len()).rev().min_by_key(rank_need).unwrap_or(0)
 }
 
 /// The sentence as Markdown, without a full stop.

@@ -309,3 +309,88 @@ fn a_stored_signal_gets_a_sentence_with_its_place() {
     let services = view(find(vec![stored])).services;
     assert_eq!(list_sentences(&services[0]), ["Gauge rose to 2/s, from 1/s, queue slow"]);
 }
+
+#[test]
+fn an_edge_is_as_before_only_if_its_figures_are_close() {
+    let describe = |after: f64| {
+        let mut calls = call("web", "bank", Traffic, 0.0);
+        calls.shift.before_text = "1/s".to_owned();
+        calls.shift.after = Some(after);
+        calls.shift.after_text = format!("{after}/s");
+        view(find(vec![calls])).edges[0].text.clone()
+    };
+    assert_eq!(describe(1.1), "1.1/s, as before");
+    assert_eq!(describe(0.0), "0/s, was 1/s");
+}
+
+#[test]
+fn a_service_that_went_idle_beside_a_lead_is_not_unchanged() {
+    let mut idle = signal("mail", Traffic, 0.0);
+    idle.shift.after = Some(0.0);
+    let signals = vec![signal("web", Errors, 3.0), idle];
+    assert_eq!(list_rows(find(signals)), ["web StandsOut", "mail Moved"]);
+}
+
+#[test]
+fn a_guessed_gauge_and_stopped_work_follow_a_symptom() {
+    let mut gauge = since(-60, signal("web", Gauge, 7.0));
+    gauge.is_guess = true;
+    let signals = vec![gauge, signal("web", Stopped, 3.5), signal("web", Errors, 2.0)];
+    let services = view(find(signals)).services;
+    assert_eq!(list_sentences(&services[0]), ["Errors moved", "Gauge moved", "Stopped moved"]);
+}
+
+#[test]
+fn a_full_memory_and_its_kills_displace_what_callers_saw() {
+    let mut memory = since(10, signal("mail", Saturation, 1.1));
+    memory.shift.after = Some(0.96);
+    memory.shift.after_text = "96%".to_owned();
+    memory.shift.points = vec![(at(0), 0.96)];
+    let signals = vec![
+        since(-30, call("web", "mail", Latency, 4.0)),
+        memory,
+        since(60, signal("mail", Cpu, 3.0)),
+        since(ALERT_SECS + 5, signal("mail", SignalKind::Restarts, 3.0)),
+    ];
+    let kill = Event { kind: EventKind::OomKill, ..deploy("mail", 100) };
+    let events = vec![deploy("mail", -106), kill];
+    let services = view(Findings { events, ..find(signals) }).services;
+    assert_eq!(
+        list_sentences(&services[0]),
+        [
+            "Saturation moved",
+            "Restarts moved, with out-of-memory kills",
+            "mail deployed 1 min 46 s before impact"
+        ]
+    );
+}
+
+#[test]
+fn an_echo_follows_a_changed_service_or_is_only_on_the_map() {
+    let echoes = vec![signal("db", Stopped, 2.0), call("mail", "bank", Traffic, 1.0)];
+    let signals = [stop_calls(0.0), echoes].concat();
+    let findings = || Findings { events: vec![deploy("users", -33)], ..find(signals.clone()) };
+    assert_eq!(
+        list_rows(findings()),
+        ["mail StandsOut", "users Changed", "db Moved", "smtp Moved"]
+    );
+    assert!(view(findings()).edges.iter().any(|edge| edge.to == "bank"));
+}
+
+#[test]
+fn a_slightly_uncertain_time_is_approximate_and_set_apart_from_a_version() {
+    let title = "mail went back to 1.2".to_owned();
+    let events = vec![Event { title, uncertainty_secs: 30, ..deploy("mail", -112) }];
+    let services = view(Findings { events, ..find(Vec::new()) }).services;
+    assert_eq!(list_sentences(&services[0]), ["mail went back to 1.2, about 2 min before impact"]);
+}
+
+#[test]
+fn work_that_stops_although_calls_rose_is_no_echo() {
+    let signals = vec![
+        signal("web", Errors, 9.0),
+        call("web", "mail", Traffic, 1.0),
+        signal("mail", Stopped, 2.0),
+    ];
+    assert_eq!(list_rows(find(signals)), ["web StandsOut", "mail StandsOut"]);
+}

@@ -56,7 +56,7 @@ impl Times {
         let least_secs = self.start().secs() - event.at.secs();
         let most_secs = least_secs + event.uncertainty_secs;
         let format = |secs: i64| match secs {
-            ..EXACT_SECS => format!("{secs} s"),
+            61..EXACT_SECS => format!("1 min {} s", secs - 60),
             _ => format_duration(Micros::from_secs(secs).0),
         };
         if most_secs < 0 {
@@ -65,6 +65,9 @@ impl Times {
             format!("around the start of {start}")
         } else if format(least_secs) == format(most_secs) {
             format!("{} before {start}", format(least_secs))
+        } else if 2 * event.uncertainty_secs <= least_secs {
+            // The middle is then within a quarter of the true time.
+            format!("about {} before {start}", format(least_secs.midpoint(most_secs)))
         } else {
             format!("at least {} before {start}", format(least_secs))
         }
