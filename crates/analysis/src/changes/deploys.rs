@@ -30,6 +30,9 @@ const MIN_ABSENT_STEPS: usize = 3;
 const SAME_DEPLOY_SECS: i64 = 60;
 /// A service counts its requests in one of a few metrics, and each has many series to read.
 const MAX_ORDINARY_METRICS: usize = 3;
+/// Words in the names of containers that run beside a program.
+const SIDECAR_WORDS: [&str; 7] =
+    ["proxy", "envoy", "sidecar", "agent", "exporter", "collector", "fluent"];
 pub(super) const SUBJECT: &str = "deploys";
 
 /// The versions that were running, by time.
@@ -40,8 +43,19 @@ struct UnitHistory {
     metric: String,
     unit: Labels,
     history: History,
+    is_of_runtime: bool,
     /// The seconds between the samples of the metric.
     interval: i64,
+}
+
+/// What has a version, from the one that says most about a service.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Component<'a> {
+    Build,
+    Program,
+    Image,
+    Runtime,
+    Sidecar(&'a str),
 }
 
 /// A version began to run beside or instead of another.
@@ -131,8 +145,7 @@ pub(super) fn find_deploys(
     labels: &VersionLabels<'_>,
 ) -> Vec<Deploy> {
     let mut histories = load_histories(client, search, labels);
-    // A program's own version says more than that of its runtime.
-    histories.sort_by_key(|history| !history.metric.ends_with("build_info"));
+    histories.sort_by(|left, right| left.classify().cmp(&right.classify()));
     let mut deploys: Vec<Deploy> = Vec::new();
     for history in &histories {
         let known = deploys.len();
@@ -157,8 +170,39 @@ pub(super) fn find_deploys(
 }
 
 impl UnitHistory {
+    fn classify(&self) -> Component<'_> {
+        // A program can have such a word in its own name, and then its workload has it too.
+        let is_sidecar = |container: &&String| {
+            let is_in_workload =
+                |word: &str| self.unit.get("pod").is_none_or(|workload| workload.contains(word));
+            SIDECAR_WORDS.iter().any(|word| container.contains(word) && !is_in_workload(word))
+        };
+        if let Some(container) = self.unit.get("container").filter(is_sidecar) {
+            Component::Sidecar(container)
+        } else if self.metric.ends_with("build_info") {
+            Component::Build
+        } else if self.is_of_runtime {
+            Component::Runtime
+        } else if self.metric.starts_with("kube_") {
+            Component::Image
+        } else {
+            Component::Program
+        }
+    }
+
+    /// A version that is not the program's says whose it is.
+    fn name_version(&self, version: String) -> String {
+        match self.classify() {
+            Component::Runtime if !version.is_empty() => format!("runtime {version}"),
+            Component::Sidecar(container) if !version.is_empty() => {
+                format!("{container} {version}")
+            }
+            _ => version,
+        }
+    }
+
     fn list_deploys(&self, search: &Search<'_>) -> Vec<Deploy> {
-        let Self { metric, unit, history, interval } = self;
+        let Self { metric, unit, history, interval, .. } = self;
         let subject = search.listing.identify(metric, unit).service;
         let matchers = match_unit(unit, search.listing);
         let replacements = find_replacements(history);
@@ -175,8 +219,8 @@ impl UnitHistory {
                 at: Micros::from_secs(at),
                 uncertainty_secs: step + interval,
                 subject: subject.clone(),
-                before,
-                after,
+                before: self.name_version(before),
+                after: self.name_version(after),
                 labels,
                 query: select(metric, &matchers),
                 ..Event::default()
@@ -268,7 +312,8 @@ fn load_histories(
     }
     let finish = |((metric, unit), history): ((String, Labels), History)| {
         let interval = find_interval(&metric);
-        UnitHistory { metric, unit, history, interval }
+        let is_of_runtime = listing.describe(&metric).find_entry(&unit).runtime;
+        UnitHistory { metric, unit, history, is_of_runtime, interval }
     };
     histories.into_iter().map(finish).collect()
 }

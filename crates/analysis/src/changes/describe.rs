@@ -12,7 +12,7 @@ use super::naming::{
 };
 use super::query::{Part, write_query};
 use super::samples::Grid;
-use super::score::{MOVED, Scored};
+use super::score::{MOVED, Scored, weigh_kind};
 use super::series::Labels;
 use super::stopped::Stop;
 use super::track::{Key, Measure, Member, Track, Values, combine};
@@ -110,7 +110,7 @@ impl Describer<'_> {
         let track = scored.track;
         // A balancer may send any part of the work to one instance.
         let is_load = track.key.measure == Measure::Rate && !scored.kind().is_symptom();
-        let differs = scored.own_values.is_some() || scored.outliers.len() == 1 && !is_load;
+        let differs = scored.outliers.len() == 1 && (scored.own_values.is_some() || !is_load);
         let has_peers = || {
             let is_recent = |member: &Member<'_>| {
                 member.raw.recent.last().is_some_and(|(at, _)| *at >= self.grid.start)
@@ -169,7 +169,7 @@ impl Describer<'_> {
         if !is_unconfirmed {
             let onset = scored.find_onset(self.grid, &self.grid.find_slots());
             shift.began = onset.map(Micros::from_secs);
-            shift.score = round_to_digits(scored.score(), STORED_DIGITS);
+            shift.score = round_to_digits(cap_score(scored, &shift), STORED_DIGITS);
         }
         Measured { shift, requests }
     }
@@ -275,8 +275,9 @@ impl Describer<'_> {
         let mut peers = others.flat_map(|other| &other.members).filter(is_own);
         // An exporter that reports on a service is none of its instances.
         let is_reported = members.iter().any(|member| member.identity.service != key.service);
-        let is_peer =
-            |peer: &Member<'_>| peer.instance != only && peer.identity.service == key.service;
+        let is_peer = |peer: &Member<'_>| {
+            !["", only].contains(&peer.instance.as_str()) && peer.identity.service == key.service
+        };
         !key.is_total
             && !is_reported
             && (members.iter().any(|member| member.raw.is_picked) || peers.any(is_peer))
@@ -306,6 +307,18 @@ impl Describer<'_> {
             }
         }
         parts.join(", ")
+    }
+}
+
+/// A new series can start with all that its process ever counted, which its samples show as a burst and
+/// its query does not. So a rate scores no more doublings than its figures have.
+fn cap_score(scored: &Scored<'_>, shift: &MetricShift) -> f64 {
+    let is_rate = scored.track.key.measure == Measure::Rate;
+    match (shift.before, shift.after) {
+        (Some(before), Some(after)) if is_rate && before > 0.0 && after > before => {
+            scored.score().min((after / before).log2() * weigh_kind(scored.kind()))
+        }
+        _ => scored.score(),
     }
 }
 

@@ -9,16 +9,20 @@
 //! machine's CPU counts for that instance.
 
 use super::catalog::{Entry, Meaning, Peer};
-use super::identity::{RELAYED_SERVICE_LABELS, find_first, is_named};
+use super::identity::{RELAYED_SERVICE_LABELS, find_first, is_named, is_named_after};
 use super::series::Labels;
 use super::track::Member;
-use api::changes::Instance;
-use evidence::telemetry::normalize_service;
+use api::changes::{Instance, Signal};
+use evidence::telemetry::{LabelRole, normalize_service, workload_of_pod};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 /// Labels that hold the port of a callee's host.
 pub(super) const PORT_LABELS: [&str; 2] = ["server_port", "net_peer_port"];
+/// Labels that name the interface of a remote procedure call, on both its client and its server.
+const INTERFACE_LABELS: [&str; 2] = ["rpc_service", "grpc_service"];
+/// An instance whose samples end this long before the last of its service is gone, rather than late.
+const GONE_SECS: i64 = 120;
 /// Bounds the size of a report.
 const MAX_INSTANCES: usize = 1_000;
 
@@ -48,7 +52,34 @@ struct Target<'a> {
     /// In lowercase, and with their ports.
     addresses: BTreeSet<String>,
     databases: BTreeSet<String>,
-    is_in_window: bool,
+    run: Run,
+}
+
+/// When a target had samples, and how it is named.
+#[derive(Clone, Copy, Default)]
+struct Run {
+    has_baseline: bool,
+    last: i64,
+    is_pod: bool,
+}
+
+/// An instance that ran in the window.
+struct Running {
+    instance: Instance,
+    claim: Claim,
+    run: Run,
+}
+
+impl Running {
+    /// Whether a count of instances would have it twice: under two kinds of name, such as a pod and an
+    /// ID, or beside its successor. `peers` are all of its service.
+    fn is_repeat(&self, peers: &[&Self]) -> bool {
+        let clearest = peers.iter().max_by_key(|peer| (peer.claim, peer.run.is_pod));
+        let is_successor =
+            |peer: &&Self| !peer.run.has_baseline && peer.run.last > self.run.last + GONE_SECS;
+        clearest.is_some_and(|clearest| clearest.run.is_pod != self.run.is_pod)
+            || peers.iter().any(is_successor)
+    }
 }
 
 #[derive(Default)]
@@ -60,18 +91,21 @@ pub(super) struct Directory {
     /// By the name with underscores for dots, as some clients report it.
     topics: BTreeMap<String, String>,
     aliases: BTreeMap<String, BTreeSet<String>>,
+    /// By interface, the services that serve it.
+    interfaces: BTreeMap<String, BTreeSet<String>>,
     /// By address, both with and without its port.
     places: BTreeMap<String, BTreeSet<Place>>,
     /// By service and short name, the pods or addresses that have it.
     short_names: BTreeMap<(String, String), BTreeSet<String>>,
     /// Those that ran in the window, by their pod or address.
-    instances: BTreeMap<String, Instance>,
+    instances: BTreeMap<String, Running>,
 }
 
 impl Directory {
     /// Also corrects the service and sets the instance of each member.
     pub fn new(members: &mut [&mut Member<'_>], window_start: i64) -> Self {
         let mut directory = Self::default();
+        rename_workloads(members);
         for member in members.iter() {
             if claim(&member.entry) == Claim::Application {
                 directory.applications.insert(member.identity.service.clone());
@@ -83,8 +117,8 @@ impl Directory {
             }
             directory.add_names(member);
         }
-        for (name, target) in list_targets(members, window_start) {
-            directory.add_target(name, target);
+        for (name, target) in list_targets(members) {
+            directory.add_target(name, target, window_start);
         }
         for member in members.iter_mut() {
             directory.settle(member);
@@ -106,12 +140,17 @@ impl Directory {
         if let Some(alias) = entry.find_alias(labels).filter(|_| !entry.database) {
             self.aliases.entry(normalize_service(alias)).or_default().insert(service.clone());
         }
+        if entry.meaning == Meaning::Requests
+            && let Some((_, interface)) = find_first(labels, INTERFACE_LABELS)
+        {
+            self.interfaces.entry(interface.to_owned()).or_default().insert(service.clone());
+        }
         let instance = identity.instance.value;
         let key = (service.clone(), shorten_instance(instance).to_owned());
         self.short_names.entry(key).or_default().insert(instance.to_owned());
     }
 
-    fn add_target(&mut self, name: &str, target: Target<'_>) {
+    fn add_target(&mut self, name: &str, target: Target<'_>, window_start: i64) {
         let Some((claim, services)) = target.claims.last_key_value() else { return };
         let Some(service) = find_only(services.iter().copied()) else { return };
         if *claim == Claim::Machine {
@@ -126,12 +165,13 @@ impl Directory {
                 self.places.entry(key.to_owned()).or_default().insert(place.clone());
             }
         }
-        if target.is_in_window {
+        if target.run.last >= window_start {
             let mut instance = Instance::default();
             instance.service = place.service;
             instance.name = short_name;
             instance.addresses = hosts.into_iter().filter(|host| !is_loopback(host)).collect();
-            self.instances.insert(name.to_owned(), instance);
+            self.instances
+                .insert(name.to_owned(), Running { instance, claim: *claim, run: target.run });
         }
     }
 
@@ -144,8 +184,13 @@ impl Directory {
     }
 
     fn settle(&self, member: &mut Member<'_>) {
+        let is_listed =
+            find_first(member.labels, member.entry.instance.iter().map(String::as_str)).is_some();
+        let has_instance = is_listed || names_own_instance(member);
         let identity = &mut member.identity;
-        member.instance = self.name_instance(&identity.service, identity.instance.value);
+        if has_instance {
+            member.instance = self.name_instance(&identity.service, identity.instance.value);
+        }
         // A node of a cluster runs pods that are scraped at other addresses.
         let is_in_cluster = find_first(member.labels, ["node", "pod"]).is_some();
         if claim(&member.entry) != Claim::Machine {
@@ -189,6 +234,12 @@ impl Directory {
         if self.has_service(&name) {
             return whole(if entry.database { self.name_database(&name) } else { name });
         }
+        if INTERFACE_LABELS.iter().any(|label| is_named(peer.label, label))
+            && let Some(servers) = self.interfaces.get(peer.value)
+            && let Some(server) = find_only(servers.iter().map(String::as_str))
+        {
+            return whole(server.to_owned());
+        }
         let address = match find_first(labels, PORT_LABELS) {
             Some((_, port)) => format!("{name}:{port}"),
             None => peer.value.to_lowercase(),
@@ -227,15 +278,56 @@ impl Directory {
 
     /// The instance that is scraped at this pod or address.
     pub fn find_instance(&mut self, target: &str) -> Option<&mut Instance> {
-        self.instances.get_mut(target)
+        self.instances.get_mut(target).map(|running| &mut running.instance)
     }
 
-    /// Those of the services that are `shown` come first.
-    pub fn into_instances(self, shown: &BTreeSet<&str>) -> Vec<Instance> {
-        let mut instances: Vec<Instance> = self.instances.into_values().collect();
+    /// Without repeats, unless a signal that stands out names one. Those of the services that have signals come first.
+    pub fn list_instances(&self, signals: &[Signal]) -> Vec<Instance> {
+        let mut services: BTreeMap<&str, Vec<&Running>> = BTreeMap::new();
+        for running in self.instances.values() {
+            services.entry(&running.instance.service).or_default().push(running);
+        }
+        let shown: BTreeSet<&str> = signals.iter().map(|signal| signal.service.as_str()).collect();
+        let named: BTreeSet<&str> = signals
+            .iter()
+            .filter(|signal| signal.stands_out())
+            .filter_map(|signal| signal.instance.as_deref())
+            .collect();
+        let mut instances = Vec::new();
+        for peers in services.values() {
+            for running in peers {
+                if named.contains(running.instance.name.as_str()) || !running.is_repeat(peers) {
+                    instances.push(running.instance.clone());
+                }
+            }
+        }
         instances.sort_by_key(|instance| !shown.contains(instance.service.as_str()));
         instances.truncate(MAX_INSTANCES);
         instances
+    }
+}
+
+/// The workload that is named after the service of a series, if the series names both.
+fn find_own_workload(Member { identity, labels, .. }: &Member<'_>) -> Option<String> {
+    let (_, pod) = find_first(labels, LabelRole::Pod.names().iter().copied())?;
+    let workload = normalize_service(workload_of_pod(pod));
+    let is_own = !identity.is_from_pod && is_named_after(&workload, &identity.service);
+    if is_own { Some(workload) } else { None }
+}
+
+/// What is known only by its pod, such as restarts, goes to the service that the pod says it runs.
+fn rename_workloads(members: &mut [&mut Member<'_>]) {
+    let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for member in members.iter().filter(|member| member.entry.service.is_empty()) {
+        if let Some(workload) = find_own_workload(member) {
+            services.entry(workload).or_default().insert(member.identity.service.clone());
+        }
+    }
+    for member in members.iter_mut() {
+        let names = services.get(&member.identity.service).into_iter().flatten();
+        if let Some(service) = find_only(names.map(String::as_str)) {
+            service.clone_into(&mut member.identity.service);
+        }
     }
 }
 
@@ -254,16 +346,16 @@ fn claim(entry: &Entry) -> Claim {
 }
 
 /// By pod or address.
-fn list_targets<'a>(
-    members: &'a [&mut Member<'_>],
-    window_start: i64,
-) -> BTreeMap<&'a str, Target<'a>> {
+fn list_targets<'a>(members: &'a [&mut Member<'_>]) -> BTreeMap<&'a str, Target<'a>> {
     let mut targets: BTreeMap<&str, Target<'_>> = BTreeMap::new();
     for member in members.iter().filter(|member| names_own_instance(member)) {
         let Member { entry, identity, labels, raw, .. } = &**member;
         let target = targets.entry(identity.instance.value).or_default();
         target.claims.entry(claim(entry)).or_default().insert(&identity.service);
-        target.is_in_window |= raw.recent.last().is_some_and(|(at, _)| *at >= window_start);
+        target.run.last = target.run.last.max(raw.recent.last().map_or(0, |(at, _)| *at));
+        target.run.has_baseline |= !raw.baseline.is_empty();
+        target.run.is_pod |=
+            identity.is_from_pod || LabelRole::Pod.includes(identity.instance.name);
         target.addresses.insert(identity.instance.value.to_lowercase());
         // If the entry names the service, the address can be that of an exporter elsewhere.
         if identity.is_from_pod && entry.service.is_empty() {
@@ -277,10 +369,12 @@ fn list_targets<'a>(
 }
 
 /// A collector or an exporter of other workloads adds its own pod and address to their series.
-fn names_own_instance(Member { entry, identity, labels, raw, .. }: &Member<'_>) -> bool {
+fn names_own_instance(member: &Member<'_>) -> bool {
+    let Member { entry, identity, labels, raw, .. } = member;
     let is_relayed = RELAYED_SERVICE_LABELS.iter().any(|name| is_named(identity.origin.name, name))
         && identity.instance.name == "pod"
-        && labels.contains_key("instance");
+        && (labels.contains_key("instance") || labels.contains_key("exported_job"))
+        && find_own_workload(member).is_none();
     let is_own = entry.service.is_empty() || identity.is_from_pod || claim(entry) == Claim::Machine;
     is_own && !is_relayed && !raw.is_total && !identity.instance.value.is_empty()
 }

@@ -64,13 +64,16 @@ impl<'a> Identity<'a> {
                 |name: &String| if name == "pod" { pod } else { find_first(labels, [&**name]) };
             names.iter().find_map(find)
         };
+        let kept_job = if entry.service.is_empty() { find_kept_job(labels, pod) } else { None };
         let instance = find_listed(&entry.instance)
             .or_else(|| find_first(labels, ["exported_instance"]))
+            .or(kept_job.and(find_first(labels, ["instance"])))
             .or(pod)
             .or_else(|| find_first(labels, ["instance", "service_instance_id"]));
         let origin = if entry.service.is_empty() {
             find_first(labels, roles.service.as_deref())
                 .or_else(|| find_relayed_service(labels, pod))
+                .or(kept_job)
                 .or(pod)
                 .or_else(|| find_first(labels, roles.list_labels(LabelRole::Service)))
                 .or(instance)
@@ -121,6 +124,30 @@ fn find_relayed_service<'a>(
     let is_own = pod
         .is_some_and(|(_, pod)| normalize_service(workload_of_pod(pod)) == normalize_service(name));
     if is_own || name.starts_with("unknown_service") { None } else { Some((label, name)) }
+}
+
+/// The job of a series whose scrape kept the labels that a collector gave it, and added the collector's
+/// pod. OpenTelemetry writes a job as `namespace/name`, but so does a pod monitor. So the pod must be a
+/// collector's, or the instance the UUID that an SDK generates.
+fn find_kept_job<'a>(labels: &'a Labels, pod: Option<(&str, &str)>) -> Option<(&'a str, &'a str)> {
+    let (_, pod) = pod?;
+    let (label, job) = find_first(labels, ["job"])?;
+    let is_uuid = |text: &String| text.split('-').map(str::len).eq([8, 4, 4, 4, 12]);
+    let is_kept = labels.get("instance").is_some_and(is_uuid)
+        || is_collector(pod) && job.contains('/') && !is_collector(job);
+    let is_own = normalize_service(workload_of_pod(pod)) == normalize_service(job);
+    if is_kept && !is_own && !job.contains("unknown_service") { Some((label, job)) } else { None }
+}
+
+fn is_collector(name: &str) -> bool {
+    ["collector", "otel", "opentelemetry"]
+        .iter()
+        .any(|word| name.split(['-', '/']).any(|part| part == *word))
+}
+
+/// Whether a workload is named after the service, as a Helm release names `prod-mail` after `mail`.
+pub(super) fn is_named_after(workload: &str, service: &str) -> bool {
+    format!("-{workload}-").contains(&format!("-{service}-")) && !is_collector(workload)
 }
 
 #[cfg(test)]

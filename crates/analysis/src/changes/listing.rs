@@ -120,10 +120,16 @@ impl Listing {
         for name in &self.names {
             let metric = self.describe(name);
             for limit in metric.list_entries().flat_map(|entry| &entry.limit) {
-                limits.extend(self.names.get(&limit.metric).map(String::as_str));
+                limits.extend(self.spell_metric(&limit.metric));
             }
         }
         limits
+    }
+
+    /// The name as the source has it, which may be with dots.
+    pub fn spell_metric(&self, name: &str) -> Option<&str> {
+        let dotted = || self.names.iter().find(|other| is_named(other, name));
+        self.names.get(name).or_else(dotted).map(String::as_str)
     }
 
     fn find_metadata(&self, name: &str) -> Option<&Metadata> {

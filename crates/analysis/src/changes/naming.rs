@@ -151,6 +151,7 @@ pub(super) fn write_qualifier(track: &Track<'_>, labels: &[(&str, &str)], route:
         let is_in_route = !route.is_empty() && (entry.is_route(label) || is_method(label));
         let is_number = value.parse::<f64>().is_ok();
         let is_said = is_in_route
+            || !entry.title.is_empty() && entry.when.fixes(label, value)
             || entry.title.to_lowercase().starts_with(&value.to_lowercase())
             || entry.title.contains(&format!("{{{label}}}"))
             || is_number && label.ends_with("id");

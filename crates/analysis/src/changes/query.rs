@@ -9,6 +9,7 @@
 //! `(sum(rate(m{job="mail",status="503"}[60s])) or vector(0)) / sum(rate(m{job="mail"}[60s]))`.
 
 use super::catalog::{Limit, Meaning, health};
+use super::client::Range;
 use super::describe::Describer;
 use super::identity::{find_first, is_named};
 use super::promql::{join_matchers, match_any, match_labels, match_none, select, write_label};
@@ -104,6 +105,13 @@ pub(super) fn write_query(describer: &Describer<'_>, part: &Part<'_>) -> String 
         }
         Measure::Shortfall(top) => format!("1 - min({selector}) / {top}"),
         Measure::Down if track.entry.meaning == Meaning::Alarm => format!("sum({selector})"),
+        // An instance that has never been ready is starting, rather than down.
+        Measure::Down
+            if part.members.iter().any(|member| member.raw.values().next() == Some(0.0)) =>
+        {
+            let Range { start, end, .. } = describer.grid.recent;
+            format!("sum((1 - {selector}) * max_over_time({selector}[{}s]))", end - start)
+        }
         Measure::Down => format!("sum(1 - {selector})"),
     }
 }

@@ -10,11 +10,15 @@
 
 use super::catalog::{Entry, Limit, Meaning, Metric, MetricType, Unit, guess};
 use super::identity::{find_first, is_named};
+use super::listing::Listing;
 use super::samples::{Grid, Raw, Samples};
 use super::series::Labels;
 use super::track::{Measure, Member, Values};
 use api::changes::SignalKind;
 use std::collections::BTreeMap;
+
+/// Kubernetes gives a pod 30 s to terminate, and a scrape or two pass until its series end.
+const TERMINATION_SECS: i64 = 90;
 
 /// One thing that a series measures.
 pub(super) struct Reading {
@@ -44,20 +48,23 @@ pub(super) struct Reader<'a> {
     /// Whether any series has one. Some clients give a status only to the requests that fail.
     has_status: bool,
     has_foreign_status: bool,
+    /// The time of the last sample of any series.
+    end: i64,
+    listing: &'a Listing,
     /// By the name of the limit.
     limits: BTreeMap<String, LimitSeries<'a>>,
 }
 
 impl<'a> Reader<'a> {
-    /// `stated` is the type that the source or the name gives the metric.
     pub fn new(
         name: &'a str,
         metric: &Metric,
-        stated: Option<MetricType>,
+        listing: &'a Listing,
         members: &[Member<'_>],
         samples: &'a Samples,
         grid: Grid,
     ) -> Self {
+        let stated = listing.find_stated_type(name);
         let series: Vec<&Raw> = members.iter().map(|member| member.raw).collect();
         let is_work = |meaning: Meaning| meaning == Meaning::Work;
         let is_counter = match metric.find_listed_type() {
@@ -81,14 +88,30 @@ impl<'a> Reader<'a> {
             holds_times: guess::holds_times(name, &series),
             has_status: members.iter().any(has_status),
             has_foreign_status: members.iter().any(is_foreign),
-            limits: index_limits(metric, samples),
+            end: series.iter().filter_map(|raw| Some(raw.recent.last()?.0)).max().unwrap_or(0),
+            listing,
+            limits: index_limits(metric, listing, samples),
         }
     }
 
     /// `is_job` says whether the series belongs to a job, whose pod ends by design.
     pub fn read(&self, member: &Member<'_>, is_job: bool) -> Vec<Reading> {
         let meaning = member.entry.meaning;
-        if self.holds_times || meaning == Meaning::Ignore || is_job && meaning == Meaning::Ready {
+        if is_job && meaning == Meaning::Ready {
+            return Vec::new();
+        }
+        let mut readings = self.read_series(member);
+        // Each run starts from nothing, so only its failures say that something is wrong.
+        if is_job && member.raw.baseline.is_empty() && meaning != Meaning::Alarm {
+            readings.retain(|reading| {
+                matches!(reading.kind, SignalKind::Errors | SignalKind::Restarts)
+            });
+        }
+        readings
+    }
+
+    fn read_series(&self, member: &Member<'_>) -> Vec<Reading> {
+        if self.holds_times || member.entry.meaning == Meaning::Ignore {
             Vec::new()
         } else if !self.is_counter {
             [self.read_gauge(member)].into_iter().chain(self.read_usage(member)).collect()
@@ -156,6 +179,7 @@ impl<'a> Reader<'a> {
             Meaning::Cpu => SignalKind::Cpu,
             Meaning::Errors => SignalKind::Errors,
             meaning if meaning.is_traffic() && counts_requests => SignalKind::Traffic,
+            Meaning::Saturation => SignalKind::Gauge,
             // Seconds waited per second are the number of waiters.
             Meaning::Latency
                 if !entry.title.is_empty() && entry.metric_type == Some(MetricType::Counter) =>
@@ -178,6 +202,7 @@ impl<'a> Reader<'a> {
                     was_ready |= *value > 0.0;
                     *value = f64::from(u8::from(was_ready && *value <= 0.0));
                 }
+                self.clear_termination(member.raw, &mut sums);
                 (SignalKind::Down, Measure::Down)
             }
             // A share of successes is out of 1 or 100, and at least half at its best.
@@ -205,11 +230,24 @@ impl<'a> Reader<'a> {
         Reading::new(kind, measure, sums, Vec::new())
     }
 
-    /// The share of the first of its limits that the source has. A limit of zero or less means none.
+    /// An instance that is down only briefly before its series ends was being shut down.
+    fn clear_termination(&self, raw: &Raw, down: &mut [f64]) {
+        let last = raw.recent.last().map_or(0, |(at, _)| *at);
+        let present = down.iter_mut().rev().filter(|value| !value.is_nan());
+        let final_run: Vec<&mut f64> = present.take_while(|value| **value > 0.0).collect();
+        if last < self.end && final_run.len() <= self.grid.count_slots(TERMINATION_SECS) {
+            for value in final_run {
+                *value = 0.0;
+            }
+        }
+    }
+
+    /// The share of the first of its limits that it has. A limit of zero or less means none.
     fn read_usage(&self, Member { entry, labels, raw, .. }: &Member<'_>) -> Option<Reading> {
-        let (limit, series) =
-            entry.limit.iter().find_map(|limit| Some((limit, self.limits.get(&limit.metric)?)))?;
-        let limits = series.get(&keep_joining(entry, labels))?.to_levels(self.grid);
+        let (limit, series) = entry.limit.iter().find_map(|limit| {
+            Some((limit, self.limits.get(&limit.metric)?.get(&keep_joining(entry, labels))?))
+        })?;
+        let limits = series.to_levels(self.grid);
         let divide = |(used, limit): (f64, f64)| if limit > 0.0 { used / limit } else { f64::NAN };
         let shares: Vec<f64> =
             raw.to_levels(self.grid).into_iter().zip(limits).map(divide).collect();
@@ -219,15 +257,21 @@ impl<'a> Reader<'a> {
         let is_symptom = matches!(entry.meaning, Meaning::Saturation | Meaning::Memory);
         let kind = if is_symptom { SignalKind::Saturation } else { SignalKind::Gauge };
         let reading = Reading::new(kind, Measure::Usage, shares, Vec::new());
-        Some(Reading { limit: Some(limit.clone()), ..reading })
+        let metric = self.listing.spell_metric(&limit.metric)?.to_owned();
+        Some(Reading { limit: Some(Limit { metric, when: limit.when.clone() }), ..reading })
     }
 }
 
-fn index_limits<'a>(metric: &Metric, samples: &'a Samples) -> BTreeMap<String, LimitSeries<'a>> {
+fn index_limits<'a>(
+    metric: &Metric,
+    listing: &Listing,
+    samples: &'a Samples,
+) -> BTreeMap<String, LimitSeries<'a>> {
     let mut limits: BTreeMap<String, LimitSeries<'a>> = BTreeMap::new();
     for entry in metric.list_entries() {
         for Limit { metric, when } in &entry.limit {
-            for (labels, raw) in samples.list(metric).filter(|(labels, _)| when.matches(labels)) {
+            let Some(name) = listing.spell_metric(metric) else { continue };
+            for (labels, raw) in samples.list(name).filter(|(labels, _)| when.matches(labels)) {
                 limits.entry(metric.clone()).or_default().insert(keep_joining(entry, labels), raw);
             }
         }

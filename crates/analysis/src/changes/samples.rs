@@ -15,6 +15,8 @@ const LEAD_IN_SECS: i64 = 300;
 pub(super) const SCRAPES_PER_RATE: i64 = 4;
 /// A figure is of at least a minute.
 const MIN_FIGURE_SECS: i64 = 60;
+/// Two of the minutes between the exports of OpenTelemetry.
+const TWO_EXPORTS_SECS: i64 = 120;
 /// The labels of a series, which come in two responses, are as large as this many samples.
 const POINTS_PER_LABEL_SET: i64 = 20;
 
@@ -77,9 +79,10 @@ impl Grid {
         self.steps_per_rate * self.recent.step
     }
 
-    /// The range of the rates in the queries of figures.
+    /// The range of the rates in the queries of figures. A series that fills each slot may have only one
+    /// sample in each, and a rate needs two.
     pub fn figure_secs(self) -> i64 {
-        self.rate_secs().max(MIN_FIGURE_SECS)
+        self.rate_secs().max(MIN_FIGURE_SECS).max(TWO_EXPORTS_SECS.min(2 * self.recent.step))
     }
 
     /// The slots that it takes to cover this time.
@@ -134,6 +137,8 @@ pub(super) struct Raw {
     pub is_picked: bool,
     /// Whether the source added it up from the series of several instances and routes.
     pub is_total: bool,
+    /// For a total, the seconds between the samples that the source added up.
+    pub source_spacing: i64,
 }
 
 impl Samples {
@@ -178,7 +183,7 @@ impl Raw {
         let pairs = self.recent.iter().zip(self.recent.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(old, new)| new.0 - old.0).collect();
         gaps.sort_unstable();
-        gaps.get(3 * gaps.len() / 4).copied().unwrap_or(0)
+        gaps.get(3 * gaps.len() / 4).copied().unwrap_or(0).max(self.source_spacing)
     }
 }
 

@@ -18,6 +18,7 @@ use api::changes::Event;
 use evidence::display::{format_count, format_grouped, format_size};
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// A source with at most this many samples is read whole.
@@ -221,17 +222,24 @@ impl Scan<'_> {
                 && (screen.listing.is_counter(name) || screen.listing.is_native_histogram(name))
         };
         let mut room = self.grid.count_series(MAX_TOTAL_POINTS);
-        // The largest metrics are those that most services share.
-        for name in metrics
-            .iter()
-            .rev()
-            .map(|(name, _)| *name)
-            .filter(is_counted)
-            .take(MAX_TOTALLED_METRICS)
-        {
-            room = room.saturating_sub(
-                screen.read_totals(client, name, room, &mut self.samples).unwrap_or(0),
-            );
+        // The largest metrics are those that most services share. A count precedes its sum, which says
+        // nothing without it.
+        let mut largest = metrics.to_vec();
+        largest.sort_by_key(|(name, size)| (Reverse(*size), *name));
+        let names = largest.iter().map(|(name, _)| *name).filter(is_counted);
+        for (position, name) in names.enumerate() {
+            let count = name.strip_suffix("_sum").map(|stem| format!("{stem}_count"));
+            let has_count = count.map(|count| self.samples.list(&count).next().is_some());
+            if !has_count.unwrap_or(position < MAX_TOTALLED_METRICS) {
+                continue;
+            }
+            match screen.read_totals(client, name, room, &mut self.samples) {
+                Some(series) => room = room.saturating_sub(series),
+                None if has_count.is_some() => client.skip(format!(
+                    "Skipped the mean latency of each service in {name}. A label filter may bring it within the limits."
+                )),
+                None => {}
+            }
         }
     }
 
@@ -330,12 +338,17 @@ impl Scan<'_> {
                 instance.deployed = version.deployed;
             }
         }
-        let shown = report.signals.iter().map(|signal| signal.service.as_str()).collect();
-        report.instances = directory.into_instances(&shown);
+        report.instances = directory.list_instances(&report.signals);
         set_events(&mut report, changes);
 
         report.coverage =
             self.write_coverage(client, selection.services, queries.len() - fetched.asked);
+        if selection.crowded > 0 {
+            let count = format_count(selection.crowded, "service");
+            client.skip(format!(
+                "Left out some calls and topics of {count} with too many to show, first those that did not move."
+            ));
+        }
         report.skipped.clone_from(&client.skipped);
         report.stopped.clone_from(&client.stopped);
         let names: Vec<&str> = metrics.iter().map(|(name, _)| *name).collect();

@@ -1,13 +1,13 @@
 //! Reads large metrics in part: their totals by service, and their most changed series.
 
 use super::catalog::{guess, health};
-use super::client::Client;
+use super::client::{Client, Range};
 use super::identity::{Identity, Label, RELAYED_SERVICE_LABELS, is_named};
-use super::listing::{Listing, SizedMetric};
+use super::listing::{Listing, SizedMetric, find_scrape_interval};
 use super::promql::{
     join_first, join_matchers, join_with_or, match_any, match_labels, select, tag,
 };
-use super::samples::{Grid, Samples};
+use super::samples::{Grid, SCRAPES_PER_RATE, Samples};
 use super::series::{Labels, Series};
 use evidence::telemetry::{LabelRole, POD_SUFFIX, workload_of_pod};
 use std::collections::{BTreeSet, HashMap};
@@ -44,13 +44,16 @@ impl Screen<'_> {
         let matchers = join_matchers(self.matchers, &self.listing.write_route_filter(name));
         let matchers = join_matchers(&matchers, &health::write_filter(self.listing.list_labels()));
         let selector = select(name, &matchers);
-        let text = format!(
-            "count({})",
-            self.listing.group("count", &labels, &self.grid.sample(&selector))
-        );
-        let counts = client.query_instant(name, &text, recent.start.midpoint(recent.end))?;
+        let middle = recent.start.midpoint(recent.end);
+        // A metric can have fewer samples than the one that set the grid.
+        let once = Range { start: middle, end: middle + recent.step, step: recent.step };
+        let spacing = find_scrape_interval(client, name, self.matchers, once);
+        let secs = self.grid.rate_secs().max(SCRAPES_PER_RATE * spacing);
+        let present = format!("last_over_time({selector}[{secs}s])");
+        let text = format!("count({})", self.listing.group("count", &labels, &present));
+        let counts = client.query_instant(name, &text, middle)?;
         counts.first().filter(|count| count.max_value() <= limit as f64)?;
-        let rate = format!("rate({selector}[{}s])", self.grid.rate_secs());
+        let rate = format!("rate({selector}[{secs}s])");
         let text = tag(&self.listing.group("sum", &labels, &rate), name);
         let mut old = client.query_range(name, &text, baseline)?;
         let mut new = client.query_range(name, &text, recent)?;
@@ -65,7 +68,10 @@ impl Screen<'_> {
         let count = new.len();
         let mut totals = Samples::default();
         totals.add(old, new);
-        totals.0.values_mut().for_each(|raw| raw.is_total = true);
+        for raw in totals.0.values_mut() {
+            raw.is_total = true;
+            raw.source_spacing = spacing;
+        }
         samples.0.append(&mut totals.0);
         Some(count)
     }

@@ -7,7 +7,7 @@
 use super::catalog::{Meaning, guess};
 use super::describe::Describer;
 use super::samples::Grid;
-use super::score::{Scored, score_all, score_control};
+use super::score::{MOVED, Scored, score_all, score_control};
 use super::stopped::{Stop, find_stop};
 use super::track::{Key, Measure, Member, Track};
 use api::changes::{MetricShift, STANDS_OUT, Signal, SignalKind};
@@ -43,6 +43,8 @@ pub(super) struct Selection<'a> {
     leads: Vec<Vec<usize>>,
     weaker: Vec<usize>,
     pub services: usize,
+    /// The shown services that have more totals than a report keeps.
+    pub crowded: usize,
 }
 
 /// The parts of a report that are about metrics.
@@ -69,11 +71,13 @@ impl<'a> Candidate<'a> {
 struct ServiceChoices {
     choices: Vec<Choice>,
     weight: f64,
+    is_crowded: bool,
 }
 
 impl<'a> Selection<'a> {
     pub fn new(tracks: &'a [Track<'a>], grid: Grid) -> Self {
         let mut scored = score_all(tracks, grid, &grid.find_slots());
+        drop_relabelled_traffic(&mut scored);
         scored.sort_by(|left, right| right.score().total_cmp(&left.score()));
         let candidates: Vec<Candidate<'_>> =
             scored.iter().enumerate().map(|(index, scored)| Candidate { index, scored }).collect();
@@ -86,12 +90,13 @@ impl<'a> Selection<'a> {
         chosen.sort_by(|left, right| right.weight.total_cmp(&left.weight));
         let services = chosen.len();
         let is_quiet = chosen.first().is_none_or(|service| service.weight < STANDS_OUT);
+        let crowded = chosen.iter().take(MAX_SERVICES).filter(|service| service.is_crowded).count();
         let signals = chosen.into_iter().take(MAX_SERVICES).flat_map(|service| service.choices);
         let Leads { groups, weaker } = choose_leads(&candidates, is_quiet, grid);
         let list_indices = |all: Vec<Candidate<'_>>| all.iter().map(|one| one.index).collect();
         let leads = groups.into_iter().map(list_indices).collect();
         let weaker = list_indices(weaker);
-        Self { signals: signals.collect(), leads, weaker, services, scored }
+        Self { signals: signals.collect(), leads, weaker, services, crowded, scored }
     }
 
     /// Leaves out what moved in the samples but not in the answer to its query.
@@ -135,6 +140,23 @@ impl Findings {
         let queries = shifts.into_iter().map(|(_, shift)| shift.query.as_str());
         queries.filter(|query| seen.insert(*query)).collect()
     }
+}
+
+/// A part of the traffic that begins or ends while its total stays has only changed its labels, as in a
+/// rollout.
+fn drop_relabelled_traffic(scored: &mut Vec<Scored<'_>>) {
+    let is_steady_total = |one: &&Scored<'_>| {
+        let key = &one.track.key;
+        key.is_total && key.kind == SignalKind::Traffic && one.doublings() < MOVED
+    };
+    let steady: Vec<&Key<'_>> =
+        scored.iter().filter(is_steady_total).map(|one| &one.track.key).collect();
+    scored.retain(|one| {
+        let Track { key, is_new, has_ended, .. } = one.track;
+        let is_total_of =
+            |total: &&Key<'_>| total.metric == key.metric && total.is_parallel_to(key);
+        key.is_total || !(*is_new || *has_ended) || !steady.iter().any(is_total_of)
+    });
 }
 
 #[derive(Default)]
@@ -186,7 +208,9 @@ fn choose_leads<'a>(candidates: &[Candidate<'a>], is_quiet: bool, grid: Grid) ->
 /// A counter of requests and the count of their histogram say the same.
 fn counts_same_requests(key: &Key<'_>, other: &Key<'_>) -> bool {
     (key.kind == SignalKind::Traffic || key.measure == Measure::Share)
-        && Key { metric: other.metric, ..key.clone() } == *other
+        && key.is_parallel_to(other)
+        && key.is_total == other.is_total
+        && key.scope == other.scope
 }
 
 /// A percentile stays where one slow request has put it, and work that was idle is mostly periodic.
@@ -201,7 +225,12 @@ fn is_lasting(scored: &Scored<'_>) -> bool {
 
 /// `all` are of one service, the best first.
 fn choose_signals(all: &[Candidate<'_>], tracks: &[Track<'_>], grid: Grid) -> ServiceChoices {
-    let totals = choose_totals(all);
+    let mut totals = choose_totals(all);
+    let is_crowded = totals.len() > MAX_TOTALS_PER_SERVICE;
+    if is_crowded {
+        totals.sort_by_key(|total| (total.key().callee.is_some(), !total.scored.is_notable()));
+        totals.truncate(MAX_TOTALS_PER_SERVICE);
+    }
     let work = all.iter().filter(|one| one.scored.track.entry.meaning == Meaning::Work);
     let mut stops = Vec::new();
     for candidate in totals.iter().chain(work) {
@@ -220,7 +249,7 @@ fn choose_signals(all: &[Candidate<'_>], tracks: &[Track<'_>], grid: Grid) -> Se
     let stop_scores = stops.iter().filter_map(|choice| Some(choice.stop?.score));
     let weight = stop_scores.fold(leading.map_or(0.0, |one| one.scored.score()), f64::max);
     let others = totals.iter().chain(&moved).map(|one| Choice { index: one.index, stop: None });
-    ServiceChoices { choices: others.chain(stops).collect(), weight }
+    ServiceChoices { choices: others.chain(stops).collect(), weight, is_crowded }
 }
 
 /// Several metrics may measure the same requests. Those that a server times say the most.
@@ -255,7 +284,6 @@ fn choose_totals<'a>(all: &[Candidate<'a>]) -> Vec<Candidate<'a>> {
             callee.is_none() && messages.as_ref().is_some_and(|own| timed.contains(own));
         !is_repeat && filled.insert((callee, messages, kind))
     });
-    totals.truncate(MAX_TOTALS_PER_SERVICE);
     totals
 }
 
@@ -295,8 +323,9 @@ fn choose_moved<'a>(all: &[Candidate<'a>], totals: &[Candidate<'_>]) -> Vec<Cand
 
 /// Whether it is the work that stopped, or a part of it.
 fn repeats_stop(key: &Key<'_>, stop: &Key<'_>) -> bool {
-    let scope = if stop.is_total { &stop.scope } else { &key.scope };
-    Key { is_total: stop.is_total, scope: scope.clone(), ..key.clone() } == *stop
+    key.is_parallel_to(stop)
+        && key.metric == stop.metric
+        && (stop.is_total || key.scope == stop.scope)
 }
 
 fn repeats_total(scored: &Scored<'_>, total: &Track<'_>) -> bool {

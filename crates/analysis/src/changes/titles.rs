@@ -1,7 +1,9 @@
 //! Words the title of a discrete change, such as `mail 1.1 deployed, on mail-02 only`.
 
-use super::directory::shorten_instance;
+use super::directory::{find_only, shorten_instance};
+use super::identity::is_named_after;
 use api::changes::{Event, EventKind, Instance};
+use evidence::telemetry::workload_of_pod;
 use std::collections::BTreeSet;
 
 /// Begins the part of a title that names instances. A later scan may see more of them.
@@ -37,6 +39,9 @@ impl Untitled {
     pub fn finish(self, instances: &[Instance]) -> Event {
         let Self { mut event, variant, mut places, is_partial } = self;
         places.remove("");
+        if let Some(service) = find_service(&event.subject, instances) {
+            service.clone_into(&mut event.subject);
+        }
         let is_of_instances = !matches!(
             event.kind,
             EventKind::Rollout
@@ -63,6 +68,13 @@ impl Untitled {
         };
         event
     }
+}
+
+/// The service whose instances are the pods of this workload, as those of `prod-mail` can be of `mail`.
+fn find_service<'a>(workload: &str, instances: &'a [Instance]) -> Option<&'a str> {
+    let pods = instances.iter().filter(|instance| workload_of_pod(&instance.name) == workload);
+    let service = find_only(pods.map(|instance| instance.service.as_str()))?;
+    if is_named_after(workload, service) { Some(service) } else { None }
 }
 
 /// The instance with this host name or address. `None` if several services have one.

@@ -71,6 +71,15 @@ impl Key<'_> {
             && self.service == other.service
     }
 
+    /// Whether both measure the same thing at the same place, by any metric and in any scope.
+    pub fn is_parallel_to(&self, other: &Key<'_>) -> bool {
+        self.kind == other.kind
+            && self.measure == other.measure
+            && self.service == other.service
+            && self.callee == other.callee
+            && self.messages == other.messages
+    }
+
     /// Empty unless it is of one known topic.
     pub fn find_topic(&self) -> &str {
         match &self.messages {
@@ -234,8 +243,7 @@ pub(super) fn build_tracks<'a>(
         builder.note_presence(member);
     }
     for (name, MetricSeries { metric, members }) in metrics {
-        let stated = listing.find_stated_type(name);
-        let reader = Reader::new(name, &metric, stated, &members, samples, grid);
+        let reader = Reader::new(name, &metric, listing, &members, samples, grid);
         for member in members {
             for deciding in metric.list_deciding_labels() {
                 if let Some((label, _)) = find_first(member.labels, [deciding]) {
@@ -462,6 +470,7 @@ impl<'a> Builder<'a, '_> {
         let Presence { has_baseline, last, .. } = *self.services.get(reporter)?;
         let is_count = match key.measure {
             Measure::Rate | Measure::Share => true,
+            Measure::Down => entry.meaning == Meaning::Alarm,
             Measure::Level => matches!(key.kind, SignalKind::Gauge | SignalKind::Saturation),
             _ => false,
         };

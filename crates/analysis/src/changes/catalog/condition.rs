@@ -1,10 +1,10 @@
 //! A test of a series' labels, written as PromQL matchers so that a query can repeat it.
 
-use crate::changes::identity::find_first;
+use crate::changes::identity::{find_first, is_named};
 use crate::changes::promql::write_label;
 use crate::changes::series::Labels;
 use evidence::promql::quote;
-use promql_parser::label::Matcher;
+use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::{Expr, parse};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -46,6 +46,15 @@ impl Condition {
         self.matchers.iter().all(|matcher| {
             let found = find_first(labels, [matcher.name.as_str()]);
             matcher.is_match(found.map_or("", |(_, value)| value))
+        })
+    }
+
+    /// Whether it spells out this value of the label, alone or at the start of a pattern.
+    pub fn fixes(&self, label: &str, value: &str) -> bool {
+        self.matchers.iter().any(|matcher| {
+            matches!(matcher.op, MatchOp::Equal | MatchOp::Re(_))
+                && is_named(label, &matcher.name)
+                && matcher.value.trim_end_matches(".*") == value
         })
     }
 

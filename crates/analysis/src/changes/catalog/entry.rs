@@ -29,6 +29,7 @@ pub(in crate::changes) struct Entry {
     pub name_patterns: Vec<NamePattern>,
     pub alias: Vec<String>,
     pub database: bool,
+    pub runtime: bool,
     pub consumes: Vec<String>,
     pub publishes: Vec<String>,
     pub limit: Vec<Limit>,

@@ -113,7 +113,12 @@ impl Guesser {
             title: if is_restarts { "Restarts".to_owned() } else { String::new() },
             callee: if is_server { Vec::new() } else { to_strings(CALLEE_LABELS) },
             needs_known_callee: !is_client,
-            caller: to_strings(CALLER_LABELS),
+            // A server's requests and failures are its own, whichever client they are for.
+            caller: if meaning.is_traffic() || meaning == Meaning::Errors {
+                Vec::new()
+            } else {
+                to_strings(CALLER_LABELS)
+            },
             route: if meaning.is_traffic() { to_strings(ROUTE_LABELS) } else { Vec::new() },
             failure: self.failure.clone(),
             status: to_strings(&["error"]),

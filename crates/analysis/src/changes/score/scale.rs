@@ -19,6 +19,10 @@ const LEVEL_SECS: i64 = 60;
 const MIN_LEVEL_SAMPLES: usize = 3;
 /// Fewer levels do not show how unsteady a window is, so its single samples must.
 const MIN_LEVELS: usize = 4;
+/// A level of a mean needs so many requests that its median is not that of one slow request,
+const MIN_LEVEL_REQUESTS: f64 = 3.0;
+/// unless it is this many floors, which is a second. A request that hangs is no chance.
+const HANG_FLOORS: f64 = 100.0;
 /// Added to the room below a limit, so that 99% to 100% is no large change.
 const ROOM_MARGIN: f64 = 0.1;
 
@@ -131,7 +135,35 @@ impl Scale {
         if samples.len() < slots.len().saturating_sub(1).clamp(2, MIN_LEVEL_SAMPLES) {
             return Vec::new();
         }
-        samples.windows(self.width.min(samples.len())).map(|run| self.measure_level(run)).collect()
+        let width = self.width.min(samples.len());
+        (0..=samples.len() - width)
+            .map(|start| self.measure_from(&samples, start..start + width))
+            .collect()
+    }
+
+    /// A run of a mean grows until it has enough requests, first forwards and then backwards.
+    fn measure_from(&self, samples: &[Sample], mut run: Range<usize>) -> Level {
+        let select = |run: &Range<usize>| samples.get(run.clone()).unwrap_or_default();
+        let level = self.measure_level(select(&run));
+        if !self.is_chance(select(&run), level.measured) {
+            return level;
+        }
+        while sum_weights(select(&run)) < MIN_LEVEL_REQUESTS && run.len() < samples.len() {
+            if run.end < samples.len() {
+                run.end += 1;
+            } else {
+                run.start -= 1;
+            }
+        }
+        self.measure_level(select(&run))
+    }
+
+    /// Whether these samples of a latency have too few requests to establish this level.
+    fn is_chance(&self, samples: &[Sample], level: f64) -> bool {
+        self.measure == Measure::Mean
+            && self.kind == SignalKind::Latency
+            && sum_weights(samples) < MIN_LEVEL_REQUESTS
+            && self.floor.is_some_and(|floor| level < HANG_FLOORS * floor)
     }
 
     fn measure_level(&self, run: &[Sample]) -> Level {
@@ -161,6 +193,7 @@ impl Scale {
     /// Compares the window of `new` with the baseline of `old`. The last level counts like any other,
     /// so a ramp scores by where it got to.
     pub(super) fn compare(&self, old: &Values, new: &Values, slots: &Slots) -> Option<Shift> {
+        let samples = self.list_samples(new, &slots.window);
         let old = Summary::of(&self.list_levels(old, &slots.baseline))?;
         let new = Summary::of(&self.list_levels(new, &slots.window))?;
         let own_floor = (floor::SHARE_OF_USUAL * old.highest.scored).clamp(floor::SECS, 1.0);
@@ -176,7 +209,8 @@ impl Scale {
             }
         };
         let fall = |level: f64| ((old.lowest.scored + slack) / (level + slack)).log2();
-        let risen = rise(new.highest.scored).max(0.0);
+        let is_chance = self.is_chance(&samples, new.highest.scored);
+        let risen = if is_chance { 0.0 } else { rise(new.highest.scored).max(0.0) };
         let fallen = fall(new.lowest.scored);
         let mut shift = if !self.kind.is_symptom() && fallen > risen {
             Shift {

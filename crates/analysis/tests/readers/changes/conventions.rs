@@ -4,7 +4,8 @@
 use super::{LIMITS, between, scan_with};
 use analysis::changes::Report;
 use api::changes::SignalKind::{
-    Cpu, Errors, Gauge, Lag, Latency, Other, Percentile, Saturation, Stopped, Traffic,
+    Cpu, Down, Errors, Gauge, Lag, Latency, Other, Percentile, Restarts, Saturation, Stopped,
+    Traffic,
 };
 use api::changes::{MetricShift, Signal, SignalKind, Windows};
 use lab::prometheus::Prometheus;
@@ -41,18 +42,30 @@ struct Case {
     /// Nothing else may stand out.
     standing_out: Vec<Figure>,
     others: Vec<Figure>,
-    /// Each is a pattern for the whole text of some signal.
+    /// Each is a pattern for the whole text of some signal, or the title of some event.
     texts: &'static [&'static str],
+    /// No signal's text or scope may contain this.
+    forbidden: Option<&'static str>,
 }
 
 impl Case {
     fn saying(self, texts: &'static [&'static str]) -> Self {
         Self { texts, ..self }
     }
+
+    fn never_saying(self, text: &'static str) -> Self {
+        Self { forbidden: Some(text), ..self }
+    }
 }
 
 fn case(clusters: &'static [&'static str], standing_out: &[Figure], others: &[Figure]) -> Case {
-    Case { clusters, standing_out: standing_out.to_vec(), others: others.to_vec(), texts: &[] }
+    Case {
+        clusters,
+        standing_out: standing_out.to_vec(),
+        others: others.to_vec(),
+        texts: &[],
+        forbidden: None,
+    }
 }
 
 fn list_cases() -> Vec<Case> {
@@ -187,6 +200,41 @@ fn list_service_cases() -> Vec<Case> {
     ]
 }
 
+/// Collectors, rollouts and jobs, which change labels and series without any fault.
+fn list_cluster_cases() -> Vec<Case> {
+    let failing = own("cart", Errors, 0.4);
+    vec![
+        case(&["honor-labels"], &[failing], &[own("web", Traffic, 200.0)]),
+        case(&["pod-monitor", "two-names"], &[failing], &[]),
+        case(&["relayed"], &[failing, own("cart", Errors, 0.2)], &[]).never_saying("on otel"),
+        case(
+            &["release-prefix"],
+            &[failing, own("cart", Cpu, 9.0), own("cart", Restarts, 0.5)],
+            &[],
+        )
+        .saying(&["cart restarted.*"]),
+        case(&["cron-job", "new-address", "new-label", "scale-down", "replaced"], &[], &[]),
+        case(&["one-slow-request", "new-collector"], &[], &[]),
+        case(&["one-hung-request"], &[own("cart", Latency, 10.0)], &[]),
+        case(&["failed-job"], &[own("backup", Saturation, 1.0)], &[]),
+        case(&["image-pull"], &[own("cart", Saturation, 1.0)], &[]),
+        case(&["deadlock"], &[own("orders", Saturation, 2.0)], &[]),
+        case(&["evictions"], &[own("cache", Gauge, 200.0)], &[]),
+        case(&["two-of-four"], &[own("cart", Latency, 1.025)], &[]),
+        case(&["sidecar"], &[], &[]).saying(&[r"cart istio-proxy 1\.22\.1 deployed"]),
+        case(&["runtime"], &[], &[]).saying(&[r"cart 1\.1 deployed"]),
+        case(&["never-ready"], &[own("cart", Down, 1.0)], &[]),
+        case(&["interface"], &[calls("web", "cart", Latency, 900.0)], &[]),
+        case(&["settle"], &[], &[calls("web", "kafka", Traffic, 10.0)]),
+        case(&["no-response"], &[calls("orders", "bank", Errors, 0.4)], &[]),
+        case(&["client-id"], &[own("auth", Errors, 0.4)], &[]),
+        case(&["client-errors"], &[own("cart", Errors, 40.0)], &[]),
+        case(&["two-pools"], &[own("cart", Saturation, 1.0)], &[]),
+        case(&["idle"], &[own("postgres", Saturation, 16.0)], &[])
+            .saying(&["Connections idle in a transaction rose to 16, from 0"]),
+    ]
+}
+
 /// So many series that the source must total them. Each path gets 4 requests a second, of which one
 /// fails from the onset.
 fn generate_large_clusters() -> String {
@@ -268,12 +316,20 @@ fn list_faults(server: &Prometheus, case: &Case, report: &Report) -> BTreeSet<St
     }
     for text in case.texts {
         let pattern = Regex::new(&format!("^{text}$")).expect("a pattern");
-        if !report.signals.iter().any(|signal| pattern.is_match(&signal.text)) {
+        let titles = report.events.iter().map(|event| &event.title);
+        let mut texts = report.signals.iter().map(|signal| &signal.text).chain(titles);
+        if !texts.any(|text| pattern.is_match(text)) {
             faults.insert(format!("no signal says {text}"));
         }
     }
     for signal in &report.signals {
         let shift = &signal.shift;
+        if case
+            .forbidden
+            .is_some_and(|text| signal.text.contains(text) || shift.scope.contains(text))
+        {
+            faults.insert(format!("a signal says {} ({})", signal.text, shift.scope));
+        }
         // Of a large metric, screening also finds single series, which the cases do not list.
         if shift.scope.contains(NUMBERED_PATH) {
             continue;
@@ -316,12 +372,15 @@ fn common_instrumentation_is_read_as_its_makers_mean_it() {
         incident: between("2026-12-29", ["01:00:00", "01:10:00"]),
     };
     let mut faults = Vec::new();
-    for case in list_cases().into_iter().chain(list_service_cases()) {
+    for case in list_cases().into_iter().chain(list_service_cases()).chain(list_cluster_cases()) {
         for cluster in case.clusters {
             let (report, _) = scan_with(&server, windows, &format!("cluster={cluster:?}"), LIMITS);
             let mut found = list_faults(&server, &case, &report);
             if *cluster == "percentile" && !report.leads.is_empty() {
                 found.insert("a percentile is a lead".to_owned());
+            }
+            if ["two-names", "replaced"].contains(cluster) && report.instances.len() != 2 {
+                found.insert(format!("it has {} instances", report.instances.len()));
             }
             if *cluster == "hosts" {
                 check_instances(&report);

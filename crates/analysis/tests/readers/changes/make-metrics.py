@@ -188,6 +188,108 @@ for status, rate in [(200, (10, 0)), (503, (0, 10))]:
     count("traefik_service_requests_total", dict(pod("traefik-namespace", "traefik"), service="my-team-cart-80@kubernetes", code=status), rate)
 gauge("up", dict(cluster="traefik-namespace", namespace="my-team", job="cart", instance="cart:80"), 1)
 
+def during(start, end):
+    return [at for at in TIMES if start <= at - ONSET < end]
+
+def ramp(name, labels, rate, start, end=2700, first=0):
+    """A counter that exists only between these seconds since the onset."""
+    emit(name, labels, [(at, first + round(rate * (at - ONSET - start))) for at in during(start, end)])
+
+def fail(labels, name="http_server_request_duration_seconds"):
+    for status, rate in [(200, (50, 30)), (500, (0, 20))]:
+        count(name, dict(labels, http_response_status_code=status), rate, 0.05)
+
+def container(case, name):
+    return dict(cluster=case, namespace="shop", job="kubelet", pod=name, container="app")
+
+# A collector's scrape keeps the job and the instance of each service. A PodMonitor's job has a slash too.
+uuid = "627cc493-f310-47de-96bd-71410b7dec0"
+collector = dict(cluster="honor-labels", pod="otel-collector-0")
+fail(dict(collector, job="shop/cart", instance=uuid + "1"))
+count("http_server_request_duration_seconds", dict(collector, job="shop/web", instance=uuid + "2", http_response_status_code=200), 200, 0.05)
+fail(dict(cluster="pod-monitor", job="monitoring/apps", pod="cart-0", instance="10.0.0.1:8080"))
+fail(dict(pod("relayed", "otel-collector"), exported_job="cart", http_route="/a"))
+count("http_server_request_duration_seconds", dict(pod("relayed", "otel-collector"), exported_job="cart", http_route="/b", http_response_status_code=200), 50, 0.05)
+pod("relayed", "cart")
+count("process_cpu_seconds_total", pod("relayed", "cart"), 1)
+fail(dict(cluster="release-prefix", service_name="cart", pod="shop-cart-0", instance="10.0.0.1:8080"))
+count("container_cpu_usage_seconds_total", container("release-prefix", "shop-cart-0"), (1, 9))
+emit("kube_pod_container_status_restarts_total", container("release-prefix", "shop-cart-0"), [(at, int(at > ONSET + 60)) for at in TIMES])
+
+for case, failed in [("cron-job", 0), ("failed-job", (0, 1))]:
+    gauge("kube_job_status_failed", dict(pod(case, "state"), job_name="backup-29012340"), failed)
+ramp("container_cpu_usage_seconds_total", container("cron-job", "backup-29012350-x2x9q"), 0.5, 60, 400)
+count("container_cpu_usage_seconds_total", container("image-pull", "cart-0"), 1)
+emit("kube_pod_container_status_waiting_reason", dict(container("image-pull", "cart-1"), reason="ImagePullBackOff"), [(at, 1) for at in during(60, 2700)])
+gauge("jvm_threads_deadlocked", pod("deadlock", "orders"), (0, 2))
+count("redis_evicted_keys_total", pod("evictions", "cache"), (0.1, 200))
+
+for case, label in [("new-address", "http_host"), ("new-label", "tenant")]:
+    labels = dict(pod(case, "cart"), http_status_code=200)
+    ramp("http_server_duration_milliseconds_count", dict(labels, **{label: "10.0.0.1"}), 5, -2700, 90)
+    ramp("http_server_duration_milliseconds_count", dict(labels, **{label: "10.0.0.2"}), 5, 60)
+
+for number in range(4):
+    labels = dict(cluster="two-of-four", job="cart", instance=f"cart-{number}:80")
+    count("http_server_request_duration_seconds", dict(labels, http_response_status_code=200), 50, (0.05, 2) if number < 2 else 0.05)
+
+# Each minute has one sample and one request, while `up` has four. One request in the window is slow.
+for case, slow in [("one-slow-request", 0.2), ("one-hung-request", 20)]:
+    labels = dict(cluster=case, job="cart", instance="cart:80")
+    emit("up", labels, [(at, 1) for at in range(TIMES[0], TIMES[-1], 15)])
+    emit("http_server_request_duration_seconds_count", labels, [(at, n) for n, at in enumerate(TIMES[::2])])
+    emit("http_server_request_duration_seconds_sum", labels, [(at, 0.02 * n + (slow - 0.02) * (at > ONSET + 200)) for n, at in enumerate(TIMES[::2])])
+emit("up", dict(cluster="large-spring", pod="orders-0"), [(at, 1) for at in range(TIMES[0], TIMES[-1], 15)])
+
+for case, name, label, extra, versions in [
+    ("sidecar", "kube_pod_container_info", "image", dict(container="istio-proxy"), ["istio/proxyv2:1.21.0", "istio/proxyv2:1.22.1"]),
+    ("runtime", "go_info", "version", {}, ["go1.21.0", "go1.22.5"]),
+    ("runtime", "kube_pod_container_info", "image", dict(container="cart"), ["cart:1.0", "cart:1.1"]),
+]:
+    for version, times in zip(versions, [during(-2700, 0), during(0, 2700)]):
+        emit(name, dict(pod(case, "cart"), **extra, **{label: version}), [(at, 1) for at in times])
+
+# One pod terminates, and another is never ready.
+for case, name, times, is_ready in [
+    ("scale-down", "cart-0", TIMES, lambda t: True),
+    ("scale-down", "cart-1", during(-2700, 180), lambda t: t < 120),
+    ("never-ready", "cart-0", TIMES, lambda t: t < 120),
+    ("never-ready", "cart-1", during(60, 2700), lambda t: False),
+]:
+    emit("kube_pod_status_ready", dict(container(case, name), condition="true"), [(at, int(is_ready(at - ONSET))) for at in times])
+
+count("rpc_server_duration_milliseconds", dict(pod("interface", "cart"), rpc_service="shop.CartService", rpc_grpc_status_code=0), 50, 20)
+count("rpc_client_duration_milliseconds", dict(pod("interface", "web"), rpc_service="shop.CartService", rpc_grpc_status_code=0), 50, (20, 900))
+for operation in ["send", "settle"]:
+    count("messaging_client_operation_duration_seconds", dict(pod("settle", "web"), messaging_system="kafka", messaging_destination_name="mail", messaging_operation_type=operation), 10, 0.05)
+for status, rate in [(dict(http_status_code=200), (20, 12)), ({}, (0, 8))]:
+    count("http_client_duration_milliseconds", dict(pod("no-response", "orders"), net_peer_name="bank", **status), rate, 20)
+for status, rate in [(200, (50, 30)), (500, (0, 20))]:
+    count("token_requests_total", dict(pod("client-id", "auth"), client_id="web", status=status), rate)
+pod("client-id", "web")
+count("http_server_request_duration_seconds", dict(pod("client-errors", "cart"), http_response_status_code=200), 50, 0.05)
+count("redis_errors_total", pod("client-errors", "cart"), (1, 40))
+
+for service, used, limit in [("cart", (5, 10), 10), ("web", 5, 100)]:
+    labels = dict(pod("two-pools", "otel-collector"), exported_job=service, pool_name="HikariPool-1")
+    gauge("db_client_connections_usage", dict(labels, state="used"), used)
+    gauge("db_client_connections_max", labels, limit)
+gauge("db_client_connection_max", dict(pod("two-pools", "other"), pool_name="main"), 10)
+
+labels = dict(cluster="new-collector", exported_job="cart")
+ramp("payment_errors_total", dict(labels, pod="otel-collector-0"), 0.5, -2700, 120, 90000)
+ramp("payment_errors_total", dict(labels, pod="otel-collector-1"), 0.6, 120, first=92000)
+
+# Two instances, each known by an ID and by a pod. One of the pods replaces a third.
+for number in "12":
+    fail(dict(cluster="two-names", job="shop/cart", instance=uuid + number))
+for case in ["two-names", "replaced"]:
+    for name, start, end in [("cart-0", -2700, 2700), ("cart-1", -2700, 120), ("cart-2", 90, 2700)]:
+        ramp("container_cpu_usage_seconds_total", container(case, name), 1, start, end)
+
+for state, value in [("idle in transaction", (0, 16)), ("idle in transaction (aborted)", 0)]:
+    gauge("pg_stat_activity_count", dict(pod("idle", "postgres"), datname="shop", state=state), value)
+
 for lines in out.values():
     print("\n".join(lines))
 print("# EOF")
