@@ -11,6 +11,7 @@ pub(super) use sentence::{describe, has_stopped};
 use super::settings;
 use super::titles::find_instance;
 use super::view::to_key;
+use crate::explore::settings::load_setting_lines;
 use crate::explore::{describe_members, find_comparison, read};
 use crate::registry::Context;
 use api::changes::{
@@ -58,7 +59,11 @@ pub(super) async fn add_leads(
     is_running |= status == Status::Pending;
     let mut done = 0;
     let mut skipped = notices;
-    let events = settings::find_events(context.evidence(), evidence, instances, &mut skipped).await;
+    let setting_lines = load_setting_lines(context.evidence(), evidence).await;
+    if !is_running {
+        skipped.extend(setting_lines.describe_gap(scan.windows.incident.start));
+    }
+    let events = settings::find_events(&setting_lines, instances, &mut skipped);
     if let Content::Patterns(patterns) = content {
         scan.coverage = describe_coverage(&patterns);
         if patterns.baseline.is_some_and(|(_, size)| size.total == 0) {

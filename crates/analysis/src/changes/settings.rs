@@ -9,15 +9,13 @@
 //! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
 
 use super::titles::{find_instance, name_instance};
-use crate::explore::settings::{Assignment, SettingLines, load_setting_lines, read_assignments};
+use crate::explore::settings::{Assignment, SettingLines, read_assignments};
 use crate::record;
-use crate::registry::EvidenceStore;
 use api::changes::{Event, EventKind, Instance};
 use api::explore::{LineRef, Severity};
 use evidence::display::format_count;
 use evidence::telemetry::{FieldRole, normalize_service};
 use evidence::time::Micros;
-use ledger::id::EvidenceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Instances poll for a change, commonly at up to five minutes.
@@ -57,20 +55,13 @@ struct Occasion<'a> {
     hosts: BTreeMap<&'a str, Micros>,
 }
 
-/// The changes in the search that supports a scan, newest first. Adds to `skipped` what it left out.
-pub(super) async fn find_events(
-    store: &dyn EvidenceStore,
-    scan: EvidenceId,
+/// The changes in the lines that a scan found, newest first. Adds to `skipped` what it left out.
+pub(super) fn find_events(
+    found: &SettingLines,
     instances: &[Instance],
     skipped: &mut Vec<String>,
 ) -> Vec<Event> {
-    let found = load_setting_lines(store, scan).await;
-    if let Some(why) = &found.failure {
-        skipped.push(format!("The search for changed settings is incomplete: {why}."));
-    } else if let Some(at) = found.unsearched_before {
-        skipped.push(format!("Changed settings were sought only back to {} UTC.", at.day_time()));
-    }
-    let mut events = list_events(&read_lines(&found, instances), instances);
+    let mut events = list_events(&read_lines(found, instances), instances);
     if events.len() > MAX_EVENTS {
         let count = format_count(events.len() - MAX_EVENTS, "earlier changed setting");
         skipped.push(format!("Left out {count}."));

@@ -66,13 +66,30 @@ pub(crate) struct SettingLines {
     pub lines: Vec<LogLine>,
     pub roles: Roles,
     /// If the last page was full, the lines before this time have not been seen.
-    pub unsearched_before: Option<Micros>,
+    unsearched_before: Option<Micros>,
     /// Why a page has no lines, unless it is still to come.
-    pub failure: Option<String>,
+    failure: Option<String>,
     /// How many pages have arrived.
     pages: usize,
     /// The start of the first page's window.
     start: Option<Micros>,
+}
+
+impl SettingLines {
+    /// A sentence if the search did not cover the usual time before a window that starts at `onset`.
+    pub fn describe_gap(&self, onset: Micros) -> Option<String> {
+        if let Some(why) = &self.failure {
+            return Some(format!("The search for changed settings is incomplete: {why}."));
+        }
+        let Some(start) = self.start else {
+            return Some("The logs were not searched for changed settings.".to_owned());
+        };
+        let reached = self.unsearched_before.unwrap_or(start);
+        if reached <= onset.plus_secs(-LOOKBACKS_SECS[0]) {
+            return None;
+        }
+        Some(format!("Changed settings were searched only back to {} UTC.", reached.day_time()))
+    }
 }
 
 /// Loads the pages that support a scan. One of an earlier release has none.

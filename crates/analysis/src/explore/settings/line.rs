@@ -58,6 +58,9 @@ impl Assignment {
 
     /// Such as `Flag beta 5 → 50`. `message` is that of its line.
     pub fn describe(&self, message: &str) -> String {
+        if secrets::may_be_secret(&self.name, message) {
+            return "A setting changed".to_owned();
+        }
         let name = shorten(&self.name, MAX_NAME_CHARS);
         let subject = match self.noun {
             Noun::Flag => format!("Flag {name}"),

@@ -6,7 +6,7 @@
 use super::words::{is_in, split_words};
 
 /// They mark a secret even inside a word, as in `PGPASSWORD`.
-const SECRET_STEMS: &str = "pass pwd secret token credential apikey private auth cert signing \
+const SECRET_STEMS: &str = "pass pwd secret token credential apikey accesskey private auth cert signing \
     signature cookie webhook licen jaas keystore hmac bearer encrypt";
 /// They mark a secret as a whole word of a name.
 const SECRET_WORDS: &str = "key keys pin pw salt seed dsn otp psk jwt code string";
@@ -29,6 +29,15 @@ pub(super) fn may_show(value: &str, name: &str, message: &str) -> bool {
         && is_plain
         && value.chars().count() <= MAX_VALUE_CHARS
         && !looks_generated(value)
+}
+
+/// Whether what was read as a name may be the secret itself, as in `Password changed: swordfish`.
+pub(super) fn may_be_secret(name: &str, message: &str) -> bool {
+    let Some((introduction, _)) = message.split_once(name) else { return false };
+    let letters = introduction.to_lowercase().replace(|char: char| !char.is_alphabetic(), "");
+    let is_announced =
+        introduction.trim_end_matches([' ', '"', '\'', '`', '[']).ends_with([':', '=']);
+    is_announced && SECRET_STEMS.split(' ').any(|stem| letters.contains(stem))
 }
 
 fn looks_generated(value: &str) -> bool {
