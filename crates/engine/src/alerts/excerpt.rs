@@ -73,8 +73,12 @@ fn excerpt_row(service: &Service, rank: usize) -> Service {
     row.second_line = cut(&service.second_line);
     for (position, sentence) in service.sentences.iter().enumerate() {
         let is_change = sentence.key.is_empty();
-        if position == 0 || is_change || service.patterns.contains(&sentence.key) {
+        let is_from_logs = service.patterns.contains(&sentence.key);
+        if position == 0 || is_change || is_from_logs {
             row.sentences.push(excerpt_sentence(sentence));
+        }
+        if is_from_logs {
+            row.patterns.push(sentence.key.clone());
         }
     }
     if rank < ROWS_WITH_CHARTS {

@@ -90,13 +90,19 @@ impl Leads {
         Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
     }
 
-    /// Adds the headline, and a line for each of the first leads.
+    /// Adds the headline, and a line for each of the first leads. They go to the chat, from which no
+    /// redaction can recall them, so they quote no log line.
     pub(super) fn describe(self, state: &State, view: &mut AlertView) {
         let Some(current) = self.bring_up_to_date(state) else { return };
         let services = current.view.services.iter();
         let leads = services.filter(|service| service.state != ServiceState::WithinNoise);
         view.leads = leads.take(MAX_POSTED).map(write_line).collect();
-        view.headline = current.headline;
+        view.headline = match current.view.services.first() {
+            Some(first) if quotes_logs(&current.headline, first) => {
+                format!("{} stands out in the logs.", first.name)
+            }
+            _ => current.headline,
+        };
     }
 
     /// `None` without a scan.
@@ -178,9 +184,24 @@ fn add_entry(state: &State, mut change: Change) -> Option<Change> {
     Some(change)
 }
 
+fn is_from_logs(sentence: &Sentence, service: &Service) -> bool {
+    service.patterns.contains(&sentence.key)
+}
+
+/// A headline may repeat any sentence of its row, with the service's name in place of its start.
+fn quotes_logs(headline: &str, service: &Service) -> bool {
+    let mut quotes = service.sentences.iter().filter(|sentence| is_from_logs(sentence, service));
+    quotes.any(|sentence| headline.contains(&sentence.emphasis))
+}
+
 /// Such as `api: Calls to db take 4 s, up from 21 ms; 2.1 was deployed 3 min before impact`.
 fn write_line(service: &Service) -> String {
-    let facts: Vec<&str> = service.sentences.iter().map(|fact| fact.text.as_str()).collect();
+    let mut facts = Vec::new();
+    for sentence in &service.sentences {
+        let is_quote = is_from_logs(sentence, service);
+        facts.push(if is_quote { "its logs differ from the baseline" } else { &sentence.text });
+    }
+    facts.dedup();
     if facts.is_empty() {
         return service.name.clone();
     }
@@ -204,5 +225,23 @@ mod tests {
         Leads::parse(&recorded.to_string()).unwrap().describe(&State::default(), &mut view);
         assert_eq!(view.headline, "api stands out.");
         assert_eq!(view.leads, [text]);
+    }
+
+    #[test]
+    fn the_chat_gets_no_text_of_a_log_line() {
+        let error = "LoginError: no account for ada@example.com";
+        let headline = format!("api stands out. New error {error}.");
+        let sentence =
+            json!({ "text": format!("New error {error}"), "emphasis": error, "key": "log 1" });
+        let row = json!({
+            "key": "service api", "name": "api", "state": "stands_out",
+            "patterns": ["log 1"], "sentences": [sentence],
+        });
+        let view =
+            excerpt_rows(&serde_json::from_value(json!({ "services": [row] })).unwrap(), None);
+        let mut posted = AlertView::default();
+        Leads { headline, view, ..Leads::default() }.describe(&State::default(), &mut posted);
+        assert_eq!(posted.headline, "api stands out in the logs.");
+        assert_eq!(posted.leads, ["api: its logs differ from the baseline"]);
     }
 }
