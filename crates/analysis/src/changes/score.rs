@@ -9,6 +9,7 @@
 //! The slack is a range of 10 ms plus a floor of 10 ms, so the ratio is 400 / 50, and the score is 3.
 
 mod floor;
+mod plateau;
 mod scale;
 
 pub(super) use scale::{Scale, average};
@@ -211,7 +212,10 @@ impl<'a> Scored<'a> {
             samples.get(*position).is_some_and(|sample| is_beyond(sample.value))
         })?;
 
-        let start = levels.find_transition(&samples, from)?.start;
+        let mut start = levels.find_transition(&samples, from)?.start;
+        if !is_failure {
+            start += plateau::measure(samples.get(start..=from)?, &levels, shift.after);
+        }
         if start == 0 && grid.has_gap() {
             return None;
         }
