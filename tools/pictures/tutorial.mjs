@@ -18,12 +18,12 @@ export const TUTORIAL = {
     await you.click("Open What changed");
     await you.see("pricing", findServices(you));
     await you.see("catalog 1.9.0 deployed");
-    await you.takePicture("changes", you.main, findServices(you));
+    await you.takePicture("changes", you.main, findRow(you, "seating"));
   },
 
   async "Follow a trace"(you) {
     await you.click("Traces", you.sidebar);
-    await you.see("Callers wait");
+    await you.see("pricing spends");
     await you.click("Typical");
     await you.see("Critical path");
     await you.takePicture("traces", you.main, you.main.getByRole("group", { name: "Attributes" }));
