@@ -43,6 +43,7 @@ test("the overview fits 1440x900 in at most 400 words", async () => {
   for (const part of [/Impact/, /Current status/, /Next step/, /Timeline/, /Running note/, /How it happened/, /Hypotheses/, /Open questions/]) {
     assert.match(text, part);
   }
+  assert.ok(text.indexOf("Impact") < text.indexOf("Running note"));
   assert.equal(await page.locator(".overview-charts .card:has(svg)").count(), 2);
   const size = await page.locator("html").evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight }));
   assert.deepEqual(size, viewport);

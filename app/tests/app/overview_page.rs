@@ -10,9 +10,9 @@ fn entry(id: &str) -> String {
 }
 
 #[test]
-fn the_impact_comes_before_the_note() {
+fn an_impact_that_nobody_wrote_has_no_box() {
     let html = page("ben", OVERVIEW);
-    assert!(html.find(">Impact<").unwrap() < html.find("id=\"note\"").unwrap());
+    assert!(html.contains("id=\"note\"") && !html.contains(">Impact<"));
 }
 
 #[test]

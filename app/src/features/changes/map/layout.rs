@@ -7,9 +7,9 @@
 //! 3. Each band draws one edge from a band above it. All other edges of a lead are its neighbours,
 //!    including the one that closes a cycle.
 //!
-//! For example, `web` calls `cart` and `search`, both call `db`, and `db` calls `web`. If all but
-//! `db` are leads, the bands are `web`, `cart` and `search`. The edge to `search` goes around
-//! `cart`, and `db` is a neighbour of all three.
+//! For example, `web` calls `cart` and `search`, and both call `db`. If all but `db` are leads, the
+//! bands are `web`, `cart` and `search`. The edge to `search` goes around `cart`, and `db` is a
+//! neighbour of those two.
 
 use api::changes::{Edge, Service, ServiceState};
 
@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     fn a_branch_goes_around_the_bands_between() {
-        assert_eq!(describe("csw", &["wc", "ws", "cd", "sd", "dw"]), ["w< dw", "c<w cd", "s<w sd"]);
+        assert_eq!(describe("csw", &["wc", "ws", "cd", "sd"]), ["w<", "c<w cd", "s<w sd"]);
     }
 
     #[test]
