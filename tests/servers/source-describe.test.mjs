@@ -26,10 +26,10 @@ async function scan(config, end) {
   }
 }
 
-/** All that was measured, without the marks of guesses. */
+/** All that was measured, without the marks of guesses. It is sorted, since a row puts a guessed gauge after a symptom. */
 function listReadings(services) {
   const describe = ({ kind, callee, shift }) => `${kind} ${callee} ${shift.title} (${shift.scope}): ${shift.before} to ${shift.after}, score ${shift.score}`;
-  return Object.fromEntries(services.map(({ name, state, signals, overall }) => [name, [state, ...[...overall.filter(Boolean), ...signals].map(describe)]]));
+  return Object.fromEntries(services.map(({ name, state, signals, overall }) => [name, [state, ...[...overall.filter(Boolean), ...signals].map(describe).sort()]]));
 }
 
 for (const recording of RECORDINGS) {
