@@ -100,9 +100,13 @@ impl Analysis for ChangesAnalysis {
         let mut result = with_details(&details)?;
         result.headline = view::summarize(&details);
         result.drafts = details.list_drafts();
-        let scans = view.scans.iter().map(|it| (it.evidence, &it.source, &it.status, &it.coverage));
-        let others =
-            comparisons.iter().map(|it| (it.evidence, &it.source, &it.status, &it.coverage));
+        let scans = view
+            .scans
+            .iter()
+            .map(|scan| (scan.evidence, &scan.source, &scan.status, &scan.coverage));
+        let others = comparisons
+            .iter()
+            .map(|scan| (scan.evidence, &scan.source, &scan.status, &scan.coverage));
         let mut coverages = Vec::new();
         for (evidence, source, status, coverage) in scans.chain(others) {
             match status {
