@@ -75,7 +75,9 @@ fn main() -> ExitCode {
         ["dist"] => dist::run(&mut steps, None),
         ["dist", binary] => dist::run(&mut steps, Some(binary.as_ref())),
         ["lab"] => lab::run(&mut steps, None),
-        ["lab", recording @ ("shop" | "shop-2" | "tickets" | "parcels")] => lab::run(&mut steps, Some(recording)),
+        ["lab", recording @ ("shop" | "shop-2" | "tickets" | "parcels")] => {
+            lab::run(&mut steps, Some(recording))
+        }
         ["lab", "record"] => lab::record(&mut steps),
         ["matrix", servers @ ..] => matrix::run(&mut steps, servers),
         ["pictures", names @ ..] => pictures::run(&mut steps, names),
