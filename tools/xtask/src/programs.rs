@@ -70,6 +70,11 @@ pub const PYTHON: Program = Program {
 };
 pub const VIRTUALENV: Program =
     Program { names: &["virtualenv"], packages: &["virtualenv"], purpose: "packages from PyPI" };
+pub const FAKETIME: Program = Program {
+    names: &["faketime"],
+    packages: &["faketime"],
+    purpose: "a server whose clock stands at the time of a recording",
+};
 pub const PNGQUANT: Program =
     Program { names: &["pngquant"], packages: &["pngquant"], purpose: "small screenshots" };
 

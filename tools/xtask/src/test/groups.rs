@@ -1,8 +1,8 @@
 //! The tiers and groups of `cargo xtask test`, and what each needs.
 
 use crate::programs::{
-    ALERTMANAGER, CHROMIUM, GIT, JDK, MAVEN, NGINX, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS,
-    PROMTOOL, PYTHON, Program, VICTORIA_METRICS, VIRTUALENV,
+    ALERTMANAGER, CHROMIUM, FAKETIME, GIT, JDK, MAVEN, NGINX, OPENSSL, PGBOUNCER, POSTGRES,
+    PROMETHEUS, PROMTOOL, PYTHON, Program, VICTORIA_METRICS, VIRTUALENV,
 };
 use crate::step::Failure;
 
@@ -124,9 +124,10 @@ impl Group {
                 PGBOUNCER,
                 NGINX,
                 OPENSSL,
+                FAKETIME,
             ],
             Self::Browser => {
-                &[CHROMIUM, GIT, PYTHON, PROMETHEUS, PROMTOOL, POSTGRES, NGINX, OPENSSL]
+                &[CHROMIUM, GIT, PYTHON, PROMETHEUS, PROMTOOL, POSTGRES, NGINX, OPENSSL, FAKETIME]
             }
             Self::Postgres => &[CHROMIUM, PROMETHEUS, POSTGRES],
             Self::Lab => &[CHROMIUM, GIT, PROMETHEUS, PROMTOOL, JDK, MAVEN],
