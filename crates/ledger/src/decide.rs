@@ -18,6 +18,7 @@ use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 mod action;
+mod assignee;
 mod broad_question;
 mod check;
 mod claim;
@@ -32,6 +33,7 @@ mod merge;
 mod note;
 mod prediction;
 mod question;
+mod reopening;
 mod retraction;
 mod revision;
 mod source;

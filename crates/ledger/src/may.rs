@@ -9,7 +9,7 @@ use crate::command::{
     WatchCommand,
 };
 use crate::event::{Attribute, Material, Role};
-use crate::id::{ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
+use crate::id::{ActionId, ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{EvidenceKind, State};
 use crate::trap::TrapCommand;
@@ -125,6 +125,9 @@ enum Rule<'a> {
     OpenStream(&'a NewStream),
     /// The current owner or [`Rule::Coordinate`]. Any contributor may claim an unowned stream.
     OwnStream(&'a StreamKey, Option<&'a ActorId>),
+    /// The coordinator, the action's assignee, or its proposer until it is decided. Any person who
+    /// contributes may take an unassigned action.
+    Assign(ActionId, &'a str),
     /// Anyone whose account or link allows the role.
     Join(Role),
 }
@@ -165,7 +168,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::WriteStand { .. }
             | Command::SetSourceMode { .. }
             | Command::SetUpdateDue { .. } => Rule::Direct,
-            Command::SetAttributes { values, .. } => rule_for_attributes(values),
+            Command::SetAttributes { item, values } => rule_for_attributes(*item, values),
             // Rewording an action would let an agent change what a person approved.
             Command::EditText { item: AnyId::ActionId(_), .. } => Rule::Judge,
             Command::AffirmClaims { .. }
@@ -241,9 +244,16 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
 }
 
 /// Returns a rule that is strict enough for every field.
-fn rule_for_attributes(values: &[(Attribute, String)]) -> Rule<'static> {
+fn rule_for_attributes(item: Option<AnyId>, values: &[(Attribute, String)]) -> Rule<'_> {
     use Attribute::{CallLink, KafkaViews, NextStep, Outcome, OutcomeNote, RootCause};
     let sets = |group: &[Attribute]| values.iter().any(|(attribute, _)| group.contains(attribute));
+    match (item, values) {
+        (Some(AnyId::ActionId(id)), [(Attribute::Assignee, person)]) => {
+            return Rule::Assign(id, person.trim());
+        }
+        _ if sets(&[Attribute::Assignee]) => return Rule::Coordinate,
+        _ => {}
+    }
     let needs_coordinator = sets(&[CallLink, KafkaViews, NextStep, Attribute::DismissedStreams]);
     let needs_person = sets(&[CallLink, KafkaViews, Outcome, OutcomeNote, RootCause])
         || sets(&[Attribute::CustomerTitle, Attribute::CustomerText]);
@@ -416,6 +426,9 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
                 None => coordinates || contributes && (new_owner.is_none() || is_me(new_owner)),
             }
         }
+        Rule::Assign(action, person) => {
+            coordinates || contributes && may_assign(state, actor, action, person)
+        }
         Rule::Join(role) => match (&actor.via, access) {
             (_, AccessLevel::System | AccessLevel::Upload | AccessLevel::Removed) => false,
             (_, AccessLevel::CoordinatingAgent) => {
@@ -450,6 +463,20 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         | AccessLevel::Admin => Role::Investigator,
     };
     Ok(Permit { actor, act, role })
+}
+
+/// For a contributor who does not coordinate.
+fn may_assign(state: &State, actor: &Actor, id: ActionId, person: &str) -> bool {
+    // `decide` reports a missing action.
+    let Some(action) = state.actions.get(&id) else { return true };
+    if action.decided.is_none() && action.proposed.by == actor.id {
+        return true;
+    }
+    let is_own_or_free = match state.assignee(id) {
+        Some(current) => current.person == actor.id,
+        None => person == actor.id.0,
+    };
+    is_own_or_free && actor.nature == ActorKind::Person
 }
 
 /// To limit confirmation bias, the coordinator evaluates evidence but does not select it, except in
@@ -541,6 +568,14 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
         (Rule::CloseQuestion(_), _) => (
             "only the owner of the stream, the question's author or the coordinator can close it",
             "Answer it instead, or ask one of them to close it.",
+        ),
+        (Rule::Assign(..), _) if actor.nature == ActorKind::Agent => (
+            "an agent can name an assignee only for its own proposal, until that is decided",
+            "Ask the coordinator to assign it.",
+        ),
+        (Rule::Assign(..), _) => (
+            "only the coordinator or the assignee can reassign an action",
+            "Ask one of them. You can take an action that nobody has.",
         ),
         (Rule::OwnStream(..), _) => (
             "only the owner or the coordinator can reassign a stream",

@@ -29,7 +29,7 @@ mod prediction;
 mod run;
 mod watch;
 
-pub use action::{Action, Done};
+pub use action::{Action, Assignment, Done};
 pub use attribute::Attributes;
 pub(crate) use attribute::{is_web_url, parse_key_figure};
 pub use claim::{Affirmation, Finding, Fix, Retraction};

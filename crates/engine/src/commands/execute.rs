@@ -14,7 +14,7 @@ use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::{Content, Entry, apply};
 use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
 use ledger::decide::{Decision, decide, decide_system, summarize_events};
-use ledger::event::Event;
+use ledger::event::{Attribute, Event};
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, TooLarge, decode, seal};
@@ -107,10 +107,11 @@ impl Commands for Engine {
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let incident = self.load_incident_through(&ledger, state.seq).await?;
+        let cited_time = self.find_cited_time(&ledger, &state, batch.undated()).await;
         // While the state is shared, a write needs a second one.
         drop(state);
         let actor = &signed_in(session)?.actor;
-        let dependent = |created: &[AnyId]| batch.build_dependent(created);
+        let dependent = |created: &[AnyId]| batch.build_dated(created, cited_time);
         let write = Write { actor, commands: batch.commands(), dependent: &dependent };
         Ok(self.commit(&incident, &command_id, write, &|_| ()).await?.made)
     }
@@ -228,6 +229,8 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         let at = draft.at;
+        let taking = self.plan_taking_for(draft.advance(&actor.id), actor, command);
+        draft.events.extend(taking);
         let state = draft.advance(&actor.id);
         let permit = may(state, actor, Act::Write(command))?;
         self.check_token_scope(actor, command)?;
@@ -251,8 +254,23 @@ impl Engine {
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
             }
+            Command::SetAttributes { values, .. } => self.check_assignees(values).await,
             _ => Ok(()),
         }
+    }
+
+    async fn check_assignees(&self, values: &[(Attribute, String)]) -> Result<(), ApiError> {
+        for (_, person) in values.iter().filter(|(name, _)| *name == Attribute::Assignee) {
+            let names = self.auth.names().await.map_err(failed)?;
+            if names.0.get(&ActorId::from(person.trim())).is_some_and(|name| name.agent) {
+                return Err(refuse(
+                    "could not assign the action",
+                    "only people change production",
+                    "Assign it to a person.",
+                ));
+            }
+        }
+        Ok(())
     }
 
     pub(crate) async fn check_can_coordinate(&self, actor: &ActorId) -> Result<(), ApiError> {

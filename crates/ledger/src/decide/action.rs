@@ -6,9 +6,8 @@ use crate::command::ActionCommand;
 use crate::event::{Effect, Event, Measurement};
 use crate::id::{ActionId, EvidenceId};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::rules::{
-    MeasurementStage, effect_windows, find_retraction_warning, measurement_stage, requested_windows,
-};
+use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
+use crate::stale::{check_action, list_action_lapses};
 use crate::state::{Action, Done, EvidenceKind, Progress, State};
 use evidence::query::{Ask, Query, QueryKind};
 use evidence::time::{Micros, Window};
@@ -115,16 +114,17 @@ fn approve_or_decline(
     if !approve && why.is_empty() {
         return Err(context.invalid("no reason is given", "Give a reason for declining it."));
     }
-    if existing
+    let is_repeated = existing
         .decided
         .as_ref()
-        .is_some_and(|(_, approved, before)| *approved == approve && *before == why)
-    {
+        .is_some_and(|(_, approved, before)| *approved == approve && *before == why);
+    // Approving again after the hypothesis was ruled out is a new decision.
+    if is_repeated && (!approve || list_action_lapses(context.state, existing).is_empty()) {
         return Ok(Decision::default());
     }
-    // The retraction may have arrived after the approver read the proposal.
-    let hint = match find_retraction_warning(context.state, action.into()) {
-        Some(warning) if approve => Some(format!("{action} is approved. {}.", warning.describe())),
+    // The basis may have been retracted or ruled out after the approver read the proposal.
+    let hint = match check_action(context.state, existing) {
+        Some(warning) if approve => Some(format!("{action} is approved. {warning}")),
         _ => None,
     };
     Ok(Decision { events: vec![Event::ActionDecided { action, approved: approve, why }], hint })
@@ -353,7 +353,7 @@ fn next_id(context: &Context<'_>) -> ActionId {
 }
 
 impl Context<'_> {
-    fn action(&self, id: ActionId) -> Result<&Action, Refusal> {
+    pub(super) fn action(&self, id: ActionId) -> Result<&Action, Refusal> {
         self.state.actions.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 

@@ -78,6 +78,14 @@ pub enum Attribute {
     FirstPassLeads,
     /// A [`PlaybookCheck`](crate::linked_runs::PlaybookCheck).
     PlaybookCheck,
+    /// The actor ID of the person who is to perform an action. Setting one's own takes the action.
+    Assignee,
+    /// Marks a closed question as no longer needed. Setting it, to the reason, closes the question.
+    Withdrawn,
+    /// That a query started solo mode, and whom its author replaced. See [`solo`](crate::solo).
+    SoloStart,
+    /// The streams that invite links name. See [`invitations`](crate::invitations).
+    Invitations,
 }
 
 impl Attribute {
@@ -133,6 +141,10 @@ impl Attribute {
             Self::FirstPass => "status of the first pass",
             Self::FirstPassLeads => "leads of the first pass",
             Self::PlaybookCheck => "check",
+            Self::Assignee => "assignee",
+            Self::Withdrawn => "withdrawal",
+            Self::SoloStart => "start of solo mode",
+            Self::Invitations => "list of invitations",
         }
     }
 
@@ -144,6 +156,8 @@ impl Attribute {
             | Self::Alert
             | Self::FirstPass
             | Self::FirstPassLeads
+            | Self::SoloStart
+            | Self::Invitations
             | Self::CallLink
             | Self::KafkaViews
             | Self::KeyFigures
@@ -155,7 +169,7 @@ impl Attribute {
             | Self::CustomerText
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
-            Self::Dispute => matches!(item, Some(AnyId::QuestionId(_))),
+            Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
             Self::AnalysisRequest => {
                 matches!(item, Some(AnyId::QuestionId(_) | AnyId::FindingId(_)))
             }
@@ -170,7 +184,9 @@ impl Attribute {
             }
             Self::EntryType | Self::MergedInto => matches!(item, Some(AnyId::MomentId(_))),
             Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
-            Self::Outcome | Self::OutcomeNote => matches!(item, Some(AnyId::ActionId(_))),
+            Self::Outcome | Self::OutcomeNote | Self::Assignee => {
+                matches!(item, Some(AnyId::ActionId(_)))
+            }
             Self::FileKind
             | Self::CaptureTime
             | Self::TimeZone
@@ -196,6 +212,7 @@ impl Attribute {
     pub(crate) fn is_internal(self) -> bool {
         matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
+            || matches!(self, Self::SoloStart | Self::Invitations)
     }
 
     /// Whether the value is Markdown that can cite items.

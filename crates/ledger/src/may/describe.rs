@@ -5,6 +5,7 @@ use crate::command::{
     ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, MomentCommand,
     WatchCommand,
 };
+use crate::event::Attribute;
 use crate::trap::TrapCommand;
 
 /// Returns a phrase such as "closing the incident".
@@ -39,6 +40,11 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         }
         Command::Resolve { .. } => "resolving the incident".to_owned(),
         Command::SetAttributes { item: None, .. } => "editing the incident".to_owned(),
+        Command::SetAttributes { item: Some(item), values }
+            if matches!(values.as_slice(), [(Attribute::Assignee, _)]) =>
+        {
+            format!("assigning {item}")
+        }
         Command::SetAttributes { item: Some(item), .. } | Command::EditText { item, .. } => {
             format!("editing {item}")
         }

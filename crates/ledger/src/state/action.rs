@@ -1,8 +1,8 @@
 //! Actions taken on the affected system.
 
-use super::Stamp;
-use crate::event::{Cite, Effect, Measurement};
-use crate::id::ActionId;
+use super::{Stamp, State};
+use crate::event::{Attribute, Cite, Effect, Measurement, Role};
+use crate::id::{ActionId, ActorId};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -42,5 +42,36 @@ impl Done {
     /// The stamp of the event that set the current `at`.
     pub fn latest_stamp(&self) -> &Stamp {
         self.corrected.as_ref().unwrap_or(&self.recorded)
+    }
+}
+
+/// Who is to perform an action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Assignment {
+    pub person: ActorId,
+    /// Who assigned or took the action, and when.
+    pub stamp: Stamp,
+}
+
+impl Assignment {
+    /// Whether the assignee has accepted the action.
+    pub fn is_taken(&self) -> bool {
+        self.stamp.by == self.person
+    }
+}
+
+impl State {
+    /// `None` while the assignee is read-only, and for good once they were removed, so that
+    /// someone else can take the action.
+    pub fn assignee(&self, id: ActionId) -> Option<Assignment> {
+        let value = self.authored_attribute(Some(id.into()), Attribute::Assignee)?;
+        let person = ActorId(value.text.clone());
+        let member = self.members.get(&person)?;
+        let has_rejoined = member.since > value.stamp.at;
+        if member.role == Role::Reader || has_rejoined {
+            return None;
+        }
+        Some(Assignment { person, stamp: value.stamp.clone() })
     }
 }

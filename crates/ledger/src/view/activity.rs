@@ -62,6 +62,18 @@ pub(super) fn recent_activity(context: &ViewContext<'_>) -> Vec<Activity> {
             Some(done) => log.add_by(&done.recorded, action.id.into(), "logged a completed action"),
             None => log.add_by(&action.proposed, action.id.into(), "proposed an action"),
         }
+        if let Some((stamp, is_approved, _)) = &action.decided {
+            let verb = if *is_approved { "approved an action" } else { "declined an action" };
+            log.add_by(stamp, action.id.into(), verb);
+        }
+        if let Some(assignment) = state.assignee(action.id) {
+            let verb = if assignment.is_taken() {
+                "took an action".to_owned()
+            } else {
+                format!("assigned an action to {}", context.person(&assignment.person).name)
+            };
+            log.add_by(&assignment.stamp, action.id.into(), &verb);
+        }
     }
     log.rows.into_values().rev().take(MAX_ROWS).collect()
 }

@@ -1,17 +1,21 @@
 //! What every page must say about an item, wherever it shows or cites it.
 
 use crate::actor::Names;
-use crate::id::AnyId;
+use crate::id::{ActionId, AnyId};
 use crate::retraction_impact::RetractionImpact;
+use crate::stale::check_action;
 use crate::state::State;
+use crate::view::action_list::pending_actions;
+use crate::view::work::PendingAction;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cautions {
     /// Grouped, because every page carries them and few suppliers have many items.
     supplied: Vec<SuppliedItems>,
-    /// The hypotheses and actions that depend on a retracted claim, each with its warning.
+    /// The hypotheses and actions whose basis no longer holds, each with its warning.
     flagged: Vec<(AnyId, String)>,
+    pending: Vec<PendingAction>,
 }
 
 /// The items that have the same suppliers.
@@ -44,7 +48,20 @@ impl Cautions {
             .filter(|id| matches!(id, AnyId::HypothesisId(_) | AnyId::ActionId(_)));
         cautions.flagged =
             shown.filter_map(|id| Some((id, impact.for_item(id)?.describe()))).collect();
+        for action in pending_actions(state) {
+            // This warning also covers a hypothesis that was ruled out.
+            if let Some(warning) = check_action(state, action) {
+                cautions.flagged.retain(|(item, _)| *item != action.id.into());
+                cautions.flagged.push((action.id.into(), warning));
+            }
+            cautions.pending.push(PendingAction::new(state, names, &impact, action));
+        }
         cautions
+    }
+
+    /// `None` once the action is done or declined.
+    pub fn find_pending(&self, id: ActionId) -> Option<&PendingAction> {
+        self.pending.iter().find(|action| action.id == id)
     }
 
     /// `None` if Inquest fetched the evidence, and for a finding without evidence from an agent.

@@ -446,6 +446,12 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             value,
             ..
         } => row(None, attribute.label(), &format_code(value)),
+        Event::AttributeSet { item, attribute: Attribute::Assignee, value, .. }
+            if !value.is_empty() =>
+        {
+            let name = context.person(&value.as_str().into()).name;
+            row(*item, format!("assigned to {name}"), "")
+        }
         Event::AttributeSet { item, attribute, value, .. } if !attribute.is_structured() => {
             let verb = match attribute {
                 Attribute::Dispute => Some("disputed"),

@@ -1,0 +1,120 @@
+//! Who is doing what.
+//!
+//! An approved action that is not done belongs to its assignee, and an open question to the owner
+//! of its stream. For example, if Ben is to roll back and owns the stream that Q-2 was put to,
+//! and Q-3 was put to a stream without an owner, the list is Ben; Unassigned: Q-3.
+
+use crate::actor::Names;
+use crate::id::{ActionId, ActorId, AnyId};
+use crate::retraction_impact::RetractionImpact;
+use crate::state::{Action, Assignment, State};
+use crate::text::one_line;
+use crate::view::action_list::pending_actions;
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+
+/// The tasks of one member, or those that nobody has.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Work {
+    pub person: Option<ActorId>,
+    /// `Unassigned` without a person.
+    pub name: String,
+    pub is_agent: bool,
+    /// Actions, then questions, each oldest first.
+    pub tasks: Vec<Task>,
+}
+
+/// An action to perform or a question to answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Task {
+    pub id: AnyId,
+    /// The whole text, without markup.
+    pub text: String,
+    pub is_taken: bool,
+    /// When it was last approved, assigned, asked or taken.
+    pub since: Micros,
+}
+
+/// What decides the controls of an action that is neither done nor declined.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PendingAction {
+    pub id: ActionId,
+    pub is_approved: bool,
+    pub assignee: Option<ActorId>,
+    /// The assignee's name, or empty.
+    pub name: String,
+    pub is_taken: bool,
+    /// It depends on a retracted claim, and can be confirmed despite that.
+    pub can_reaffirm: bool,
+}
+
+impl PendingAction {
+    pub(super) fn new(
+        state: &State,
+        names: &Names,
+        impact: &RetractionImpact,
+        action: &Action,
+    ) -> Self {
+        let assignment = state.assignee(action.id);
+        let is_taken = assignment.as_ref().is_some_and(Assignment::is_taken);
+        let assignee = assignment.map(|assignment| assignment.person);
+        Self {
+            id: action.id,
+            is_approved: action.decided.is_some(),
+            name: assignee.as_ref().map(|person| find_name(names, person)).unwrap_or_default(),
+            assignee,
+            is_taken,
+            can_reaffirm: impact.for_item(action.id.into()).is_some(),
+        }
+    }
+}
+
+/// Members are in the order of their first task. The tasks that nobody has come last.
+pub fn list_work(state: &State, names: &Names) -> Vec<Work> {
+    let mut rows: Vec<Work> = Vec::new();
+    for action in pending_actions(state) {
+        let Some((approved, ..)) = &action.decided else { continue };
+        let assignment = state.assignee(action.id);
+        let assigned_at = assignment.as_ref().map_or(approved.at, |assignment| assignment.stamp.at);
+        let task = Task {
+            id: action.id.into(),
+            text: one_line(&action.text, usize::MAX),
+            is_taken: assignment.as_ref().is_some_and(Assignment::is_taken),
+            since: assigned_at.max(approved.at),
+        };
+        add_task(&mut rows, names, assignment.map(|assignment| assignment.person), task);
+    }
+    for question in state.questions.values().filter(|question| state.is_open(question)) {
+        let owner = state.stream(&question.stream).and_then(|stream| stream.owner.clone());
+        let taken_by = question.taken.as_ref().map(|stamp| stamp.by.clone());
+        // Anyone may take a question of a stream without an owner.
+        let person = owner.or(taken_by.clone().filter(|person| state.members.contains_key(person)));
+        let asked = state.dispute(question.id).map_or(&question.asked, |dispute| &dispute.stamp);
+        let task = Task {
+            id: question.id.into(),
+            text: one_line(&question.text, usize::MAX),
+            is_taken: taken_by.is_some() && taken_by == person,
+            since: question.taken.as_ref().unwrap_or(asked).at,
+        };
+        add_task(&mut rows, names, person, task);
+    }
+    rows.sort_by_key(|row| row.person.is_none());
+    rows
+}
+
+fn add_task(rows: &mut Vec<Work>, names: &Names, person: Option<ActorId>, task: Task) {
+    if let Some(row) = rows.iter_mut().find(|row| row.person == person) {
+        row.tasks.push(task);
+        return;
+    }
+    let name = person.as_ref().map_or_else(|| "Unassigned".to_owned(), |id| find_name(names, id));
+    let is_agent = person.as_ref().and_then(|id| names.0.get(id)).is_some_and(|name| name.agent);
+    rows.push(Work { person, name, is_agent, tasks: vec![task] });
+}
+
+fn find_name(names: &Names, id: &ActorId) -> String {
+    names.0.get(id).map_or(&id.0, |known| &known.name).clone()
+}
