@@ -1,4 +1,4 @@
-//! Measures actions as part of recording one. The pages and the REST API share these steps.
+//! The steps of recording and measuring an action that the pages and the REST API share.
 
 use crate::backend::Session;
 use crate::error::ApiError;
@@ -6,9 +6,21 @@ use crate::services::Services;
 use evidence::time::Micros;
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::Effect;
-use ledger::id::{ActionId, CommandId, Slug};
+use ledger::id::{ActionId, CommandId, HypothesisId, Slug};
 use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::state::{Action, State};
+use ledger::text::citations;
+
+/// Links an action to a hypothesis by citing it, which flags the action if the hypothesis is
+/// retracted or ruled out. An empty text stays empty, so that it is refused.
+pub fn cite_hypothesis(text: String, hypothesis: Option<HypothesisId>) -> String {
+    match hypothesis {
+        Some(id) if !text.trim().is_empty() && !citations(&text).contains(&(id.into(), None)) => {
+            format!("{} ({id})", text.trim_end())
+        }
+        _ => text,
+    }
+}
 
 /// The steps that follow a saved action. A step that fails adds a hint and does not fail the save.
 #[derive(Clone, Copy)]

@@ -162,6 +162,10 @@ impl Context {
         Ok(self.find_stream(key)?.key.clone())
     }
 
+    pub fn is_agent(&self, actor: &ActorId) -> bool {
+        self.names.0.get(actor).is_some_and(|name| name.agent)
+    }
+
     pub fn display_name(&self, actor: &ActorId) -> String {
         match self.names.0.get(actor) {
             Some(name) if name.agent => format!("{} (agent)", name.name),

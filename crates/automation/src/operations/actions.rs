@@ -5,21 +5,24 @@ use super::updates::with_title;
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::operations::results::TimeRange;
-use crate::problem::Problem;
-use api::actions::MeasurementSteps;
+use crate::problem::{Problem, ProblemCode};
+use api::actions::{MeasurementSteps, cite_hypothesis};
+use api::batch::Batch;
 use api::records::EffectForm;
 use api::services::Effects;
 use evidence::time::Window;
 use ledger::command::{ActionCommand, Command, CommandResult, NewMoment};
-use ledger::event::{self, Effect, Measurement, Milestone, MomentKind, Occurred, Precision};
-use ledger::id::{ActionId, AnyId, EvidenceId, HypothesisId};
+use ledger::event::{
+    self, Attribute, Effect, Measurement, Milestone, MomentKind, Occurred, Precision, Role,
+};
+use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
 use ledger::rules::{
     MeasurementStage, describe_change, likely_duplicate, measured_windows, measurement_stage,
 };
 use ledger::state::{Action, State};
-use ledger::text::citations;
 use ledger::view::action_list::{ActionStatus, action_status, describe_status};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 pub(super) fn operations() -> Vec<Operation> {
@@ -71,6 +74,8 @@ struct ProposeAction {
     #[serde(default)]
     command: String,
     expected_effect: Option<ExpectedEffect>,
+    /// The name of the person who should do it once approved.
+    assignee: Option<String>,
     /// People only: record the action as done at this time, and measure `expected_effect`.
     done_at: Option<String>,
 }
@@ -107,23 +112,23 @@ async fn save_action(context: &Context, input: ProposeAction) -> Result<CommandR
         Some(expected) => Some(parse_effect(context, expected).await?),
         None => None,
     };
-    // A citation is the link: it flags the action if the hypothesis is retracted.
-    let text = match input.hypothesis {
-        Some(id)
-            if !input.text.trim().is_empty()
-                && !citations(&input.text).contains(&(id.into(), None)) =>
-        {
-            format!("{} ({id})", input.text.trim_end())
-        }
-        _ => input.text,
+    let text = cite_hypothesis(input.text, input.hypothesis);
+    let assignee = input.assignee.map(|name| find_assignee(context, &name)).transpose()?;
+    let values = [(Attribute::Title, input.title), (Attribute::Assignee, assignee)];
+    // Each field is its own command, because they need different roles.
+    let set_fields = move |action: AnyId| {
+        let given = values.iter().filter_map(|(attribute, value)| {
+            Some(Command::set_attribute(Some(action), *attribute, value.clone()?))
+        });
+        given.collect::<Vec<_>>()
     };
     let how = input.command;
     let Some(at) = context.parse_time("done_at", input.done_at.as_deref())? else {
         let proposal = ActionCommand::Propose { text, how, effect };
-        return context.execute(with_title(Command::Action(proposal), None, input.title)).await;
+        return context.execute(Batch::creating(Command::Action(proposal), set_fields)).await;
     };
     let done = ActionCommand::Done { action: None, text, by: String::new(), at, how };
-    let mut saved = context.execute(with_title(Command::Action(done), None, input.title)).await?;
+    let mut saved = context.execute(Batch::creating(Command::Action(done), set_fields)).await?;
     if let Some(AnyId::ActionId(action)) = saved.ids.first().copied() {
         let steps = MeasurementSteps::new(
             context.engine(),
@@ -137,6 +142,39 @@ async fn save_action(context: &Context, input: ProposeAction) -> Result<CommandR
         steps.update_neighbours(action, at, &mut saved).await;
     }
     Ok(saved)
+}
+
+/// The ID of the member with this name or ID. An empty name stands for nobody.
+pub(super) fn find_assignee(context: &Context, name: &str) -> Result<String, Problem> {
+    let name = name.trim();
+    if name.is_empty() {
+        return Ok(String::new());
+    }
+    // The caller becomes a member with their first write.
+    let mut members: BTreeSet<&ActorId> = BTreeSet::from([&context.actor()?.id]);
+    let writers = context.state.members.iter().filter(|(_, member)| member.role != Role::Reader);
+    members.extend(writers.map(|(id, _)| id));
+    members.retain(|id| !context.is_agent(id));
+    let wanted = name.to_lowercase();
+    let is_named = |id: &ActorId| id.0 == name || context.display_name(id).to_lowercase() == wanted;
+    let matches: Vec<&ActorId> = members.iter().copied().filter(|id| is_named(id)).collect();
+    let (detail, choices): (String, Vec<String>) = match matches.as_slice() {
+        [person] => return Ok(person.0.clone()),
+        [] => (
+            format!("\"{name}\" is not a person who contributes to this incident"),
+            members.iter().map(|id| context.display_name(id)).collect(),
+        ),
+        several => (
+            format!("several members are named \"{name}\""),
+            several.iter().map(|id| id.0.clone()).collect(),
+        ),
+    };
+    let hint = if choices.is_empty() {
+        "Leave `assignee` out.".to_owned()
+    } else {
+        format!("Set `assignee` to one of: {}.", choices.join(", "))
+    };
+    Err(Problem::new(ProblemCode::InvalidInput, detail, hint))
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -1,5 +1,6 @@
 //! Corrects and annotates what is already recorded.
 
+use super::actions::find_assignee;
 use super::items::{Item, describe_item};
 use super::numbers::{Measurement, check_item, list_warnings};
 use crate::context::{Context, Receipt};
@@ -58,6 +59,8 @@ struct UpdateItem {
     merge_into: Option<MomentId>,
     /// For evidence: show its chart on the overview.
     pinned: Option<bool>,
+    /// For an action: the name of the person who does it, or empty for nobody.
+    assignee: Option<String>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -86,7 +89,10 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
     let correction = build_correction(&context, id, input.text, times, &mut warnings)?;
     let attributes =
         (!values.is_empty()).then_some(Command::SetAttributes { item: Some(id), values });
-    let commands = [correction, build_pin(id, input.pinned)?, attributes];
+    let assignee = input.assignee.map(|name| find_assignee(&context, &name)).transpose()?;
+    let assignment =
+        assignee.map(|person| Command::set_attribute(Some(id), Attribute::Assignee, person));
+    let commands = [correction, build_pin(id, input.pinned)?, attributes, assignment];
     let commands: Vec<Command> = commands.into_iter().flatten().collect();
     if commands.is_empty() && input.meaning.is_none() {
         return Err(Problem::invalid("give at least one field besides `id`"));

@@ -108,6 +108,10 @@ pub(crate) struct Item {
     occurred_at: Option<String>,
     ended_at: Option<String>,
     effect: Option<ActionEffect>,
+    /// The person who is to perform an action.
+    assignee: Option<String>,
+    /// Whether they have accepted it.
+    taken: Option<bool>,
     /// Needed to revise a paragraph.
     version: Option<u64>,
     /// The checked numbers of a finding, a paragraph, an action or a question's latest answer. Not in lists.
@@ -126,6 +130,7 @@ pub(crate) struct Preview {
     warning: Option<String>,
     retracted_dependencies: Option<Vec<String>>,
     provenance: Option<String>,
+    assignee: Option<String>,
 }
 
 impl From<Item> for Preview {
@@ -139,6 +144,7 @@ impl From<Item> for Preview {
             warning: item.warning,
             retracted_dependencies: item.retracted_dependencies,
             provenance: item.provenance,
+            assignee: item.assignee,
         }
     }
 }
@@ -224,10 +230,16 @@ fn list_citations(cites: &[Cite]) -> Option<Vec<String>> {
 fn describe_question(context: &Context, question: &state::Question) -> Item {
     let scope = to_strings(question.component.iter().chain(&question.metric)).join(", ");
     let is_open = context.state.is_open(question);
+    let warning = if context.state.is_withdrawn(question) {
+        Some("Withdrawn: it needs no answer.")
+    } else if is_open && is_moot(&context.state, question) {
+        Some("Needs no answer: its hypothesis is no longer a candidate.")
+    } else {
+        None
+    };
     Item {
         test: TestBrief::new(&context.state, question),
-        warning: (is_open && is_moot(&context.state, question))
-            .then(|| "Needs no answer: its hypothesis is no longer a candidate.".to_owned()),
+        warning: warning.map(str::to_owned),
         status: match &question.closed {
             Some((_, QuestionEnd::Unproven | QuestionEnd::CouldNotLook, _)) => Status::CannotTell,
             None if is_open => Status::Open,
@@ -342,6 +354,7 @@ fn describe_retraction(context: &Context, retraction: &state::Retraction) -> Ite
 }
 
 fn describe_action(context: &Context, action: &state::Action) -> Item {
+    let assignment = context.state.assignee(action.id);
     Item {
         status: match (&action.done, &action.decided) {
             (Some(_), _) => Status::Done,
@@ -353,6 +366,9 @@ fn describe_action(context: &Context, action: &state::Action) -> Item {
         cites: list_citations(&action.cites),
         occurred_at: action.done.as_ref().map(|done| done.at.rfc3339()),
         effect: ActionEffect::of(&context.state, action),
+        warning: ledger::stale::check_action(&context.state, action),
+        taken: assignment.as_ref().map(state::Assignment::is_taken),
+        assignee: assignment.map(|assignment| context.display_name(&assignment.person)),
         ..Item::new(context, Kind::Action, &action.proposed, &action.text)
     }
 }
