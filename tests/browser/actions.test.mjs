@@ -29,24 +29,21 @@ after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
 const open = (path) => room.open(browser, room.ada, `/i/${room.slug}${path}`);
 const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
 
-test("an action is proposed, approved, done and measured", async () => {
+test("an action is added, done and measured", async () => {
   const { context, page, complaints } = await open("");
   await page.keyboard.press("a");
-  await dialog(page).getByLabel("What should be done?").fill("Stop the consumers");
-  await dialog(page).getByLabel("Metric to watch").fill("max(requests)");
+  await dialog(page).getByLabel("Describe the action").fill("Stop the consumers");
+  await dialog(page).getByLabel("Metric to watch").selectOption("Another query…");
+  await dialog(page).getByLabel("PromQL").fill("max(requests)");
   await dialog(page).getByLabel("It should").selectOption("up");
-  await submitDialog(dialog(page), "Propose");
+  await submitDialog(dialog(page), "Add action");
   await page.getByRole("tab", { name: "Actions" }).click();
   const list = page.getByRole("tabpanel", { name: "Actions" });
   const choose = (item) => chooseFromMenu(list, "Actions for A-1", item);
-  await list.getByText("Awaiting approval").waitFor();
-  await choose("Approve or decline");
-  await dialog(page).getByLabel("Approve").check();
-  await submitDialog(dialog(page), "Save decision");
   await list.getByText("Approved").waitFor();
-  await choose("Mark as done");
+  await choose("Mark done, with details");
   await dialog(page).getByLabel("Done by").fill("Ops");
-  await submitDialog(dialog(page), "Log action");
+  await submitDialog(dialog(page), "Mark done");
   await list.getByText("Effect not measured").waitFor();
   await assert.rejects(send("measure-action", { action: "A-1" }), /the first reading of A-1 is possible at|no data in either window/);
 
@@ -77,11 +74,13 @@ test("an action is proposed, approved, done and measured", async () => {
 
 test("an action logged afterwards has a reported outcome until a measurement overrides it", async () => {
   const { context, page, complaints } = await open("/timeline");
-  const form = await openDialog(page, "log-action");
-  await form.getByLabel("What was done?").fill("Roled back");
+  const form = await openDialog(page, "new-action");
+  await form.getByLabel("Describe the action").fill("Roled back");
+  assert.equal(await form.getByLabel("Time (UTC)").isVisible(), false);
+  await form.getByLabel("Already done").check();
   await form.getByLabel("Time (UTC)").fill(DONE);
   await form.getByLabel("Outcome").selectOption("No effect");
-  await submitDialog(form, "Log action");
+  await submitDialog(form, "Add action");
   await page.getByRole("region", { name: "Entries" }).getByRole("link", { name: "A-2" }).click();
   const drawer = page.locator("dialog.drawer");
   await drawer.getByText("No effect (reported, not measured)").waitFor();
@@ -94,7 +93,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   assert.match(typo.hint, /no data in either window/);
   await drawer.getByText("reqests").waitFor();
   await drawer.getByRole("link", { name: "Measure effect" }).click();
-  await form.getByLabel("Metric to watch").fill("requests");
+  await form.getByLabel("PromQL").fill("requests");
   await submitDialog(form, "Measure");
   await drawer.getByText("Improved (metric chosen afterwards)", { exact: true }).waitFor();
 
@@ -106,4 +105,21 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   assert.deepEqual(await findBarriers(page), []);
   await context.close();
   assert.deepEqual(complaints, []);
+});
+
+test("an action that nobody has is taken with one click, and reported done with another", async () => {
+  await room.ben.send("propose-action", { slug: room.slug, text: "Drain the node" });
+  const ada = await open("?tab=actions");
+  const ben = await room.open(browser, room.ben, `/i/${room.slug}?tab=actions`);
+  const findRow = ({ page }) => page.getByRole("tabpanel", { name: "Actions" }).getByRole("listitem").filter({ hasText: "Drain the node" });
+  await ada.page.getByRole("region", { name: "Decisions" }).getByRole("link", { name: "Approve" }).click();
+  await submitDialog(dialog(ada.page), "Save decision");
+  await findRow(ben).getByRole("button", { name: "Take" }).click();
+  await findRow(ada).getByText("Ben is on it").waitFor();
+  await findRow(ben).getByRole("button", { name: "Mark done" }).click();
+  await findRow(ada).getByText(/Effect not measured.*Ben/).waitFor();
+  for (const { context, complaints } of [ada, ben]) {
+    await context.close();
+    assert.deepEqual(complaints, []);
+  }
 });

@@ -2,6 +2,8 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
+pub(crate) mod forms;
+
 #[doc(hidden)]
 pub use crate::compat::endpoints::{
     ActionDone, ExpectEffect, LogAction, MeasureAction, MeasureEffect, action_done, expect_effect,

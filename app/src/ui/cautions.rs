@@ -1,10 +1,11 @@
-//! Says who supplied evidence, and which hypotheses and actions depend on a retracted claim. The
-//! frame provides these facts, so that no page can leave them out.
+//! Says who supplied evidence, which hypotheses and actions have lost their basis, and who has each
+//! action. The frame provides these facts, so that no page can leave them out.
 
 use super::icon::Icon;
 use super::status::{Tone, label};
-use ledger::id::{AnyId, EvidenceId};
+use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::view::cautions::Cautions;
+use ledger::view::work::PendingAction;
 use leptos::prelude::*;
 
 /// Who supplied an item.
@@ -48,6 +49,10 @@ impl PageCautions {
 
     pub(crate) fn find_retraction_warning(self, id: AnyId) -> Option<String> {
         self.0?.try_read()?.find_retraction_warning(id).map(str::to_owned)
+    }
+
+    pub(crate) fn find_pending(self, id: ActionId) -> Option<PendingAction> {
+        self.0?.try_read()?.find_pending(id).cloned()
     }
 }
 

@@ -1,27 +1,28 @@
-//! Dialogs that propose, log and measure actions.
+//! Dialogs that review, assign, complete and measure actions.
 
-use crate::api::actions::{
-    ChooseMetric, CorrectAction, DecideAction, ProposeAction, RecordAction, ReportOutcome,
-};
+use super::add::{self, list_outcomes, render_assignee_field, render_done_fields};
+use super::metric::render_metric_fields;
+use crate::api::actions::forms::{AddAction, AssignAction, ChooseChart, ReviewAction};
+use crate::api::actions::{CorrectAction, RecordAction, ReportOutcome};
 use crate::api::write::RunQuery;
 use crate::features::hypotheses::dialogs::edit_text;
 use crate::live::live_view;
-use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
-use crate::ui::list::CollectView;
+use crate::ui::cautions::PageCautions;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{RadioGroup, TextAreaField, TextField, hidden, options};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
-use ledger::event::{Attribute, Direction, Effect, StatedOutcome};
+use ledger::event::Attribute;
 use ledger::id::{ActionId, AnyId, MomentId};
 use ledger::rules::find_retraction_warning;
-use ledger::state::{Action, EvidenceKind, State};
+use ledger::state::{Action, State};
 use ledger::text::{escape_markdown, one_line};
 use ledger::view::action::action_page;
 use ledger::view::chip::chip;
 use leptos::prelude::*;
 
-const MAX_SUGGESTED_METRICS: usize = 20;
+/// Of a timeline entry, which can be a whole log line, that becomes an action.
 const MAX_TEXT_CHARS: usize = 400;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -29,10 +30,14 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let item = request.parse::<ActionId>("item").and_then(|id| state.actions.get(&id));
     let item: Option<&Action> = item.map(AsRef::as_ref);
     Some(match request.name {
-        "new-action" => propose(request),
-        "log-action" => log(request, item),
+        "new-action" => add::build(request, false),
+        "log-action" => match item {
+            Some(proposal) => mark_done(request, proposal),
+            None => add::build(request, true),
+        },
         "edit-action" => edit_text(state, item?.id.into(), "Action", item?.text.clone()),
-        "decide-action" => decide(state, item?, request.param("approve").unwrap_or_default()),
+        "decide-action" => review(request, item?),
+        "assign-action" => assign(request, item?),
         "action-time" => correct_time(item?.id, item?.done.as_ref()?.at),
         "action-outcome" => report_outcome(state, item?.id),
         "choose-metric" | "measure-action" => choose_metric(request, item?),
@@ -42,97 +47,89 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     })
 }
 
-fn propose(request: &DialogRequest<'_>) -> Dialog {
-    let (action, metric) = (Submission::to::<ProposeAction>(), metric_fields(request, None, false));
+/// For an action that was done earlier, by someone else or with another command.
+fn mark_done(request: &DialogRequest<'_>, proposal: &Action) -> Dialog {
+    let id = proposal.id;
+    let assignee = request.state.assignee(id).map(|assignment| assignment.person);
+    let someone_else = assignee.filter(|person| *person != request.page.me());
+    let by = someone_else.and_then(|person| request.names.0.get(&person));
+    let fields = render_done_fields(by.map(|known| known.name.clone()).unwrap_or_default());
+    let description = render_description(request.state, proposal);
+    let command = proposal.command.clone();
+    let has_metric = proposal.expects.is_some();
+    let action = Submission::to::<RecordAction>();
     let form = view! {
-        <DialogForm action name="propose-action" submit="Propose">
-            <TextAreaField name="text" label="What should be done?" rows=2 required=true/>
-            <TextField name="how" label="Command or change (optional)"/>
-            {metric}
-        </DialogForm>
-    };
-    Dialog::new("Propose action", form)
-}
-
-fn log(request: &DialogRequest<'_>, proposal: Option<&Action>) -> Dialog {
-    let state = request.state;
-    let id = proposal.map(|proposal| proposal.id.to_string()).unwrap_or_default();
-    let command = proposal.map(|proposal| proposal.command.clone()).unwrap_or_default();
-    let description = match proposal {
-        Some(proposal) => {
-            let text = one_line(&proposal.text, MAX_TEXT_CHARS);
-            view! { <p class="prose">{text}</p> {render_dependency_notice(state, proposal.id)} }
-                .into_any()
-        }
-        None => view! {
-            <TextField name="text" label="What was done?" required=true/>
-            <p class="meta">
-                "Not done yet? " {dialog_button("Propose an action", "link", "new-action", &[])}
-            </p>
-        }
-        .into_any(),
-    };
-    let metric = match proposal.and_then(|proposal| proposal.expects.as_ref()) {
-        Some(_) => Some(hidden("measure", true)),
-        None => metric_fields(request, None, false),
-    };
-    let (action, name) = (Submission::to::<RecordAction>(), format!("log{id}"));
-    let form = view! {
-        <DialogForm action name submit="Log action">
-            {hidden("action", id)} {description}
-            <div class="columns">
-                <TextField name="at" label="Time (UTC)" placeholder="Now"/>
-                <TextField name="by" label="Done by" placeholder="You"/>
-            </div>
+        <DialogForm action name=format!("log{id}") submit="Mark done">
+            {hidden("action", id)} {hidden("measure", has_metric)} {description} {fields}
             <TextAreaField name="how" label="Command or change (optional)" value=command rows=1/>
-            {metric}
-            <SelectField name="outcome" label="Outcome" options=outcome_choices()/>
         </DialogForm>
     };
-    Dialog::new("Log completed action", form)
+    Dialog::new(format!("Mark {id} done"), form)
 }
 
-fn decide(state: &State, proposal: &Action, choice: &str) -> Dialog {
-    let (id, text, command) = (proposal.id, proposal.text.clone(), proposal.command.clone());
+fn review(request: &DialogRequest<'_>, proposal: &Action) -> Dialog {
+    let id = proposal.id;
+    let description = render_description(request.state, proposal);
+    let command = proposal.command.clone();
     let decisions = options(&[("true", "Approve"), ("false", "Decline")]);
-    let (action, value) = (Submission::to::<DecideAction>(), choice.to_owned());
-    let warning = render_dependency_notice(state, id);
+    let value = request.param("approve").unwrap_or_default().to_owned();
+    let current = request.state.assignee(id).map(|assignment| assignment.person);
+    let assignee = render_assignee_field(request, current);
+    let action = Submission::to::<ReviewAction>();
     let form = view! {
         <DialogForm action name=format!("decide-{id}") submit="Save decision">
-            {hidden("action", id)} <p class="prose">{text}</p>
+            {hidden("action", id)} {description}
             {(!command.is_empty()).then(|| view! { <pre class="code">{command}</pre> })}
-            {warning}
             <RadioGroup name="approve" label="Decision" options=decisions value/>
+            <div class="action-assignee">{assignee}</div>
             <TextField name="why" label="Reason" hint="Required when declining."/>
         </DialogForm>
     };
     Dialog::new(format!("Review {id}"), form)
 }
 
-/// Shows what was retracted and why, also if that happens while the dialog is open.
-fn render_dependency_notice(state: &State, id: ActionId) -> AnyView {
+fn assign(request: &DialogRequest<'_>, proposal: &Action) -> Dialog {
+    let id = proposal.id;
+    let description = render_description(request.state, proposal);
+    let current = request.state.assignee(id).map(|assignment| assignment.person);
+    let assignee = render_assignee_field(request, current);
+    let action = Submission::to::<AssignAction>();
+    let form = view! {
+        <DialogForm action name=format!("assign-{id}") submit="Assign">
+            {hidden("action", id)} {description} {assignee}
+        </DialogForm>
+    };
+    Dialog::new(format!("Assign {id}"), form)
+}
+
+/// The whole text, and what speaks against its basis, also if that arrives while the dialog is open.
+fn render_description(state: &State, action: &Action) -> AnyView {
+    let id = action.id;
+    let text = one_line(&action.text, usize::MAX);
+    let cautions = PageCautions::current();
     let retractions = live_view(describe_retractions(state, id), move |incident| {
         Some(describe_retractions(&incident.state, id))
     });
-    let render = |text: String| {
-        notice(Tone::Warning, view! { <b>"Depends on a retracted claim. "</b> {text} })
+    let warning = move || {
+        let warning = cautions.find_retraction_warning(id.into())?;
+        Some(notice(Tone::Warning, view! { <b>{warning}</b> " " {retractions.get().join(" ")} }))
     };
-    (move || retractions.get().into_iter().map(render).collect_view()).into_any()
+    view! { <p class="prose">{text}</p> {warning} }.into_any()
 }
 
 fn describe_retractions(state: &State, id: ActionId) -> Vec<String> {
     let claims = find_retraction_warning(state, id.into()).map(|warning| warning.list_claims());
     let describe = |claim: AnyId| {
         let text = chip(state, claim)?.text;
-        let reason = one_line(&state.retraction_of(claim)?.why, MAX_TEXT_CHARS);
+        let reason = one_line(&state.retraction_of(claim)?.why, usize::MAX);
         Some(format!("{claim}, “{text}”, was retracted: {reason}"))
     };
     claims.unwrap_or_default().into_iter().filter_map(describe).collect()
 }
 
 fn correct_time(id: ActionId, at: Micros) -> Dialog {
-    let (action, hint) =
-        (Submission::to::<CorrectAction>(), "The effect must be measured again afterwards.");
+    let action = Submission::to::<CorrectAction>();
+    let hint = "The effect must be measured again afterwards.";
     let form = view! {
         <DialogForm action name=format!("correct-{id}") submit="Save">
             {hidden("action", id)}
@@ -149,29 +146,24 @@ fn report_outcome(state: &State, id: ActionId) -> Dialog {
     let form = view! {
         <DialogForm action name=format!("outcome-{id}") submit="Save">
             {hidden("action", id)}
-            <RadioGroup name="outcome" label="Outcome" options=outcome_choices() value=outcome/>
+            <RadioGroup name="outcome" label="Outcome" options=list_outcomes() value=outcome/>
             <TextField name="note" label="How do you know? (optional)" value=note/>
         </DialogForm>
     };
     Dialog::new(format!("Report the outcome of {id}"), form)
 }
 
-fn outcome_choices() -> Vec<(String, String)> {
-    let known = StatedOutcome::ALL.map(|outcome| (outcome.as_str(), outcome.label()));
-    [options(&[("", "Not known yet")]), options(&known)].concat()
-}
-
 fn choose_metric(request: &DialogRequest<'_>, item: &Action) -> Dialog {
-    let (id, title) = (item.id, format!("Measure the effect of {}", item.id));
-    let Some(fields) =
-        metric_fields(request, item.expects.as_ref().map(|(_, effect)| effect), true)
-    else {
+    let id = item.id;
+    let title = format!("Measure the effect of {id}");
+    let current = item.expects.as_ref().map(|(_, effect)| effect);
+    let Some(fields) = render_metric_fields(request, current, true) else {
         let message = notice(Tone::Info, "Measuring needs a stream with a Prometheus source.");
         return Dialog::new(title, view! { <div class="card-body">{message}</div> });
     };
     let submit = if item.done.is_some() { "Measure" } else { "Save" };
     let form = view! {
-        <DialogForm action={Submission::to::<ChooseMetric>()} name=format!("metric-{id}") submit>
+        <DialogForm action={Submission::to::<ChooseChart>()} name=format!("metric-{id}") submit>
             {hidden("action", id)} {fields}
         </DialogForm>
     };
@@ -188,12 +180,13 @@ fn measure_change(request: &DialogRequest<'_>) -> Option<Dialog> {
         }
         None => (request.param("text")?.to_owned(), request.param("time")?.to_owned()),
     };
-    let fields = metric_fields(request, None, true);
+    let fields = render_metric_fields(request, None, true);
     let submit = if fields.is_some() { "Measure" } else { "Log action" };
-    let (action, entry) = (Submission::to::<RecordAction>(), entry.map(|entry| entry.id));
+    let action = Submission::to::<AddAction>();
+    let entry = entry.map(|entry| entry.id);
     let form = view! {
         <DialogForm action name="measure-change" submit>
-            {entry.map(|id| hidden("action", id))}
+            {hidden("status", "done")} {entry.map(|id| hidden("entry", id))}
             <TextField name="text" label="What was done?" value=text required=true/>
             <div class="columns">
                 <TextField name="at" label="Time (UTC)" value=at required=true/>
@@ -203,88 +196,6 @@ fn measure_change(request: &DialogRequest<'_>) -> Option<Dialog> {
         </DialogForm>
     };
     Some(Dialog::new("Measure effect", form))
-}
-
-/// `None` if no stream can run PromQL. A required metric starts as the alert's chart.
-fn metric_fields(
-    request: &DialogRequest<'_>,
-    current: Option<&Effect>,
-    required: bool,
-) -> Option<AnyView> {
-    let streams = Some(prometheus_streams(request)).filter(|streams| !streams.is_empty())?;
-    let state = request.state;
-    let of_alert = || {
-        let record = state.evidence.get(&state.find_alert_chart().filter(|_| required)?)?;
-        Some((&record.stream, &record.run()?.query.ask, state.alert()?.recovery))
-    };
-    let chosen = current.map(|it| (&it.stream, &it.ask, Some(it.direction))).or_else(of_alert);
-    let stream = chosen.map(|(stream, ..)| stream.0.clone()).unwrap_or_default();
-    let metric = chosen.map(|(_, ask, _)| ask.text().replace('\n', " "));
-    let goals = options(&[("", "Choose…"), ("up", "Increase"), ("down", "Decrease")]);
-    let direction = chosen.and_then(|(.., direction)| direction);
-    let goal = direction.map_or("", |it| if it == Direction::Up { "up" } else { "down" });
-    let [before, wait, after] = current
-        .map_or([600, 0, 600], |effect| [effect.before_secs, effect.settle_secs, effect.after_secs])
-        .map(|secs| (secs / 60).to_string());
-    let suggestions =
-        recent_metrics(state).into_iter().map(|text| view! { <option value=text></option> });
-    let fields = view! {
-        <label class="field">
-            <b>"Metric to watch" {(!required).then_some(" (optional)")}</b>
-            <input
-                class="input"
-                name="metric"
-                value=metric
-                list="recent-metrics"
-                placeholder="PromQL"
-                autocomplete="off"
-                required=required
-            />
-        </label>
-        <datalist id="recent-metrics">{suggestions.collect_view()}</datalist>
-        <div class="columns">
-            <SelectField name="direction" label="It should" options=goals value=goal/>
-            <SelectField name="stream" label="Stream" options=streams value=stream/>
-        </div>
-        <details open=current.is_some()>
-            <summary>"Comparison windows"</summary>
-            <div class="columns">
-                <TextField name="before_mins" label="Minutes before" kind="number" value=before/>
-                <TextField name="settle_mins" label="Minutes to wait" kind="number" value=wait/>
-                <TextField name="after_mins" label="Minutes after" kind="number" value=after/>
-            </div>
-        </details>
-    };
-    Some(fields.into_any())
-}
-
-fn prometheus_streams(request: &DialogRequest<'_>) -> Vec<(String, String)> {
-    let sources = request.page.sources.get_untracked();
-    let is_prometheus = |name: &String| {
-        sources.iter().any(|source| source.name == *name && source.descriptor().has_metrics())
-    };
-    let streams = request
-        .state
-        .streams
-        .iter()
-        .filter(|stream| stream.source.as_ref().is_some_and(is_prometheus));
-    streams.map(|stream| (stream.key.0.clone(), stream.name.clone())).collect()
-}
-
-/// The watched query, then the most recent PromQL queries.
-fn recent_metrics(state: &State) -> Vec<String> {
-    let watched = state.watch.as_ref().and_then(|watch| state.evidence.get(&watch.evidence));
-    let mut metrics: Vec<String> = Vec::new();
-    for evidence in watched.into_iter().chain(state.evidence.values().rev()) {
-        if let EvidenceKind::Run(run) = &evidence.what
-            && run.query.ask.is_promql()
-            && metrics.len() < MAX_SUGGESTED_METRICS
-            && !metrics.iter().any(|metric| metric == run.query.ask.text())
-        {
-            metrics.push(run.query.ask.text().to_owned());
-        }
-    }
-    metrics
 }
 
 /// Runs one query across both windows, which makes it appear among the action's other metrics.

@@ -1,5 +1,6 @@
 //! The page and drawer of an action.
 
+use super::controls::{render_action_controls, render_assignee};
 use super::effect::render_effect;
 use super::related::{
     add_metric_button, render_contradictions, render_predictions, render_related,
@@ -8,6 +9,7 @@ use super::summary::{next_steps, render_menu, render_outcome};
 use crate::api::actions::ConfirmAction;
 use crate::features::hypotheses::list::render_earlier_texts;
 use crate::live::live_view;
+use crate::ui::cautions::render_retraction_flag;
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
@@ -23,7 +25,7 @@ use ledger::id::ActionId;
 use ledger::rules::effect_title;
 use ledger::text::one_line;
 use ledger::view::action::{ActionPage, ActionRow, DoneRow};
-use ledger::view::action_list::{ActionSummary, action_summaries};
+use ledger::view::action_list::{ActionStatus, ActionSummary, action_summaries};
 use ledger::view::chip::Chips;
 use ledger::view::parts::Attribution;
 use leptos::prelude::*;
@@ -48,11 +50,15 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
         let compact = |text: &str| text.split_whitespace().collect::<String>();
         others.retain(|line| compact(&line.reads) != compact(own.effect.ask.text()));
     }
+    let warning = match row.marked {
+        Some(warning) => render_retraction_warning(id, warning, chips).into_any(),
+        None => render_retraction_flag(id),
+    };
     view! {
         <div class="cluster action-toolbar">{toolbar}</div>
         <div class="claim">{checked_prose(row.text, &[id.into()], chips)}</div>
         {(!row.command.is_empty()).then(|| view! { <pre class="code">{row.command}</pre> })}
-        {row.marked.map(|warning| render_retraction_warning(id, warning, chips))}
+        {warning}
         {row.effect.map(|effect| render_effect(&effect, id, title, chips))}
         <dl class="properties">
             {history} {move || summary.get().map(|summary| render_notes(summary, chips))}
@@ -69,13 +75,18 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
 fn render_toolbar(action: &ActionSummary, context: StreamContext) -> AnyView {
     let (id, can_decide) = (action.id.to_string(), context.me.read().coordinates);
     let controls = (!context.reads_only.get()).then(|| {
+        // An approved action has its own buttons, and a declined one no next step.
+        let is_decided = matches!(action.status, ActionStatus::Approved | ActionStatus::Declined);
         let buttons = next_steps(action, can_decide)
             .into_iter()
-            .take(2)
+            .take(if is_decided { 0 } else { 2 })
             .map(|(text, dialog)| dialog_button(text, "button", dialog, &[("item", &id)]));
-        buttons.chain([render_menu(action, can_decide)]).collect_view()
+        let rest = [render_action_controls(action.id), render_menu(action, can_decide)];
+        buttons.chain(rest).collect_view()
     });
-    view! { <span class="grow">{render_outcome(action)}</span> {controls} }.into_any()
+    let assignee = render_assignee(action.id);
+    view! { <span class="grow">{render_outcome(action)} " " {assignee}</span> {controls} }
+        .into_any()
 }
 
 fn render_notes(action: ActionSummary, chips: Signal<Chips>) -> AnyView {

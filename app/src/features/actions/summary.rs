@@ -1,5 +1,6 @@
 //! Action rows and their menus.
 
+use super::controls::{render_action_controls, render_assignee};
 use crate::live::{Live, live_view};
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
@@ -20,14 +21,17 @@ pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
         return empty_state(
             Icon::Shield,
             "No actions yet",
-            "Log rollbacks, restarts and other changes.",
+            "Add rollbacks, restarts and other changes.",
             None,
         );
     }
     let page = use_context::<PageContext>();
     let render_row = move |row: ActionSummary| {
-        let text = render_one_line(row.text.0.clone(), 200);
-        let (id, outcome, by, at) = (row.id, render_outcome(&row), row.by.clone(), row.at);
+        let text = render_one_line(row.text.0.clone(), usize::MAX);
+        let id = row.id;
+        let outcome = render_outcome(&row);
+        let by = if row.status.is_done() { row.by.clone() } else { format!("Added by {}", row.by) };
+        let at = row.at;
         let menu = move || {
             page.filter(|page| page.can_write()).map(|page| render_menu(&row, page.can_decide()))
         };
@@ -37,7 +41,10 @@ pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
                 <div class="grow">
                     <p>{text}</p>
                     {render_retraction_flag(id)}
-                    <p class="cluster meta">{outcome} <span>{by} " · " {short_time(at)}</span></p>
+                    <p class="cluster meta">
+                        {outcome} {render_assignee(id)} <span>{by} " · " {short_time(at)}</span>
+                    </p>
+                    {render_action_controls(id)}
                 </div>
                 {menu}
             </li>
@@ -48,10 +55,7 @@ pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
 
 #[component]
 pub(crate) fn ActionButtons() -> impl IntoView {
-    [
-        dialog_button("Propose action", "button", "new-action", &[]),
-        dialog_button("Log completed action", "button", "log-action", &[]),
-    ]
+    dialog_button("Add action", "button", "new-action", &[])
 }
 
 #[component]
@@ -94,9 +98,12 @@ pub(super) fn next_steps(
     let is_unmeasured =
         matches!(action.status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
             || action.caveat == Some(OutcomeCaveat::Reported);
+    let has_team = use_context::<PageContext>().is_some_and(|page| !page.is_alone());
+    let is_assignable = has_team && !is_done && action.status != ActionStatus::Declined;
     let steps = [
         (can_decide && !is_done, ("Approve or decline", "decide-action")),
-        (!is_done, ("Mark as done", "log-action")),
+        (is_assignable, ("Assign", "assign-action")),
+        (!is_done, ("Mark done, with details", "log-action")),
         (
             !is_done,
             (if action.has_metric { "Change metric" } else { "Choose metric" }, "measure-action"),

@@ -1,6 +1,6 @@
 //! One playbook: its checks, its hypothesis and its advice.
 
-use crate::api::actions::ProposeAction;
+use crate::api::actions::forms::AddAction;
 use crate::api::document::RecordFollowUp;
 use crate::api::playbooks::FilePlaybook;
 use crate::ui::chip::chip_list;
@@ -145,11 +145,7 @@ fn render_advice(playbook: PlaybookResult, can_file: bool, chips: Signal<Chips>)
     let lists = [
         ("Refuted if", playbook.tests, None),
         ("Questions", playbook.questions, None),
-        (
-            "Possible mitigations",
-            playbook.mitigations,
-            Some(("Propose action", ProposeAction::url())),
-        ),
+        ("Possible mitigations", playbook.mitigations, Some(("Add action", AddAction::url()))),
         ("Follow-ups", playbook.follow_ups, Some(("Add follow-up", RecordFollowUp::url()))),
     ];
     let sections = lists.into_iter().filter(|(_, texts, _)| !texts.is_empty()).map(

@@ -1,0 +1,115 @@
+//! The dialog that adds an action, whether it is proposed, approved or already done.
+//!
+//! The style sheet shows only the fields of the chosen status.
+
+use super::metric::render_metric_fields;
+use crate::api::actions::forms::AddAction;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::submission::Submission;
+use ledger::event::{Role, StatedOutcome};
+use ledger::id::{ActorId, HypothesisId};
+use ledger::rules::{is_candidate, root_cause};
+use ledger::text::one_line;
+use ledger::view::titles::explanation_title;
+use leptos::prelude::*;
+
+/// About the width of the dialog. The ID before it tells similar hypotheses apart.
+const MAX_OPTION_CHARS: usize = 70;
+
+pub(super) fn build(request: &DialogRequest<'_>, is_done: bool) -> Dialog {
+    let page = request.page;
+    let mut statuses = if !page.can_decide() {
+        options(&[("proposed", "Proposed, for the coordinator to approve")])
+    } else if page.is_alone() {
+        options(&[("approved", "To do")])
+    } else {
+        options(&[("approved", "Approved, to do now"), ("proposed", "Proposed, to decide later")])
+    };
+    statuses.extend(options(&[("done", "Already done")]));
+    // Whoever would approve the action does not have to review their own words.
+    let status = if is_done {
+        "done"
+    } else if page.coordinates() || page.can_decide() && page.is_alone() {
+        "approved"
+    } else {
+        "proposed"
+    };
+    let status = status.to_owned();
+    let assignee = render_assignee_field(request, None);
+    let hypothesis = render_hypothesis_field(request);
+    let metric = render_metric_fields(request, None, false);
+    let placeholder = "For example: roll back the last release";
+    let form = view! {
+        <DialogForm action={Submission::to::<AddAction>()} name="add-action" submit="Add action">
+            <TextAreaField name="text" label="Describe the action" placeholder rows=2 required=true/>
+            <RadioGroup name="status" label="Status" options=statuses value=status/>
+            <div class="action-assignee">{assignee}</div>
+            <div class="action-done">{render_done_fields(String::new())}</div>
+            {hypothesis}
+            <TextAreaField name="how" label="Command or change (optional)" rows=1/>
+            {metric}
+        </DialogForm>
+    };
+    Dialog::new("Add action", form)
+}
+
+/// The time, performer and outcome. An empty `by` is the viewer.
+pub(super) fn render_done_fields(by: String) -> AnyView {
+    view! {
+        <div class="columns">
+            <TextField name="at" label="Time (UTC)" placeholder="Now"/>
+            <TextField name="by" label="Done by" placeholder="You" value=by/>
+            <SelectField name="outcome" label="Outcome" options=list_outcomes()/>
+        </div>
+    }
+    .into_any()
+}
+
+pub(super) fn list_outcomes() -> Vec<(String, String)> {
+    let known = StatedOutcome::ALL.map(|outcome| (outcome.as_str(), outcome.label()));
+    [options(&[("", "Not known yet")]), options(&known)].concat()
+}
+
+/// Offers the people who contribute. The only person in an incident gets the action unasked.
+pub(super) fn render_assignee_field(
+    request: &DialogRequest<'_>,
+    current: Option<ActorId>,
+) -> AnyView {
+    let header = request.page.header.read_untracked();
+    let others = header
+        .members
+        .iter()
+        .filter(|(person, role)| *role != Role::Reader && !person.agent && !person.is_me);
+    let others: Vec<(String, String)> =
+        others.map(|(person, _)| (person.id.0.clone(), person.name.clone())).collect();
+    let me = request.page.me().0;
+    if others.is_empty() {
+        return hidden("assignee", me);
+    }
+    let choices = [options(&[("", "Whoever takes it"), (&me, "You")]), others].concat();
+    let value = current.map(|person| person.0).unwrap_or_default();
+    view! { <SelectField name="assignee" label="Assignee" options=choices value/> }.into_any()
+}
+
+/// Starts as the hypothesis that the link names, or else the root cause. `None` without candidates.
+fn render_hypothesis_field(request: &DialogRequest<'_>) -> Option<AnyView> {
+    let state = request.state;
+    let chosen = request.parse::<HypothesisId>("item").or_else(|| Some(root_cause(state)?.id));
+    let mut choices = Vec::new();
+    for hypothesis in state.hypotheses.values() {
+        if chosen == Some(hypothesis.id) || is_candidate(state, hypothesis) {
+            let title = one_line(&explanation_title(state, hypothesis), MAX_OPTION_CHARS);
+            choices.push((hypothesis.id.to_string(), format!("{} {title}", hypothesis.id)));
+        }
+    }
+    if choices.is_empty() {
+        return None;
+    }
+    choices.insert(0, (String::new(), "No hypothesis".to_owned()));
+    let value = chosen.map(|id| id.to_string()).unwrap_or_default();
+    Some(
+        view! { <SelectField name="hypothesis" label="Based on" options=choices value/> }
+            .into_any(),
+    )
+}
