@@ -139,7 +139,10 @@ pub(super) fn record_test(
                 "Explain why the result is inconclusive, or cite the inconclusive evidence.";
             return Err(context.invalid("neither evidence nor a reason was given", next_step));
         }
-        return Ok(Event::RefuterLookedFor { question, observed, evidence: Vec::new() }.into());
+        let answer =
+            Event::QuestionAnswered { question, finding: None, evidence: Vec::new(), text };
+        let result = Event::RefuterLookedFor { question, observed, evidence: Vec::new() };
+        return Ok(Decision { events: vec![answer, result], hint: None });
     }
     let next_step = "Cite evidence that has a result. If it could not be checked, close the question with that reason.";
     let evidence = if observed == Observed::Yes {
