@@ -24,6 +24,7 @@ mod meaning;
 mod milestone;
 mod prediction;
 mod relevance;
+mod ruling;
 mod support;
 mod team;
 mod test_result;
@@ -47,12 +48,17 @@ pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,
 };
+pub(crate) use meaning::{FindingLink, list_links};
 pub use meaning::{
     backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
 };
 pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
 pub(crate) use relevance::{RelatedEntry, are_alike, incident_start, is_change, related_entries};
+pub use ruling::{
+    Dismissal, DismissalKind, SupportConflict, find_dismissal, find_reopening,
+    find_support_conflict, list_support_conflicts, ruled_out_at,
+};
 pub(crate) use support::{
     evidence_behind, findings_of, list_linked_support, supporting_evidence, supporting_findings,
 };

@@ -41,6 +41,11 @@ impl StepRole {
         Self::ALL.into_iter().find(|role| role.as_str() == name)
     }
 
+    /// Whether such a step speaks for its hypothesis. A symptom fits any explanation, so it does not.
+    pub(crate) fn is_support(self) -> bool {
+        matches!(self, Self::Trigger | Self::Cause | Self::ContributingFactor)
+    }
+
     fn names(self) -> (&'static str, &'static str) {
         match self {
             Self::Trigger => ("trigger", "Trigger"),

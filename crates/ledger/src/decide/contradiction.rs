@@ -5,6 +5,7 @@ use super::{Context, Decision};
 use crate::event::{CitationKind, Event};
 use crate::id::{AnyId, ContradictionId};
 use crate::refusal::Refusal;
+use crate::rules::{find_dismissal, find_support_conflict};
 
 const MAX_SIDES: usize = 12;
 
@@ -24,6 +25,9 @@ pub(super) fn note(
             {
                 return Err(context.not_found(*side));
             }
+            // A retracted hypothesis can be a side while findings support it.
+            AnyId::HypothesisId(id)
+                if find_support_conflict(context.state, context.hypothesis(*id)?).is_some() => {}
             AnyId::FindingId(_) | AnyId::HypothesisId(_) | AnyId::MomentId(_) => {
                 context.require_active(*side)?
             }
@@ -46,7 +50,8 @@ pub(super) fn note(
     Ok(Event::ContradictionNoted { contradiction, text, sides: existing }.into())
 }
 
-/// An explanation must cite support, unless one of the sides has been retracted.
+/// An explanation must cite support, unless one of the sides has been retracted, or is a
+/// hypothesis that was ruled out or superseded.
 pub(super) fn explain(
     context: &Context<'_>,
     contradiction: ContradictionId,
@@ -66,11 +71,16 @@ pub(super) fn explain(
     {
         return Ok(Decision::default());
     }
-    let has_retracted_side =
-        existing.sides.iter().any(|side| context.state.fallen.contains_key(side));
-    if !has_retracted_side && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
+    let has_dismissed_side = existing.sides.iter().any(|side| is_dismissed(context, *side));
+    if !has_dismissed_side && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
         let next_step = "Cite evidence (E-17) or a finding (F-12) in the text, or retract the incorrect side first.";
         return Err(context.invalid("the explanation cites no supporting evidence", next_step));
     }
     Ok(Event::ContradictionExplained { contradiction, text, cites }.into())
+}
+
+fn is_dismissed(context: &Context<'_>, side: AnyId) -> bool {
+    let state = context.state;
+    let AnyId::HypothesisId(id) = side else { return state.fallen.contains_key(&side) };
+    state.hypotheses.get(&id).is_some_and(|hypothesis| find_dismissal(state, hypothesis).is_some())
 }

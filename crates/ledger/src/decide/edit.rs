@@ -1,7 +1,9 @@
 //! Decides changes to optional fields, texts and overview pins.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, incident, meaning, merge, revision, steps};
+use super::{
+    Context, Decision, assignee, incident, meaning, merge, question, reopening, revision, steps,
+};
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::id::AnyId;
@@ -38,17 +40,26 @@ pub(super) fn set_attributes(
             (Attribute::Dispute, Some(AnyId::QuestionId(test))) => {
                 vec![revision::dispute(context, test, value)?]
             }
+            (Attribute::Dispute, Some(AnyId::HypothesisId(id))) => {
+                reopening::reopen(context, id, value)?
+            }
             (Attribute::ContributingFactor, Some(AnyId::HypothesisId(id))) => {
                 revision::mark_contributing(context, id, value)?
             }
             (Attribute::SupersededBy, Some(AnyId::HypothesisId(id))) => {
                 revision::supersede(context, id, value)?
             }
+            (Attribute::Assignee, Some(AnyId::ActionId(id))) => {
+                assignee::assign(context, id, value)?
+            }
+            (Attribute::Withdrawn, Some(AnyId::QuestionId(id))) => {
+                question::withdraw(context, id, value)?
+            }
             (Attribute::MergedInto, Some(AnyId::MomentId(id))) => merge::merge(context, id, value)?,
             (Attribute::DismissedStreams, None) => vec![incident::dismiss(context, value)?],
             (Attribute::Steps, Some(AnyId::HypothesisId(id))) => {
                 context.active_hypothesis(id)?;
-                steps::write(context, id, &steps::read(context, value)?)?
+                keep_hint(meaning::replace_steps(context, id, &steps::read(context, value)?)?)
             }
             _ => Vec::from_iter(set_attribute(context, item, *attribute, value)?),
         };

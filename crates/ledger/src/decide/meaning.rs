@@ -4,8 +4,8 @@ use super::{Context, Decision, revision, steps};
 use crate::event::{Attribute, Event};
 use crate::id::{FindingId, HypothesisId};
 use crate::refusal::Refusal;
-use crate::rules::{find_flaw, linked_findings, underlying_evidence};
-use crate::steps::{Step, StepRole};
+use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
+use crate::steps::{MAX_STEPS, Step, StepRole};
 use crate::text::skip_cited_lines;
 
 /// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
@@ -22,6 +22,9 @@ pub(super) fn link(
         revision::check_may_revise(context, id)?;
     } else {
         decision = check_finding(context, id, finding)?;
+    }
+    if attribute == Attribute::SupportedBy {
+        warn_of_dismissal(context, id, &mut decision)?;
     }
     let mut kept = context.state.steps(id);
     let count = kept.len();
@@ -45,7 +48,20 @@ pub(super) fn add_step(
     let state = context.state;
     let role = step.role;
     let mut decision = check_finding(context, id, finding)?;
+    warn_of_dismissal(context, id, &mut decision)?;
     let mut all = state.steps(id);
+    if all.len() >= MAX_STEPS && all.iter().all(|other| other.finding != Some(finding)) {
+        // A refusal would also discard the finding that is recorded with the step.
+        let hint = format!(
+            "{finding} is saved, but not as a step: {id} already has {MAX_STEPS}. Edit its steps \
+             to make room."
+        );
+        add_hint(&mut decision, hint);
+        if role.is_support() {
+            decision.events.push(set_link(id, Attribute::SupportedBy, finding));
+        }
+        return Ok(decision);
+    }
     decision.events.extend(rename_after_cause(context, id, &all, &step)?);
     if let Some(index) = all.iter().position(|other| other.finding == Some(finding)) {
         let old = all.remove(index);
@@ -55,8 +71,7 @@ pub(super) fn add_step(
     let before = all.iter().rposition(|other| rank(other.role) <= rank(role));
     all.insert(before.map_or(0, |index| index + 1), step);
     decision.events.extend(steps::write(context, id, &all)?);
-    // A symptom fits any explanation, so it supports none.
-    let is_symptom = matches!(role, StepRole::Effect | StepRole::Impact);
+    let is_symptom = !role.is_support();
     let attribute = if is_symptom { Attribute::UnlinkedFinding } else { Attribute::SupportedBy };
     let was_linked = linked_findings(state, id).any(|(found, _)| found.id == finding);
     if was_linked || !is_symptom {
@@ -65,7 +80,45 @@ pub(super) fn add_step(
     Ok(decision)
 }
 
-/// A hypothesis that took its text from its first step takes that of its first cause instead.
+/// Replaces all the steps.
+pub(super) fn replace_steps(
+    context: &Context<'_>,
+    id: HypothesisId,
+    new_steps: &[Step],
+) -> Result<Decision, Refusal> {
+    let mut decision = Decision { events: steps::write(context, id, new_steps)?, hint: None };
+    if !new_steps.is_empty() {
+        warn_of_dismissal(context, id, &mut decision)?;
+    }
+    Ok(decision)
+}
+
+/// The finding is recorded all the same, because the dismissal may be what is wrong.
+fn warn_of_dismissal(
+    context: &Context<'_>,
+    id: HypothesisId,
+    decision: &mut Decision,
+) -> Result<(), Refusal> {
+    if let Some(dismissal) = find_dismissal(context.state, context.hypothesis(id)?) {
+        let hint = format!(
+            "Saved, but {id} was {}. A trigger, cause or support for it is a contradiction, which \
+             the coordinator sees and can settle by reopening it.",
+            dismissal.kind.label()
+        );
+        add_hint(decision, hint);
+    }
+    Ok(())
+}
+
+fn add_hint(decision: &mut Decision, hint: String) {
+    decision.hint = Some(match decision.hint.take() {
+        Some(earlier) => format!("{earlier} {hint}"),
+        None => hint,
+    });
+}
+
+/// A hypothesis that took its text from its first step takes that of its first cause instead. A
+/// dismissed one keeps the text that was dismissed.
 fn rename_after_cause(
     context: &Context<'_>,
     id: HypothesisId,
@@ -77,6 +130,7 @@ fn rename_after_cause(
     let text_of = |step: &Step| Some(skip_cited_lines(&findings.get(&step.finding?)?.text));
     let is_renamed = step.role == StepRole::Cause
         && hypothesis.cause.is_none()
+        && find_dismissal(context.state, hypothesis).is_none()
         && earlier.iter().all(|other| other.role != StepRole::Cause)
         && earlier.iter().any(|other| text_of(other) == Some(hypothesis.text.as_str()));
     let Some(text) = text_of(step).filter(|text| is_renamed && *text != hypothesis.text) else {
@@ -96,7 +150,6 @@ fn check_finding(
         return Err(context.conflict("the incident is closed", next_step));
     }
     let (hypothesis, found) = (context.hypothesis(id)?, context.active_finding(finding)?);
-    context.require_active(id)?;
     let evidence = underlying_evidence(state, finding, None);
     context.require_successful_evidence(&evidence, "Record a finding with current evidence.")?;
     let proposed = hypothesis.proposed.is_none().then(|| Event::HypothesisProposed {
@@ -109,7 +162,7 @@ fn check_finding(
     Ok(Decision { events: Vec::from_iter(proposed), hint })
 }
 
-fn set_link(id: HypothesisId, attribute: Attribute, finding: FindingId) -> Event {
+pub(super) fn set_link(id: HypothesisId, attribute: Attribute, finding: FindingId) -> Event {
     let value = finding.to_string();
     Event::AttributeSet { item: Some(id.into()), attribute, value, cites: Vec::new() }
 }

@@ -3,15 +3,33 @@
 use super::{TestOutcome, absence_of_finding, evaluate_test, underlying_evidence};
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
-use crate::state::{Finding, Hypothesis, State};
+use crate::state::{AuthoredText, Finding, Hypothesis, Stamp, State};
+
+/// A finding that someone tied to a hypothesis.
+#[derive(Clone, Copy)]
+pub(crate) struct FindingLink<'a> {
+    pub(crate) finding: &'a Finding,
+    pub(crate) rules_out: bool,
+    pub(crate) stamp: &'a Stamp,
+    /// Set if it ruled out the hypothesis, which was reopened since.
+    pub(crate) dispute: Option<&'a AuthoredText>,
+}
+
+/// Oldest first.
+pub(crate) fn list_links(state: &State, id: HypothesisId) -> impl Iterator<Item = FindingLink<'_>> {
+    let reopening = state.authored_attribute(Some(id.into()), Attribute::Dispute);
+    let attributes = state.item_attributes.get(&id.into()).into_iter().flatten();
+    attributes.filter(|(name, _)| name.links_finding()).filter_map(move |(name, value)| {
+        let finding = state.findings.get(&value.text.parse::<FindingId>().ok()?)?;
+        let rules_out = *name == Attribute::RuledOutBy;
+        let dispute = reopening.filter(|dispute| rules_out && value.stamp.seq < dispute.stamp.seq);
+        Some(FindingLink { finding, rules_out, stamp: &value.stamp, dispute })
+    })
+}
 
 /// Every finding that was linked to the hypothesis, oldest link first, with whether it rules it out.
 pub fn linked_findings(state: &State, id: HypothesisId) -> impl Iterator<Item = (&Finding, bool)> {
-    let attributes = state.item_attributes.get(&id.into()).into_iter().flatten();
-    attributes.filter(|(name, _)| name.links_finding()).filter_map(|(name, value)| {
-        let finding = state.findings.get(&value.text.parse::<FindingId>().ok()?)?;
-        Some((finding.as_ref(), *name == Attribute::RuledOutBy))
-    })
+    list_links(state, id).map(|link| (link.finding, link.rules_out))
 }
 
 /// Why a linked finding does not count, if it does not.
@@ -31,17 +49,23 @@ pub fn find_flaw(state: &State, finding: &Finding) -> Option<&'static str> {
 }
 
 pub fn ruling_findings(state: &State, id: HypothesisId) -> Vec<&Finding> {
-    list_counted(state, id, true)
+    list_rulings(state, id).map(|link| link.finding).collect()
+}
+
+/// The links that rule the hypothesis out, and still count.
+pub(super) fn list_rulings(
+    state: &State,
+    id: HypothesisId,
+) -> impl Iterator<Item = FindingLink<'_>> {
+    list_links(state, id).filter(move |link| {
+        link.rules_out && link.dispute.is_none() && find_flaw(state, link.finding).is_none()
+    })
 }
 
 /// They are never a passed test, because nobody said beforehand what would refute the hypothesis.
 pub fn backing_findings(state: &State, id: HypothesisId) -> Vec<&Finding> {
-    list_counted(state, id, false)
-}
-
-fn list_counted(state: &State, id: HypothesisId, rules_out: bool) -> Vec<&Finding> {
-    let linked = linked_findings(state, id).filter(|(_, kind)| *kind == rules_out);
-    linked.map(|(finding, _)| finding).filter(|found| find_flaw(state, found).is_none()).collect()
+    let support = list_links(state, id).filter(|link| !link.rules_out).map(|link| link.finding);
+    support.filter(|finding| find_flaw(state, finding).is_none()).collect()
 }
 
 /// Why the hypothesis is ruled out, as Markdown that ends with a citation.

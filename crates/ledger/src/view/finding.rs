@@ -31,7 +31,7 @@ pub struct FindingRow {
     pub absence: Option<Absence>,
 }
 
-/// A finding in full, attributed to its stream rather than a person.
+/// A finding in full. [`ClaimContext`](super::claim_context::ClaimContext) names its author.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingView {
     pub id: FindingId,

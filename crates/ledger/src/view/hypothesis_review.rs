@@ -2,9 +2,10 @@
 
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId, QuestionId};
-use crate::rules::{self, CausalRole, TestResult};
-use crate::state::{Finding, Hypothesis, Refuter, State};
-use crate::text::Prose;
+use crate::rules::{self, CausalRole, FindingLink, TestResult};
+use crate::state::{Hypothesis, Refuter, State};
+use crate::steps::Step;
+use crate::text::{Prose, one_line, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -22,6 +23,20 @@ pub struct HypothesisReview {
     /// Without those that are shown as steps.
     #[serde(default)]
     pub findings: Vec<LinkedFinding>,
+    /// For a card that is shown without the evidence of its steps.
+    #[serde(default)]
+    pub steps: Vec<StepLine>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct StepLine {
+    /// The role.
+    pub label: String,
+    pub text: Prose,
+    pub finding: Option<FindingId>,
+    /// Whether the finding was retracted.
+    pub is_retracted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +47,8 @@ pub struct LinkedFinding {
     pub rules_out: bool,
     /// Why it does not count.
     pub flaw: Option<String>,
+    #[serde(default)]
+    pub is_retracted: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,21 +73,43 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
     let contribution = state.attribute(Some(hypothesis.id.into()), Attribute::ContributingFactor);
     let count = rules::count_tests(state, hypothesis);
     let steps = state.steps(hypothesis.id);
-    let linked = rules::linked_findings(state, hypothesis.id).filter(|(finding, rules_out)| {
-        *rules_out || steps.iter().all(|step| step.finding != Some(finding.id))
+    let linked = rules::list_links(state, hypothesis.id).filter(|link| {
+        link.rules_out || steps.iter().all(|step| step.finding != Some(link.finding.id))
     });
-    let describe = |(finding, rules_out): (&Finding, bool)| LinkedFinding {
-        id: finding.id,
-        text: Prose(finding.text.clone()),
-        rules_out,
-        flaw: rules::find_flaw(state, finding).map(str::to_owned),
-    };
     let has_caveat = count.consistent > 0 || count.passed == 0 && count.findings > 0;
     HypothesisReview {
-        findings: linked.map(describe).collect(),
+        findings: linked.map(|link| describe_link(state, link)).collect(),
+        steps: steps.iter().map(|step| describe_step(state, step)).collect(),
         role,
         contribution: role.and(contribution).map(|text| Prose(text.to_owned())),
         caveat: (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.to_string()),
         tests: hypothesis.refuters.iter().map(review_test).collect(),
+    }
+}
+
+fn describe_link(state: &State, link: FindingLink<'_>) -> LinkedFinding {
+    let FindingLink { finding, rules_out, dispute, .. } = link;
+    let dispute = dispute.map(|dispute| {
+        format!("The hypothesis was reopened: {}", one_line(&dispute.text, usize::MAX))
+    });
+    LinkedFinding {
+        id: finding.id,
+        text: Prose(finding.text.clone()),
+        rules_out,
+        flaw: rules::find_flaw(state, finding).map(str::to_owned).or(dispute),
+        is_retracted: state.retraction_of(finding.id).is_some(),
+    }
+}
+
+fn describe_step(state: &State, step: &Step) -> StepLine {
+    let text = match step.finding.and_then(|id| state.findings.get(&id)) {
+        Some(finding) if step.text.is_empty() => skip_cited_lines(&finding.text),
+        _ => &step.text,
+    };
+    StepLine {
+        label: step.role.label().to_owned(),
+        text: Prose(text.to_owned()),
+        finding: step.finding,
+        is_retracted: step.finding.is_some_and(|id| state.retraction_of(id).is_some()),
     }
 }

@@ -1,0 +1,183 @@
+//! What any page needs in order to list or record a finding. Its texts are plain and finished, so
+//! that a page can show them without the incident's state.
+
+use crate::actor::Names;
+use crate::id::{ActorId, FindingId, HypothesisId, StreamKey};
+use crate::rules::{self, DismissalKind, SupportConflict};
+use crate::state::{Hypothesis, State};
+use crate::text::{one_line, skip_cited_lines};
+use crate::view::hypothesis_board::hypothesis_summaries;
+use crate::view::steps::main_hypothesis;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Enough for two sentences. A longer side ends in an ellipsis.
+const MAX_SIDE_CHARS: usize = 300;
+/// A list of options is as wide as its longest text.
+const MAX_CHOICE_CHARS: usize = 70;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ClaimContext {
+    /// Grouped, because every page carries them and few authors have many findings.
+    authors: Vec<Author>,
+    /// In the order of their IDs, so that a list does not move while someone chooses from it.
+    pub hypotheses: Vec<HypothesisChoice>,
+    /// The hypothesis that a step joins unless another is chosen.
+    pub main: Option<HypothesisId>,
+    pub conflicts: Vec<ConflictRow>,
+}
+
+/// A member, and their findings in one stream.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Author {
+    pub name: String,
+    /// The stream's name.
+    pub stream: String,
+    /// Sorted.
+    findings: Vec<FindingId>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct HypothesisChoice {
+    pub id: HypothesisId,
+    /// Such as `H-2 (Ruled out): The disks are slow`.
+    pub label: String,
+    /// The label of its [`DismissalKind`], if it is dismissed.
+    pub dismissal: Option<String>,
+}
+
+/// A [`SupportConflict`] with both sides in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ConflictRow {
+    pub hypothesis: HypothesisId,
+    /// Such as `F-4 supports H-2, which was ruled out`.
+    pub headline: String,
+    /// The hypothesis, each supporting finding, then the reason for the dismissal.
+    pub sides: Vec<ConflictSide>,
+    /// The name of the command that makes the hypothesis a possible cause again.
+    pub reopen_label: String,
+    /// The name of the command that confirms the dismissal.
+    pub keep_label: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ConflictSide {
+    /// Such as `F-4 by Ben`.
+    pub label: String,
+    pub text: String,
+}
+
+impl ClaimContext {
+    pub fn new(state: &State, names: &Names) -> Self {
+        let conflicts = rules::list_support_conflicts(state);
+        Self {
+            authors: list_authors(state, names),
+            hypotheses: list_choices(state),
+            main: main_hypothesis(state),
+            conflicts: conflicts.iter().map(|one| ConflictRow::new(state, names, one)).collect(),
+        }
+    }
+
+    pub fn find_author(&self, id: FindingId) -> Option<&Author> {
+        self.authors.iter().find(|author| author.findings.binary_search(&id).is_ok())
+    }
+}
+
+impl ConflictRow {
+    pub fn new(state: &State, names: &Names, conflict: &SupportConflict<'_>) -> Self {
+        let SupportConflict { hypothesis, dismissal, .. } = *conflict;
+        let id = hypothesis.id;
+        let mut sides = vec![ConflictSide::new(id.to_string(), &hypothesis.text)];
+        for finding in &conflict.findings {
+            let label = format!("{} by {}", finding.id, find_name(names, &finding.recorded.by));
+            sides.push(ConflictSide::new(label, skip_cited_lines(&finding.text)));
+        }
+        let dismisser = find_name(names, &dismissal.stamp.by);
+        let label = format!("Why {dismisser} {}", describe_act(dismissal.kind));
+        let reason = explain_dismissal(state, hypothesis, dismissal.kind);
+        sides.extend(reason.map(|reason| ConflictSide::new(label, &reason)));
+        Self {
+            hypothesis: id,
+            headline: conflict.describe(),
+            sides,
+            reopen_label: name_reopening(id, dismissal.kind),
+            keep_label: format!("Keep it {}", dismissal.kind.label()),
+        }
+    }
+}
+
+impl ConflictSide {
+    fn new(label: String, markdown: &str) -> Self {
+        Self { label, text: one_line(markdown, MAX_SIDE_CHARS) }
+    }
+}
+
+/// A retraction is final, so a retracted hypothesis returns under a new ID.
+pub fn name_reopening(id: HypothesisId, kind: DismissalKind) -> String {
+    match kind {
+        DismissalKind::RuledOut | DismissalKind::Superseded => format!("Reopen {id}"),
+        DismissalKind::Retracted => format!("Propose {id} again"),
+    }
+}
+
+fn describe_act(kind: DismissalKind) -> &'static str {
+    match kind {
+        DismissalKind::RuledOut => "ruled it out",
+        DismissalKind::Superseded => "superseded it",
+        DismissalKind::Retracted => "retracted it",
+    }
+}
+
+/// In Markdown.
+fn explain_dismissal(
+    state: &State,
+    hypothesis: &Hypothesis,
+    kind: DismissalKind,
+) -> Option<String> {
+    match kind {
+        DismissalKind::RuledOut => rules::explain_ruling_out(state, hypothesis),
+        DismissalKind::Retracted => Some(state.retraction_of(hypothesis.id)?.why.clone()),
+        DismissalKind::Superseded => {
+            let successor = state.hypotheses.get(&state.superseded_by(hypothesis.id)?)?;
+            Some(format!("{} replaces it: {}", successor.id, successor.text))
+        }
+    }
+}
+
+fn list_authors(state: &State, names: &Names) -> Vec<Author> {
+    let mut groups: BTreeMap<(&ActorId, &StreamKey), Vec<FindingId>> = BTreeMap::new();
+    for finding in state.findings.values() {
+        groups.entry((&finding.recorded.by, &finding.stream)).or_default().push(finding.id);
+    }
+    let to_author = |((actor, key), findings): ((&ActorId, &StreamKey), Vec<FindingId>)| Author {
+        name: find_name(names, actor).to_owned(),
+        stream: state.stream(key).map_or(&key.0, |stream| &stream.name).clone(),
+        findings,
+    };
+    groups.into_iter().map(to_author).collect()
+}
+
+fn list_choices(state: &State) -> Vec<HypothesisChoice> {
+    let mut choices = Vec::new();
+    for summary in hypothesis_summaries(state) {
+        let Some(hypothesis) = state.hypotheses.get(&summary.id) else { continue };
+        let dismissal = rules::find_dismissal(state, hypothesis);
+        let title = evidence::display::shorten(&summary.title, MAX_CHOICE_CHARS);
+        choices.push(HypothesisChoice {
+            id: summary.id,
+            label: format!("{} ({}): {title}", summary.id, summary.label(state)),
+            dismissal: dismissal.map(|dismissal| dismissal.kind.label().to_owned()),
+        });
+    }
+    choices.sort_by_key(|choice| choice.id);
+    choices
+}
+
+fn find_name<'a>(names: &'a Names, actor: &'a ActorId) -> &'a str {
+    names.0.get(actor).map_or(&actor.0, |known| &known.name)
+}

@@ -1,0 +1,92 @@
+//! What each finding means for the hypotheses, and the findings that none of them lists.
+
+use crate::id::FindingId;
+use crate::rules::{self, list_links};
+use crate::state::State;
+use crate::text::{headline, skip_cited_lines};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// About two lines of a row. The finding's chip opens the whole text.
+const MAX_TEXT_CHARS: usize = 160;
+
+/// A finding that is neither a step of a hypothesis nor linked to one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct OtherFinding {
+    pub id: FindingId,
+    /// Plain text.
+    pub text: String,
+    pub is_retracted: bool,
+    /// The results that it gave to tests, as in [`list_uses`].
+    pub uses: Vec<String>,
+}
+
+/// For example, `Cause in H-1`, `Rules out H-2` and `Supports H-3 (ruled out)`.
+pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
+    let mut uses = Vec::new();
+    for (hypothesis_id, hypothesis) in &state.hypotheses {
+        let step = state.steps(*hypothesis_id).into_iter().find(|step| step.finding == Some(id));
+        let link = list_links(state, *hypothesis_id).find(|link| link.finding.id == id);
+        let support = match (step, link) {
+            (_, Some(link)) if link.rules_out => {
+                let remark = if link.dispute.is_some() { " (disputed)" } else { "" };
+                uses.push(format!("Rules out {hypothesis_id}{remark}"));
+                continue;
+            }
+            (Some(step), _) => format!("{} in {hypothesis_id}", step.role.label()),
+            (None, Some(_)) => format!("Supports {hypothesis_id}"),
+            (None, None) => continue,
+        };
+        uses.push(match rules::find_dismissal(state, hypothesis) {
+            Some(dismissal) => format!("{support} ({})", dismissal.kind.label()),
+            None => support,
+        });
+    }
+    for result in list_test_results(state, id) {
+        if !uses.contains(&result) {
+            uses.push(result);
+        }
+    }
+    uses
+}
+
+/// What the finding said as the answer to tests, such as `Does not rule out H-1`.
+fn list_test_results(state: &State, id: FindingId) -> Vec<String> {
+    use rules::TestResult::{Consistent, Disputed, Failed, Passed};
+
+    let describe = |question_id| {
+        let question = state.questions.get(question_id)?;
+        let hypothesis = state.hypotheses.get(&question.refutes?)?;
+        let answer = question.answers.iter().rfind(|answer| answer.finding == Some(id))?;
+        let test = hypothesis.refuters.iter().find(|test| test.question == question.id)?;
+        let result = test.looks.iter().find(|result| result.stamp.seq > answer.stamp.seq)?;
+        Some(match rules::test_result(state, hypothesis, result) {
+            Failed => format!("Rules out {}", hypothesis.id),
+            Passed | Consistent => format!("Does not rule out {}", hypothesis.id),
+            Disputed => format!("Disputed test of {}", hypothesis.id),
+            _ => format!("Inconclusive for {}", hypothesis.id),
+        })
+    };
+    let answered = state.findings.get(&id).into_iter().flat_map(|finding| &finding.answers);
+    answered.filter_map(describe).collect()
+}
+
+/// Newest first. Together with the steps and linked findings of the hypotheses, these are all the
+/// incident's findings.
+pub fn list_other_findings(state: &State) -> Vec<OtherFinding> {
+    let mut listed = BTreeSet::new();
+    for id in state.hypotheses.keys() {
+        listed.extend(state.steps(*id).into_iter().filter_map(|step| step.finding));
+        listed.extend(list_links(state, *id).map(|link| link.finding.id));
+    }
+    let others = state.findings.values().rev().filter(|finding| !listed.contains(&finding.id));
+    others
+        .map(|finding| OtherFinding {
+            id: finding.id,
+            text: headline(skip_cited_lines(&finding.text), MAX_TEXT_CHARS),
+            is_retracted: state.retraction_of(finding.id).is_some(),
+            uses: list_test_results(state, finding.id),
+        })
+        .collect()
+}
