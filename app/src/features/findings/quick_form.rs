@@ -23,19 +23,11 @@ const MAX_OPTION_CHARS: usize = 70;
 #[derive(Clone, Copy)]
 pub(crate) struct CurrentQuestion(pub(crate) Memo<Option<QuestionId>>);
 
-/// The unanswered question that the evidence was collected for or that is being worked on. Failing
-/// that, the only one that was waiting when the evidence was collected.
-pub(crate) fn suggest_question(
-    record: &EvidencePage,
-    current: Option<QuestionId>,
-) -> Option<QuestionId> {
-    let unanswered = || record.open.iter().filter(|row| is_unanswered(row));
-    let linked = [record.question.as_ref().map(|(id, _)| *id), current];
-    if linked.iter().any(Option::is_some) {
-        return linked.into_iter().flatten().find(|id| unanswered().any(|row| row.id == *id));
-    }
-    let mut waiting = unanswered().filter(|row| row.asked.at <= record.recorded.at);
-    waiting.next().filter(|_| waiting.next().is_none()).map(|row| row.id)
+/// The unanswered question that the evidence was collected for. Another is never a default, because
+/// an unrelated finding would answer it by accident.
+pub(crate) fn suggest_question(record: &EvidencePage) -> Option<QuestionId> {
+    let (id, _) = record.question.as_ref()?;
+    record.open.iter().find(|row| row.id == *id && is_unanswered(row)).map(|row| row.id)
 }
 
 fn is_unanswered(row: &QuestionRow) -> bool {
@@ -74,7 +66,7 @@ pub fn FindingForm(
     };
     let successes = count_successes(record);
     let name = scope_form_name("finding", evidence.into());
-    let meaning = render_meaning_fields(&name, false);
+    let meaning = render_meaning_fields(false);
     view! {
         <CommandForm action=record name>
             {hidden("stream", stream)}
@@ -149,7 +141,7 @@ fn QuestionChoice(
             hidden=move || open.read().is_empty()
             on:change=move |event| picked.set(Some(event_target_value(&event)))
         >
-            <option value="">"No question"</option>
+            <option value="">"Answers no question"</option>
             <For each=sorted key=|row| row.id children=render_option/>
         </select>
         <For each=move || chosen.get() key=|(id, _)| *id let((_, tested))>
