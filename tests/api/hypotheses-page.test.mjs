@@ -14,11 +14,21 @@ const room = await startPrometheusRoom(async (_, response) => {
 after(() => room.stop());
 const { call } = restClient(room.address, createToken(room.data, "Laptop", { user: "Ada" }), `/incidents/${room.slug}`);
 const readPage = async () => (await room.ada.get(`/i/${room.slug}/hypotheses`)).text();
+const window = { from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" };
+const runQuery = async (query) => (await call("/queries", { stream, query, ...window })).id;
+
+/** The page's own markup, without the data that it carries for the browser. */
+async function readMain(path = "/hypotheses") {
+  const page = await (await room.ada.get(`/i/${room.slug}${path}`)).text();
+  return page.match(/<main.*<\/main>/s)[0].replaceAll(/<!.*?>/g, "");
+}
+
+async function recordFinding(text, meaning, hypothesis) {
+  return call("/findings", { stream, text, evidence: [await runQuery("up")], meaning, hypothesis });
+}
 
 test("a hypothesis is still to test until it has passed a test", async () => {
   const readCard = async () => (await readPage()).match(/<section[^>]*aria-label="Still to test".*?<\/section>/s)?.[0];
-  const window = { from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" };
-  const runQuery = async (query) => (await call("/queries", { stream, query, ...window })).id;
 
   await call("/findings", { stream, text: "A broker is gone.", evidence: [await runQuery("up")], meaning: "cause", hypothesis: "A broker was stopped." });
   assert.match(await readCard(), /What would prove H-1 wrong\?/);
@@ -33,4 +43,64 @@ test("a hypothesis is still to test until it has passed a test", async () => {
   await call("/findings", { stream, text: "The scrapes are late.", evidence, meaning: "supports", hypothesis: "The network is slow." });
   assert.match(await readCard(), /The network is slow/);
   assert.doesNotMatch(await readCard(), /What would prove H-1/);
+});
+
+test("support for a ruled-out hypothesis is a warning, then a contradiction until it is reopened or kept", async () => {
+  const { new_hypothesis: hypothesis } = await recordFinding("The certificates are valid.", "rules_out", "A certificate expired.");
+  const readConflict = async (path) => (await readMain(path)).match(/<section[^>]*aria-label="Contradiction about.*?<\/section>/s)?.[0];
+
+  const { id, warnings } = await recordFinding("Handshakes fail.", "cause", hypothesis);
+  assert.match(warnings.join(), new RegExp(`${hypothesis} was ruled out`));
+  for (const path of ["", "/hypotheses"]) {
+    assert.match(await readConflict(path), /A certificate expired.*by Ada.*Handshakes fail.*The certificates are valid.*Reopen.*Keep it ruled out/s);
+  }
+
+  await room.ada.send("keep-dismissed", { slug: room.slug, hypothesis, findings: id, why: "They failed before, too." });
+  assert.equal(await readConflict(), undefined);
+
+  await recordFinding("The chain lacks its root.", "supports", hypothesis);
+  assert.match(await readConflict(), /The chain lacks its root/);
+  await call(`/items/${hypothesis}`, { dispute: "Only the leaf was checked." });
+  assert.equal(await readConflict(), undefined);
+  assert.match(await readMain(), /The hypothesis was reopened: Only the leaf was checked/);
+});
+
+test("the finding form preselects a question only if the query was run for it", async () => {
+  const { id: question } = await call("/questions", { stream, text: "Are all brokers up?" });
+  const readOption = async (evidence) => (await readMain(`/${evidence}`)).match(new RegExp(`<option value="${question}"[^>]*>`))[0];
+  assert.doesNotMatch(await readOption(await runQuery("up")), /selected/);
+  assert.match(await readOption((await call("/queries", { stream, query: "up", question, ...window })).id), /selected/);
+});
+
+test("every finding is on the page, whatever its meaning and whatever became of it and its hypothesis", async () => {
+  const retract = (claim) => call("/retractions", { claim, reason: "It overstates." });
+  const fates = {
+    open: async () => {},
+    "ruled out": (id) => recordFinding("It cannot be that.", "rules_out", id),
+    superseded: (id) => call(`/items/${id}`, { superseded_by: "H-1" }),
+    contributing: (id) => call(`/items/${id}`, { contributing_factor: "It made things worse." }),
+    retracted: retract,
+  };
+  // Ten steps in all, which is more than a hypothesis can have.
+  const meanings = ["supports", "trigger", "cause", "effect", "impact", "effect", undefined];
+  const evidence = [await runQuery("up")];
+  const expected = [];
+  for (const [fate, befall] of Object.entries(fates)) {
+    const { new_hypothesis: hypothesis } = await recordFinding("It could be that.", "supports", `A theory that is ${fate}.`);
+    await befall(hypothesis);
+    for (const isRetracted of [true, false]) {
+      for (const [index, meaning] of meanings.entries()) {
+        const text = `Fact ${"ABCDEFG"[index]} about the ${fate} theory is ${isRetracted ? "wrong" : "right"}`;
+        const { id } = await call("/findings", { stream, text, evidence, meaning, hypothesis: meaning && hypothesis });
+        if (isRetracted) await retract(id);
+        expected.push({ text, isRetracted });
+      }
+    }
+  }
+
+  const main = await readMain();
+  const struck = main.match(/<s>.*?<\/s>/gs).join();
+  assert.deepEqual(expected.filter(({ text }) => !main.includes(text)), []);
+  assert.deepEqual(expected.filter(({ text, isRetracted }) => struck.includes(text) !== isRetracted), []);
+  assert.match(main, /class="finding-author">Ada[^<]* · /);
 });

@@ -139,6 +139,17 @@ async function prepareCause() {
   return { hypothesis, rival, text: `The cause is ${hypothesis}.` };
 }
 
+async function prepareConflict() {
+  const hypothesis = await addHypothesis();
+  const link = async (kind) => {
+    const finding = await addFinding();
+    await send("add-meaning", { finding, "meaning[kind]": kind, "meaning[existing]": hypothesis });
+    return finding;
+  };
+  await link("rules_out");
+  return { hypothesis, findings: await link("supports"), why };
+}
+
 async function addFixedFinding() {
   const finding = await addFinding();
   await send("mend-finding", { finding, by: "a commit" });
@@ -207,9 +218,15 @@ const writes = [
   ["write-impact", { text: "Nobody is hurt." }, COORDINATOR],
   ["write-stand", { text: "We look." }, COORDINATOR],
   ["set-next-step", { text: "Roll back." }, COORDINATOR],
+  ["accept-drafts", { status: "We still look." }, COORDINATOR],
   ["show-kafka-views", { show: "true" }, COORDINATOR],
   ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["resolve-incident", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
+  ["end-solo-with-streams", {}, COORDINATOR],
+  ["undo-solo", {}, COORDINATOR.with(6, 409)],
+  ["invite", { role: "investigator", hours: "1", "streams[0]": "people" }, COORDINATOR],
+  ["hand-over-with-streams", { to: "nobody-here" }, COORDINATOR.with(6, 404)],
+  ["remove-member-with-streams", { member: async () => (await addAgent()).actor }, COORDINATOR],
   ["start-solo", {}, [401, 404, 403, 403, 403, 403, 409]],
   ["set-source-mode", { source: "prometheus", mode: "normal" }, COORDINATOR],
   ["lift-restrictions", { source: "prometheus" }, ADMINS],
@@ -291,6 +308,7 @@ const writes = [
   ["score-prediction", { prediction: () => create("seal-prediction", { stream: "people", text, about: "a dump" }), score: "not_decidable", why }, CONTRIBUTORS],
   ["note-contradiction", { text, sides: "E-1 E-2" }, CONTRIBUTORS],
   ["explain-with-evidence", { contradiction: () => create("note-contradiction", { text, sides: "E-1 E-2" }), text, evidence: "E-2" }, CONTRIBUTORS],
+  ["keep-dismissed", prepareConflict, CONTRIBUTORS],
   ["explain-contradiction", { contradiction: () => create("note-contradiction", { text, sides: "E-1 E-2" }), text }, CONTRIBUTORS],
   ["expect-effect", { action: addAction, ...effect }, CONTRIBUTORS],
   ["decide-action", { action: addAction, approve: "true" }, COORDINATOR],
@@ -301,6 +319,10 @@ const writes = [
   ["choose-metric", { action: addAction, ...effect }, CONTRIBUTORS],
   ["log-action", { text, outcome: "improved" }, CONTRIBUTORS],
   ["record-action", { text, outcome: "improved" }, CONTRIBUTORS],
+  ["add-action", { text, status: "proposed" }, CONTRIBUTORS],
+  ["review-action", { action: addAction, approve: "true" }, COORDINATOR],
+  ["assign-action", { action: addAction, assignee: "" }, COORDINATOR],
+  ["choose-chart", { action: addAction, chart: "query", ...effect }, CONTRIBUTORS],
   ["report-outcome", { action: addDoneAction, outcome: "worse" }, CONTRIBUTORS],
   ["edit-item", { item: addHypothesis, text: "Edited." }, CONTRIBUTORS],
   ["annotate-item", { item: addHypothesis, attribute: "contributing_factor", value: text }, CONTRIBUTORS],
@@ -344,11 +366,12 @@ const queries = [
   ["changes", "", MEMBERS],
   ["metrics", "stream=prometheus", OWNER],
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
-  ...["overview-page", "overview-steps", "overview-alert", "overview-first-screen", "ticket-template"].map((name) => [name, "", MEMBERS]),
+  ...["overview-page", "overview-steps", "overview-alert", "overview-first-screen", "wall", "ticket-template"].map((name) => [name, "", MEMBERS]),
   ["steps", "id=H-1", MEMBERS],
   ["steps-of-explanation", "", MEMBERS],
   ["hypothesis-board", "", MEMBERS],
   ["hypothesis-reviews", "", MEMBERS],
+  ["other-findings", "", MEMBERS],
   ["timeline-view", "", MEMBERS],
   ["file-report", "evidence=E-1", MEMBERS],
   ["file-links", "evidence=E-1", MEMBERS],
@@ -367,6 +390,7 @@ const queries = [
   ["navigation", "", MEMBERS],
   ["analysis", "name=leadership", MEMBERS],
   ["people", "", MEMBERS],
+  ["arrival", "", MEMBERS],
   ["colleagues", "", SIGNED_IN],
   ["firing-alerts", "", ACCOUNTS],
   ["personal-tokens", "", ACCOUNTS],
@@ -432,6 +456,7 @@ const reads = [
   ["/playbooks/rules.yml", MEMBERS_PAGE],
   ["/s/prometheus/findings.md", MEMBERS_PAGE],
   ["/brief", MEMBERS_PAGE],
+  ["/wall", MEMBERS_PAGE],
   ["/steps/H-1", MEMBERS_PAGE],
   ["/post-mortem?for=customer", MEMBERS_PAGE],
   ["/post-mortem.html?profile=management", MEMBERS_PAGE],

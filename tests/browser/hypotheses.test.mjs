@@ -86,7 +86,7 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await drawer.getByLabel("Meaning").selectOption("supports");
   await drawer.getByText("not a passed test").waitFor();
   await drawer.getByLabel("Meaning").selectOption("rules_out");
-  await drawer.getByRole("combobox", { name: "Hypothesis" }).fill("A saturated link");
+  await drawer.getByRole("textbox", { name: "New hypothesis" }).fill("A saturated link");
   await drawer.getByRole("button", { name: "Record finding" }).click();
   await drawer.getByText(/F-\d+ saved/).waitFor();
   await page.keyboard.press("Escape");
@@ -94,6 +94,42 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   assert.match(await ruledOut.innerText(), /A saturated link.*The network was idle\./s);
   await context.close();
   assert.deepEqual(complaints, []);
+});
+
+for (const javaScriptEnabled of [true, false]) {
+  test(`the finding form warns of a ruled-out hypothesis ${javaScriptEnabled ? "with" : "without"} JavaScript`, async () => {
+    const { context, page } = await openPage(browser, { javaScriptEnabled });
+    await demo.enter(context, "demo-metrics");
+    await page.goto(`${demo.address}/i/lock-convoy/E-55`);
+    const warning = page.getByText("This hypothesis was ruled out.");
+    const picker = page.getByRole("combobox", { name: "Hypothesis" });
+    await page.getByLabel("Meaning").selectOption("supports");
+    assert.equal(await warning.isVisible(), false);
+    await picker.selectOption("H-5");
+    assert.match(await picker.locator(":checked").textContent(), /^H-5 \(Ruled out\): Retry <storm>/);
+    await warning.waitFor();
+    await page.getByLabel("Meaning").selectOption("rules_out");
+    await warning.waitFor({ state: "hidden" });
+    await context.close();
+  });
+}
+
+test("support for a ruled-out hypothesis reaches the coordinator's overview, where it is reopened", async () => {
+  const lead = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
+  const { context, page } = await demo.open(browser, "demo-metrics", "/i/lock-convoy/E-55");
+  await page.getByRole("textbox", { name: "Finding" }).fill("Every batch is sent twice.");
+  await page.getByLabel("Meaning").selectOption("cause");
+  await page.getByRole("combobox", { name: "Hypothesis" }).selectOption("H-5");
+  await page.getByRole("button", { name: "Record finding" }).click();
+
+  const conflict = lead.page.getByRole("region", { name: "Contradiction about H-5" });
+  assert.match(await conflict.innerText(), /supports H-5, which was ruled out.*Retries double the load.*Every batch is sent twice.*F-16/s);
+  assert.deepEqual(await findBarriers(lead.page), []);
+  await conflict.getByRole("link", { name: "Reopen H-5" }).click();
+  await submitDialog(dialog(lead.page), "Reopen");
+  await conflict.waitFor({ state: "hidden" });
+  await Promise.all([context.close(), lead.context.close()]);
+  assert.deepEqual(lead.complaints, []);
 });
 
 test("the matrix works by keyboard and hides other ratings until the user rates", async () => {

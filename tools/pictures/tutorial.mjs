@@ -86,7 +86,7 @@ export const TUTORIAL = {
     await you.main.getByRole("article").getByText('"catalog"').first().waitFor({ state: "attached" });
     await you.fill(FINDING, "Catalog answers as fast as before.");
     await you.choose("Meaning", "Rules out", you.main);
-    await you.fill("Find or add a hypothesis", "The catalog release slowed the shop.");
+    await you.fill("New hypothesis", "The catalog release slowed the shop.");
     await recordFinding(you, "F-5");
     await you.click("Hypotheses", you.sidebar);
     await you.click("Mark as root cause");

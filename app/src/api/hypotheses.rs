@@ -12,6 +12,7 @@ use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::event::{Attribute, Observed, Rating, Relation};
 use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
+use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis_board::HypothesisBoard;
 use ledger::view::hypothesis_review::HypothesisReviews;
 use ledger::view::matrix::Matrix;
@@ -101,7 +102,7 @@ pub async fn look_for(
                 evidence.extend(ledger::rules::underlying_evidence(&state, finding, None));
                 if let Some(found) = state.findings.get(&finding).filter(|_| text.trim().is_empty())
                 {
-                    text = ledger::text::lead(&found.text, MAX_QUOTED_CHARS).to_owned();
+                    text = ledger::text::abridge(&found.text, MAX_QUOTED_CHARS);
                 }
                 if !ledger::text::citations(&text).contains(&(id, None)) {
                     text = format!("{} ({id})", text.trim_end());
@@ -193,6 +194,46 @@ pub async fn read_reviewed_board(
     Ok(Page { frame: snapshot.frame, view })
 }
 
+/// The findings that no hypothesis lists, as of `at` or now.
+#[server(prefix = "/rpc", endpoint = "other-findings", input = GetUrl, output = Text)]
+pub async fn load_other_findings(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Vec<OtherFinding>, ApiError> {
+    let state = super::load_snapshot(&slug, at).await?.state;
+    Ok(ledger::view::finding_uses::list_other_findings(&state))
+}
+
+/// Keeps a hypothesis ruled out, superseded or retracted although `findings` support it, by
+/// recording their conflict as an explained contradiction.
+#[server(prefix = "/rpc", endpoint = "keep-dismissed")]
+pub async fn keep_dismissed(
+    slug: Slug,
+    command_id: CommandId,
+    hypothesis: HypothesisId,
+    findings: String,
+    why: String,
+) -> Result<CommandResult, ApiError> {
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let existing = state.hypotheses.get(&hypothesis).ok_or(ApiError::Missing)?;
+    let Some(dismissal) = ledger::rules::find_dismissal(&state, existing) else {
+        return Err(invalid(&format!("keep {hypothesis} ruled out"), "it was reopened"));
+    };
+    let findings = parse_any_ids(&findings)?;
+    let named: Vec<_> = findings.iter().map(AnyId::to_string).collect();
+    let text = format!(
+        "{hypothesis} was {}, but is supported by {}.",
+        dismissal.kind.label(),
+        named.join(", ")
+    );
+    let sides = std::iter::once(hypothesis.into()).chain(findings).collect();
+    let batch = Batch::creating(Command::NoteContradiction { text, sides }, move |created| {
+        let AnyId::ContradictionId(contradiction) = created else { return Vec::new() };
+        vec![Command::ExplainContradiction { contradiction, text: why.clone() }]
+    });
+    execute(slug, command_id, batch).await
+}
+
 /// Changes the text and short title of a hypothesis or an action.
 #[server(prefix = "/rpc", endpoint = "edit-item")]
 pub async fn edit_item(
@@ -206,8 +247,8 @@ pub async fn edit_item(
     execute(slug, command_id, Batch::with_attributes(command, Some(item), values)).await
 }
 
-/// Disputes a test, gives a hypothesis a role, or merges a timeline entry. An empty `value` undoes
-/// a role or a merge.
+/// Disputes a test, reopens a hypothesis or gives it a role, or merges a timeline entry. An empty
+/// `value` undoes a role or a merge.
 #[server(prefix = "/rpc", endpoint = "annotate-item")]
 pub async fn annotate_item(
     slug: Slug,

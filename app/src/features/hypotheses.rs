@@ -6,5 +6,6 @@ pub(crate) mod matrix;
 mod matrix_scores;
 pub(crate) mod predictions;
 mod rating;
+mod reopening;
 pub(crate) mod summary;
 mod test_results;

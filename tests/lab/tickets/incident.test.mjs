@@ -73,7 +73,7 @@ async function investigate(page, act) {
     await act(card.getByRole("textbox", { name: "Finding", exact: true }), "fill", text);
     if (cite) await act(cite, "click");
     await act(card.getByLabel("Meaning"), "selectOption", meaning);
-    if (hypothesis) await act(card.getByLabel("Hypothesis"), "fill", hypothesis);
+    if (hypothesis) await act(card.getByLabel("New hypothesis"), "fill", hypothesis);
     const [response] = await Promise.all([page.waitForResponse(/record-finding/), press("Record finding", card)]);
     assert.ok(response.ok(), await response.text());
   }
@@ -86,7 +86,6 @@ async function investigate(page, act) {
   await page.getByText("First pass running").waitFor({ state: "detached" });
 
   await open(CODE);
-  await press("Investigate solo");
   const commit = await run(`show ${truth.culprit_commit}`);
   await record(commit, STEPS.cause, "cause", { cite: commit.getByRole("button", { name: /^Cite changes/ }).last(), hypothesis: CAUSE });
 

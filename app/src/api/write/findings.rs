@@ -24,6 +24,9 @@ use {
 #[serde(default)]
 pub struct MeaningForm {
     kind: String,
+    /// The ID of the hypothesis that was chosen from the list.
+    existing: String,
+    /// What was typed, which takes precedence over `existing`.
     hypothesis: String,
     at: String,
 }
@@ -45,7 +48,9 @@ impl MeaningForm {
             .and_then(|id| state.findings.get(&id))
             .map_or(text, |found| found.text.as_str());
         let times = state.anchor_times(time_context(now()?));
-        Meaning::new(&self.kind, &self.hypothesis, &self.at).add_to(
+        let hypothesis =
+            if self.hypothesis.trim().is_empty() { &self.existing } else { &self.hypothesis };
+        Meaning::new(&self.kind, hypothesis, &self.at).add_to(
             batch,
             (finding, text),
             &state,

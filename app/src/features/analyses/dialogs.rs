@@ -180,7 +180,7 @@ fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
             {fields}
             <TextAreaField name="text" label="Finding" value=text rows=6 required=true/>
             <p class="meta">{format!("Cites {cites}")}</p>
-            <div class="stack meaning">{render_meaning_fields("kafka-finding", false)}</div>
+            <div class="stack meaning">{render_meaning_fields(false)}</div>
         </DialogForm>
     };
     Some(Dialog::new("Record finding", form))

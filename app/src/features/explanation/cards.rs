@@ -2,9 +2,9 @@
 
 use crate::api::steps::load_steps;
 use crate::features::charts::refresh::keep_current;
-use crate::features::findings::meaning::render_unused_findings;
+use crate::features::findings::others::render_other_findings;
 use crate::features::hypotheses::list::{HypothesisList, Row, next_view, render_status};
-use crate::features::steps::list::render_chain;
+use crate::features::steps::list::render_chain_with_authors;
 use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -14,8 +14,9 @@ use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::HypothesisId;
 use ledger::rules::TestResult;
+use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis::NextQuestion;
-use ledger::view::hypothesis_board::HypothesisCard;
+use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};
 use ledger::view::hypothesis_review::HypothesisReviews;
 use ledger::view::steps::{StepsView, main_hypothesis};
 use leptos::prelude::*;
@@ -48,18 +49,20 @@ pub(super) fn Explanation(
     cards: Memo<Vec<HypothesisCard>>,
     reviews: Signal<HypothesisReviews>,
     next: Memo<Option<NextQuestion>>,
+    others: Vec<OtherFinding>,
 ) -> impl IntoView {
     let chips = expect_context::<StreamContext>().chips;
     let [open, settled] = [false, true].map(|is_settled| {
         Memo::new(move |_| {
-            let mut others = cards.get();
-            others.retain(|card| {
-                let has_role = reviews.read().get(&card.row.id).is_some_and(|it| it.role.is_some());
-                let is_done =
-                    has_role || card.status.is_eliminated() || card.row.cause_against.is_some();
+            let mut rest = cards.get();
+            rest.retain(|card| {
+                let role = reviews.read().get(&card.row.id).and_then(|review| review.role);
+                let is_done = role.is_some()
+                    || card.status.is_eliminated()
+                    || card.row.cause_against.is_some();
                 is_done == is_settled && Some(card.row.id) != featured.id.get()
             });
-            others
+            rest
         })
     });
     let story = move |id: HypothesisId| {
@@ -75,15 +78,15 @@ pub(super) fn Explanation(
         };
         view! {
             <header class="card-header"><h2>{status}</h2> {edit}</header>
-            <Row id cards reviews/>
-            {move || featured.steps.get().map(render_chain)}
+            <Row id cards reviews is_featured=true/>
+            {move || featured.steps.get().map(render_chain_with_authors)}
         }
     };
-    let no_story = move || {
-        let text = "Use your findings as steps, such as Cause or Impact.";
-        let is_empty = featured.id.read().is_none();
-        is_empty.then(|| empty_state(Icon::Flask, "No explanation yet", text, None))
-    };
+    let no_story =
+        move || featured.id.read().is_none().then(|| render_no_explanation(&reviews.read()));
+    let has_root_cause = Memo::new(move |_| {
+        cards.read().iter().any(|card| card.status == HypothesisStatus::RootCause)
+    });
     // The featured hypothesis, until it has passed a test.
     let unproven =
         Memo::new(move |_| featured.id.get().filter(|id| !has_passed_test(&reviews.read(), *id)));
@@ -106,7 +109,7 @@ pub(super) fn Explanation(
             <section class="card steps-in-full" aria-label="Explanation">
                 <For each=move || featured.id.get() key=|id| *id children=story/>
                 {no_story}
-                <Show when=move || page.can_write()>{render_unused_findings()}</Show>
+                {render_other_findings(page, others, has_root_cause)}
             </section>
             <div class="stack">
                 <Show when=has_work_left>
@@ -125,6 +128,18 @@ pub(super) fn Explanation(
         </div>
     }
     .into_any()
+}
+
+/// Points to the steps of hypotheses that are no longer candidates, so that nobody overlooks them.
+fn render_no_explanation(reviews: &HypothesisReviews) -> AnyView {
+    let with_steps = reviews.iter().filter(|(_, review)| !review.steps.is_empty());
+    let ids: Vec<_> = with_steps.map(|(id, _)| id.to_string()).collect();
+    if ids.is_empty() {
+        let text = "Link a finding to a hypothesis as its Trigger, Cause, Effect or Impact.";
+        return empty_state(Icon::Flask, "No explanation yet", text, None);
+    }
+    let text = format!("The steps so far are listed under {}.", ids.join(", "));
+    empty_state(Icon::Flask, "No explanation stands", &text, None)
 }
 
 fn has_passed_test(reviews: &HypothesisReviews, id: HypothesisId) -> bool {

@@ -1,8 +1,9 @@
 //! The hypotheses page and its tabs.
 
 use super::cards::{Explanation, Featured};
-use crate::api::hypotheses::read_reviewed_board;
+use crate::api::hypotheses::{load_other_findings, read_reviewed_board};
 use crate::api::steps::load_steps;
+use crate::features::findings::conflicts::render_conflicts;
 use crate::features::findings::contradictions::ContradictionList;
 use crate::features::findings::retractions::RetractionTable;
 use crate::features::hypotheses::list::HypothesisList;
@@ -22,6 +23,7 @@ use crate::ui::tabs::{TabPanel, Tabs};
 use api::error::ApiError;
 use api::records::Page;
 use ledger::id::StreamKey;
+use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis::HypothesesPage as PageData;
 use ledger::view::hypothesis_board::{
     HypothesisBoard, HypothesisCard, HypothesisStatus, hypothesis_board,
@@ -31,41 +33,54 @@ use ledger::view::matrix::Matrix;
 use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_params_map, use_query_map};
+use serde::{Deserialize, Serialize};
 
-/// The board, and the requested hypothesis with the steps that are shown.
-type Loaded = ((HypothesisBoard, Matrix, HypothesisReviews), String, Option<StepsView>);
+#[derive(Clone, Serialize, Deserialize)]
+struct Loaded {
+    board: HypothesisBoard,
+    matrix: Matrix,
+    reviews: HypothesisReviews,
+    /// The hypothesis that the URL names. Empty for the main one.
+    requested: String,
+    steps: Option<StepsView>,
+    others: Vec<OtherFinding>,
+}
 
 #[component]
 pub fn HypothesesPage() -> impl IntoView {
     let (slug, params, query) = (use_slug(), use_params_map(), use_query_map());
     let page = resource(
         move || (slug.get(), params.read().get("hypothesis").unwrap_or_default()),
-        move |(slug, id)| {
+        move |(slug, requested)| {
             let at = fetched_time(query);
             async move {
                 let Page { frame, view } = read_reviewed_board(slug.clone(), at).await?;
-                let steps = load_steps(slug, id.clone(), at).await?;
-                Ok::<Page<Loaded>, ApiError>(Page { frame, view: (view, id, steps) })
+                let (board, matrix, reviews) = view;
+                let steps = load_steps(slug.clone(), requested.clone(), at).await?;
+                let others = load_other_findings(slug, at).await?;
+                let view = Loaded { board, matrix, reviews, requested, steps, others };
+                Ok::<Page<Loaded>, ApiError>(Page { frame, view })
             }
         },
     );
     in_frame(page, || Tab::Hypotheses, render)
 }
 
-fn render(context: PageContext, ((board, matrix, reviews), requested, steps): Loaded) -> AnyView {
+fn render(context: PageContext, loaded: Loaded) -> AnyView {
+    let Loaded { board, matrix, reviews, requested, steps, others } = loaded;
     let me = context.me();
     let board = live_view(board, move |live| Some(hypothesis_board(&live.state, &live.names, &me)));
     let chips = Signal::from(Memo::new(move |_| board.read().page.chips.clone()));
     provide_context(StreamContext::new(context, StreamKey(String::new()), chips));
     let reviews = live_view(reviews, |live| Some(review_hypotheses(&live.state)));
     let featured = Featured::new(context, requested, steps);
-    let panels = build_panels(context, board, featured, matrix, reviews.into());
+    let panels = build_panels(context, board, featured, matrix, reviews.into(), others);
     let more = move || {
         let mut items = vec![MenuItem::link("Evidence matrix", "?view=matrix")];
         let dialogs = [
             ("Ask a question", "ask"),
             ("Add hunch", "new-hunch"),
-            ("Add prediction", "new-prediction"),
+            ("Predict a result", "new-prediction"),
         ];
         let dialogs = dialogs.map(|(text, name)| MenuItem::dialog(text, name, &[]));
         items.extend(dialogs.into_iter().filter(|_| context.can_write()));
@@ -82,6 +97,7 @@ fn render(context: PageContext, ((board, matrix, reviews), requested, steps): Lo
                     {more}
                 </div>
             </header>
+            {render_conflicts()}
             <div class="hypothesis-views"><Tabs label="Views" param="view" panels/></div>
         </main>
     }
@@ -95,6 +111,7 @@ fn build_panels(
     featured: Featured,
     matrix: Matrix,
     reviews: Signal<HypothesisReviews>,
+    others: Vec<OtherFinding>,
 ) -> Vec<TabPanel> {
     let page = Memo::new(move |_| board.read().page.clone());
     let count = |of: fn(&PageData) -> usize| Signal::derive(move || page.with(of));
@@ -106,8 +123,10 @@ fn build_panels(
         })
     });
     let next = Memo::new(move |_| page.read().next.clone());
-    let explanation =
-        move || view! { <Explanation page=context featured cards reviews next/> }.into_any();
+    let explanation = move || {
+        let others = others.clone();
+        view! { <Explanation page=context featured cards reviews next others/> }.into_any()
+    };
     let columns = Signal::stored(matrix.columns.len());
     let matrix =
         move || view! { <EvidenceMatrix context cards reviews initial=matrix.clone()/> }.into_any();

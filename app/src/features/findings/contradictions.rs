@@ -1,5 +1,6 @@
 //! Claims that cannot all be true. A contradiction stays open until it is explained.
 
+use crate::layout::claims::render_author;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -13,6 +14,7 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
+use ledger::id::AnyId;
 use ledger::view::chip::Chips;
 use ledger::view::contradiction::{ContradictionPage, ContradictionRow, Side};
 use ledger::view::hypothesis::HypothesesPage;
@@ -109,12 +111,13 @@ pub fn render_contradiction(row: ContradictionRow, chips: Signal<Chips>) -> AnyV
 }
 
 fn render_side(side: Side, chips: Signal<Chips>) -> AnyView {
+    let author = if let AnyId::FindingId(id) = side.id { Some(render_author(id)) } else { None };
     view! {
         <li class="row multiline">
             <Chip id=side.id chips/>
             <div class="grow">
                 <p><InlineProse text=side.says chips/></p>
-                <p class="meta">{side.stream.as_ref().map(stream_link)}</p>
+                <p class="cluster meta">{author} {side.stream.as_ref().map(stream_link)}</p>
                 {side.fallen.map(|retraction| render_retraction(retraction, chips))}
             </div>
         </li>

@@ -3,6 +3,7 @@
 use super::list::list_actions;
 use super::meaning::{OFFER, render_meanings};
 use super::retractions::render_save_trap;
+use crate::layout::claims::render_author;
 use crate::ui::absence::explain_absence;
 use crate::ui::cautions::render_supplier;
 use crate::ui::chip::chip_list;
@@ -82,6 +83,7 @@ fn render_actions(finding: &FindingView) -> Option<AnyView> {
 
 fn render_properties(finding: &FindingView, chips: Signal<Chips>) -> AnyView {
     let mut list = Properties::default();
+    list.add_view("Author", render_author(finding.id));
     list.add_view("Stream", stream_link(&finding.stream));
     list.add_time("Recorded", finding.at);
     if !finding.answers.is_empty() {
@@ -124,7 +126,7 @@ pub(crate) fn render_fix(fix: FixView, chips: Signal<Chips>) -> AnyView {
 fn render_versions(versions: Vec<EarlierText>, chips: Signal<Chips>) -> AnyView {
     let rows = versions.into_iter().rev().map(|EarlierText { text, until, why }| {
         let change = match why {
-            Amendment::Slip => "Typo corrected ",
+            Amendment::Slip => "Typo fixed ",
             Amendment::SharperReading => "Made more precise ",
         };
         view! { <p class="meta">{change} {short_time(until)}</p> <Prose text chips/> }

@@ -45,8 +45,7 @@ fn quote(state: &State, id: AnyId) -> Option<AnyView> {
 fn amend(finding: &Finding) -> Dialog {
     let (id, value) = (finding.id, finding.text.clone());
     let action = Submission::to::<AmendFinding>();
-    let options =
-        options(&[("slip", "Correct a typo"), ("sharper_reading", "Make it more precise")]);
+    let options = options(&[("slip", "Fix a typo"), ("sharper_reading", "Make it more precise")]);
     let form = view! {
         <DialogForm action name=format!("amend-{id}") submit="Amend">
             {hidden("finding", id)}
@@ -63,10 +62,10 @@ fn add_meaning(state: &State, id: FindingId) -> Option<Dialog> {
     let form = view! {
         <DialogForm action name=format!("meaning-{id}") submit="Save">
             {hidden("finding", id)} {claim}
-            <div class="stack meaning">{render_meaning_fields("meaning", true)}</div>
+            <div class="stack meaning">{render_meaning_fields(true)}</div>
         </DialogForm>
     };
-    Some(Dialog::new(format!("Meaning of {id}"), form))
+    Some(Dialog::new(format!("Link {id} to a hypothesis"), form))
 }
 
 fn add_reasoning(finding: &Finding) -> Dialog {

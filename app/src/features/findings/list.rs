@@ -1,6 +1,7 @@
 //! Findings as rows with a menu.
 
 use super::meaning::{OFFER, render_meanings};
+use crate::layout::claims::render_author;
 use crate::live::live_view;
 use crate::ui::absence::render_absence_status;
 use crate::ui::cautions::render_supplier;
@@ -60,7 +61,8 @@ fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
         <li class="row multiline" id=id.to_string()>
             <Chip id chips/>
             <div class="grow">
-                {title} <p class="excerpt">{text}</p> <p class="cluster meta">{meta}</p>
+                {title} <p class="excerpt">{text}</p>
+                <p class="cluster meta">{render_author(id)} {meta}</p>
             </div>
             {menu(&format!("Actions for {id}"), actions)}
         </li>

@@ -1,6 +1,6 @@
 //! Dialogs for hypotheses, ratings and predictions.
 
-use super::rating;
+use super::{rating, reopening};
 use crate::api::hypotheses::{
     AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch, ProposeCause,
     ProposeHypothesis, RateEvidence, RelateHypothesis,
@@ -17,8 +17,9 @@ use crate::ui::submission::Submission;
 use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
 use ledger::rules::{HypothesisState, passed_tests, root_causes, state_of, was_tested};
 use ledger::state::{Hypothesis, State};
-use ledger::text::one_line;
+use ledger::text::{escape_markdown, one_line};
 use ledger::view::hypothesis_board::hypothesis_summaries;
+use ledger::view::titles::derive_title;
 use leptos::prelude::*;
 
 const TEST_SUGGESTIONS: [&str; 4] = [
@@ -29,7 +30,7 @@ const TEST_SUGGESTIONS: [&str; 4] = [
 ];
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let (state, page) = (request.state, request.page);
+    let state = request.state;
     let item = request.parse::<HypothesisId>("item").and_then(|id| state.hypotheses.get(&id));
     let item: Option<&Hypothesis> = item.map(AsRef::as_ref);
     Some(match request.name {
@@ -38,8 +39,10 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "edit-hypothesis" => {
             edit_text(state, item?.id.into(), "Possible cause", item?.text.clone())
         }
-        "add-test" => add_test(page, item?.id),
+        "add-test" => add_test(request, item?.id),
         "rule-out" => rule_out(item?),
+        "reopen" => reopening::reopen(request, item?)?,
+        "keep-dismissed" => reopening::keep(request, item?)?,
         "root-cause" => mark_root_cause(state, item?),
         "contributing-factor" => mark_contributing(item?.id),
         "supersede" => supersede(state, item?.id),
@@ -55,7 +58,9 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 }
 
 fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
-    let (title, page) = ("New hypothesis", request.page);
+    let title = "New hypothesis";
+    let page = request.page;
+    let stream = suggest_stream(request);
     if request.state.streams.is_empty() {
         let next = dialog_button("Add a stream", "button", "add-stream", &[]);
         return prerequisite(title, "A hypothesis needs a stream to test it.", next);
@@ -71,14 +76,22 @@ fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
         <DialogForm action name submit="Add hypothesis">
             {hidden("hunch", id)}
             <TextAreaField name="text" label="Possible cause" value=text rows=2 required=true/>
-            <TestFields page/>
+            <TestFields page stream/>
         </DialogForm>
     };
     Dialog::new(title, form)
 }
 
+/// A test is usually a query, so this prefers a stream with a source, and the user's own first.
+fn suggest_stream(request: &DialogRequest<'_>) -> String {
+    let me = request.page.me();
+    let mut with_source = request.state.streams.iter().filter(|stream| stream.source.is_some());
+    let own = with_source.clone().find(|stream| stream.owner.as_ref() == Some(&me));
+    own.or_else(|| with_source.next()).map(|stream| stream.key.0.clone()).unwrap_or_default()
+}
+
 #[component]
-fn TestFields(page: PageContext) -> impl IntoView {
+fn TestFields(page: PageContext, stream: String) -> impl IntoView {
     view! {
         <label class="field">
             <b>"Refuted if (required)"</b>
@@ -93,7 +106,7 @@ fn TestFields(page: PageContext) -> impl IntoView {
         <datalist id="test-suggestions">
             {TEST_SUGGESTIONS.map(|text| view! { <option value=text></option> })}
         </datalist>
-        <SelectField name="stream" label="Tested by" options=stream_choices(page)/>
+        <SelectField name="stream" label="Tested by" options=stream_choices(page) value=stream/>
         <details>
             <summary>"More options"</summary>
             <div class="stack">
@@ -130,11 +143,13 @@ pub(crate) fn edit_text(state: &State, id: AnyId, label: &'static str, text: Str
     Dialog::new(format!("Edit {id}"), form)
 }
 
-fn add_test(page: PageContext, id: HypothesisId) -> Dialog {
+fn add_test(request: &DialogRequest<'_>, id: HypothesisId) -> Dialog {
+    let page = request.page;
+    let stream = suggest_stream(request);
     let action = Submission::to::<AddRefuter>();
     let form = view! {
         <DialogForm action name=format!("test-{id}") submit="Add test">
-            {hidden("hypothesis", id)} <TestFields page/>
+            {hidden("hypothesis", id)} <TestFields page stream/>
         </DialogForm>
     };
     Dialog::new(format!("Add a test for {id}"), form)
@@ -177,7 +192,9 @@ fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
             );
         }
     }
-    let text = format!("Root cause ({id}): {}", hypothesis.text);
+    let title_of_steps = derive_title(state, hypothesis).map(|title| escape_markdown(&title));
+    let text =
+        format!("Root cause ({id}): {}", title_of_steps.as_ref().unwrap_or(&hypothesis.text));
     let others: Vec<_> = root_causes(state).iter().map(|cause| cause.id.to_string()).collect();
     let others = (!others.is_empty()).then(|| {
         notice(Tone::Info, format!("This adds a root cause besides {}.", others.join(", ")))
@@ -327,7 +344,7 @@ fn predict(request: &DialogRequest<'_>) -> Dialog {
             <SelectField name="stream" label="Stream" options=streams/>
         </DialogForm>
     };
-    Dialog::new("New prediction", form)
+    Dialog::new("Predict a result", form)
 }
 
 fn score(request: &DialogRequest<'_>, id: PredictionId) -> Option<Dialog> {

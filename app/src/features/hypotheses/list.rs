@@ -99,11 +99,18 @@ pub(crate) fn Row(
     id: HypothesisId,
     cards: Memo<Vec<HypothesisCard>>,
     reviews: Signal<HypothesisReviews>,
+    /// Leaves out the steps, which follow the row with their evidence.
+    #[prop(optional)]
+    is_featured: bool,
 ) -> impl IntoView {
     let context = expect_context::<StreamContext>();
     let current = Memo::new(move |_| {
         let card = cards.read().iter().find(|card| card.row.id == id).cloned()?;
-        Some((card, reviews.read().get(&id).cloned().unwrap_or_default()))
+        let mut review = reviews.read().get(&id).cloned().unwrap_or_default();
+        if is_featured {
+            review.steps.clear();
+        }
+        Some((card, review))
     });
     move || {
         let (card, review) = current.get()?;
@@ -125,22 +132,37 @@ pub(crate) fn render_row(
         _ => "row hypothesis",
     };
     let has_buttons = matches!(status, HypothesisStatus::Leading | HypothesisStatus::Hunch);
-    let is_open = !has_buttons && review.role.is_none() && status > HypothesisStatus::Leading;
-    let rule_out = (can_write && is_open && !status.is_eliminated())
-        .then(|| dialog_button("Rule out", "link", "rule-out", &[("item", &id.to_string())]));
+    let shortcuts = if can_write && review.role.is_none() { list_shortcuts(status) } else { &[] };
+    let shortcuts = shortcuts.iter().map(|(text, class, dialog)| {
+        dialog_button(text, class, dialog, &[("item", &id.to_string())])
+    });
     view! {
         <article class=class id=id.to_string() aria-label=id.to_string()>
             {id_chip(id)}
             <div>
                 {render_statement(card, review, chips)}
                 {(can_write && has_buttons).then(|| render_buttons(card))}
-                {rule_out}
+                <div class="cluster">{shortcuts.collect_view()}</div>
             </div>
             {render_tests(card, review, chips, can_write)}
             {can_write.then(|| render_menu(card, review))}
         </article>
     }
     .into_any()
+}
+
+/// The label, class and dialog of the likely next steps, for a row without the decision buttons.
+fn list_shortcuts(
+    status: HypothesisStatus,
+) -> &'static [(&'static str, &'static str, &'static str)] {
+    use HypothesisStatus::{Active, Contradicted, Inconclusive, RootCause, Untested};
+    const RULE_OUT: (&str, &str, &str) = ("Rule out", "link", "rule-out");
+    match status {
+        RootCause => &[("Add action", "button", "new-action")],
+        Active => &[("Mark as root cause", "link", "root-cause"), RULE_OUT],
+        Contradicted | Inconclusive | Untested => &[RULE_OUT],
+        _ => &[],
+    }
 }
 
 fn render_statement(
@@ -189,6 +211,7 @@ fn decisions(status: HypothesisStatus) -> &'static [(&'static str, &'static str)
     match status {
         HypothesisStatus::Hunch => &[("Add a test", "new-hypothesis")],
         HypothesisStatus::RootCause => &[RULE_OUT],
+        HypothesisStatus::RuledOut => &[("Reopen", "reopen")],
         _ if status.is_eliminated() => &[],
         _ => &[("Mark as root cause", "root-cause"), RULE_OUT],
     }
@@ -229,7 +252,7 @@ fn render_menu(card: &HypothesisCard, review: &HypothesisReview) -> AnyView {
         items.extend(card.row.demoted.is_none().then(|| item("Mark as trigger only", "demote")));
         items.extend([
             item("Add a test", "add-test"),
-            item("Add a prediction", "new-prediction"),
+            item("Predict a result", "new-prediction"),
             item("Link to another hypothesis", "relate"),
         ]);
     }

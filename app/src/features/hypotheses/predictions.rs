@@ -46,7 +46,7 @@ pub(crate) fn Predictions(page: Memo<HypothesesPage>) -> impl IntoView {
         <div class="card-footer">
             <span class="meta grow">{move || predictions.with(describe_hit_rates)}</span>
             <Show when=move || !context.reads_only.get()>
-                {dialog_button("Add prediction", "button", "new-prediction", &[])}
+                {dialog_button("Predict a result", "button", "new-prediction", &[])}
             </Show>
         </div>
     }

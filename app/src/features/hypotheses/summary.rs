@@ -6,7 +6,7 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use ledger::id::HypothesisId;
-use ledger::text::lead;
+use ledger::text::abridge;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
 use leptos::prelude::*;
 
@@ -45,7 +45,7 @@ fn render_row(
     remark: Option<String>,
 ) -> AnyView {
     if !row.status.is_best() {
-        let title = lead(&row.title, MAX_OTHER_TITLE_CHARS).to_owned();
+        let title = abridge(&row.title, MAX_OTHER_TITLE_CHARS);
         let label = match remark.filter(|_| row.status != HypothesisStatus::Contradicted) {
             Some(role) => status(Tone::Neutral, Icon::Ring, &role),
             None => status_label(row.status),

@@ -1,5 +1,6 @@
 //! The tests of a hypothesis and their results.
 
+use crate::layout::claims::render_origin;
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -7,11 +8,13 @@ use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use crate::ui::stream_context::StreamContext;
+use ledger::id::{AnyId, FindingId};
 use ledger::rules::{TestOutcome, TestResult};
+use ledger::text::Prose;
 use ledger::view::chip::Chips;
 use ledger::view::hypothesis::{RefuterCheckRow, RefuterRow};
 use ledger::view::hypothesis_board::HypothesisCard;
-use ledger::view::hypothesis_review::{HypothesisReview, LinkedFinding, TestReview};
+use ledger::view::hypothesis_review::{HypothesisReview, LinkedFinding, StepLine, TestReview};
 use leptos::prelude::*;
 
 /// The test's own page lists all of its evidence.
@@ -24,8 +27,8 @@ pub(super) fn render_tests(
     can_write: bool,
 ) -> AnyView {
     let can_write = can_write && card.row.fallen.is_none();
-    let mut rows: Vec<_> =
-        review.findings.iter().map(|linked| render_finding(linked, chips)).collect();
+    let mut rows: Vec<_> = review.steps.iter().map(|step| render_step(step, chips)).collect();
+    rows.extend(review.findings.iter().map(|linked| render_finding(linked, chips)));
     for test in &card.row.refuters {
         let TestReview { results, dispute, .. } =
             review.tests.get(&test.question).cloned().unwrap_or_default();
@@ -62,9 +65,34 @@ fn render_finding(linked: &LinkedFinding, chips: Signal<Chips>) -> AnyView {
         None => status(Tone::Neutral, Icon::Equal, "Supports"),
     };
     let flaw = linked.flaw.clone().map(|text| view! { <div class="meta">{text}</div> });
-    let text = checked_inline(linked.text.clone(), &[linked.id.into()], chips);
+    let text = render_claim(linked.text.clone(), Some(linked.id), linked.is_retracted, chips);
     view! { <li>{label} <div>{text} {flaw}</div> <span>{chip_list([linked.id], chips)}</span></li> }
         .into_any()
+}
+
+fn render_step(step: &StepLine, chips: Signal<Chips>) -> AnyView {
+    let label = if step.is_retracted {
+        status(Tone::Warning, Icon::Undo, "Retracted")
+    } else {
+        status(Tone::Neutral, Icon::Dot, &step.label)
+    };
+    let text = render_claim(step.text.clone(), step.finding, step.is_retracted, chips);
+    view! { <li>{label} <div>{text}</div> <span>{chip_list(step.finding, chips)}</span></li> }
+        .into_any()
+}
+
+/// The text of a finding or step, then its author.
+fn render_claim(
+    text: Prose,
+    finding: Option<FindingId>,
+    is_retracted: bool,
+    chips: Signal<Chips>,
+) -> AnyView {
+    let mut text = checked_inline(text, finding.map(AnyId::from).as_slice(), chips);
+    if is_retracted {
+        text = view! { <s>{text}</s> }.into_any();
+    }
+    view! { {text} " " {finding.map(render_origin)} }.into_any()
 }
 
 /// A statement gets a prefix, so that it cannot be mistaken for something that was observed.
@@ -85,7 +113,8 @@ fn render_pending(test: &RefuterRow, chips: Signal<Chips>, can_write: bool) -> A
         )
     } else if test.open {
         let context = use_context::<StreamContext>();
-        let is_mine = context.is_some_and(|it| it.me.read().owns.contains(&test.stream.key));
+        let is_mine =
+            context.is_some_and(|context| context.me.read().owns.contains(&test.stream.key));
         let sent = format!("Not answered yet. Sent to {}.", test.stream.name);
         (status(Tone::Unknown, Icon::Clock, "Pending"), if is_mine { String::new() } else { sent })
     } else {

@@ -3,13 +3,15 @@
 use crate::features::charts::inline::inline_chart;
 use crate::features::hypotheses::summary::status_badge;
 use crate::features::timeline::strip::{format_day, format_time};
+use crate::layout::claims::render_origin;
 use crate::ui::cautions::{render_retraction_flag, render_suppliers};
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_inline;
 use crate::ui::status::{Tone, status};
-use ledger::view::chip::Chips;
+use ledger::id::FindingId;
+use ledger::view::chip::{Chips, ItemStatus};
 use ledger::view::steps::{StepRow, StepsView};
 use leptos::prelude::*;
 
@@ -26,17 +28,30 @@ pub(crate) fn render_steps(view: StepsView, button: AnyView) -> AnyView {
     .into_any()
 }
 
-pub(crate) fn render_chain(StepsView { steps, chips, .. }: StepsView) -> AnyView {
+pub(crate) fn render_chain(view: StepsView) -> AnyView {
+    render_list(view, |_| ().into_any())
+}
+
+pub(crate) fn render_chain_with_authors(view: StepsView) -> AnyView {
+    render_list(view, render_origin)
+}
+
+/// `credit` follows the ID of a step's finding.
+fn render_list(view: StepsView, credit: fn(FindingId) -> AnyView) -> AnyView {
+    let StepsView { steps, chips, .. } = view;
     let chips = Signal::stored(chips);
     let mut days = steps.iter().filter_map(|step| Some(step.occurred?.at.day()));
     let has_days = days.next().is_some_and(|first| days.any(|day| day != first));
-    view! {
-        <ol class="chain">{steps.into_iter().map(|step| render_step(step, has_days, chips)).collect_view()}</ol>
-    }
-    .into_any()
+    let rows = steps.into_iter().map(|step| render_step(step, has_days, chips, credit));
+    view! { <ol class="chain">{rows.collect_view()}</ol> }.into_any()
 }
 
-fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>) -> AnyView {
+fn render_step(
+    step: StepRow,
+    has_days: bool,
+    chips: Signal<Chips>,
+    credit: fn(FindingId) -> AnyView,
+) -> AnyView {
     let cites = Vec::from_iter(step.source);
     let is_proven = !step.is_flagged && !step.proof.is_empty();
     let time = step.occurred.map(|time| {
@@ -54,10 +69,17 @@ fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>) -> AnyView {
     };
     let inferred = step.is_inferred.then(|| status(Tone::Unknown, Icon::Ask, "Inferred"));
     let is_unproven = !is_proven || step.is_inferred;
+    let finding_status =
+        step.finding.and_then(|id| Some(chips.read_untracked().get(&id.into())?.standing));
+    let mut text = checked_inline(step.text, &cites, chips);
+    if finding_status == Some(ItemStatus::Fallen) {
+        text = view! { <s>{text}</s> }.into_any();
+    }
+    let credit = step.finding.map(credit);
     view! {
         <li class:unproven=is_unproven>
             <div class="chain-role"><b>{step.label}</b> " " {time}</div>
-            <p>{checked_inline(step.text, &cites, chips)} " " {chip_list(step.finding, chips)} " " {inferred}</p>
+            <p>{text} " " {chip_list(step.finding, chips)} {credit} " " {inferred}</p>
             {proof}
         </li>
     }

@@ -24,7 +24,7 @@ fn record_finding(request: &DialogRequest<'_>) -> Dialog {
             <TextAreaField name="text" label="Finding" value=text required=true/>
             <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
             <SelectField name="stream" label="Stream" options=streams value=stream/>
-            <div class="stack meaning">{render_meaning_fields(FINDING, false)}</div>
+            <div class="stack meaning">{render_meaning_fields(false)}</div>
         </DialogForm>
     };
     Dialog::new("Record finding", form)

@@ -1,0 +1,77 @@
+//! The findings that no hypothesis lists, so that the hypotheses page shows every finding.
+
+use super::meaning::OFFER;
+use crate::layout::claims::render_origin;
+use crate::live::live_view;
+use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show};
+use crate::ui::status::{Tone, status};
+use ledger::view::finding_uses::{OtherFinding, list_other_findings};
+use leptos::prelude::*;
+
+/// More rows would push the page's other cards out of view on a narrow screen.
+const MAX_UNFOLDED: usize = 6;
+
+/// Shows the newest and folds the rest. Once `is_settled`, all are folded.
+pub(crate) fn render_other_findings(
+    page: PageContext,
+    initial: Vec<OtherFinding>,
+    is_settled: Memo<bool>,
+) -> AnyView {
+    let all = live_view(initial, |live| Some(list_other_findings(&live.state)));
+    let unfolded = move || if is_settled.get() { 0 } else { MAX_UNFOLDED };
+    let newest = move || all.get().into_iter().take(unfolded());
+    let folded = move || all.get().into_iter().skip(unfolded());
+    let summary = move || {
+        let count = folded().len();
+        let kind = if is_settled.get() { "other" } else { "older" };
+        format!("{count} {kind} {}", if count == 1 { "finding" } else { "findings" })
+    };
+    let row = move |finding| render_row(page, finding);
+    let has_newest = move || newest().next().is_some();
+    let has_folded = move || folded().next().is_some();
+    view! {
+        <Show when=has_newest>
+            <h3 class="group-header">"Other findings"</h3>
+            <ul><For each=newest key=name_row children=row/></ul>
+        </Show>
+        <Show when=has_folded>
+            <details class="other-findings">
+                <summary>{summary}</summary>
+                <ul><For each=folded key=name_row children=row/></ul>
+            </details>
+        </Show>
+    }
+    .into_any()
+}
+
+/// The key includes what the row shows, so that a change redraws it.
+fn name_row(finding: &OtherFinding) -> String {
+    let OtherFinding { id, text, is_retracted, uses, .. } = finding;
+    format!("{id} {is_retracted} {} {text}", uses.concat())
+}
+
+fn render_row(page: PageContext, finding: OtherFinding) -> AnyView {
+    let OtherFinding { id, text, is_retracted, uses, .. } = finding;
+    let (text, remark) = if is_retracted {
+        (view! { <s>{text}</s> }.into_any(), status(Tone::Danger, Icon::Undo, "Retracted"))
+    } else {
+        (text.into_any(), view! { <span>{uses.join(", ")}</span> }.into_any())
+    };
+    let offer = move || {
+        let can_link = !is_retracted && page.can_write();
+        can_link.then(|| dialog_button(OFFER, "link", "add-meaning", &[("item", &id.to_string())]))
+    };
+    view! {
+        <li class="row multiline">
+            {id_chip(id)}
+            <div class="grow">
+                <p>{text}</p> <p class="cluster meta">{render_origin(id)} {remark} {offer}</p>
+            </div>
+        </li>
+    }
+    .into_any()
+}
