@@ -86,11 +86,13 @@ test("one dialog records and measures an action, whose metric then has one answe
   await room.enter(context, room.ada);
   await page.goto(`${room.address}/i/${slug}`);
   await page.goto(await page.locator("a", { hasText: "Add action" }).first().evaluate((link) => link.href));
-  await page.getByLabel("What was done?").fill("Restart");
+  await page.getByLabel("Describe the action").fill("Restart");
+  await page.getByLabel("Already done").check();
   await page.getByLabel("Time (UTC)").fill(iso(RESTART));
-  await page.getByLabel("Metric to watch").fill(QUERY);
+  await page.getByLabel("Metric to watch").selectOption("query");
+  await page.getByLabel("PromQL").fill(QUERY);
   await page.getByLabel("It should").selectOption("down");
-  await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Log action" }).click()]);
+  await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Add action" }).click()]);
   const { outcome, change } = await effect("A-2");
   assert.equal(outcome, "no_effect");
   assert.match(change, /^the median did not change/);
@@ -114,7 +116,8 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   };
   const measure = () => Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Measure", exact: true }).click()]);
   await follow("/timeline", "Measure effect");
-  await page.getByLabel("Metric to watch").fill(QUERY);
+  await page.getByLabel("Metric to watch").selectOption("query");
+  await page.getByLabel("PromQL").fill(QUERY);
   await page.getByLabel("It should").selectOption("down");
   await measure();
   assert.equal((await effect("A-1")).outcome, "improved");
@@ -127,7 +130,7 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   assert.deepEqual((await effect("A-1")).after.window, { from: iso(ROLLBACK), to: iso(ROLLBACK + 300) });
 
   await page.goto(`${room.address}/i/${slug}`);
-  assert.doesNotMatch(await page.locator("body").innerText(), /Inbox|Coordinator|Thread dumps|Open questions/);
+  assert.doesNotMatch(await page.locator("body").innerText(), /Inbox|Coordinator|Thread dumps|Who is doing what/);
   const readStatuses = async () => (await (await room.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
   assert.deepEqual(await readStatuses(), []);
   await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Accept current status" }).click()]);
