@@ -1,6 +1,8 @@
-// Placement, focus and keyboard handling for menus, tabs and dialogs.
+// Placement, focus and keyboard handling for menus, tabs, dialogs and toasts.
 
 const MARGIN = 8;
+/** No event reports that a field has moved. This is short enough to look immediate. */
+const TOAST_CHECK_MS = 100;
 const FIELDS = "input:not([type=hidden], [readonly]), textarea, select";
 
 /**
@@ -51,6 +53,38 @@ export function removeUnlessEdited(dialog) {
   if (isEdited || dialog.querySelector("[role=alert]")) return false;
   dialog.remove();
   return true;
+}
+
+/**
+ * Lifts the toasts to the lowest place where they cover no form field.
+ * @param {HTMLElement} region
+ */
+function placeToasts(region) {
+  region.style.marginBottom = "";
+  const toast = region.getBoundingClientRect();
+  if (toast.height === 0) return;
+  const fields = findAll(region.closest("dialog") ?? document, `${FIELDS}, [contenteditable]`)
+    .map((field) => field.getBoundingClientRect())
+    .filter(({ left, right }) => left < toast.right && right > toast.left)
+    .sort((upper, lower) => lower.bottom - upper.bottom);
+  let bottom = toast.bottom;
+  for (const field of fields) {
+    if (field.top < bottom && field.bottom > bottom - toast.height) bottom = field.top - MARGIN;
+  }
+  // If fields fill the screen, the toast must still be read.
+  if (bottom >= toast.height) region.style.marginBottom = `${toast.bottom - bottom}px`;
+}
+
+/**
+ * Keeps the toasts off the form fields, also when the page changes or scrolls.
+ * @param {HTMLElement} region
+ */
+export function keepOffFields(region) {
+  const timer = setInterval(() => {
+    placeToasts(region);
+    if (!region.isConnected || region.childElementCount === 0) clearInterval(timer);
+  }, TOAST_CHECK_MS);
+  requestAnimationFrame(() => placeToasts(region));
 }
 
 /** @param {string} text */
@@ -147,4 +181,8 @@ export function installWidgets() {
   for (const kind of ["pointerdown", "focusin"]) document.addEventListener(kind, closeOtherMenus);
   document.addEventListener("click", handleClick);
   document.addEventListener("keydown", handleKey);
+  document.addEventListener("submit", ({ target }) => {
+    // A menu of options would cover the result.
+    if (target instanceof Element && target.closest(".query-form")) findOpenMenus().forEach(closeMenu);
+  });
 }

@@ -16,6 +16,8 @@ extern "C" {
     pub(crate) fn show_beside(popup: &Element, anchor: &Element);
     #[wasm_bindgen(js_name = removeUnlessEdited)]
     pub(crate) fn remove_unless_edited(dialog: &Element) -> bool;
+    #[wasm_bindgen(js_name = keepOffFields)]
+    pub(crate) fn keep_off_fields(region: &Element);
     #[wasm_bindgen(js_name = copyText)]
     pub(crate) fn copy_text(text: &str) -> js_sys::Promise;
     #[wasm_bindgen(js_name = setTheme)]

@@ -1,10 +1,11 @@
-//! Brief confirmations at the bottom of the page.
+//! Brief confirmations at the bottom of the page, or just above the form fields there.
 
 use super::dialog::Overlays;
 use super::icon::{Icon, icon};
 use super::reactive::effect;
 use crate::live::Live;
 use ledger::id::{AnyId, Slug};
+use leptos::html;
 use leptos::prelude::*;
 use std::time::Duration;
 
@@ -93,7 +94,16 @@ pub(crate) fn render_toasts(is_in_drawer: bool) -> AnyView {
             </div>
         })
     };
-    view! { <div class="toast-region" role="status">{toast}</div> }.into_any()
+    let region = NodeRef::<html::Div>::new();
+    effect(move |_| {
+        drawer.track();
+        if let Some(region) = region.get()
+            && toasts.0.read().is_some()
+        {
+            super::dom::keep_off_fields(&region);
+        }
+    });
+    view! { <div class="toast-region" role="status" node_ref=region>{toast}</div> }.into_any()
 }
 
 /// Includes the time of a timeline entry, so that a misread time is noticed at once.
