@@ -2,7 +2,8 @@
 
 use crate::features::query::history::render_runs;
 use crate::features::questions::forms::QuestionForms;
-use crate::features::questions::row::resolution_label;
+use crate::features::questions::row::{render_status, resolution_label};
+use crate::layout::navigation::use_question_status;
 use crate::live::live_view;
 use crate::ui::chip::Chip;
 use crate::ui::dialog::dialog_button;
@@ -20,26 +21,40 @@ use ledger::id::QuestionId;
 use ledger::text::one_line;
 use ledger::view::chip::Chips;
 use ledger::view::question::{AnswerView, QuestionPage, QuestionRow, QuestionState};
+use ledger::view::question_status::{StatusKind, list_verdicts};
 use leptos::prelude::*;
 
 pub fn render_question_page(page: QuestionPage, context: StreamContext) -> AnyView {
     let (row, chips) = (page.row, context.chips);
     let (id, text) = (row.id, row.text.clone());
-    let (properties, expected) = (render_properties(&row, chips), render_expected(&row, chips));
+    let expected = render_expected(&row, chips);
+    let properties = {
+        let row = row.clone();
+        move || render_properties(&row, chips)
+    };
     // A test is worded as an observation, which must not be mistaken for a fact.
     let test = (row.refutes.is_some() && !text.0.ends_with('?'))
         .then(|| view! { <p class="meta">"Check whether:"</p> });
+    let find_status = use_question_status(id);
+    // While the dispute is open, the status gives its reason.
     let dispute = live_view(None, move |live| {
-        Some(live.state.dispute(id).map(|dispute| one_line(&dispute.text, usize::MAX)))
+        let is_open = live.state.is_open(live.state.questions.get(&id)?);
+        let dispute = if is_open { None } else { live.state.dispute(id) };
+        Some(dispute.map(|dispute| one_line(&dispute.text, usize::MAX)))
     });
+    let verdicts = live_view(Vec::new(), move |live| Some(list_verdicts(&live.state, id)));
     let dispute = move || Some(notice(Tone::Warning, ("A result was disputed: ", dispute.get()?)));
-    let answers = page.answers.into_iter().map(|answer| render_answer(id, answer, chips));
+    let answers = page.answers.into_iter().enumerate().map(|(index, answer)| {
+        let verdict = move || Some(view! { <p><b>{verdicts.read().get(index)?.clone()}</b></p> });
+        render_answer(id, verdict.into_any(), answer, chips)
+    });
     let runs = page.chain.map(|chain| {
         let rows = render_runs(std::iter::once(chain.latest).chain(chain.earlier).collect(), chips);
         render_section("Queries", view! { <div class="item-list scroll-box">{rows}</div> })
     });
     view! {
         <div class="stack">
+            {move || find_status().map(render_status)}
             <div class="claim">{test} <Prose text chips/></div>
             {properties}
             {dispute}
@@ -61,9 +76,13 @@ fn render_properties(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
         (_, None) => "Not answered yet".to_owned(),
     };
     let mut list = Properties::default();
-    list.add("Status", state);
-    if let QuestionState::Closed { why, .. } = &row.state {
-        list.add("Reason", why);
+    // A verdict, dispute or withdrawal is shown above the question instead.
+    let status = use_question_status(row.id)().map(|status| status.kind);
+    if status.is_none() || (row.is_closed() && status != Some(StatusKind::Withdrawn)) {
+        list.add("Status", state);
+        if let QuestionState::Closed { why, .. } = &row.state {
+            list.add("Reason", why);
+        }
     }
     if let Some(id) = row.refutes {
         let text = move || Some(chips.read().get(&id.into())?.text.clone());
@@ -94,9 +113,15 @@ fn render_expected(row: &QuestionRow, chips: Signal<Chips>) -> Option<AnyView> {
         .then(|| render_section("Expected answers", (rows.collect_view(), add)))
 }
 
-fn render_answer(question: QuestionId, answer: AnswerView, chips: Signal<Chips>) -> AnyView {
+fn render_answer(
+    question: QuestionId,
+    verdict: AnyView,
+    answer: AnswerView,
+    chips: Signal<Chips>,
+) -> AnyView {
     let AnswerView { by, finding, text, evidence } = answer;
     let content = view! {
+        {verdict}
         <p class="meta">{by.by.name} ", " {short_time(by.at)}</p>
         {(!text.0.is_empty()).then(|| checked_prose(text, &[question.into()], chips))}
         {finding.map(|id| render_item_list(&[id.into()], chips))}

@@ -1,7 +1,7 @@
-//! Dialogs for asking, answering, reassigning and closing questions.
+//! Dialogs for asking, answering, reassigning, closing and withdrawing questions.
 
-use super::row::resolution_label;
-use crate::api::hypotheses::LookFor;
+use super::row::{render_status, resolution_label};
+use crate::api::hypotheses::{AnnotateItem, LookFor};
 use crate::api::write::{AnswerQuestion, AskQuestion, CloseQuestion, ReassignQuestion};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{
@@ -16,9 +16,8 @@ use ledger::event::QuestionEnd;
 use ledger::id::{HypothesisId, QuestionId};
 use ledger::state::{Hypothesis, Question};
 use ledger::text::one_line;
+use ledger::view::question_status::find_status;
 use leptos::prelude::*;
-
-const MAX_QUOTE_CHARS: usize = 500;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let build: fn(&DialogRequest<'_>, &Question) -> Dialog = match request.name {
@@ -26,6 +25,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "answer" => answer,
         "reassign" => reassign,
         "close-question" => close,
+        "withdraw-question" => withdraw,
         _ => return None,
     };
     let id: QuestionId = request.parse("item")?;
@@ -62,7 +62,7 @@ fn ask(request: &DialogRequest<'_>) -> AnyView {
 /// The question's text, and its ID as a form field.
 fn render_subject(question: &Question) -> AnyView {
     let prefix = question.refutes.map(|_| "Check whether: ");
-    let text = one_line(&question.text, MAX_QUOTE_CHARS);
+    let text = one_line(&question.text, usize::MAX);
     view! { {hidden("question", question.id)} <p class="prose">{prefix} {text}</p> }.into_any()
 }
 
@@ -77,10 +77,14 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     } else {
         Submission::to::<AnswerQuestion>()
     };
-    let latest = state
-        .evidence
-        .values()
-        .rfind(|record| record.question == Some(id) && record.executed_at().is_some());
+    // A disputed answer must not be repeated with the same evidence by default.
+    let disputed = state.dispute(id).map_or(0, |dispute| dispute.stamp.seq);
+    let latest = state.evidence.values().rfind(|record| {
+        record.question == Some(id)
+            && record.executed_at().is_some()
+            && record.recorded.seq > disputed
+    });
+    let status = find_status(state, request.names, question).map(render_status);
     let value = request
         .param("evidence")
         .map(str::to_owned)
@@ -92,6 +96,7 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     let form = view! {
         <DialogForm action name=format!("answer-{id}") submit="Answer">
             {subject}
+            {status}
             <TextAreaField name="text" label="Answer" rows=2/>
             {number_hints()}
             {verdict}
@@ -102,7 +107,7 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
 }
 
 fn render_verdict_with_claim(hypothesis: &Hypothesis) -> AnyView {
-    let claim = format!("{}: {}", hypothesis.id, one_line(&hypothesis.text, MAX_QUOTE_CHARS));
+    let claim = format!("{}: {}", hypothesis.id, one_line(&hypothesis.text, usize::MAX));
     view! { {render_verdict(hypothesis.id)} <p class="meta">{claim}</p> }.into_any()
 }
 
@@ -135,9 +140,9 @@ fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     Dialog::new(format!("Reassign {id}"), form)
 }
 
-fn close(_: &DialogRequest<'_>, question: &Question) -> Dialog {
+fn close(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     let (id, subject) = (question.id, render_subject(question));
-    let is_unanswered = question.answers.is_empty();
+    let is_unanswered = request.state.is_open(question);
     let options: Vec<_> = [
         ("answered", QuestionEnd::Answered),
         ("unproven", QuestionEnd::Unproven),
@@ -147,11 +152,17 @@ fn close(_: &DialogRequest<'_>, question: &Question) -> Dialog {
     .filter(|(_, resolution)| !is_unanswered || *resolution != QuestionEnd::Answered)
     .map(|(value, resolution)| (value.to_owned(), resolution_label(resolution).to_owned()))
     .collect();
+    let withdraw = request.state.is_open(question).then(|| {
+        let item = id.to_string();
+        let text = "No longer needed? Withdraw it";
+        view! { <p>{dialog_button(text, "link", "withdraw-question", &[("item", &item)])}</p> }
+    });
     let action = Submission::to::<CloseQuestion>();
     let form = view! {
         <DialogForm action name=format!("close-{id}") submit="Close question">
             {subject}
             <RadioGroup name="how" label="Resolution" options value="answered"/>
+            {withdraw}
             <TextAreaField
                 name="why"
                 label="Reason"
@@ -161,4 +172,19 @@ fn close(_: &DialogRequest<'_>, question: &Question) -> Dialog {
         </DialogForm>
     };
     Dialog::new(format!("Close {id}"), form)
+}
+
+fn withdraw(_: &DialogRequest<'_>, question: &Question) -> Dialog {
+    let id = question.id;
+    let text = one_line(&question.text, usize::MAX);
+    let action = Submission::to::<AnnotateItem>();
+    let form = view! {
+        <DialogForm action name=format!("withdraw-{id}") submit="Withdraw">
+            {hidden("item", id)}
+            {hidden("attribute", "withdrawn")}
+            <p class="prose">{text}</p>
+            <TextField name="value" label="Reason" value="No longer needed." required=true/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Withdraw {id}"), form)
 }

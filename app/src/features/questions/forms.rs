@@ -25,9 +25,6 @@ pub(super) fn list_actions(page: PageContext, row: &QuestionRow) -> Vec<MenuItem
             &[("question", &id.to_string())],
         ));
     }
-    if me.asks.contains(stream) {
-        items.push(MenuItem::link("Run a query", page.path(&format!("s/{stream}?q={id}"))));
-    }
     if is_open {
         items.push(MenuItem::item_dialog("Answer…", "answer", id));
     }
@@ -39,8 +36,25 @@ pub(super) fn list_actions(page: PageContext, row: &QuestionRow) -> Vec<MenuItem
     }
     if owns || me.coordinates || row.asked.by.is_me {
         items.push(MenuItem::item_dialog("Close question…", "close-question", id));
+        if !matches!(row.state, QuestionState::Answered { .. }) {
+            items.push(MenuItem::item_dialog("Withdraw…", "withdraw-question", id));
+        }
     }
     items
+}
+
+/// Opens the question's stream, where a finding on the result can answer it.
+pub(super) fn render_query_link(
+    page: PageContext,
+    row: &QuestionRow,
+    class: &'static str,
+) -> Option<AnyView> {
+    let stream = &row.stream.key;
+    if row.is_closed() || !page.can_write() || !page.header.read().me.asks.contains(stream) {
+        return None;
+    }
+    let href = page.path(&format!("s/{stream}?q={}", row.id));
+    Some(view! { <a class=class href=href>"Run a query"</a> }.into_any())
 }
 
 /// The buttons on a question's own page.
@@ -55,6 +69,7 @@ pub fn QuestionForms(
         let answer = can_add(page)
             .then(|| dialog_button("Answer", "button", "answer", &[("item", &id.to_string())]));
         let actions = menu(&format!("Actions for {id}"), list_actions(page, &row));
-        Some(view! { <div class="cluster">{answer} {actions}</div> })
+        let query = render_query_link(page, &row, "button");
+        Some(view! { <div class="cluster">{query} {answer} {actions}</div> })
     }
 }

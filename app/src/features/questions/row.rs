@@ -1,8 +1,10 @@
 //! A question in a list.
 
-use super::forms::list_actions;
+use super::forms::{list_actions, render_query_link};
+use crate::layout::navigation::use_question_status;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::icon::Icon;
+use crate::ui::list::CollectView;
 use crate::ui::menu::menu;
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
@@ -11,6 +13,7 @@ use crate::ui::time::use_clock;
 use ledger::event::QuestionEnd;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
+use ledger::view::question_status::{QuestionStatus, StatusKind};
 use leptos::prelude::*;
 
 const UNREAD_WARNING_SECS: i64 = 5 * 60;
@@ -24,7 +27,17 @@ pub(crate) fn render_question(
 ) -> AnyView {
     let actions =
         page.map(|page| menu(&format!("Actions for {}", row.id), list_actions(page, &row)));
-    let progress = render_progress(&row, chips);
+    let query = page.and_then(|page| render_query_link(page, &row, "link"));
+    let find_status = use_question_status(row.id);
+    let verdict = move || find_status().map(render_status);
+    let progress = {
+        let row = row.clone();
+        move || match (find_status(), &row.state) {
+            (None, _) | (_, QuestionState::Taken) => render_progress(&row, chips),
+            (Some(_), QuestionState::Answered { finding }) => chip_list(*finding, chips),
+            (Some(_), _) => ().into_any(),
+        }
+    };
     let prefix = reads_as_fact(&row).then_some("Check whether: ");
     let (clock, asked) = (use_clock(), row.asked.at);
     let age = move || format_age(clock.get().secs() - asked.secs());
@@ -33,15 +46,35 @@ pub(crate) fn render_question(
         <li class="row multiline question" aria-current=is_selected.then_some("true")>
             {id_chip(row.id)}
             <div class="grow">
+                {verdict}
                 <p class="question-text">{prefix} <InlineProse text=row.text chips/></p>
                 <p class="cluster meta">
                     <span>{row.stream.name} " · " {age}</span>
                     {tests}
                     {progress}
+                    {query}
                 </p>
             </div>
             {actions}
         </li>
+    }
+    .into_any()
+}
+
+/// A test's verdict, or a dispute with its reason and the earlier answer.
+pub(crate) fn render_status(question: QuestionStatus) -> AnyView {
+    let (tone, symbol) = match question.kind {
+        StatusKind::RulesOut => (Tone::Danger, Icon::Stop),
+        StatusKind::Stands => (Tone::Success, Icon::Ok),
+        StatusKind::Disputed => (Tone::Warning, Icon::Warn),
+        StatusKind::Withdrawn => (Tone::Neutral, Icon::Undo),
+        _ => (Tone::Unknown, Icon::Ask),
+    };
+    let details = question.details.into_iter().map(|line| view! { <p class="meta">{line}</p> });
+    view! {
+        <div class="question-status">
+            {status(tone, symbol, &question.label)} {details.collect_view()}
+        </div>
     }
     .into_any()
 }

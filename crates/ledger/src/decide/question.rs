@@ -2,9 +2,12 @@
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, broad_question};
-use crate::event::{Event, QuestionEnd};
+use crate::command::Command;
+use crate::event::{Attribute, Event, QuestionEnd};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
+use crate::may::{Act, may};
 use crate::refusal::{Refusal, RefusalKind};
+use crate::state::{Question, State};
 use evidence::time::Window;
 
 /// `concerns` holds the optional component and metric.
@@ -111,6 +114,37 @@ pub(super) fn close(
         QuestionEnd::Answered | QuestionEnd::Unproven | QuestionEnd::CouldNotLook => {}
     }
     Ok(Event::QuestionClosed { question, how, why }.into())
+}
+
+/// Closes a question that needs no answer any more. Whoever may close it may withdraw it.
+pub(super) fn withdraw(
+    context: &Context<'_>,
+    question: QuestionId,
+    why: &str,
+) -> Result<Vec<Event>, Refusal> {
+    let how = QuestionEnd::Unproven;
+    let closing = Command::CloseQuestion { question, how, why: String::new() };
+    may(context.state, context.permit.actor(), Act::Write(&closing))?;
+    if !context.state.is_open(context.open_question(question)?) {
+        return Err(context.conflict(format!("{question} has an answer"), "Close it instead."));
+    }
+    let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
+    let mark = Event::AttributeSet {
+        item: Some(question.into()),
+        attribute: Attribute::Withdrawn,
+        value: "yes".to_owned(),
+        cites: Vec::new(),
+    };
+    Ok(vec![Event::QuestionClosed { question, how, why }, mark])
+}
+
+impl State {
+    /// Whether a question was closed because it needs no answer. A later dispute undoes that.
+    pub fn is_withdrawn(&self, question: &Question) -> bool {
+        let mark = self.authored_attribute(Some(question.id.into()), Attribute::Withdrawn);
+        let closed = question.closed.as_ref().map(|(stamp, ..)| stamp);
+        closed.zip(mark).is_some_and(|(closed, mark)| closed.seq < mark.stamp.seq)
+    }
 }
 
 impl Context<'_> {

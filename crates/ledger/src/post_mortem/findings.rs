@@ -178,6 +178,9 @@ pub(super) fn list_unknowns(state: &State) -> Vec<Block> {
 
 fn describe_unanswered(state: &State, question: &Question) -> Option<[String; 3]> {
     let status = match &question.closed {
+        Some((.., why)) if state.is_withdrawn(question) => {
+            format!("Withdrawn: {}", single_line(why))
+        }
         Some((_, QuestionEnd::Unproven, why)) => format!("Inconclusive: {}", single_line(why)),
         Some((_, QuestionEnd::CouldNotLook, why)) => {
             format!("Could not check: {}", single_line(why))

@@ -1,0 +1,137 @@
+//! Says where a question stands, verdict first.
+//!
+//! The verdict of a test is worded by what it means for the hypothesis. If Max answers "yes" to a
+//! test of H-2, the status is `Rules out H-2`. After Carla disputes that, it is `Disputed by Carla`,
+//! with her reason and Max's answer, until the test is answered again.
+
+use crate::actor::Names;
+use crate::event::Observed;
+use crate::id::{HypothesisId, QuestionId};
+use crate::rules::{HypothesisState, TestResult, state_of, test_result};
+use crate::state::{Answer, Hypothesis, Question, RefuterTest, State};
+use crate::text::one_line;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct QuestionStatus {
+    pub id: QuestionId,
+    pub kind: StatusKind,
+    pub label: String,
+    /// Lines of plain text.
+    pub details: Vec<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum StatusKind {
+    RulesOut,
+    Stands,
+    Inconclusive,
+    Disputed,
+    Withdrawn,
+}
+
+pub fn list_statuses(state: &State, names: &Names) -> Vec<QuestionStatus> {
+    state.questions.values().filter_map(|question| find_status(state, names, question)).collect()
+}
+
+/// `None` unless the question is withdrawn, or is a test that has a result.
+pub fn find_status(state: &State, names: &Names, question: &Question) -> Option<QuestionStatus> {
+    let build = |kind, label, details| QuestionStatus { id: question.id, kind, label, details };
+    if state.is_withdrawn(question) {
+        let reason = question.closed.iter().map(|(.., why)| one_line(why, usize::MAX)).collect();
+        return Some(build(StatusKind::Withdrawn, "Withdrawn".to_owned(), reason));
+    }
+    let (hypothesis, results) = find_results(state, question)?;
+    let latest = results.last()?;
+    if let Some(dispute) = state.dispute(question.id)
+        && latest.stamp.seq < dispute.stamp.seq
+    {
+        if question.closed.is_some() {
+            return None;
+        }
+        let label = match names.0.get(&dispute.stamp.by) {
+            Some(known) => format!("Disputed by {}", known.name),
+            None => "Disputed".to_owned(),
+        };
+        let reason = format!("Reason: {}", one_line(&dispute.text, usize::MAX));
+        let earlier = describe_earlier_answer(state, question, hypothesis.id, latest);
+        return Some(build(StatusKind::Disputed, label, vec![reason, earlier]));
+    }
+    let result = test_result(state, hypothesis, latest);
+    let kind = match result {
+        TestResult::Failed => StatusKind::RulesOut,
+        TestResult::Passed | TestResult::Consistent => StatusKind::Stands,
+        _ => StatusKind::Inconclusive,
+    };
+    let mut details = Vec::new();
+    if kind == StatusKind::Stands && state_of(state, hypothesis) == HypothesisState::Refuted {
+        details.push(format!("Other evidence rules out {}.", hypothesis.id));
+    }
+    Some(build(kind, describe_verdict(result, hypothesis.id), details))
+}
+
+/// The verdict of each answer to a test, oldest first. Empty for another question.
+pub fn list_verdicts(state: &State, id: QuestionId) -> Vec<String> {
+    let Some(question) = state.questions.get(&id) else { return Vec::new() };
+    let Some((hypothesis, results)) = find_results(state, question) else { return Vec::new() };
+    let describe = |answer: &Answer| {
+        // A result is recorded right after its answer.
+        let result = results.iter().find(|result| result.stamp.seq > answer.stamp.seq);
+        let result = result.map(|result| test_result(state, hypothesis, result));
+        describe_verdict(result.unwrap_or(TestResult::Inconclusive), hypothesis.id)
+    };
+    question.answers.iter().map(describe).collect()
+}
+
+fn describe_verdict(result: TestResult, id: HypothesisId) -> String {
+    match result {
+        TestResult::Failed => format!("Rules out {id}"),
+        TestResult::Passed => format!("{id} passed this test"),
+        TestResult::Consistent => format!("Fits {id}, on evidence from before it was written"),
+        TestResult::NeedsControl => format!("Inconclusive for {id}: needs a control query"),
+        TestResult::Inconclusive => format!("Inconclusive for {id}"),
+        TestResult::Disputed => format!("Disputed, so it does not count for or against {id}"),
+        TestResult::EvidenceRetracted => format!("Inconclusive for {id}: evidence retracted"),
+    }
+}
+
+fn describe_earlier_answer(
+    state: &State,
+    question: &Question,
+    id: HypothesisId,
+    result: &RefuterTest,
+) -> String {
+    let verdict = match result.observed {
+        Observed::Yes => format!("ruled out {id}"),
+        Observed::No => format!("{id} still stands"),
+        Observed::CantTell => "inconclusive".to_owned(),
+    };
+    match question.answers.last() {
+        Some(answer) => format!("Earlier answer ({verdict}): {}", describe_answer(state, answer)),
+        None => format!("Earlier answer: {verdict}"),
+    }
+}
+
+/// The whole answer as plain text. One without words names its evidence.
+pub(super) fn describe_answer(state: &State, answer: &Answer) -> String {
+    if let Some(finding) = answer.finding.and_then(|id| state.findings.get(&id)) {
+        return format!("{} ({})", one_line(&finding.text, usize::MAX), finding.id);
+    }
+    if answer.text.is_empty() {
+        let evidence: Vec<String> = answer.evidence.iter().map(ToString::to_string).collect();
+        return format!("See {}.", evidence.join(", "));
+    }
+    one_line(&answer.text, usize::MAX)
+}
+
+/// The hypothesis that a question tests, and the results so far, oldest first.
+pub(super) fn find_results<'a>(
+    state: &'a State,
+    question: &Question,
+) -> Option<(&'a Hypothesis, &'a [RefuterTest])> {
+    let hypothesis: &Hypothesis = state.hypotheses.get(&question.refutes?)?;
+    let test = hypothesis.refuters.iter().find(|test| test.question == question.id)?;
+    Some((hypothesis, &test.looks))
+}
