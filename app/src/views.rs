@@ -3,7 +3,6 @@
 //! Their code loads with the state. Code that the overview reaches calls them through
 //! [`RoomState::views`](crate::live::RoomState), because naming one would add it to every download.
 
-use crate::layout::inbox::{Message, list_messages};
 use crate::layout::navigation::Navigation;
 use ledger::actor::Names;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
@@ -11,13 +10,17 @@ use ledger::state::{Action, State};
 use ledger::view::chip::Chip;
 use ledger::view::drafts::Drafts;
 use ledger::view::header::Header;
+use ledger::view::inbox::{Message, list_current};
 use ledger::view::overview::Overview;
+use ledger::view::work::{Work, list_work};
 use ledger::view::{action_list, chat, chip, drafts, header, hypothesis_board, overview, steps};
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,
     pub(crate) navigation: fn(&State, &Names) -> Navigation,
     pub(crate) messages: fn(&State, &Names, &ActorId) -> Vec<Message>,
+    pub(crate) work: fn(&State, &Names) -> Vec<Work>,
+    pub(crate) verdicts: fn(&State, usize) -> Vec<(ledger::id::FindingId, String)>,
     pub(crate) overview: fn(&State, &Names, &ActorId, usize) -> Overview,
     pub(crate) hypothesis_remarks: fn(&State) -> Vec<(HypothesisId, String)>,
     pub(crate) explanation_with_steps: fn(&State) -> Option<HypothesisId>,
@@ -32,7 +35,9 @@ pub(crate) struct Views {
 pub(crate) static VIEWS: Views = Views {
     header: header::header,
     navigation: Navigation::new,
-    messages: list_messages,
+    messages: list_current,
+    work: list_work,
+    verdicts: ledger::view::note_feed::list_verdicts,
     overview: overview::build_overview,
     hypothesis_remarks: hypothesis_board::hypothesis_remarks,
     explanation_with_steps: steps::explanation_with_steps,

@@ -26,14 +26,47 @@ test("a dialog keeps its input while the incident changes", async () => {
 test("a mention is new in the inbox until it has been seen", async () => {
   const { names } = await (await colleague.get(`/i/${slug}/state`)).json();
   await colleague.send("write-paragraph", { slug, text: `@${names["demo-coordinator"].name} please look.` });
-  await page.getByText("please look.").waitFor();
+  await page.getByRole("region", { name: "For you" }).getByText("please look.").waitFor();
   for (const unread of [1, 0]) {
     await header.getByRole("link", { name: "Inbox" }).click();
     const row = dialog(page, "Inbox").getByRole("listitem").filter({ hasText: "please look." });
-    await row.getByText("You were mentioned").waitFor();
+    await row.getByText("mentioned you").waitFor();
     assert.equal(await row.locator(".badge").count(), unread);
     await dialog(page, "Inbox").getByLabel("Close").click();
   }
+});
+
+test("a decision is announced on any page, and stays until it is read", async () => {
+  const reader = await demo.open(browser, "demo-metrics", `/i/${slug}/timeline`);
+  const strip = reader.page.getByRole("region", { name: "For you" });
+  const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
+  const text = "Restart broker-b, then wait for its replicas, and only then move the leaders back.";
+  const { ids: [action] } = await coordinator.send("propose-action", { slug, text });
+  await coordinator.send("decide-action", { slug, action, approve: "false", why: "Too risky." });
+  const news = strip.locator(".inbox-message", { hasText: text });
+  await news.getByText("Declined by").waitFor();
+  assert.match(await reader.page.title(), /^\(\d+\) .* · Timeline · /);
+  await reader.page.reload();
+  await news.getByText("Too risky.").waitFor();
+  await strip.getByRole("button", { name: "Mark as read" }).click();
+  await news.waitFor({ state: "detached" });
+  assert.equal(await page.getByRole("region", { name: "For you" }).getByText(text).count(), 0);
+  await reader.context.close();
+});
+
+test("a toast moves off the form field in its usual place", async () => {
+  await page.evaluate(() => {
+    const field = Object.assign(document.createElement("textarea"), { id: "obstacle" });
+    field.style.cssText = "position: fixed; inset: auto 0 0; width: 100%; height: 120px";
+    document.body.append(field);
+  });
+  await chooseFromMenu(page, "Incident actions", "Edit title");
+  await submitDialog(dialog(page, "Edit incident"), "Save");
+  await page.waitForFunction(() => {
+    const toast = document.querySelector(".toast")?.getBoundingClientRect();
+    return toast?.bottom <= document.querySelector("#obstacle").getBoundingClientRect().top;
+  });
+  await page.locator("#obstacle").evaluate((field) => field.remove());
 });
 
 test("severity and status change from their badges", async () => {

@@ -3,13 +3,13 @@
 use super::commands::{add_items, incident_items, status_items};
 use super::frame::Tab;
 use super::history::TimeMenu;
-use super::inbox::{InboxButton, use_unread};
+use super::inbox::{Inbox, render_button, render_strip};
 use super::navigation::use_navigation;
 use super::sidebar::sidebar_toggle;
-use super::wall::WallDisplay;
 use super::watch::WatchLine;
 use crate::format::{capitalize, countdown, span, state_class, state_word};
 use crate::live::Live;
+use crate::ui::dialog::dialog_button;
 use crate::ui::focus::focus_after_navigation;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu, menu};
@@ -26,7 +26,7 @@ use leptos::prelude::*;
 pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
     focus_after_navigation();
     let (header, navigation, clock) = (page.header, use_navigation(), use_clock());
-    let wall = WallDisplay::current();
+    let inbox = Inbox::new(page);
     let title = move || header.read().title.clone();
     let call = move || {
         let href = navigation.read().call_link.clone()?;
@@ -38,8 +38,12 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
         let face = (icon(Icon::Plus), "Add").into_any();
         page.can_write().then(|| button_menu("Add", "button", face, add_items()))
     };
+    let invite = move || {
+        let has_no_team = page.coordinates() && page.is_alone();
+        has_no_team.then(|| dialog_button("Invite", "button", "invite", &[]))
+    };
     view! {
-        {document_title(page, tab)}
+        {document_title(page, tab.clone(), inbox)}
         <header class="topbar">
             {sidebar_toggle()}
             {move || severity_badge(page)}
@@ -61,18 +65,17 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
             <div class="cluster push topbar-actions">
                 <TimeMenu page/>
                 {add}
-                <InboxButton page/>
+                {invite}
+                {render_button(inbox)}
                 {move || menu("Incident actions", incident_items(page))}
             </div>
-            <button class="button" hidden=move || !wall.is_on() on:click=move |_| wall.switch(false)>
-                "Exit wall display"
-            </button>
         </header>
+        {render_strip(inbox, tab)}
         <div class="banners"><WatchLine page/> {move || ledger_problems(&header.read())}</div>
     }
 }
 
-fn document_title(page: PageContext, tab: Tab) -> impl IntoView {
+fn document_title(page: PageContext, tab: Tab, inbox: Inbox) -> impl IntoView {
     let name = match tab {
         Tab::WarRoom => "Overview".to_owned(),
         Tab::Stream(key) => {
@@ -87,13 +90,11 @@ fn document_title(page: PageContext, tab: Tab) -> impl IntoView {
         Tab::Other(title) => title,
     };
     let past = use_context::<Live>().unwrap_or_default().past;
-    let unread = use_unread(page);
     let text = move || {
         let incident = page.header.read().title.clone();
-        let prefix = match (past.at.get(), unread.read().len()) {
-            (Some(at), _) => format!("As of {}: ", at.short()),
-            (None, 0) => String::new(),
-            (None, unread) => format!("({unread}) "),
+        let prefix = match past.at.get() {
+            Some(at) => format!("As of {}: ", at.short()),
+            None => inbox.describe_waiting(),
         };
         format!("{prefix}{name} · {incident} · Inquest")
     };
@@ -128,12 +129,12 @@ fn badge_menu(label: &str, class: &'static str, text: String, items: Vec<MenuIte
     button_menu(label, class, (text, icon(Icon::Down)).into_any(), items)
 }
 
-fn label_duration(header: &Header) -> &'static str {
+pub(crate) fn label_duration(header: &Header) -> &'static str {
     if header.state == IncidentState::Mitigated { "Time to mitigate " } else { "Duration " }
 }
 
 /// From the onset until the incident was mitigated, resolved or closed.
-fn format_duration(header: &Header, now: Micros) -> String {
+pub(crate) fn format_duration(header: &Header, now: Micros) -> String {
     let stopped = (header.state != IncidentState::Investigating).then_some(header.state_since);
     let end = stopped.or(header.closed.as_ref().map(|(closed, _)| closed.at)).unwrap_or(now);
     crate::format::age(header.onset.unwrap_or(header.opened.at), end)

@@ -1,13 +1,15 @@
 //! The data that the sidebar, the header and citations need beyond the page's frame.
 
-use super::inbox::Message;
 use crate::api::codec::Text;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::actor::{Name, Names};
-use ledger::id::{Slug, StreamKey};
+use ledger::id::{QuestionId, Slug, StreamKey};
 use ledger::state::{EvidenceKind, State, Stream};
 use ledger::view::cautions::Cautions;
+use ledger::view::claim_context::ClaimContext;
+use ledger::view::inbox::Message;
+use ledger::view::question_status::{QuestionStatus, list_statuses};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -31,6 +33,12 @@ pub struct Navigation {
     pub(super) messages: Vec<Message>,
     #[serde(default)]
     pub(super) cautions: Cautions,
+    /// The authors of findings, the hypotheses that a finding can name, and open contradictions.
+    #[serde(default)]
+    pub(crate) claims: ClaimContext,
+    /// The verdicts and disputes, which a question's row has no field for.
+    #[serde(default)]
+    questions: Vec<QuestionStatus>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,6 +66,8 @@ impl Navigation {
                 .filter_map(|pass| Some((pass.number, pass.ended.as_ref()?.stamp.at)))
                 .collect(),
             cautions: Cautions::new(state, names),
+            claims: ClaimContext::new(state, names),
+            questions: list_statuses(state, names),
             ..Self::default()
         }
     }
@@ -97,6 +107,11 @@ pub(super) fn use_navigation() -> Memo<Navigation> {
     use_context().unwrap_or_else(|| Memo::new(|_| Navigation::default()))
 }
 
+pub(crate) fn use_question_status(id: QuestionId) -> impl Fn() -> Option<QuestionStatus> + Copy {
+    let navigation = use_navigation();
+    move || navigation.read().questions.iter().find(|status| status.id == id).cloned()
+}
+
 #[server(name = ReadNavigation, prefix = "/rpc", endpoint = "navigation", input = GetUrl, output = Text)]
 pub async fn load_navigation(
     slug: Slug,
@@ -106,7 +121,7 @@ pub async fn load_navigation(
     let (state, names) = (&snapshot.state, &snapshot.names);
     Ok(Navigation {
         analyses: crate::api::analyses::list_links().await?,
-        messages: super::inbox::list_messages(state, names, &snapshot.frame.me.actor.id),
+        messages: ledger::view::inbox::list_current(state, names, &snapshot.frame.me.actor.id),
         ..Navigation::new(state, names)
     })
 }

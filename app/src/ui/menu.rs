@@ -93,7 +93,7 @@ impl MenuItem {
     }
 }
 
-fn render_command(
+pub(crate) fn render_command(
     text: String,
     class: &'static str,
     url: &'static str,

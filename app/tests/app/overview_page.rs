@@ -33,9 +33,9 @@ fn a_paragraph_citing_a_retracted_claim_is_flagged() {
 }
 
 #[test]
-fn a_finding_names_its_stream_and_no_person() {
+fn a_finding_names_its_stream() {
     let active = entry("F-1");
-    assert!(active.contains("metrics") && !active.contains("ana"), "{active}");
+    assert!(active.contains("metrics"), "{active}");
 }
 
 #[test]
@@ -94,7 +94,8 @@ fn the_stream_owner_is_alerted_to_an_unseen_question() {
 fn the_title_counts_items_that_need_attention() {
     let html = page("ana", OVERVIEW);
     let title = extract(&html, "<title>", "</title>");
-    assert!(title.starts_with("<title>(") && title.contains(") Overview · Publisher"), "{title}");
+    assert!(title.starts_with("<title>(") && title.contains("asks you"), "{title}");
+    assert!(title.contains(" · Overview · Publisher"), "{title}");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use crate::actor::Names;
 use crate::event::{IncidentState, Role};
 use crate::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
 use crate::rules::{milestone_times, state_since};
+use crate::solo::{is_idle_opener, list_takeable_streams};
 use crate::state::{Problem, State, Watch, WatchReading};
 use crate::view::action_list::pending_actions;
 use crate::view::chip::newest_head;
@@ -33,7 +34,7 @@ pub struct Header {
     pub labels: Vec<(String, String)>,
     pub coordinator: Person,
     pub me: Me,
-    /// In order of joining.
+    /// In order of joining. An account that only lent its token to a webhook is left out.
     pub members: Vec<(Person, Role)>,
     /// When the next update is due.
     pub update_due: Option<Micros>,
@@ -75,7 +76,8 @@ pub struct Me {
     /// Joined through a link, so the name is unverified.
     pub by_link: bool,
     pub owns: Vec<StreamKey>,
-    /// Streams the viewer may query: those they own, unless they coordinate a non-solo incident.
+    /// Streams the viewer may query: those they own, unless they coordinate a non-solo incident,
+    /// and then those that a query would take.
     pub asks: Vec<StreamKey>,
 }
 
@@ -103,6 +105,7 @@ pub fn header(state: &State, names: &Names, viewer: &ActorId) -> Option<Header> 
     let incident = state.incident.as_ref()?;
     let [onset, ..] = milestone_times(state);
     let mut members: Vec<_> = state.members.iter().collect();
+    members.retain(|(id, _)| *id == viewer || !is_idle_opener(state, id));
     members.sort_by_key(|(_, member)| member.since);
     Some(Header {
         seq: state.seq,
@@ -163,7 +166,7 @@ fn watch_view(context: &ViewContext<'_>, watch: &Watch) -> WatchView {
     }
 }
 
-fn viewer_role(state: &State, viewer: &ActorId) -> Me {
+pub(super) fn viewer_role(state: &State, viewer: &ActorId) -> Me {
     let member = state.members.get(viewer);
     let removed = state.assigned_roles.get(viewer) == Some(&None);
     let role = member.map(|member| member.role).or(removed.then_some(Role::Reader));
@@ -176,11 +179,12 @@ fn viewer_role(state: &State, viewer: &ActorId) -> Me {
     let asks = owned
         .filter(|stream| may_ask && stream.source.is_some())
         .map(|stream| stream.key.clone())
+        .chain(list_takeable_streams(state, viewer))
         .collect();
     Me { role, coordinates, by_link: member.is_some_and(|member| member.by_link), owns, asks }
 }
 
-fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
+pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
     let state = context.state;
     let is_mine = |key: &StreamKey| {
         state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(context.viewer))

@@ -1,0 +1,76 @@
+//! One message with its controls.
+
+use crate::api::team::UndoSolo;
+use crate::features::actions::controls::render_action_controls;
+use crate::ui::cautions::render_retraction_flag;
+use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_url;
+use crate::ui::list::CollectView;
+use crate::ui::menu::render_command;
+use crate::ui::page::PageContext;
+use ledger::id::AnyId;
+use ledger::view::inbox::{Kind, Message};
+use leptos::prelude::*;
+use server_fn::ServerFn;
+
+pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
+    let is_actionable = matches!(
+        message.kind,
+        Kind::AssignedAction
+            | Kind::Decision
+            | Kind::ActionApproved
+            | Kind::ActionUnassigned
+            | Kind::CauseMarked
+    );
+    let warning = message.item.filter(|_| is_actionable).map(render_retraction_flag);
+    let details = message.details.iter().map(|line| view! { <p class="meta">{line.clone()}</p> });
+    view! {
+        <div class="inbox-message" class:task=message.kind.is_task()>
+            {message.item.map(id_chip)}
+            <div class="grow">
+                <p><b>{message.heading.clone()}</b> " " {message.text.clone()} " " {warning}</p>
+                {details.collect_view()}
+            </div>
+            <div class="cluster">{list_controls(page, message)}</div>
+        </div>
+    }
+    .into_any()
+}
+
+fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
+    let id = message.item.map(|id| id.to_string()).unwrap_or_default();
+    let open = |text, dialog| render_link(text, dialog_url(dialog, &[("item", &id)]));
+    let mut controls = Vec::new();
+    if let Some(stream) = &message.stream {
+        controls.push(render_link("Run a query", page.path(&format!("s/{stream}?q={id}"))));
+    }
+    if let Some(test) = message.test {
+        controls
+            .push(render_link("Dispute", dialog_url("dispute", &[("item", &test.to_string())])));
+    }
+    controls.extend(match (message.kind, message.item) {
+        (Kind::AssignedAction | Kind::ActionUnassigned, Some(AnyId::ActionId(action))) => {
+            Some(render_action_controls(action))
+        }
+        (Kind::Decision, _) => Some(open("Review", "decide-action")),
+        (Kind::Contradiction, _) => Some(open("Reopen", "reopen")),
+        (Kind::Question | Kind::DisputedAnswer, _) => Some(open("Answer", "answer")),
+        (Kind::RetractedBasis | Kind::EditConflict | Kind::UnscoredPrediction, _) => {
+            Some(render_link("Review", page.path(&id)))
+        }
+        (Kind::OthersJoined, _) => {
+            Some(render_link("Switch to a team", dialog_url("end-solo", &[])))
+        }
+        (Kind::Handover, _) => Some(render_link("Read the brief", page.path("brief"))),
+        (Kind::Welcome, _) => Some(render_link("Read the brief", page.path("brief?welcome=1"))),
+        (Kind::SoloStarted, _) => {
+            Some(render_command("Undo".to_owned(), "button", UndoSolo::url(), &[]))
+        }
+        _ => None,
+    });
+    controls
+}
+
+fn render_link(text: &'static str, href: String) -> AnyView {
+    view! { <a class="button" href=href>{text}</a> }.into_any()
+}

@@ -1,0 +1,176 @@
+//! What waits for the viewer.
+
+use super::{Inbox, Kind, Message};
+use crate::event::Role;
+use crate::id::AnyId;
+use crate::rules::{find_dismissal, list_support_conflicts, score_of};
+use crate::solo::is_idle_opener;
+use crate::state::{Action, Question, Stamp};
+use crate::view::action_list::pending_actions;
+use crate::view::chip::newest_head;
+use crate::view::header::{collect_pending, viewer_role};
+use crate::view::question_status::{StatusKind, find_results, find_status};
+
+/// Most urgent first, and then oldest first. A closed incident has none.
+pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
+    let state = inbox.state;
+    if state.incident.as_ref().is_none_or(|incident| incident.closed.is_some()) {
+        return Vec::new();
+    }
+    let mut tasks: Vec<Message> =
+        pending_actions(state).filter_map(|action| find_action_task(inbox, action)).collect();
+    tasks.extend(list_contradictions(inbox));
+    tasks.extend(state.questions.values().filter_map(|asked| find_question_task(inbox, asked)));
+    let repairs = list_repairs(inbox, &tasks);
+    tasks.extend(repairs);
+    tasks.extend(list_predictions(inbox));
+    tasks.extend(find_arrival(inbox));
+    tasks.sort_by_key(|task| (task.kind, task.seq));
+    tasks
+}
+
+fn find_action_task(inbox: &Inbox<'_>, action: &Action) -> Option<Message> {
+    let item = Some(action.id.into());
+    let Some((approval, _, why)) = &action.decided else {
+        // Without a coordinator, an administrator decides. Only the server knows who that is.
+        let mut members = inbox.state.members.values();
+        let decides = inbox.coordinates() || members.all(|other| other.role != Role::Coordinator);
+        let heading = "Needs your decision".to_owned();
+        return decides.then(|| inbox.address(Kind::Decision, item, &action.proposed, heading));
+    };
+    let assignment = inbox.state.assignee(action.id).filter(|found| found.person == *inbox.me)?;
+    let stamp = if assignment.stamp.seq > approval.seq { &assignment.stamp } else { approval };
+    let heading = "Approved, for you to do".to_owned();
+    let task = inbox.address(Kind::AssignedAction, item, stamp, heading);
+    Some(task.with_detail(&inbox.name(&approval.by), why))
+}
+
+fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
+    if !inbox.coordinates() {
+        return Vec::new();
+    }
+    let mut tasks = Vec::new();
+    for conflict in list_support_conflicts(inbox.state) {
+        let item = Some(conflict.hypothesis.id.into());
+        let heading = format!("Contradiction: {}", conflict.describe());
+        let mut task = inbox.address(Kind::Contradiction, item, conflict.stamp, heading);
+        for finding in &conflict.findings {
+            task = task.with_detail(&finding.id.to_string(), &finding.text);
+        }
+        tasks.push(task);
+    }
+    tasks
+}
+
+/// A question goes to its stream's owner. A dispute also returns to whoever answered.
+fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
+    let state = inbox.state;
+    if !state.is_open(question) {
+        return None;
+    }
+    let tested = find_results(state, question);
+    if tested.is_some_and(|(hypothesis, _)| find_dismissal(state, hypothesis).is_some()) {
+        return None;
+    }
+    let owner = state.stream(&question.stream)?.owner.as_ref();
+    let owns = owner == Some(inbox.me);
+    let item = Some(question.id.into());
+    let mut task = match find_status(state, inbox.context.names, question) {
+        None if owns && question.asked.by != *inbox.me => {
+            let asker = inbox.name(&question.asked.by);
+            let heading = match question.refutes {
+                Some(hypothesis) => format!("{asker} asks you to test {hypothesis}"),
+                None => format!("{asker} asks you"),
+            };
+            inbox.address(Kind::Question, item, &question.asked, heading)
+        }
+        Some(status) if status.kind == StatusKind::Disputed => {
+            let dispute = &state.dispute(question.id)?.stamp;
+            let latest = tested.and_then(|(_, results)| results.last());
+            let answered = latest.is_some_and(|result| result.stamp.by == *inbox.me);
+            if !(owns || answered) {
+                return None;
+            }
+            let whose = if answered { "your" } else { "the" };
+            let heading = format!("{} disputed {whose} answer", inbox.name(&dispute.by));
+            let task = inbox.address(Kind::DisputedAnswer, item, dispute, heading);
+            Message { details: status.details, ..task }
+        }
+        _ => return None,
+    };
+    if let Some((hypothesis, _)) = tested {
+        let claim = inbox.describe_item(hypothesis.id.into());
+        task.details.insert(0, format!("If so, it rules out {}: {claim}", hypothesis.id));
+    }
+    if viewer_role(state, inbox.me).asks.contains(&question.stream) {
+        task.stream = Some(question.stream.clone());
+    }
+    Some(task)
+}
+
+/// The viewer's texts that lost their basis or conflict with another edit. An action that is
+/// among the `listed` tasks carries its own warning.
+fn list_repairs(inbox: &Inbox<'_>, listed: &[Message]) -> Vec<Message> {
+    let state = inbox.state;
+    let pending = collect_pending(&inbox.context);
+    let mut tasks = Vec::new();
+    for id in pending.fallen {
+        let is_listed = listed.iter().any(|task| task.item == Some(id));
+        if let Some(stamp) = find_latest_retraction(inbox, id).filter(|_| !is_listed) {
+            let heading = "Depends on a retracted claim".to_owned();
+            tasks.push(inbox.address(Kind::RetractedBasis, Some(id), stamp, heading));
+        }
+    }
+    for id in pending.conflicts {
+        if let Some(head) = state.paragraphs.get(&id).and_then(|paragraph| newest_head(paragraph)) {
+            let heading = "Your edit conflicts with another".to_owned();
+            tasks.push(inbox.address(Kind::EditConflict, Some(id.into()), &head.stamp, heading));
+        }
+    }
+    tasks
+}
+
+fn find_latest_retraction<'a>(inbox: &Inbox<'a>, dependent: AnyId) -> Option<&'a Stamp> {
+    let state = inbox.state;
+    let warning = inbox.context.impact.for_item(dependent)?;
+    let retractions = warning.falls.iter().filter_map(|lost| state.retraction_of(lost.claim));
+    retractions.map(|retraction| &retraction.stamp).max_by_key(|stamp| stamp.seq)
+}
+
+fn list_predictions(inbox: &Inbox<'_>) -> Vec<Message> {
+    let state = inbox.state;
+    let mut tasks = Vec::new();
+    for prediction in state.predictions.values().filter(|found| found.sealed.by == *inbox.me) {
+        let run = prediction.run.and_then(|id| state.evidence.get(&id));
+        let has_result = run.is_some_and(|run| run.executed_at().is_some());
+        if has_result && score_of(state, prediction).is_none() {
+            let item = Some(prediction.id.into());
+            let heading = "Record whether your prediction matched".to_owned();
+            tasks.push(inbox.address(Kind::UnscoredPrediction, item, &prediction.sealed, heading));
+        }
+    }
+    tasks
+}
+
+/// In solo mode the coordinator holds the streams, so those who join have none to query.
+fn find_arrival(inbox: &Inbox<'_>) -> Option<Message> {
+    let incident = inbox.state.incident.as_ref()?;
+    if !(incident.solo && inbox.coordinates()) {
+        return None;
+    }
+    let mut colleagues = Vec::new();
+    for (id, member) in &inbox.state.members {
+        let person = inbox.context.person(id);
+        let writes = member.role != Role::Reader && !is_idle_opener(inbox.state, id);
+        if writes && !person.is_me && !person.agent {
+            colleagues.push(person.name);
+        }
+    }
+    let heading = match colleagues.as_slice() {
+        [] => return None,
+        [only] => format!("{only} has joined"),
+        [others @ .., last] => format!("{} and {last} have joined", others.join(", ")),
+    };
+    let task = inbox.address(Kind::OthersJoined, None, &incident.opened, heading);
+    Some(Message { is_new: true, text: "You are still in solo mode.".to_owned(), ..task })
+}
