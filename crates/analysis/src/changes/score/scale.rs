@@ -211,12 +211,12 @@ impl Scale {
         let fall = |level: f64| ((old.lowest.scored + slack) / (level + slack)).log2();
         let is_chance = self.is_chance(&samples, new.highest.scored);
         let risen = if is_chance { 0.0 } else { rise(new.highest.scored).max(0.0) };
-        let fallen = fall(new.lowest.scored);
-        let mut shift = if !self.kind.is_symptom() && fallen > risen {
+        let dropped = fall(new.lowest.scored);
+        let mut shift = if !self.kind.is_symptom() && dropped > risen {
             Shift {
                 before: old.typical,
                 after: new.lowest.measured,
-                doublings: fallen,
+                doublings: dropped,
                 lasting_doublings: fall(new.kept_below),
                 is_fall: true,
                 limit: old.lowest.measured,
