@@ -6,8 +6,6 @@ use api::changes::{Event, EventKind, Instance};
 use evidence::telemetry::workload_of_pod;
 use std::collections::BTreeSet;
 
-/// Begins the part of a title that names instances. A later scan may see more of them.
-const PLACE: &str = ", on ";
 /// More would not fit on one line.
 const MAX_INSTANCES_IN_TITLE: usize = 2;
 const MAX_INSTANCES_IN_DETAIL: usize = 3;
@@ -144,13 +142,14 @@ fn write_place(event: &Event, names: &[String], is_partial: bool, count: usize) 
     match names.len() {
         0 => String::new(),
         _ if !is_some_only => String::new(),
-        1..=MAX_INSTANCES_IN_TITLE => format!("{PLACE}{} only", names.join(" and ")),
-        several => format!("{PLACE}{several} instances only"),
+        1..=MAX_INSTANCES_IN_TITLE => format!(", on {} only", names.join(" and ")),
+        several => format!(", on {several} instances only"),
     }
 }
 
 /// What the text of a timeline entry or an action starts with, if it was made from this change: its
-/// title without the instances, or the title that releases up to 0.3.0 gave it.
+/// title without the instances, of which a later scan may see more, or the title that releases up to
+/// 0.3.0 gave it.
 pub(super) fn list_titles(event: &Event) -> Vec<String> {
     let endings: &[&str] = match event.kind {
         EventKind::Deploy => &[" deployed", " rolled back"],
@@ -162,9 +161,11 @@ pub(super) fn list_titles(event: &Event) -> Vec<String> {
         EventKind::TargetDown => &[": scrapes failed"],
         _ => &[],
     };
-    let title = event.title.split_once(PLACE).map_or(&*event.title, |(start, _)| start);
+    let variants = [Variant::Plain, Variant::Rollback, Variant::Reboot];
+    let without_place = variants.map(|variant| write_title(event, variant, &event.subject));
+    let title = without_place.into_iter().find(|start| event.title.starts_with(start));
     let earlier = endings.iter().map(|ending| format!("{}{ending}", event.subject));
-    std::iter::once(title.to_owned()).chain(earlier).collect()
+    std::iter::once(title.unwrap_or_else(|| event.title.clone())).chain(earlier).collect()
 }
 
 #[cfg(test)]
@@ -197,6 +198,13 @@ mod tests {
         let event = finish(EventKind::Deploy, Variant::Plain, "mail", "10.0.0.2:8080");
         assert_eq!(event.title, "mail 1.1 deployed, on mail-02 only");
         assert_eq!(list_titles(&event), ["mail 1.1 deployed", "mail deployed", "mail rolled back"]);
+    }
+
+    #[test]
+    fn a_title_that_names_no_instances_stays_whole() {
+        let title = "Setting retry.when on error, on timeout → never (logged)";
+        let event = Event { kind: EventKind::Setting, title: title.into(), ..Event::default() };
+        assert_eq!(list_titles(&event), [title]);
     }
 
     #[test]
