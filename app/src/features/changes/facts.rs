@@ -103,6 +103,7 @@ impl Cell {
     /// A signal that did not move shows its typical value in grey.
     pub fn of_signal(axis: Axis, signal: &Signal, label: &str) -> Self {
         let shift = &signal.shift;
+        let label = &signal.add_end(label);
         let tone = if signal.stands_out() && signal.kind.is_symptom() { "danger" } else { "info" };
         if let Some(peers) = &signal.peers {
             let [own, others] = [shift, peers].map(|shift| escape_html(&shift.after_text));

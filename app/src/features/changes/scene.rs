@@ -126,7 +126,7 @@ fn find_first_series(leads: Leads) -> Option<LeadSeries> {
             let shift = signal.shift.clone();
             return Some(LeadSeries {
                 shift,
-                sentence: signal.text.clone(),
+                sentence: signal.describe(),
                 place: signal.service.clone(),
             });
         }

@@ -83,7 +83,7 @@ fn list_signals(service: &Service) -> Vec<&Measured> {
 }
 
 fn render_signal(leads: Leads, signal: &Measured) -> AnyView {
-    let text = emphasize(&signal.text, &signal.shift.after_text);
+    let text = emphasize(&signal.describe(), &signal.shift.after_text);
     let origin = if signal.is_guess {
         render_guess(leads, signal)
     } else {

@@ -61,6 +61,7 @@ impl Describer<'_> {
         signal.family.clone_from(&entry.family);
         signal.is_total = key.is_total;
         signal.is_guess = entry.is_guess;
+        signal.is_share = find_unit(track) == "ratio";
 
         let mut place = "";
         if let Some(member) = part.members.first().filter(|_| part.is_by_instance) {

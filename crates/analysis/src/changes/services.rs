@@ -1,6 +1,6 @@
 //! Makes one row per service from the signals, changes and log patterns of all scans.
 //!
-//! 1. `hosts` replaces the name of a host with that of its service.
+//! 1. `hosts` replaces the name of a host with that of its service, and `course` notes what has ended.
 //! 2. `row` gathers what is known about each service, including what its callers saw.
 //! 3. `order` gives each row its state and its place.
 //! 4. `sentences`, `headline` and `charts` describe each row, and `edges` the map.
@@ -10,6 +10,7 @@
 //! 0%, seen by web".
 
 mod charts;
+mod course;
 mod edges;
 mod headline;
 mod hosts;
@@ -50,12 +51,16 @@ pub(super) struct Findings {
 
 pub(super) fn build(mut findings: Findings, times: Times) -> ServicesView {
     for signal in findings.signals.iter_mut().filter(|signal| signal.text.is_empty()) {
+        // A scan of an earlier release recorded its unit only as part of a figure.
+        signal.is_share = signal.shift.after_text.ends_with('%');
         signal.text = word_stored_signal(signal);
+    }
+    for signal in &mut findings.signals {
+        course::add_course(signal, times.windows.baseline.end);
     }
     let rows = Rows::gather(&findings, times);
     let mut view = ServicesView::default();
-    view.calls = edges::list_calls(&findings.signals);
-    view.edges = edges::list_edges(&findings.signals);
+    edges::add_edges(&mut view, &findings.signals);
     for place in order::place_rows(&rows, &view.calls, findings.has_series) {
         view.services.push(describe(place.row, place.state, &rows));
     }

@@ -52,7 +52,7 @@ fn is_plain(word: &str) -> bool {
 impl Signal {
     /// Its sentence as Markdown, without a full stop.
     pub fn draft_clause(&self) -> String {
-        if self.text.is_empty() { self.shift.draft_clause() } else { quote_text(&self.text) }
+        if self.text.is_empty() { self.shift.draft_clause() } else { quote_text(&self.describe()) }
     }
 }
 

@@ -1,6 +1,7 @@
 //! What scans measured about a service.
 
 use super::{MetricShift, cite};
+use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 
@@ -44,6 +45,15 @@ pub struct Signal {
     /// Set if it measures messages instead of requests.
     #[serde(default)]
     pub messages: Option<Messages>,
+    /// Whether its values are shares from 0 to 1, such as of calls or of a limit.
+    #[serde(default)]
+    pub is_share: bool,
+    /// If it moved, the time from which it has been back at its usual level.
+    #[serde(default)]
+    pub ended: Option<Micros>,
+    /// Whether the peers of its instance moved as well, if only for a while, as in a rollout.
+    #[serde(default)]
+    pub have_peers_moved: bool,
 }
 
 /// What a service does with messages. The topic is empty if it is unknown, or if there are several.
@@ -72,6 +82,22 @@ impl Signal {
             instance: None,
             peers: None,
             messages: None,
+            is_share: false,
+            ended: None,
+            have_peers_moved: false,
+        }
+    }
+
+    /// Its sentence, which also says until when it held if it has ended.
+    pub fn describe(&self) -> String {
+        self.add_end(&self.text)
+    }
+
+    /// Appends its end, if any, to a statement about it.
+    pub fn add_end(&self, statement: &str) -> String {
+        match self.ended {
+            Some(at) => format!("{statement}, until {}", at.clock()),
+            None => statement.to_owned(),
         }
     }
 

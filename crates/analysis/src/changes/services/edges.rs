@@ -4,11 +4,12 @@
 //! publishers to each of its consumers, with the consumer's figures.
 //!
 //! For example, `web` publishes to `orders`, which `mail` consumes at 2 messages a second without
-//! falling behind. The edge from `web` to `mail` has the text "2/s, no lag".
+//! falling behind. The edge from `web` to `mail` has the text "2/s, no lag". A figure that is over
+//! says so, as in "27% of calls failed until 10:02:30".
 
 use super::row::{find_callee, find_consumed_topic, find_published_topic, has_moved};
 use crate::changes::score::DETAIL_WEIGHT;
-use api::changes::{Call, Edge, STANDS_OUT, Signal, SignalKind};
+use api::changes::{Call, Edge, STANDS_OUT, ServicesView, Signal, SignalKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The rate of steady traffic varies by about a quarter from minute to minute.
@@ -47,11 +48,16 @@ fn has_changed(signal: &Signal) -> bool {
     }
 }
 
-/// A total if one has changed, since its figure is true of the whole edge.
+/// Whether its figure is true of the whole edge.
+fn is_of_all_calls(signal: &Signal) -> bool {
+    signal.is_total && signal.instance.is_none()
+}
+
+/// One that goes on if there is any, and of those one of all calls.
 fn find_changed<'a>(signals: &[&'a Signal], kind: SignalKind) -> Option<&'a Signal> {
     let changed =
         signals.iter().copied().filter(|signal| signal.kind == kind && has_changed(signal));
-    changed.min_by_key(|signal| !signal.is_total)
+    changed.min_by_key(|signal| (signal.ended.is_some(), !is_of_all_calls(signal)))
 }
 
 fn find_total<'a>(signals: &[&'a Signal], kind: SignalKind) -> Option<&'a Signal> {
@@ -59,19 +65,13 @@ fn find_total<'a>(signals: &[&'a Signal], kind: SignalKind) -> Option<&'a Signal
     measured.find(|signal| signal.is_total && signal.kind == kind)
 }
 
-pub(super) fn list_calls(signals: &[Signal]) -> Vec<Call> {
-    let mut calls = Vec::new();
+/// Fills the calls and the edges of the view.
+pub(super) fn add_edges(view: &mut ServicesView, signals: &[Signal]) {
     for (Pair { caller, callee }, signals) in group_calls(signals) {
         let mut changed = SignalKind::OVERALL.to_vec();
         changed.retain(|kind| find_changed(&signals, *kind).is_some());
-        calls.push(Call { caller: caller.to_owned(), callee: callee.to_owned(), changed });
-    }
-    calls
-}
+        view.calls.push(Call { caller: caller.to_owned(), callee: callee.to_owned(), changed });
 
-pub(super) fn list_edges(signals: &[Signal]) -> Vec<Edge> {
-    let mut edges = Vec::new();
-    for (Pair { caller, callee }, signals) in group_calls(signals) {
         let mut edge = Edge::default();
         edge.stands_out = signals.iter().any(|signal| has_changed(signal));
         // The topic shows where messages go, so their broker is drawn only if it is in trouble.
@@ -79,9 +79,14 @@ pub(super) fn list_edges(signals: &[Signal]) -> Vec<Edge> {
             caller.clone_into(&mut edge.from);
             callee.clone_into(&mut edge.to);
             edge.text = describe_calls(&signals);
-            edges.push(edge);
+            view.edges.push(edge);
         }
     }
+    view.edges.extend(list_topic_edges(signals));
+}
+
+fn list_topic_edges(signals: &[Signal]) -> Vec<Edge> {
+    let mut edges = Vec::new();
     for (name, mut topic) in group_topics(signals) {
         if topic.publishers.is_empty() {
             topic.publishers.insert("");
@@ -119,31 +124,47 @@ fn group_topics(signals: &[Signal]) -> BTreeMap<&str, Topic<'_>> {
     topics
 }
 
+/// Such as ` until 10:02:30`; empty if it goes on.
+fn write_end(signal: &Signal) -> String {
+    signal.ended.map(|at| format!(" until {}", at.clock())).unwrap_or_default()
+}
+
 fn describe_calls(signals: &[&Signal]) -> String {
-    let name = |signal: &Signal| if signal.is_total { "Calls" } else { "Some calls" };
-    let latency = find_changed(signals, SignalKind::Latency);
     let errors = find_changed(signals, SignalKind::Errors);
-    // Errors may also be a rate, or a share of some calls only.
-    let failed_share = errors
-        .filter(|errors| errors.is_total && errors.shift.after_text.ends_with('%'))
-        .map(|errors| &errors.shift.after_text);
-    if let Some(latency) = latency {
-        let time = format!("{} take {}", name(latency), latency.shift.after_text);
-        return match failed_share {
-            Some(share) if latency.is_total => format!("{time}, {share} fail"),
-            _ if errors.is_some() => format!("{time}, some fail"),
-            _ => time,
+    let Some(latency) = find_changed(signals, SignalKind::Latency) else {
+        return match errors {
+            Some(errors) => match find_failed_share(errors) {
+                Some(share) => format!("{share} of calls {}", write_failing(errors)),
+                None => format!("Some calls {}", write_failing(errors)),
+            },
+            None => describe_traffic(signals),
         };
+    };
+    let subject = if is_of_all_calls(latency) { "Calls" } else { "Some calls" };
+    let verb = if latency.ended.is_some() { "took" } else { "take" };
+    let time = format!("{subject} {verb} {}{}", latency.shift.after_text, write_end(latency));
+    let Some(errors) = errors else { return time };
+    match find_failed_share(errors) {
+        Some(share) if is_of_all_calls(latency) => {
+            format!("{time}, {share} {}", write_failing(errors))
+        }
+        _ => format!("{time}, some {}", write_failing(errors)),
     }
-    if errors.is_some() {
-        return failed_share.map_or_else(
-            || "Some calls fail".to_owned(),
-            |share| format!("{share} of calls fail"),
-        );
-    }
-    let has_stopped = find_changed(signals, SignalKind::Stopped).is_some();
+}
+
+/// `None` if the errors are a rate, or a share of some calls only.
+fn find_failed_share(errors: &Signal) -> Option<&str> {
+    if is_of_all_calls(errors) && errors.is_share { Some(&errors.shift.after_text) } else { None }
+}
+
+fn write_failing(errors: &Signal) -> String {
+    if errors.ended.is_some() { format!("failed{}", write_end(errors)) } else { "fail".to_owned() }
+}
+
+fn describe_traffic(signals: &[&Signal]) -> String {
     let Some(total) = find_total(signals, SignalKind::Traffic) else {
-        return if has_stopped { "Fewer calls" } else { "" }.to_owned();
+        let stopped = find_changed(signals, SignalKind::Stopped);
+        return stopped.map(|stop| format!("Fewer calls{}", write_end(stop))).unwrap_or_default();
     };
     let rate = &total.shift.after_text;
     let after = total.shift.after.unwrap_or(0.0);
@@ -156,21 +177,22 @@ fn describe_calls(signals: &[&Signal]) -> String {
         // The baseline varied as much, so neither a change nor its absence is certain.
         format!("{rate}, was {}", total.shift.before_text)
     } else if after > before {
-        format!("Calls rose to {rate}")
+        format!("Calls rose to {rate}{}", write_end(total))
     } else {
-        format!("Calls fell to {rate}")
+        format!("Calls fell to {rate}{}", write_end(total))
     }
 }
 
 fn describe_topic(signals: &[&Signal]) -> String {
     let mut parts = Vec::new();
-    parts
-        .extend(find_total(signals, SignalKind::Traffic).map(|rate| rate.shift.after_text.clone()));
+    if let Some(rate) = find_total(signals, SignalKind::Traffic) {
+        parts.push(format!("{}{}", rate.shift.after_text, write_end(rate)));
+    }
     if let Some(lag) = find_total(signals, SignalKind::Lag) {
         parts.push(if lag.shift.after == Some(0.0) {
             "no lag".to_owned()
         } else {
-            format!("lag {}", lag.shift.after_text)
+            format!("lag {}{}", lag.shift.after_text, write_end(lag))
         });
     }
     parts.join(", ")

@@ -26,8 +26,6 @@ const SUPPORTING_SCORE: f64 = 1.0;
 const ALERT_GRACE_SECS: i64 = 60;
 /// What began after the alert is mostly an effect, or a response such as a restart.
 const LATE_WEIGHT: f64 = 0.5;
-/// What is left of a change once it is over, allowing for noise.
-const RECOVERED_SHARE: f64 = 0.05;
 
 pub(super) struct Row<'a> {
     pub name: String,
@@ -134,20 +132,8 @@ pub(super) fn has_moved(signal: &Signal) -> bool {
     signal.shift.score >= MOVED * weigh_kind(signal.kind)
 }
 
-/// If it moved, the time from which it stays nearly at its usual level.
-pub(super) fn find_recovery(signal: &Signal) -> Option<Micros> {
-    if !has_moved(signal) {
-        return None;
-    }
-    let before = signal.shift.before?;
-    let margin = RECOVERED_SHARE * (signal.shift.after? - before).abs();
-    let latest_first = signal.shift.points.iter().rev();
-    let (at, _) = latest_first.take_while(|(_, value)| (value - before).abs() < margin).last()?;
-    Some(*at)
-}
-
 pub(super) fn has_recovered(signal: &Signal) -> bool {
-    find_recovery(signal).is_some()
+    signal.ended.is_some()
 }
 
 /// The topic is empty if it is unknown, or if the signal covers several.

@@ -11,8 +11,7 @@
 //! went out at 09:56. The row has the heap, the latency and the release.
 
 use super::row::{
-    Pattern, Row, find_consumed_topic, find_published_topic, find_recovery, has_moved,
-    has_recovered,
+    Pattern, Row, find_consumed_topic, find_published_topic, has_moved, has_recovered,
 };
 use crate::changes::logs;
 use api::changes::{
@@ -81,10 +80,10 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// The instance of this row's service that the signal measures.
+/// The instance of this row's service that the signal measures, if it sets that instance apart.
 pub(super) fn find_own_instance<'a>(signal: &'a Signal, row: &Row<'_>) -> Option<&'a str> {
     let owner = signal.callee.as_ref().unwrap_or(&signal.service);
-    if *owner == row.name { signal.instance.as_deref() } else { None }
+    if *owner == row.name && !signal.have_peers_moved { signal.instance.as_deref() } else { None }
 }
 
 /// In the order in which to read them.
@@ -159,7 +158,7 @@ fn put_own_symptom_first(facts: &mut [Fact<'_>], row: &Row<'_>) {
 fn is_nearly_full(signal: &Signal) -> bool {
     signal.kind == SignalKind::Saturation
         && has_moved(signal)
-        && signal.shift.after_text.ends_with('%')
+        && signal.is_share
         && signal.shift.after.is_some_and(|share| (NEARLY_FULL..=1.0).contains(&share))
 }
 
@@ -238,9 +237,7 @@ fn describe_signal(signal: &Signal, service: &str) -> Sentence {
     if signal.service != service && !signal.text.starts_with(&signal.service) {
         sentence.text = format!("{}, seen by {}", signal.text, signal.service);
     }
-    if let Some(at) = find_recovery(signal) {
-        sentence.text = format!("{}, until {}", sentence.text, at.clock());
-    }
+    sentence.text = signal.add_end(&sentence.text);
     if has_moved(signal) && signal.text.contains(&signal.shift.after_text) {
         sentence.emphasis.clone_from(&signal.shift.after_text);
     }

@@ -345,6 +345,7 @@ fn a_full_memory_and_its_kills_displace_what_callers_saw() {
     let mut memory = since(10, signal("mail", Saturation, 1.1));
     memory.shift.after = Some(0.96);
     memory.shift.after_text = "96%".to_owned();
+    memory.is_share = true;
     memory.shift.points = vec![(at(0), 0.96)];
     let signals = vec![
         since(-30, call("web", "mail", Latency, 4.0)),
@@ -393,4 +394,63 @@ fn work_that_stops_although_calls_rose_is_no_echo() {
         signal("mail", Stopped, 2.0),
     ];
     assert_eq!(list_rows(find(signals)), ["web StandsOut", "mail StandsOut"]);
+}
+
+/// It is back at its usual level from 03:51:40 on.
+fn ended(mut signal: Signal) -> Signal {
+    signal.shift.points.push((at(300), 1.0));
+    signal
+}
+
+#[test]
+fn the_map_says_what_has_ended() {
+    let describe = |signals: Vec<Signal>| view(find(signals)).edges[0].text.clone();
+    let mut errors = call("web", "db", Errors, 3.0);
+    errors.is_share = true;
+    errors.shift.after_text = "27%".to_owned();
+    let mut latency = call("web", "db", Latency, 3.0);
+    latency.shift.after_text = "4 s".to_owned();
+    assert_eq!(describe(vec![errors.clone()]), "27% of calls fail");
+    assert_eq!(describe(vec![ended(errors.clone())]), "27% of calls failed until 03:51:40");
+    assert_eq!(
+        describe(vec![ended(latency.clone()), errors.clone()]),
+        "Calls took 4 s until 03:51:40, 27% fail"
+    );
+    let mut part = errors.clone();
+    part.is_total = false;
+    assert_eq!(describe(vec![ended(errors), part]), "Some calls fail");
+    let mut faster_than_before = latency.clone();
+    faster_than_before.shift.points.push((at(300), 0.7));
+    assert_eq!(describe(vec![faster_than_before]), "Calls took 4 s until 03:51:40");
+    latency.instance = Some("db-02".to_owned());
+    assert_eq!(describe(vec![latency]), "Some calls take 4 s");
+    assert_eq!(
+        describe(vec![ended(call("web", "db", Traffic, 3.0))]),
+        "Calls rose to 2/s until 03:51:40"
+    );
+    assert_eq!(describe(vec![ended(consumed("mail", Lag, 3.0))]), "lag 2/s until 03:51:40");
+}
+
+#[test]
+fn instances_that_took_turns_are_not_compared() {
+    let describe = |worst_of_peers: f64| {
+        let mut errors = signal("mail", Errors, 3.0);
+        errors.instance = Some("mail-02".to_owned());
+        errors.peers = Some(MetricShift {
+            scope: "mail-01".to_owned(),
+            before: Some(1.0),
+            after: Some(1.0),
+            points: vec![(at(-30), worst_of_peers), (at(0), 1.0), (at(30), 1.0)],
+            ..MetricShift::default()
+        });
+        let instances = vec![instance("mail-01", "1"), instance("mail-02", "1")];
+        view(Findings { instances, ..find(vec![errors]) }).services.remove(0)
+    };
+    let alone = describe(1.1);
+    assert_eq!(alone.remark, "1 of 2 instances differs");
+    assert!(alone.charts[0].peers.is_some());
+    let in_turn = describe(2.0);
+    assert_eq!(in_turn.headline, "mail stands out. Errors moved (mail-01 too).");
+    assert_eq!(in_turn.remark, "");
+    assert!(in_turn.charts[0].peers.is_none());
 }

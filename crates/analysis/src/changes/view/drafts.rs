@@ -4,7 +4,7 @@
 use super::Details;
 use crate::changes::services::draft_clause;
 use api::analyses::Draft;
-use api::changes::{ScanKind, Service};
+use api::changes::{ScanKind, Service, quote_text};
 use ledger::id::EvidenceId;
 
 #[derive(Default)]
@@ -25,7 +25,10 @@ impl Drafts {
         let totals = service.overall.iter().flatten();
         for signal in service.signals.iter().chain(&service.charts).chain(totals) {
             self.add(signal.draft_clause(), signal.evidence, signal.row);
-            // The findings of earlier releases have this wording.
+            // The findings of earlier releases have these wordings.
+            if signal.ended.is_some() {
+                self.add(quote_text(&signal.text), signal.evidence, signal.row);
+            }
             self.add(signal.shift.draft_clause(), signal.evidence, signal.row);
         }
         for event in &service.events {

@@ -154,13 +154,13 @@ impl From<&Signal> for ServiceSignal {
     fn from(signal: &Signal) -> Self {
         let MetricShift { name, scope, before_text, after_text, began, .. } = signal.shift.clone();
         Self {
-            text: signal.text.clone(),
+            text: signal.describe(),
             is_guess: signal.is_guess.then_some(true),
             kind: signal.kind,
             name,
             scope,
             callee: signal.callee.clone(),
-            instance: signal.instance.clone(),
+            instance: if signal.have_peers_moved { None } else { signal.instance.clone() },
             before: before_text,
             after: after_text,
             began: began.map(Micros::rfc3339),

@@ -1,0 +1,59 @@
+//! Reads from the points of a signal what its two figures leave out: that it has ended, or that the
+//! peers of its instance had the same trouble.
+//!
+//! For example, 35% of the calls to `db-02` fail from 10:01 to 10:02, and 37% of those to `db-01` did
+//! just before. The typical share of `db-01` is still 0%, but "35% vs 0%" would single out `db-02`.
+//! So the signal loses that comparison, and its sentence names `db-01` and ends with "until 10:02".
+
+use super::row::has_moved;
+use api::changes::{MetricShift, Signal, SignalKind};
+use evidence::time::Micros;
+
+/// What is left of a change once it is over, allowing for noise.
+const RECOVERED_SHARE: f64 = 0.05;
+/// Peers that went this share of the way that the instance did are nearer to it than to normal.
+const PEER_SHARE: f64 = 0.5;
+
+pub(super) fn add_course(signal: &mut Signal, baseline_end: Micros) {
+    if !has_moved(signal) {
+        return;
+    }
+    signal.ended = find_recovery(signal);
+    if let Some(peers) = &signal.peers
+        && have_peers_moved(signal, peers, baseline_end)
+    {
+        signal.text = format!("{} ({} too)", signal.text, peers.scope);
+        signal.have_peers_moved = true;
+        signal.peers = None;
+    }
+}
+
+/// A series of errors often exists only from the first one on, so its absence counts as zero.
+fn find_usual(kind: SignalKind, shift: &MetricShift) -> Option<f64> {
+    if kind == SignalKind::Errors { shift.before.or(Some(0.0)) } else { shift.before }
+}
+
+/// The time from which it stays nearly at its usual level, or on the other side of it.
+fn find_recovery(signal: &Signal) -> Option<Micros> {
+    let usual = find_usual(signal.kind, &signal.shift)?;
+    let change = signal.shift.after? - usual;
+    if !change.is_normal() {
+        return None;
+    }
+    let latest_first = signal.shift.points.iter().rev();
+    let (at, _) =
+        latest_first.take_while(|(_, value)| (value - usual) / change < RECOVERED_SHARE).last()?;
+    Some(*at)
+}
+
+fn have_peers_moved(signal: &Signal, peers: &MetricShift, baseline_end: Micros) -> bool {
+    // The work of many peers together varies by more than one instance does at all.
+    if !signal.kind.is_symptom() || signal.kind == SignalKind::Stopped {
+        return false;
+    }
+    let Some(worst) = signal.shift.after else { return false };
+    let rise = worst - signal.shift.before.unwrap_or(0.0);
+    let Some(usual) = find_usual(signal.kind, peers) else { return false };
+    let mut recent = peers.points.iter().filter(|(at, _)| *at > baseline_end);
+    rise > 0.0 && recent.any(|(_, value)| value - usual >= PEER_SHARE * rise)
+}
