@@ -256,7 +256,7 @@ fn describe_unchanged(series: &[Series], span: Span, window: Window) -> Option<S
         (Some(since), None) => format!("data{count} began at {since}, {values}"),
         (None, Some(until)) => format!("data{count} ended at {until}, {values}"),
         (Some(since), Some(until)) => {
-            format!("data{count} only between {since} and {until}, {values}")
+            format!("{verdict}{count} (the data begins at {since} and ends at {until}), {values}")
         }
     })
 }
