@@ -7,11 +7,14 @@ mod category;
 mod draw;
 mod lane;
 mod layout;
+mod trigger;
 
 pub use category::Category;
 pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
+pub(crate) use trigger::find_step_time;
+pub use trigger::{Trigger, list_triggers};
 
 use crate::actor::Names;
 use crate::event::{MomentKind, Occurred, Precision};

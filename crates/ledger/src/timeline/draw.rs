@@ -5,7 +5,9 @@ use crate::event::{Occurred, Precision};
 use crate::id::AnyId;
 use crate::state::State;
 use crate::text::{escape_html, one_line};
+use evidence::display::shorten;
 use evidence::time::{Micros, Window, Zone};
+use std::borrow::Cow;
 use std::fmt::Write;
 
 /// Link targets and the secondary time zone of a drawing.
@@ -38,6 +40,7 @@ const LANE_PADDING: f64 = 8.0;
 const AXIS_HEIGHT: f64 = 26.0;
 /// Leaves space for the lane names.
 const LEFT_MARGIN: f64 = 130.0;
+const MAX_LANE_NAME_CHARS: usize = 20;
 const RIGHT_MARGIN: f64 = 14.0;
 
 /// The lane width for a drawing `width` pixels wide, with a minimum for legibility.
@@ -83,7 +86,7 @@ pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>
     let painter = Painter { state, items, links };
     let mut y = top;
     for lane in &layout.lanes {
-        let name: String = lane.name.chars().take(20).collect();
+        let name = shorten(&lane.name, MAX_LANE_NAME_CHARS);
         let lane_height = height_of(lane);
         let _ = write!(rules, "M0 {y:.1}H{width:.1}");
         let _ = write!(
@@ -197,6 +200,11 @@ struct Painter<'a> {
 }
 
 impl Painter<'_> {
+    /// The title of a trigger's finding would not say that it is the trigger.
+    fn find_title(&self, item: &Item) -> Option<Cow<'_, str>> {
+        if item.is_trigger() { None } else { self.state.timeline_title(item.id) }
+    }
+
     fn draw(&self, layers: &mut Layers, mark: &Mark, place: Place) {
         match mark.items.as_slice() {
             [only] => {
@@ -224,7 +232,7 @@ impl Painter<'_> {
         );
         // The first entry names the cluster, if there is room after it.
         if let Some(first) = mark.items.first().and_then(|index| self.items.get(*index)) {
-            let title = self.state.timeline_title(first.id);
+            let title = self.find_title(first);
             let text = one_line(title.as_deref().unwrap_or(&first.text), MAX_TEXT_CHARS);
             let offset = width / 2.0 - 6.0;
             let after = Place { x: x + offset, space: place.space - offset, space_before: 0.0, y };
@@ -252,7 +260,7 @@ impl Painter<'_> {
         let dashed = if item.fallen { r#" stroke-dasharray="3 2""# } else { "" };
         open_link(out, url.as_deref(), Some(item.id), mark.window, &name);
         let _ = write!(out, r#"<{shape} fill="{fill}" stroke="{color}"{dashed}/>"#);
-        let title = self.state.timeline_title(item.id);
+        let title = self.find_title(item);
         write_label(out, title.as_deref().unwrap_or(&text), item, mark.width, place);
         close_link(out, url.is_some());
     }

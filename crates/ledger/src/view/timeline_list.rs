@@ -10,7 +10,9 @@ use crate::rules::{
 };
 use crate::state::{LifecycleChange, LifecycleEntry, State};
 use crate::text::{Prose, citations, escape_markdown, headline};
-use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, items};
+use crate::timeline::{
+    Axis, Category, Item, Kind, Lanes, Revision, Trigger, find_step_time, items, list_triggers,
+};
 use crate::view::chip::chip_of;
 use crate::view::steps::list_steps;
 use crate::view::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
@@ -106,11 +108,13 @@ pub struct StripEntry {
     pub label: String,
 }
 
-/// The items on the page. Retractions concern the investigation rather than the affected system, so
-/// they appear only when ordering by recording time.
+/// The items on the page, including the trigger. Retractions concern the investigation rather than the
+/// affected system, so they appear only when ordering by recording time.
 pub fn listed_items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let mut items = items(state, names, lanes, axis);
     items.retain(|item| axis == Axis::Recorded || item.kind != Kind::Retraction);
+    items.extend(list_triggers(state).iter().map(Trigger::to_item));
+    items.sort_by_key(|item| item.on(axis).0);
     items
 }
 
@@ -127,7 +131,9 @@ pub fn timeline_view(
         params.to.is_none_or(|to| start <= to) && params.from.is_none_or(|from| end >= from)
     };
     let time_of = |entry: &EntryRow| entry.time(params.axis).at;
-    let recorded = items.iter().rev().filter(|item| is_in_range(item.on(params.axis)));
+    // The trigger is listed with the other steps.
+    let recorded =
+        items.iter().rev().filter(|item| !item.is_trigger() && is_in_range(item.on(params.axis)));
     let mut automatic = automatic_entries(state, names);
     automatic.extend(step_entries(state));
     automatic.retain(|entry| is_in_range((time_of(entry), time_of(entry))));
@@ -148,14 +154,20 @@ pub fn timeline_view(
     TimelineView { page, entries, total }
 }
 
-/// Selects the key entries, oldest first. In order of priority: milestones, what the explanation
-/// cites and the changes that concern it, entries that are in the post-mortem, have a title or are
+/// Selects the key entries, oldest first. In order of priority: the trigger, milestones, what the
+/// explanation cites and the changes that concern it, entries that are in the post-mortem, have a title or are
 /// actions, other entries that concern the explanation, changes and alerts, and the most recent.
 pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
     let names = Names::default();
     let (cited, related) = relate_to_explanation(state);
-    let mut candidates = listed_items(state, &names, Lanes::Kind, Axis::Occurred);
-    candidates.retain(|item| !item.fallen);
+    let triggers = list_triggers(state);
+    let is_replaced = |id: AnyId| {
+        triggers.iter().any(|trigger| trigger.entry.map(AnyId::from) == Some(id))
+            && milestones_of(state, id).is_empty()
+    };
+    let mut candidates = items(state, &names, Lanes::Kind, Axis::Occurred);
+    candidates
+        .retain(|item| item.kind != Kind::Retraction && !item.fallen && !is_replaced(item.id));
     candidates.sort_by_cached_key(|item| {
         let id = item.id;
         let score = related.iter().find(|related| AnyId::from(related.entry.id) == id);
@@ -176,6 +188,7 @@ pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
     let (mut entries, other): (Vec<_>, Vec<_>) =
         automatic_entries(state, &names).into_iter().partition(|row| !row.milestones.is_empty());
     let mut length: usize = entries.iter().map(|entry| entry.text.0.len()).sum();
+    length += triggers.iter().map(|trigger| trigger.label.chars().count()).sum::<usize>();
     for entry in candidates.iter().filter_map(|item| build_entry(state, item)).chain(other) {
         let is_milestone = !entry.milestones.is_empty();
         if !is_milestone && entries.iter().any(|shown| repeats(&entry, shown)) {
@@ -183,7 +196,8 @@ pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
         }
         let is_essential = is_milestone || entry.id.is_some_and(|id| cited.contains(&id));
         length += label(&entry).chars().count();
-        if entries.len() >= MAX_STRIP_ENTRIES || (length > MAX_STRIP_CHARS && !is_essential) {
+        let count = entries.len() + triggers.len();
+        if count >= MAX_STRIP_ENTRIES || (length > MAX_STRIP_CHARS && !is_essential) {
             break;
         }
         entries.push(entry);
@@ -195,7 +209,19 @@ pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
         occurred: entry.occurred,
         category: entry.category,
     };
-    entries.into_iter().map(summarize).collect()
+    let mut strip: Vec<StripEntry> = triggers.into_iter().map(summarize_trigger).collect();
+    strip.extend(entries.into_iter().map(summarize));
+    strip.sort_by_key(|entry| entry.occurred.at);
+    strip
+}
+
+fn summarize_trigger(trigger: Trigger) -> StripEntry {
+    StripEntry {
+        id: Some(trigger.id),
+        occurred: Occurred::point(trigger.at, Precision::Minute),
+        category: Category::Typed(EntryType::Change),
+        label: trigger.label,
+    }
 }
 
 /// The items that the first explanation cites together with its key changes, and all the entries
@@ -273,9 +299,10 @@ pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
         };
         for (step, row) in state.steps(hypothesis.id).iter().zip(list_steps(state, hypothesis)) {
             let finding = step.finding.and_then(|id| state.findings.get(&id));
-            let at = step.at.or(finding.map(|finding| finding.recorded.at));
+            let happened = find_step_time(state, step);
+            let at = happened.or(finding.map(|finding| finding.recorded.at));
             let Some(at) = at.filter(|_| !row.is_flagged) else { continue };
-            let (category, verb) = match step.at {
+            let (category, verb) = match happened {
                 Some(_) => (Category::Event, ""),
                 None => (Category::Typed(EntryType::Investigation), " found"),
             };

@@ -1,5 +1,7 @@
 //! Timeline entries, corrections, milestones, gaps and windows.
 
+mod trigger;
+
 use crate::fixture::{Fixture, ask_query, names, person};
 use crate::timeline_drawing::{NOON, window};
 use evidence::reading::Outcome;
