@@ -47,7 +47,7 @@ export function withDefaults(option, fontFamily, width) {
     ...option,
     ...(markersHeight > 0 && { grid: { ...grid, top: Math.max(top, grid.top) } }),
     xAxis: styleAxes(option.xAxis, option.unit, width),
-    yAxis: markersHeight > 0 ? [{ ...yAxis[0], nameGap: markersHeight + 10 }] : yAxis,
+    yAxis: markersHeight > 0 ? [{ ...yAxis[0], nameGap: markersHeight + 10 }, ...yAxis.slice(1)] : yAxis,
     useUTC: true, // Every time on a page is UTC, whatever the reader's clock says.
     textStyle: { fontSize: 12, color: "var(--text-secondary)", ...option.textStyle, fontFamily },
     tooltip: {
@@ -87,7 +87,7 @@ function styleAxes(axes, unit = "", width = 900) {
       ...(isValue && { splitNumber: 4 }),
       ...axis,
       name: axis.name?.replace(/ ?per second$/, "/s") === unit && isScaled(unit) ? "" : axis.name,
-      axisLine: { show: !isValue, lineStyle: { color: "var(--border-strong)" } },
+      axisLine: { show: !isValue, onZero: axis.axisLine?.onZero ?? true, lineStyle: { color: "var(--border-strong)" } },
       axisTick: { show: false },
       axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", fontSize: 11, formatter, ...(axis.type === "category" && { width: 0.4 * width, overflow: "truncate" }) },
       splitLine: { ...axis.splitLine, show: isValue },

@@ -212,7 +212,8 @@ export function explore(element, host, chart, option) {
       const [at, value] = chart.convertFromPixel({ gridIndex: 0 }, pixel);
       const off = ([onLine, onPlace]) => Math.abs((lines[onLine].points[onPlace]?.value ?? Number.POSITIVE_INFINITY) - value);
       const points = lines.map((_, onLine) => [onLine, nearest(onLine, at)]);
-      stand(...points.reduce((best, point) => (off(point) < off(best) ? point : best)));
+      // In lanes, the value is the position of the lane.
+      stand(...((option.lanes && points[value]) || points.reduce((best, point) => (off(point) < off(best) ? point : best))));
       mark();
     },
     { signal },

@@ -60,6 +60,7 @@ pub fn with_annotations(option: String, annotations: &[Annotation], omitted: usi
         place: place.clone(),
         label: place.id.to_string(),
         is_change: false,
+        is_trigger: false,
     };
     with_markers(option, &annotations.iter().map(to_marker).collect::<Vec<_>>(), omitted)
 }

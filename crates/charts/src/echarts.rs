@@ -3,8 +3,10 @@
 //! Components are built with charming. Series and marks are plain JSON, because it lacks their dash
 //! patterns and individual styles.
 //!
-//! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned` and `isChange`. The
-//! scripts in `app/web/src/` read some of them, and turn the colour `hatch` into a pattern.
+//! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned`, `lanes` and `isChange`.
+//! The scripts in `app/web/src/` read some of them, and turn the colour `hatch` into a pattern.
+
+mod lanes;
 
 use crate::colour;
 use crate::model::{
@@ -39,6 +41,8 @@ impl Chart {
 
     pub(crate) fn to_option(&self) -> Value {
         let (plot, series) = match &self.plot {
+            // A small chart shades a range of values, which lanes have no axis for.
+            Plot::Time(plot) if plot.is_binary && self.size == Size::Full => self.write_lanes(plot),
             Plot::Time(plot) => (self.write_time_axes(plot), write_lines(plot)),
             Plot::Bars(plot) => (self.write_bar_axes(plot), write_bars(plot)),
         };
@@ -74,12 +78,16 @@ impl Chart {
             .text_style(TextStyle::new().color(INK))
             .item_width(36)
             .item_style(ItemStyle::new().opacity(0));
+        let caption = match plot.left_out.as_str() {
+            "" => plot.caption.clone(),
+            ends => format!("{}; no samples {ends}", plot.caption),
+        };
         json!({
             "grid": [self.write_grid()],
-            "xAxis": merge([self.write_bottom_axis(&self.complete(&plot.caption)), time]),
+            "xAxis": merge([self.write_bottom_axis(&self.complete(&caption)), time]),
             "yAxis": merge([write_axis(&plot.value_title), values, scale]),
             "legend": (plot.has_legend && self.size == Size::Full).then_some(legend),
-            "caption": plot.caption,
+            "caption": caption,
             "thinned": plot.is_thinned.then_some(true),
         })
     }
@@ -159,7 +167,7 @@ fn write_lines(plot: &TimePlot) -> Vec<Value> {
         plot.markers.iter().partition(|marker| marker.until.is_some());
     let rules = instants.first().map(|first| {
         let stroke = match first.kind {
-            MarkerKind::Entry => ("var(--text-muted)", "dashed", 1.0),
+            MarkerKind::Entry | MarkerKind::Trigger => ("var(--text-muted)", "dashed", 1.0),
             MarkerKind::Action => ("var(--accent)", "solid", 1.5),
             MarkerKind::Unlabelled => ("var(--accent)", "dotted", 1.0),
         };
@@ -222,7 +230,14 @@ fn write_marker(marker: &TimeMarker) -> Value {
         MarkerKind::Unlabelled => json!({ "show": false }),
         _ => json!({ "show": true, "formatter": marker.label, "color": "var(--text)" }),
     };
-    json!({ "name": marker.name, "xAxis": marker.at, "isChange": marker.is_change, "label": label })
+    let stroke = match marker.kind {
+        MarkerKind::Trigger => json!({ "color": "var(--text)", "type": "solid", "width": 1.5 }),
+        _ => Value::Null,
+    };
+    merge([json!({
+        "name": marker.name, "xAxis": marker.at, "isChange": marker.is_change, "label": label,
+        "lineStyle": stroke,
+    })])
 }
 
 fn write_rules((ink, dashes, width): (&str, &str, f64), rules: Vec<Value>) -> Value {

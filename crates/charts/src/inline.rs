@@ -3,6 +3,7 @@
 
 mod axis;
 mod bars;
+mod binary;
 mod lanes;
 mod over_time;
 mod spark;

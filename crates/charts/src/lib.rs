@@ -4,7 +4,9 @@
 //! and omitted series. Colours are CSS variables, so one chart works in both themes and in print.
 
 mod bars;
+mod binary;
 mod compat;
+mod crop;
 mod echarts;
 mod effect;
 mod gaps;

@@ -1,5 +1,6 @@
 //! Time series line charts.
 
+use super::binary::is_binary;
 use super::gaps::{find_crosses, find_gaps};
 use super::model::{
     Band, Chart, Dots, Line, Omissions, Plot, Scale, TimePlot, break_before, count_not_finite,
@@ -76,6 +77,7 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
         bands,
         has_legend,
         is_thinned: downsampling_secs(drawn, None).is_some(),
+        is_binary: is_binary(drawn, params),
         ..TimePlot::new(window, caption, lines.collect())
     };
     let (samples, series) = (count_not_finite(list_values(drawn)), series.len() - drawn.len());

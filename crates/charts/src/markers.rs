@@ -6,6 +6,7 @@ use ledger::event::MomentKind;
 use ledger::id::AnyId;
 use ledger::state::State;
 use ledger::text::headline;
+use ledger::timeline::Trigger;
 
 const MAX_LABEL_CHARS: usize = 80;
 
@@ -28,6 +29,8 @@ pub struct Marker {
     pub label: String,
     /// Actions and changes name a cluster of markers before other entries do.
     pub is_change: bool,
+    /// The trigger's line stands out from the others.
+    pub is_trigger: bool,
 }
 
 impl Marker {
@@ -44,19 +47,26 @@ impl Marker {
         };
         let title = state.timeline_title(place.id);
         let text = title.as_deref().or(text.map(String::as_str)).unwrap_or_default();
-        Self { label: headline(text, MAX_LABEL_CHARS), place, is_change }
+        Self { label: headline(text, MAX_LABEL_CHARS), place, is_change, is_trigger: false }
+    }
+
+    /// It has the ID of the entry that it replaces, if there is one.
+    pub fn of_trigger(trigger: &Trigger) -> Self {
+        let id = trigger.entry.map_or(trigger.id, AnyId::from);
+        let place = Annotation { id, at: trigger.at, until: None, series: String::new() };
+        Self { place, label: trigger.label.clone(), is_change: true, is_trigger: true }
     }
 }
 
 impl From<&Marker> for TimeMarker {
-    fn from(Marker { place, label, is_change }: &Marker) -> Self {
+    fn from(Marker { place, label, is_change, is_trigger }: &Marker) -> Self {
         Self {
             name: place.id.to_string(),
             label: label.clone(),
             at: place.at.millis(),
             until: place.until.map(Micros::millis),
             is_change: *is_change,
-            kind: MarkerKind::Entry,
+            kind: if *is_trigger { MarkerKind::Trigger } else { MarkerKind::Entry },
         }
     }
 }

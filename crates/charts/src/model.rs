@@ -51,19 +51,6 @@ impl Chart {
         measured.map(|line| line.samples().map(convert).collect()).collect()
     }
 
-    /// Limits a time chart to `range`, so that points outside it do not stretch its scale.
-    #[must_use]
-    pub fn crop(mut self, range: Window) -> Self {
-        if let Plot::Time(plot) = &mut self.plot {
-            let millis = range.start.millis()..=range.end.millis();
-            for line in &mut plot.lines {
-                line.points.retain(|(at, _)| millis.contains(at));
-            }
-            plot.range = range;
-        }
-        self
-    }
-
     /// Overrides the range of a time axis, so that several charts can be aligned.
     #[must_use]
     pub fn with_time_range(mut self, range: Option<Window>) -> Self {
@@ -101,6 +88,10 @@ pub(crate) struct TimePlot {
     pub has_legend: bool,
     /// Whether zooming in would reveal more points.
     pub is_thinned: bool,
+    /// Whether its lines are states of 0 and 1, which are drawn as lanes.
+    pub is_binary: bool,
+    /// Names the blank ends that the range leaves out, such as `before 10:02:00`; may be empty.
+    pub left_out: String,
 }
 
 impl TimePlot {
@@ -200,6 +191,8 @@ pub(crate) enum MarkerKind {
     Entry,
     /// The action whose effect the chart shows.
     Action,
+    /// What set the incident off.
+    Trigger,
     /// The text next to the chart lists these.
     Unlabelled,
 }

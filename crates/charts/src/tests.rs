@@ -1,3 +1,5 @@
+mod fitting;
+
 use super::*;
 use evidence::kafka::{Judgement, Stall};
 use evidence::number::Number;
@@ -725,7 +727,8 @@ fn a_marker_carries_its_words_and_omitted_ones_are_counted() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     let place =
         Annotation { id: "M-1".parse().unwrap(), at: START, until: None, series: "".into() };
-    let marker = Marker { place, label: "Deploy of orders".to_owned(), is_change: true };
+    let marker =
+        Marker { place, label: "Deploy of orders".to_owned(), is_change: true, is_trigger: false };
     let drawn = json(Some(with_markers(option(&over_time).to_string(), &[marker], 5)));
     assert_eq!(drawn["series"][0]["markLine"]["data"][0]["label"]["formatter"], "Deploy of orders");
     assert!(drawn["xAxis"]["name"].as_str().unwrap().ends_with("; not drawn: 5 further marks"));
@@ -843,7 +846,7 @@ fn two_values_per_row_are_paired_bars_in_the_chart_and_on_its_card() {
 fn entry(label: &str, until: Option<Micros>) -> Marker {
     let (id, at) = ("M-1".parse().unwrap(), START.plus_secs(60));
     let place = Annotation { id, at, until, series: "b".to_owned() };
-    Marker { place, label: label.to_owned(), is_change: true }
+    Marker { place, label: label.to_owned(), is_change: true, is_trigger: false }
 }
 
 /// The line that varies most ends first.

@@ -25,10 +25,8 @@ use ledger::rules::Verdict;
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 
-/// `drawn` is a result that the page already draws. Its card is left out, unless it has more to show.
-#[component]
-pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -> impl IntoView {
-    let page = expect_context::<PageContext>();
+/// Keeps the cards current.
+pub(crate) fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<ChartCards> {
     let seq = initial.seq;
     let data = RwSignal::new(initial);
     let is_stale = keep_current(data, seq, move |at| chart_cards(page.slug(), at));
@@ -41,6 +39,14 @@ pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -
         }
         latest
     });
+    data
+}
+
+/// `drawn` is a result that the page already draws. Its card is left out, unless it has more to show.
+#[component]
+pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    let data = follow_cards(page, initial);
     let chips = Signal::derive(move || data.read().chips.clone());
     let shown = memoize_cards(move || {
         let watched = page.header.with(|header| Some(header.watch.as_ref()?.evidence));
@@ -76,7 +82,7 @@ fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
                 <p class="key-figure">
                     <span class="figure">{figure}</span> " " <span class="meta">{detail}</span> " "
                     {warning.map(|text| badge(Tone::Warning, Icon::Warn, &text))}
-                    {as_of.map(|at| view! { <span class="meta push">{short_time(at)}</span> })}
+                    {as_of.map(|at| view! { <span class="meta push">"As of " {short_time(at)}</span> })}
                 </p>
                 {inline_chart(html)}
                 {actions.into_iter().map(action_row).collect_view()}

@@ -6,6 +6,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use ledger::event::{Attribute, MomentKind};
 use ledger::id::{AnyId, Slug};
+use ledger::timeline::list_triggers;
 use leptos::html;
 use leptos::prelude::*;
 
@@ -63,10 +64,19 @@ pub fn Chart(
     }
 }
 
+/// What a chart depends on, apart from its evidence.
+#[derive(Clone, PartialEq)]
+struct Inputs {
+    /// The number of entries and actions.
+    marked: usize,
+    triggers: Vec<ledger::timeline::Trigger>,
+    unit: Option<String>,
+}
+
 /// Fires when the markers or the unit may have changed.
 fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
     let changed = Trigger::new();
-    effect(move |previous: Option<Option<(usize, Option<String>)>>| {
+    effect(move |previous: Option<Option<Inputs>>| {
         let current = live.room.with(|incident| {
             let (state, id) = (&incident.as_ref()?.state, id?);
             let citing = state.cited_by.get(&id);
@@ -77,7 +87,8 @@ fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
             });
             let actions = state.actions.values().filter(|action| action.done.is_some());
             let unit = state.attribute(Some(id), Attribute::Unit).map(str::to_owned);
-            Some((entries.count() + actions.count(), unit))
+            let marked = entries.count() + actions.count();
+            Some(Inputs { marked, triggers: list_triggers(state), unit })
         })?;
         if previous.flatten().is_some_and(|previous| previous != current) {
             changed.notify();

@@ -1,7 +1,7 @@
 //! The time axis, and the labels of the markers above it.
 
 use super::escape;
-use crate::model::TimeMarker;
+use crate::model::{MarkerKind, TimeMarker};
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
 use std::collections::BTreeSet;
@@ -30,6 +30,17 @@ pub(super) const LABEL_LINE_HEIGHT: f64 = 14.0;
 impl TimeMarker {
     pub(super) fn describe(&self) -> String {
         format!("{} {}", Micros::from_secs(self.at / 1_000).clock(), self.label)
+    }
+
+    /// Its vertical line. `top` and `bottom` are in pixels.
+    pub(super) fn draw_rule(&self, axis: TimeAxis, top: f64, bottom: f64) -> String {
+        let class = if self.kind == MarkerKind::Trigger { "trigger" } else { "reference" };
+        format!(
+            "<line class=\"{class}\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{top}\" y2=\"{bottom}\" \
+             data-marker=\"{}\"/>",
+            escape(&self.describe()),
+            x = axis.x(self.at),
+        )
     }
 }
 

@@ -1,8 +1,10 @@
 //! Draws a chart compactly, with its key figure, for a card.
 
 use super::axis::TimeAxis;
+use super::binary::draw_lanes;
 use super::time::TimeChart;
 use super::{Bar, BarChart, ChartSummary, escape};
+use crate::binary::arrange_lanes;
 use crate::model::{BarPlot, Chart, Line, LineKind, MarkerKind, Panel, Plot, Row, TimePlot};
 use evidence::display::format_value;
 use evidence::time::Micros;
@@ -10,6 +12,8 @@ use std::cmp::Ordering;
 
 /// Of more lines, those with the highest peaks are drawn.
 const MAX_LINES: usize = 30;
+/// As high as a chart of lines.
+const MAX_LANES: usize = 6;
 const MAX_PAIRS: usize = 8;
 /// A line that ends before this share of the window has no current value.
 const CURRENT_PERCENT: f64 = 90.0;
@@ -18,6 +22,7 @@ impl Chart {
     /// `None` if the chart has no values.
     pub fn summarize(&self) -> Option<ChartSummary> {
         let mut summary = match &self.plot {
+            Plot::Time(plot) if plot.is_binary => summarize_lanes(plot),
             Plot::Time(plot) => summarize_lines(plot, &self.unit, &self.description)?,
             Plot::Bars(plot) => match plot.panels.as_slice() {
                 [only] => summarize_bars(list_bars(plot, only), &self.unit)?,
@@ -25,6 +30,11 @@ impl Chart {
                 _ => return None,
             },
         };
+        if let Plot::Time(plot) = &self.plot
+            && !plot.left_out.is_empty()
+        {
+            summary.html.push_str(&format!("<p class=\"meta\">No samples {}</p>", plot.left_out));
+        }
         summary.html.push_str(&note_omitted(&self.omissions.describe(false)));
         Some(summary)
     }
@@ -55,6 +65,23 @@ fn summarize_bars(mut bars: Vec<Bar>, unit: &str) -> Option<ChartSummary> {
     let chart =
         BarChart { title: "Values".to_owned(), bars, unit: unit.to_owned(), reference: None };
     Some(ChartSummary { figure, detail, html: chart.to_compact() })
+}
+
+/// The figure counts the series that changed, since a last value of 0 or 1 says little.
+fn summarize_lanes(plot: &TimePlot) -> ChartSummary {
+    let axis = TimeAxis { start: plot.range.start.millis(), end: plot.range.end.millis() };
+    let lanes = arrange_lanes(&plot.lines, MAX_LANES);
+    let mut html = draw_lanes(axis, &lanes.lines, &axis.select(plot.markers.iter().cloned()));
+    if lanes.omitted > 0 {
+        html.push_str(&note_omitted(&format!("{} more series that changed", lanes.omitted)));
+    }
+    let total = plot.lines.len();
+    // Series that all began or ended together are not counted, so "no change" could be false.
+    if lanes.changed == 0 {
+        return ChartSummary { figure: total.to_string(), detail: "series".to_owned(), html };
+    }
+    let figure = format!("{} of {total}", lanes.changed);
+    ChartSummary { figure, detail: "series changed".to_owned(), html }
 }
 
 fn summarize_lines(plot: &TimePlot, unit: &str, description: &str) -> Option<ChartSummary> {

@@ -96,15 +96,7 @@ impl TimeChart<'_> {
     }
 
     fn draw_markers(&self, top: f64) -> String {
-        let draw = |marker: &TimeMarker| {
-            format!(
-                "<line class=\"reference\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{top}\" y2=\"{BOTTOM}\" \
-                 data-marker=\"{}\"/>",
-                escape(&marker.describe()),
-                x = self.axis.x(marker.at),
-            )
-        };
-        self.markers.iter().map(draw).collect()
+        self.markers.iter().map(|marker| marker.draw_rule(self.axis, top, BOTTOM)).collect()
     }
 
     fn legend(&self) -> String {

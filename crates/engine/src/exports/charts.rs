@@ -39,7 +39,7 @@ pub(crate) type ChartKey = (Option<(Micros, Micros)>, Option<String>);
 
 impl Engine {
     /// An item's chart; `Missing` if there is nothing to draw. `zoom` limits a time chart to a
-    /// window, at the highest resolution that fits.
+    /// window, at the highest resolution that fits. Without it, the chart is cropped to its data.
     pub(crate) async fn load_chart(
         &self,
         ledger: &LedgerId,
@@ -58,13 +58,14 @@ impl Engine {
             _ => parse.await?,
         };
         let chart = self.load_palette(ledger, state).await.paint(chart.with_time_range(zoom));
-        Ok(match id {
-            AnyId::EvidenceId(id) if !omit_annotations => {
-                let (markers, omitted) = list_markers(state, id, None);
-                chart.with_markers(&markers, omitted)
-            }
-            _ => chart,
-        })
+        let AnyId::EvidenceId(id) = id else { return Ok(chart) };
+        let chart = if omit_annotations {
+            chart
+        } else {
+            let (markers, omitted) = list_markers(state, id, None);
+            chart.with_markers(&markers, omitted)
+        };
+        Ok(if zoom.is_some() { chart } else { chart.fit_to_data() })
     }
 
     pub async fn render_svg(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {

@@ -166,8 +166,10 @@ impl CardBuilder<'_> {
         let mut card = ChartCard::new(title_of(self.state, record), links);
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
-            card.as_of = Some(run.query.window.end);
-            if !run.query.ask.is_instant() {
+            // A chart over time has its times on its axis.
+            if run.query.ask.is_instant() {
+                card.as_of = Some(run.query.window.end);
+            } else {
                 card.actions = list_actions(self.state, run.query.window, id);
             }
         }
@@ -176,7 +178,7 @@ impl CardBuilder<'_> {
             && self.state.find_alert_chart().map(AnyId::from) == Some(id)
             && let Some(ChartSummary { figure, detail, html }) = self.crop_alert(chart).await
         {
-            return ChartCard { figure, detail, html, as_of: None, ..card };
+            return ChartCard { figure, detail, html, ..card };
         }
         let is_unreadable = matches!(chart, Err(ApiError::Failed { .. }));
         if let Some(chart) = chart.ok().and_then(|chart| chart.summarize()) {

@@ -87,7 +87,7 @@ impl DocumentCharts<'_> {
         let chart = self.palette.paint(build_chart(bodies, ledger, state, id, None).await?);
         let AnyId::EvidenceId(id) = id else { return Ok(chart) };
         let (markers, omitted) = self.list_markers(id);
-        Ok(chart.with_markers(&markers, omitted))
+        Ok(chart.with_markers(&markers, omitted).fit_to_data())
     }
 
     fn list_markers(&self, id: EvidenceId) -> (Vec<Marker>, usize) {

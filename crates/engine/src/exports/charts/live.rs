@@ -51,7 +51,7 @@ impl Engine {
         let draw = move |bytes: &[u8]| {
             let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
             let chart = palette.paint(result_chart(&query, reading, None, unit.as_deref())?);
-            chart.with_markers(&markers, omitted).summarize()
+            chart.with_markers(&markers, omitted).fit_to_data().summarize()
         };
         let drawn = parse_body(self.bodies.as_ref(), ledger, raw, draw).await?;
         let chart = drawn.map(|ChartSummary { figure, detail, html }| LiveChart {

@@ -1,4 +1,4 @@
-//! Chooses the actions and timeline entries to mark on a chart.
+//! Chooses the trigger, actions and timeline entries to mark on a chart.
 
 use charts::{Annotation, Marker};
 use evidence::time::{Micros, Window};
@@ -7,13 +7,14 @@ use ledger::id::{AnyId, EvidenceId};
 use ledger::rules::{explanations, milestone_times};
 use ledger::state::State;
 use ledger::text::citations;
+use ledger::timeline::list_triggers;
 use ledger::view::timeline_list::timeline_strip;
 
 /// Limit on the actions and changes marked on one chart.
 const MAX_MARKED_CHANGES: usize = 20;
 
-/// Lists the unretracted timeline entries that cite the evidence, then the actions and changes in
-/// `window`, by default its own. Also returns how many were omitted.
+/// Lists the unretracted timeline entries that cite the evidence, then the actions, changes and
+/// triggers in `window`, by default its own. Also returns how many were omitted.
 pub(super) fn list_markers(
     state: &State,
     id: EvidenceId,
@@ -66,7 +67,20 @@ pub(super) fn list_markers(
                 || key_entries.iter().any(|entry| entry.id == Some(place.id));
         }
     }
+    let triggers = list_triggers(state);
+    for trigger in triggers.iter().filter(|trigger| inside(trigger.at)) {
+        add_trigger(&mut markers, Marker::of_trigger(trigger));
+    }
     (markers, omitted)
+}
+
+/// The trigger replaces the marker of its entry, and no other entry names a cluster before it does.
+fn add_trigger(markers: &mut Vec<Marker>, trigger: Marker) {
+    markers.retain(|marker| marker.is_trigger || marker.place.id != trigger.place.id);
+    for marker in markers.iter_mut() {
+        marker.is_change &= marker.is_trigger || matches!(marker.place.id, AnyId::ActionId(_));
+    }
+    markers.push(trigger);
 }
 
 /// Applies the limit, preferring actions. Also returns how many were omitted.
@@ -84,6 +98,10 @@ fn limit_changes(
 /// actions, milestones and pinned entries.
 pub(super) fn generalize(state: &State, marker: &mut Marker) {
     let id = marker.place.id;
+    // Neither the words of a finding nor the verdict that it was the trigger are theirs to see.
+    if marker.is_trigger {
+        *marker = Marker::new(state, marker.place.clone());
+    }
     let (is_shared, noun) = match id {
         AnyId::MomentId(entry) => (
             state.pinned.contains(&id) || state.milestones.values().any(|other| *other == entry),
@@ -92,7 +110,8 @@ pub(super) fn generalize(state: &State, marker: &mut Marker) {
                 _ => "Event",
             },
         ),
-        _ => (true, "Action"),
+        AnyId::ActionId(_) => (true, "Action"),
+        _ => (false, "Event"),
     };
     if !is_shared || !citations(&marker.label).is_empty() {
         noun.clone_into(&mut marker.label);

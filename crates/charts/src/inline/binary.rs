@@ -1,0 +1,99 @@
+//! Series of 0 and 1 as lanes, with the markup and styles of the leadership lanes.
+
+use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_shared_words};
+use super::{escape, wrap_legend};
+use crate::binary::{KEY, is_set};
+use crate::model::{Line, TimeMarker};
+
+/// In pixels.
+const HEIGHT: f64 = 16.0;
+const BAR_TOP: f64 = 2.0;
+const NAME_PADDING: f64 = 12.0;
+/// In percent of the width, so that a single sample is visible.
+const MIN_STRETCH: f64 = 1.5;
+
+/// Consecutive samples with the same value. Its ends are in percent of the width.
+struct Stretch {
+    from: f64,
+    to: f64,
+    is_set: bool,
+}
+
+/// `markers` are within the axis, in time order.
+pub(super) fn draw_lanes(axis: TimeAxis, lines: &[Line], markers: &[TimeMarker]) -> String {
+    let names = lines.iter().map(|line| line.name.as_str()).collect();
+    let names = strip_shared_words(names, NAME_WIDTH);
+    let name_width = names.iter().copied().map(measure).fold(0.0, f64::max) + NAME_PADDING;
+    let rules: String = markers.iter().map(|marker| marker.draw_rule(axis, -3.0, HEIGHT)).collect();
+    let draw = |(line, name): (&Line, &str)| draw_lane(axis, line, name, &rules);
+    format!(
+        "<div class=\"lanes binary\" data-range=\"{} {}\" style=\"--name:min({name_width:.0}px,40cqw)\">\
+         <div class=\"lane lane-head\"><div class=\"lane-markers\">{}</div></div><ul>{}</ul>\
+         <div class=\"lane lane-axis\" aria-hidden=\"true\"><div class=\"chart\">\
+         <svg width=\"100%\" height=\"20\">{}</svg></div></div>{}</div>",
+        axis.start,
+        axis.end,
+        axis.draw_marker_labels(markers),
+        lines.iter().zip(names).map(draw).collect::<String>(),
+        axis.draw_ticks(-3.0),
+        wrap_legend(std::iter::once(KEY.to_owned())),
+    )
+}
+
+fn draw_lane(axis: TimeAxis, line: &Line, name: &str, rules: &str) -> String {
+    let stretches = list_stretches(axis, line);
+    let mut strokes = String::new();
+    let mut bars = String::new();
+    let mut steps = Vec::new();
+    for Stretch { from, to, is_set } in &stretches {
+        let y = if *is_set { BAR_TOP } else { HEIGHT - 1.0 };
+        strokes.push_str(&format!("M{from:.2} {y}H{to:.2}"));
+        if *is_set {
+            bars.push_str(&format!("M{from:.2} {y}H{to:.2}V{HEIGHT}H{from:.2}Z"));
+        }
+        steps.push(format!("{from:.2}|{to:.2}|{}", u8::from(*is_set)));
+    }
+    format!(
+        "<li class=\"lane\" style=\"--height:{HEIGHT}px;--fill:{}\">\
+         <span class=\"lane-name truncate\" title=\"{}\">{}</span>\
+         <div class=\"lane-plot chart\" data-counts=\"{}\">\
+         <svg width=\"100%\" height=\"{HEIGHT}\" role=\"img\" aria-label=\"{}\">\
+         <svg width=\"100%\" height=\"{HEIGHT}\" viewBox=\"0 0 100 {HEIGHT}\" preserveAspectRatio=\"none\">\
+         <path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/></svg>{rules}</svg></div></li>",
+        escape(&line.colour),
+        escape(&line.name),
+        escape(name),
+        steps.join(";"),
+        describe(&stretches),
+    )
+}
+
+/// A value holds until the next sample, but not into a gap.
+fn list_stretches(axis: TimeAxis, line: &Line) -> Vec<Stretch> {
+    let mut stretches = Vec::new();
+    for segment in line.segments() {
+        let mut runs = segment.chunk_by(|one, next| is_set(one.1) == is_set(next.1)).peekable();
+        while let Some(run) = runs.next() {
+            let next = runs.peek().and_then(|next| next.first());
+            let (Some((start, value)), Some((end, _))) = (run.first(), next.or(run.last())) else {
+                continue;
+            };
+            let from = axis.x(*start);
+            let to = axis.x(*end).max(from + MIN_STRETCH);
+            stretches.push(Stretch { from, to, is_set: is_set(*value) });
+        }
+    }
+    stretches
+}
+
+/// For screen readers.
+fn describe(stretches: &[Stretch]) -> String {
+    let (Some(first), Some(last)) = (stretches.first(), stretches.last()) else {
+        return "No samples".to_owned();
+    };
+    let pairs = || stretches.iter().zip(stretches.iter().skip(1));
+    let flips = pairs().filter(|(one, next)| one.is_set != next.is_set).count();
+    let gaps = pairs().filter(|(one, next)| one.to < next.from).count();
+    let [first, last] = [first, last].map(|stretch| u8::from(stretch.is_set));
+    format!("First {first}, last {last}. Changes: {flips}. Gaps: {gaps}.")
+}
