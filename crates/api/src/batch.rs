@@ -1,15 +1,26 @@
 //! The commands of one request, which are saved together or not at all.
 
+use evidence::time::Micros;
 use ledger::command::Command;
 use ledger::event::Attribute;
-use ledger::id::AnyId;
+use ledger::id::{AnyId, EvidenceId};
 
-type BuildCommands = dyn Fn(&[AnyId]) -> Vec<Command> + Send + Sync;
+/// Takes the created IDs, and the time found in [`Batch::undated`].
+type BuildCommands = dyn Fn(&[AnyId], Option<Micros>) -> Vec<Command> + Send + Sync;
+
+/// A piece of evidence, or one of its lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CitedEvidence {
+    pub id: EvidenceId,
+    pub line: Option<u32>,
+}
 
 /// Commands in the order in which they apply. Each sees the changes of those before it.
 pub struct Batch {
     commands: Vec<Command>,
     for_created: Option<Box<BuildCommands>>,
+    undated: Vec<CitedEvidence>,
 }
 
 impl Batch {
@@ -19,9 +30,10 @@ impl Batch {
         command: Command,
         build: impl Fn(AnyId) -> Vec<Command> + Send + Sync + 'static,
     ) -> Self {
-        let build =
-            move |created: &[AnyId]| created.first().map(|id| build(*id)).unwrap_or_default();
-        Self { commands: vec![command], for_created: Some(Box::new(build)) }
+        let build = move |created: &[AnyId], _: Option<Micros>| {
+            created.first().map(|id| build(*id)).unwrap_or_default()
+        };
+        Self { for_created: Some(Box::new(build)), ..Self::from(command) }
     }
 
     /// Runs `commands`, then sets one attribute on every item that they created.
@@ -29,11 +41,11 @@ impl Batch {
         commands: Vec<Command>,
         (attribute, value): (Attribute, String),
     ) -> Self {
-        let build = move |created: &[AnyId]| {
+        let build = move |created: &[AnyId], _: Option<Micros>| {
             let set = |item: &AnyId| Command::set_attribute(Some(*item), attribute, value.clone());
             created.iter().map(set).collect::<Vec<_>>()
         };
-        Self { commands, for_created: Some(Box::new(build)) }
+        Self { for_created: Some(Box::new(build)), ..Self::from(commands) }
     }
 
     /// Runs `command`, then sets `values` on the `existing` item or else on the one it created.
@@ -51,17 +63,25 @@ impl Batch {
         }
     }
 
-    /// Adds `command`, and a last one that `build` makes from the IDs of all the created items.
+    /// Adds `command`, and a last one that `build` makes from the IDs of all the created items, and
+    /// from the time that the `undated` evidence gives.
     pub(crate) fn and(
         self,
         command: Option<Command>,
-        build: impl Fn(&[AnyId]) -> Option<Command> + Send + Sync + 'static,
+        undated: Vec<CitedEvidence>,
+        build: impl Fn(&[AnyId], Option<Micros>) -> Option<Command> + Send + Sync + 'static,
     ) -> Self {
         let commands = self.commands.iter().cloned().chain(command).collect();
-        let build = move |created: &[AnyId]| {
-            self.build_dependent(created).into_iter().chain(build(created)).collect::<Vec<_>>()
+        let build = move |created: &[AnyId], cited_time: Option<Micros>| {
+            let earlier = self.build_dependent(created);
+            earlier.into_iter().chain(build(created, cited_time)).collect::<Vec<_>>()
         };
-        Self { commands, for_created: Some(Box::new(build)) }
+        Self { commands, for_created: Some(Box::new(build)), undated }
+    }
+
+    /// The evidence of a trigger that has no time yet. Only the server can read a time from it.
+    pub fn undated(&self) -> &[CitedEvidence] {
+        &self.undated
     }
 
     /// The commands that need no ID from this batch.
@@ -71,13 +91,19 @@ impl Batch {
 
     /// The commands that follow [`commands`](Self::commands), given the IDs that those created.
     pub fn build_dependent(&self, created: &[AnyId]) -> Vec<Command> {
-        self.for_created.as_ref().map(|build| build(created)).unwrap_or_default()
+        self.build_dated(created, None)
+    }
+
+    /// Like [`build_dependent`](Self::build_dependent), given the time that was found in
+    /// [`undated`](Self::undated).
+    pub fn build_dated(&self, created: &[AnyId], cited_time: Option<Micros>) -> Vec<Command> {
+        self.for_created.as_ref().map(|build| build(created, cited_time)).unwrap_or_default()
     }
 }
 
 impl From<Vec<Command>> for Batch {
     fn from(commands: Vec<Command>) -> Self {
-        Self { commands, for_created: None }
+        Self { commands, for_created: None, undated: Vec::new() }
     }
 }
 

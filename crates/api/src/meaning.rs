@@ -1,6 +1,6 @@
 //! What a finding means: a step of an explanation, or a reason for or against a hypothesis.
 
-use crate::batch::Batch;
+use crate::batch::{Batch, CitedEvidence};
 use crate::error::ApiError;
 use evidence::time::{Micros, TimeContext};
 use ledger::command::Command;
@@ -9,7 +9,7 @@ use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use ledger::steps::{Step, StepRole};
-use ledger::text::skip_cited_lines;
+use ledger::text::{citations, skip_cited_lines};
 use ledger::view::steps::main_hypothesis;
 
 /// A meaning as a client enters it. Every part may be blank.
@@ -65,7 +65,12 @@ impl<'a> Meaning<'a> {
             self.hypothesis
         };
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
-        Ok(batch.and(propose, move |created| {
+        let mut undated = Vec::new();
+        if role == Some(StepRole::Trigger) && at.is_none() {
+            undated = list_cited_evidence(&batch, finding, text, state);
+        }
+        Ok(batch.and(propose, undated, move |created, cited_time| {
+            let at = at.or(cited_time);
             let (mut finding, mut hypothesis) = (finding, existing);
             for id in created {
                 match *id {
@@ -81,6 +86,29 @@ impl<'a> Meaning<'a> {
             })
         }))
     }
+}
+
+/// What `finding` cites, or else the finding with this `text` that `batch` records.
+fn list_cited_evidence(
+    batch: &Batch,
+    finding: Option<FindingId>,
+    text: &str,
+    state: &State,
+) -> Vec<CitedEvidence> {
+    let mut cited = citations(text);
+    if let Some(finding) = finding.and_then(|id| state.findings.get(&id)) {
+        cited = finding.cites.iter().map(|cite| (cite.id, cite.line)).collect();
+    }
+    for command in batch.commands() {
+        if let Command::RecordFinding { evidence, .. } = command {
+            cited.extend(evidence.iter().map(|id| (AnyId::from(*id), None)));
+        }
+    }
+    let keep_evidence = |(id, line)| match id {
+        AnyId::EvidenceId(id) => Some(CitedEvidence { id, line }),
+        _ => None,
+    };
+    cited.into_iter().filter_map(keep_evidence).collect()
 }
 
 fn find_hypothesis(state: &State, name: &str) -> Option<HypothesisId> {

@@ -3,7 +3,7 @@
 pub(crate) mod charts;
 pub(crate) mod downloads;
 
-mod quotes;
+pub(crate) mod quotes;
 pub(crate) mod render;
 mod steps;
 

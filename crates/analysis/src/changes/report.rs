@@ -56,6 +56,12 @@ impl Report {
         self.checked == 0 && self.changes.is_empty() && self.events.is_empty()
     }
 
+    /// Its deploys and other changes, each with its row.
+    pub fn list_events(&self) -> Vec<Event> {
+        let (events, _) = self.number_rows();
+        events
+    }
+
     /// Each lead, followed by the similar ones.
     fn list_leads(&self) -> impl Iterator<Item = &MetricShift> {
         self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar))

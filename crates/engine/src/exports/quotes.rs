@@ -195,17 +195,22 @@ async fn quote_text(
 fn quote_response(record: &Evidence, bytes: &[u8], quote: &Quote, limit: usize) -> Option<String> {
     let (_, reading) = parse_response(record, bytes)?;
     let excerpt = quote_result(record, &reading.data, quote, limit);
-    let quote_hits = || {
-        let mut response: serde_json::Value = serde_json::from_slice(bytes).ok()?;
-        response.as_object_mut()?.remove("aggregations")?;
-        let (_, hits) = parse_response(record, response.to_string().as_bytes())?;
-        quote_result(record, &hits.data, quote, limit)
-    };
-    let may_have_hits = matches!(reading.data, Data::Table(_)) && bytes.len() <= MAX_REPARSED_BYTES;
-    match (excerpt, may_have_hits.then(quote_hits).flatten()) {
+    let hits = parse_hidden_hits(record, bytes, &reading.data);
+    match (excerpt, hits.and_then(|hits| quote_result(record, &hits, quote, limit))) {
         (Some(table), Some(hits)) if quote.lines.is_empty() => Some(format!("{table}\n{hits}")),
         (table, hits) => hits.or(table),
     }
+}
+
+/// The hits of a search whose `data` is the table of its aggregations.
+pub(crate) fn parse_hidden_hits(record: &Evidence, bytes: &[u8], data: &Data) -> Option<Data> {
+    if !matches!(data, Data::Table(_)) || bytes.len() > MAX_REPARSED_BYTES {
+        return None;
+    }
+    let mut response: serde_json::Value = serde_json::from_slice(bytes).ok()?;
+    response.as_object_mut()?.remove("aggregations")?;
+    let (_, hits) = parse_response(record, response.to_string().as_bytes())?;
+    Some(hits.data)
 }
 
 fn quote_result(record: &Evidence, data: &Data, quote: &Quote, limit: usize) -> Option<String> {

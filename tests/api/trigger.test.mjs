@@ -1,0 +1,62 @@
+// A trigger gets its time from what its finding cites, and is marked on the overview. The demo replays the recording in
+// samples/tickets, whose TRUTH.md has the time of the release.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { createToken, restClient } from "../browser/agents.mjs";
+import { startDemo } from "../browser/demo.mjs";
+import { desk, until } from "../browser/desk.mjs";
+
+const slug = "slow-seat-maps";
+const demo = await startDemo();
+after(() => demo.stop());
+const visitor = desk(demo.address, await demo.be("demo-coordinator"));
+const { call } = restClient(demo.address, createToken(demo.data, "Visitor", { user: "SRE lead" }), `/incidents/${slug}`);
+const load = async (name) => (await visitor.get(`/rpc/${name}?slug=${slug}`)).json();
+await until("the first pass", async () => !(await load("overview-alert")).is_running);
+const { services } = await call("/analyses/changes");
+const deploy = services.flatMap(({ changes }) => changes ?? []).find(({ title }) => title === "pricing 3.5.0 deployed");
+const RELEASED = Date.parse("2026-12-26T19:01:47Z");
+
+/** Makes a finding the trigger, and returns the overview with it. The finding is then unlinked again. */
+async function recordTrigger(stream, text) {
+  const { id } = await call("/findings", { stream, text, evidence: text.match(/E-\d+/g), meaning: "trigger", hypothesis: "Pricing got slow." });
+  const { overview, charts } = (await load("overview-page")).view.dashboard;
+  await visitor.send("add-meaning", { slug, finding: id, "meaning[kind]": "none", "meaning[hypothesis]": "Pricing got slow.", "meaning[at]": "" });
+  const mark = overview.timeline.find((entry) => entry.id === id);
+  return { label: mark?.label, at: mark && mark.occurred.at / 1000, chart: charts.cards[0].html };
+}
+
+function assertNearRelease(at) {
+  assert.ok(at >= RELEASED && at <= RELEASED + deploy.uncertainty_secs * 1000, `marked at ${at}`);
+}
+
+test("a cited deploy dates the trigger, on the timeline and on the key chart", async () => {
+  const { label, at, chart } = await recordTrigger("metrics", `Pricing was released (${deploy.cite})`);
+  assert.equal(label, "Trigger: Pricing was released");
+  assertNearRelease(at);
+  assert.match(chart, /class="trigger"[^>]*data-marker="19:02:00 Trigger: Pricing was released"/);
+});
+
+test("a cited commit has the time of its deploy, not its own", async () => {
+  const { data } = await call("/queries", { stream: "code", query: "log pricing@3.4.0...pricing@3.5.0" });
+  const [, { cite, fields }] = data.lines;
+  assertNearRelease((await recordTrigger("code", `A commit shipped (${cite})`)).at);
+  const diff = await call("/queries", { stream: "code", query: `show ${fields.commit}` });
+  assertNearRelease((await recordTrigger("code", `A change shipped (${diff.id})`)).at);
+});
+
+test("a commit whose deploy is unknown gives no mark", async () => {
+  const { data } = await call("/queries", { stream: "code", query: "show pricing@3.4.0" });
+  const { at, chart } = await recordTrigger("code", `An old commit shipped (${data.lines[0].cite})`);
+  assert.equal(at, undefined);
+  assert.doesNotMatch(chart, /Trigger/);
+});
+
+test("a cited log line dates the trigger", async () => {
+  const search = { text: 'log:"POST] [trace_id" and log:"Exception on" and log:"ERROR"', from: "2026-12-26 19:03:52Z", to: "2026-12-26 19:07:37Z" };
+  const { evidence } = await visitor.send("explore", { slug, stream: "logs", ...search });
+  const [line] = await until("the lines", async () => (await call(`/evidence/${evidence}`)).data?.lines);
+  const { at } = await recordTrigger("logs", `The first error came (${line.cite})`);
+  assert.equal(Math.floor(at / 1000), Math.floor(Date.parse(line.time) / 1000));
+});
