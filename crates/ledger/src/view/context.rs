@@ -35,7 +35,8 @@ impl<'a> ViewContext<'a> {
         Person {
             id: id.clone(),
             name: match known {
-                Some(name) if name.by_link => format!("{} (by link)", name.name),
+                Some(name) if name.by_link && name.agent => format!("{} (agent)", name.name),
+                Some(name) if name.by_link => format!("{} (guest)", name.name),
                 Some(name) => name.name.clone(),
                 None => id.0.clone(),
             },

@@ -14,7 +14,7 @@ pub use crate::compat::view_parts::*;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     pub id: ActorId,
-    /// The display name, with `(by link)` appended if unverified. Falls back to the ID.
+    /// The display name, with `(guest)` or `(agent)` appended if unverified. Falls back to the ID.
     pub name: String,
     /// Joined through a link, so the name is unverified.
     pub by_link: bool,

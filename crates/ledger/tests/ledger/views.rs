@@ -517,5 +517,5 @@ fn authors_who_joined_by_link_are_labeled() {
     else {
         panic!("no person")
     };
-    assert_eq!(author.name, "Dana (by link)");
+    assert_eq!(author.name, "Dana (guest)");
 }
