@@ -64,8 +64,10 @@ pub async fn read_calculation(
     // Describing waits for queries that are still running.
     let now = backend.load_snapshot(&session, &slug, None).await?.state;
     let can_fetch = |record: &&Arc<Evidence>| {
+        let actor = &snapshot.frame.me.actor;
         record.is_page()
-            && may(&now, &snapshot.frame.me.actor, Act::GetHelp(&record.stream)).is_ok()
+            && (may(&now, actor, Act::GetHelp(&record.stream)).is_ok()
+                || !ledger::solo::plan_taking(&now, actor, &record.stream).is_empty())
     };
     let pages = inputs.iter().filter_map(|id| now.evidence.get(id)).filter(can_fetch);
     let view = CalculationData {

@@ -13,6 +13,7 @@ use ledger::command::CommandResult;
 use ledger::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::state::{Progress, State};
+use ledger::view::header::Me;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -97,6 +98,13 @@ impl SharedState {
             can_start_solo: ledger::rules::can_start_solo(state),
             pending_queries: pending.map(|record| record.id).collect(),
         }
+    }
+
+    /// Whether the viewer's comparison scans `stream`. A scan takes a stream that has no owner, so an
+    /// investigator who has a stream of their own leaves the free ones to others.
+    pub(crate) fn is_scanned_by(&self, me: &Me, stream: &ScanStream) -> bool {
+        let has_own = || self.streams.iter().any(|other| me.owns.contains(&other.key));
+        me.asks.contains(&stream.key) && (stream.has_owner || me.coordinates || !has_own())
     }
 }
 
@@ -203,12 +211,13 @@ fn derive_id(form: &CommandId, part: impl std::fmt::Display) -> CommandId {
     CommandId(format!("{:.60}-{part}", form.0))
 }
 
-/// One stream for each source, of those that the caller may query or of the others.
+/// One stream for each source, of those that the caller scans or of the others.
 #[cfg(feature = "ssr")]
 async fn list_streams(slug: &Slug, is_own: bool) -> Result<Vec<ScanStream>, ApiError> {
     let snapshot = super::load_snapshot(slug, None).await?;
-    let mut streams = SharedState::new(&snapshot.state, &snapshot.frame.sources).streams;
-    streams.retain(|stream| snapshot.frame.header.me.asks.contains(&stream.key) == is_own);
+    let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
+    let mut streams = shared.streams.clone();
+    streams.retain(|stream| shared.is_scanned_by(&snapshot.frame.header.me, stream) == is_own);
     streams.sort_by_key(|stream| (!stream.has_metrics, stream.source.clone(), !stream.has_owner));
     streams.dedup_by(|a, b| a.source == b.source);
     Ok(streams)
@@ -217,7 +226,9 @@ async fn list_streams(slug: &Slug, is_own: bool) -> Result<Vec<ScanStream>, ApiE
 #[cfg(feature = "ssr")]
 async fn plan_taking_streams(slug: &Slug) -> Result<Vec<Command>, ApiError> {
     let me = super::load_snapshot(slug, None).await?.frame.me.actor.id;
-    let free = list_streams(slug, false).await?.into_iter().filter(|stream| !stream.has_owner);
+    let mut streams = list_streams(slug, true).await?;
+    streams.extend(list_streams(slug, false).await?);
+    let free = streams.into_iter().filter(|stream| !stream.has_owner);
     let take =
         |stream: ScanStream| Command::OwnStream { stream: stream.key, owner: Some(me.clone()) };
     Ok(free.map(take).collect())

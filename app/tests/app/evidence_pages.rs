@@ -18,7 +18,7 @@ fn the_owner_sees_the_query_form() {
 #[test]
 fn the_coordinator_sees_an_explanation_instead_of_the_query_form() {
     let html = page("cora", STREAM);
-    assert!(html.contains("owner can run queries."));
+    assert!(html.contains("You coordinate, so you ask instead of querying."));
     assert!(!html.contains("/rpc/run-query"));
 }
 
@@ -30,9 +30,9 @@ fn others_see_who_owns_the_stream() {
 }
 
 #[test]
-fn a_free_stream_can_be_taken() {
+fn a_free_stream_can_be_queried() {
     let html = page("ben", "/i/lock-convoy/s/logs");
-    assert!(html.contains("Take this stream"));
+    assert!(html.contains("/rpc/run-query"));
 }
 
 #[test]

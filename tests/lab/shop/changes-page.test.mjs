@@ -39,7 +39,7 @@ async function waitForLeads() {
 
 step("a new incident has its first leads after two clicks", async () => {
   await page.getByRole("region", { name: "First steps" }).getByRole("link", { name: "What changed" }).click();
-  await page.getByRole("button", { name: "Work solo and compare" }).click();
+  await page.getByRole("button", { name: "Compare", exact: true }).click();
   await faultyRow().getByText("timeout exceeded when trying to connect").first().waitFor({ state: "attached", timeout: 180_000 });
   await waitForLeads();
   assert.ok((await list("Services").locator("h3 > a").allInnerTexts()).slice(0, 3).includes(leak.cause_service));

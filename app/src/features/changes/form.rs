@@ -1,7 +1,7 @@
 //! Chooses the two windows and a label filter, and starts or requests a comparison.
 
 use super::page::Leads;
-use crate::api::changes::FindChanges;
+use crate::api::changes::{FindChanges, ScanStream};
 use crate::features::charts::time_range::time_field;
 use crate::features::query::fields::Fields;
 use crate::ui::field::Checkbox;
@@ -12,7 +12,6 @@ use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
 use api::changes::{ScanKind, Windows};
 use evidence::time::{Micros, Window, parse_timestamp};
-use ledger::event::Role;
 use leptos::html;
 use leptos::prelude::*;
 
@@ -31,9 +30,7 @@ const WINDOWS: [(&str, &str); 3] =
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Access {
     Run,
-    /// A coordinator without investigators.
-    Solo,
-    /// Some streams have no owner.
+    /// The viewer works in a team and has no stream, and the comparison takes the free ones.
     Take,
     Ask,
 }
@@ -45,17 +42,14 @@ impl Access {
         if shared.streams.is_empty() || !leads.page.can_write() {
             return None;
         }
-        let has_unowned = shared.streams.iter().any(|stream| !stream.has_owner);
         let me = &header.me;
-        let may_query = if me.coordinates { header.solo } else { me.role != Some(Role::Responder) };
-        Some(if shared.streams.iter().any(|stream| me.asks.contains(&stream.key)) {
-            Self::Run
-        } else if has_unowned && may_query {
-            Self::Take
-        } else if has_unowned && me.coordinates && shared.can_start_solo {
-            Self::Solo
-        } else {
-            Self::Ask
+        let mut scanned = shared.streams.iter().filter(|stream| shared.is_scanned_by(me, stream));
+        Some(match scanned.next() {
+            None => Self::Ask,
+            Some(stream) if stream.has_owner || me.coordinates || leads.page.is_alone() => {
+                Self::Run
+            }
+            Some(_) => Self::Take,
         })
     }
 
@@ -63,8 +57,7 @@ impl Access {
     fn describe(self) -> (&'static str, &'static str) {
         match self {
             Self::Run => ("", "Compare"),
-            Self::Solo => ("solo", "Work solo and compare"),
-            Self::Take => ("take", "Take streams and compare"),
+            Self::Take => ("", "Take the free streams and compare"),
             Self::Ask => ("ask", "Ask for a comparison"),
         }
     }
@@ -207,12 +200,16 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
         let should_start = untrack(|| {
             let page = leads.page;
             let shared = leads.shared.read();
+            let me = page.header.read().me.clone();
+            let is_scanned = |stream: &ScanStream| shared.is_scanned_by(&me, stream);
             let is_live = page.sources.read().iter().all(|source| !source.recording);
             let is_new = leads.axis.read().is_none() && shared.pending_queries.is_empty();
             is_live
                 && is_new
                 && page.header.read().onset.is_some()
                 && access.get() == Some(Access::Run)
+                // Opening the page must not take a stream.
+                && shared.streams.iter().all(|stream| stream.has_owner || !is_scanned(stream))
         });
         if should_start {
             request_animation_frame(move || button.click());

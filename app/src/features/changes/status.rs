@@ -32,11 +32,6 @@ pub(super) fn render_empty(leads: Leads) -> AnyView {
                     .can_write()
                     .then(|| dialog_button("Add stream", "button", "add-stream", &[])),
             ),
-            (Some(Access::Solo), _) => (
-                "Find the deploys, metrics and log lines that differ from the baseline. Working \
-                 solo, you take the unassigned streams and query them yourself.",
-                None,
-            ),
             (Some(Access::Run | Access::Take), _) => {
                 ("Find the deploys, metrics and log lines that differ from the baseline.", None)
             }
@@ -216,7 +211,7 @@ fn render_scan(leads: Leads, scan: Coverage) -> AnyView {
 
 /// Asks for the windows that are on display.
 fn render_missing(leads: Leads, stream: ScanStream) -> AnyView {
-    let is_own = leads.page.header.read().me.asks.contains(&stream.key);
+    let is_own = leads.shared.read().is_scanned_by(&leads.page.header.read().me, &stream);
     let may_ask = leads.page.can_write() && !is_own && stream.request.is_none();
     let text = format!("{} has not been compared. ", stream.name);
     let form = leads.axis.get().filter(|_| may_ask).map(|axis| {

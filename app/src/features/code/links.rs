@@ -1,6 +1,5 @@
 //! Links that run a code query and open its result in the drawer.
 
-use crate::api::incident::StartSolo;
 use crate::api::write::RunQuery;
 use crate::glue::now_us;
 use crate::live::Live;
@@ -12,7 +11,6 @@ use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
 use api::records::{RunStarted, SourceCard};
-use ledger::command::CommandResult;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::{Progress, State};
 use leptos::ev::MouseEvent;
@@ -63,8 +61,6 @@ pub(crate) struct CodeLinks {
     page: PageContext,
     stream: StoredValue<StreamKey>,
     run: Submission<RunStarted>,
-    solo: Submission<CommandResult>,
-    toasts: Toasts,
     seed: StoredValue<String>,
     live: Live,
     overlays: Overlays,
@@ -83,8 +79,6 @@ impl CodeLinks {
             page,
             stream: StoredValue::new(stream),
             run: Submission::to::<RunQuery>(),
-            solo: Submission::to::<StartSolo>(),
-            toasts: Toasts::current(),
             seed: StoredValue::new(seed),
             live: use_context::<Live>().unwrap_or_default(),
             overlays: Overlays::current(),
@@ -92,7 +86,7 @@ impl CodeLinks {
             awaited: RwSignal::new(None),
             on_open,
         };
-        let toasts = links.toasts;
+        let toasts = Toasts::current();
         effect(move |_| match links.run.value.get() {
             Some(Ok(RunStarted::InLine { evidence, .. })) => links.awaited.set(Some(evidence)),
             Some(Ok(refused)) => toasts.warn(refused.message()),
@@ -158,35 +152,20 @@ impl CodeLinks {
             self.awaited.set(Some(id));
             return true;
         }
-        let page = self.page;
         let may_query = self.may_query();
-        // There is nobody else to run it.
-        let starts_solo = page.coordinates() && page.is_alone() && !page.header.read().solo;
-        let (slug, text, seed) = (page.slug(), text.to_owned(), self.seed.get_value());
-        let [solo_id, run_id] =
-            ["solo", "code"].map(|name| command_id(&seed, name, now_us().unsigned_abs()));
-        let run = move || {
+        if may_query && !self.run.pending.get_untracked() {
+            let run_id = command_id(&self.seed.get_value(), "code", now_us().unsigned_abs());
             self.run.send(&[
-                ("slug", slug.0.as_str()),
+                ("slug", self.page.slug().0.as_str()),
                 ("command_id", run_id.0.as_str()),
                 ("stream", stream.0.as_str()),
-                ("text", text.as_str()),
+                ("text", text),
                 // Empty values stand for the source's defaults.
                 ("language", ""),
                 ("from", ""),
                 ("to", ""),
             ]);
-        };
-        if starts_solo {
-            let slug = page.slug();
-            let fields = [("slug", slug.0.as_str()), ("command_id", solo_id.0.as_str())];
-            self.solo.send_then(&fields, move |_| {
-                self.toasts.inform("Solo mode has started.".to_owned());
-                run();
-            });
-        } else if may_query && !self.run.pending.get_untracked() {
-            run();
         }
-        may_query || starts_solo
+        may_query
     }
 }

@@ -1,19 +1,18 @@
 //! Who may query a stream, and what everyone else sees instead of the editor.
 
 use crate::api::account::BecomePerson;
-use crate::api::incident::StartSolo;
-use crate::api::write::OwnStream;
+use crate::features::query::fields::Fields;
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
-use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
-use crate::ui::reactive::Show;
+use crate::ui::query_string::find_param;
 use crate::ui::status::{Tone, notice};
-use crate::ui::submission::Submission;
+use ledger::event::Role;
 use ledger::view::header::Me;
 use ledger::view::stream::StreamCard;
 use leptos::prelude::*;
+use leptos_router::hooks::use_location;
 use server_fn::ServerFn;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +42,7 @@ impl QueryAccess {
     pub fn sentence(&self) -> Option<String> {
         Some(match self {
             Self::Runs => return None,
-            Self::Coordinates => "Only the stream's owner can run queries.".to_owned(),
+            Self::Coordinates => "The coordinator asks instead of querying.".to_owned(),
             Self::OwnedBy(name) => format!("{name} runs this stream's queries."),
             Self::Free => "This stream has no owner.".to_owned(),
             Self::NoSource => "This stream has no data source.".to_owned(),
@@ -51,52 +50,68 @@ impl QueryAccess {
     }
 }
 
-pub(super) fn render_access(
-    page: PageContext,
-    access: &QueryAccess,
-    card: &StreamCard,
-    can_start_solo: bool,
-) -> AnyView {
-    let params = [("stream", card.key.0.as_str())];
-    let actions = match access {
+pub(super) fn render_access(page: PageContext, access: &QueryAccess, card: &StreamCard) -> AnyView {
+    let role = page.header.read().me.role;
+    let (reason, actions) = match access {
         QueryAccess::NoSource => return ().into_any(),
+        _ if role == Some(Role::Reader) => ("You have read-only access. ", ().into_any()),
+        _ if !page.can_write() => return ().into_any(),
         QueryAccess::Runs => {
             return notice(Tone::Warning, "This stream's source is not configured on this server.");
         }
-        _ if card.owner.is_some() => (
-            dialog_button("Ask a question", "button", "ask", &params),
-            render_demo_switch(page, card),
-        )
-            .into_any(),
-        QueryAccess::Coordinates if !page.header.read().solo => view! {
-            {(!page.is_alone()).then(|| dialog_button("Assign owner", "button", "assign-stream", &params))}
-            <Show when=move || can_start_solo>
-                <CommandForm action={Submission::to::<StartSolo>()} name="start-solo">
-                    <button class="button primary">"Investigate solo"</button>
-                </CommandForm>
-            </Show>
+        QueryAccess::Coordinates if !page.header.read().solo => {
+            ("You coordinate, so you ask instead of querying. ", render_offers(page, card))
         }
-        .into_any(),
-        _ => {
-            let fields = (hidden("stream", &card.key), hidden("owner", page.me().0));
-            let action = Submission::to::<OwnStream>();
-            view! {
-                <CommandForm action name="take-stream" answers_here=true>
-                    {fields} <button class="button primary">"Take this stream"</button>
-                </CommandForm>
-            }
-            .into_any()
+        _ if role == Some(Role::Responder) => {
+            ("Responders do not run queries. ", render_offers(page, card))
         }
+        _ => ("", render_offers(page, card)),
     };
+    let ownership = match &card.owner {
+        Some(owner) if owner.is_me => None,
+        Some(owner) => QueryAccess::OwnedBy(owner.name.clone()).sentence(),
+        None => QueryAccess::Free.sentence(),
+    };
+    let text = format!("{reason}{}", ownership.unwrap_or_default());
     view! {
         <div class="card">
             <div class="card-body cluster">
-                {icon(Icon::Lock)} <p>{access.sentence()}</p>
+                {icon(Icon::Lock)} <p>{text}</p>
                 <div class="cluster push">{actions}</div>
             </div>
         </div>
     }
     .into_any()
+}
+
+/// What a contributor who cannot query the stream can do instead.
+fn render_offers(page: PageContext, card: &StreamCard) -> AnyView {
+    let params = [("stream", card.key.0.as_str())];
+    let staffing = (card.owner.is_none() && page.coordinates()).then(|| {
+        (
+            dialog_button("Assign owner", "button", "assign-stream", &params),
+            dialog_button("Invite someone", "button", "invite", &params),
+        )
+    });
+    (render_ask(card), staffing, render_demo_switch(page, card)).into_any()
+}
+
+/// After a link with a query, such as a lead, the question is a request to run it.
+fn render_ask(card: &StreamCard) -> AnyView {
+    let search = use_location().search;
+    let Fields { text, from, to, .. } =
+        Fields::from_params(|name| find_param(&search.read(), name));
+    let stream = ("stream", card.key.0.as_str());
+    if text.is_empty() {
+        return dialog_button("Ask a question", "button", "ask", &[stream]);
+    }
+    let label = match &card.owner {
+        Some(owner) => format!("Ask {} to run this query", owner.name),
+        None => "Ask for this query".to_owned(),
+    };
+    let question = format!("What does this query show?\n\n```\n{text}\n```");
+    let params = [stream, ("text", &question), ("from", &from), ("to", &to)];
+    dialog_button(&label, "button primary", "ask", &params)
 }
 
 /// In the demo, signs in as the stream's owner.

@@ -27,7 +27,7 @@ use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 /// The incident label that holds a digest of the group key and the sender.
-const GROUP_LABEL: &str = "alertmanager_group";
+const GROUP_LABEL: &str = ledger::solo::WEBHOOK_LABEL;
 const SENDER_LABEL: &str = "alertmanager_sender";
 const STREAM_NAME: &str = "Alertmanager alerts";
 const MAX_LOGGED_CHARS: usize = 300;

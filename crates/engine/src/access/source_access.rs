@@ -1,13 +1,19 @@
-//! Restricts sources to groups at the identity provider.
+//! Decides who may reach a source: the owner of its stream, or whoever a query would make the
+//! owner, and only from the permitted groups at the identity provider.
 
+use super::roster::display_name;
 use crate::auth::shares_group;
-use crate::refusal::forbid;
+use crate::backend::signed_in;
+use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
+use api::backend::Session;
 use api::error::ApiError;
 use ledger::actor::Actor;
 use ledger::command::{Command, WatchCommand};
-use ledger::id::{ActorId, StreamKey};
+use ledger::event::Event;
+use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::may::{Act, may};
+use ledger::solo::plan_taking;
 use ledger::state::{EvidenceKind, State};
 
 impl Engine {
@@ -35,6 +41,73 @@ impl Engine {
         Err(forbid(format!("could not query {source}"), &reason, hint))
     }
 
+    /// Whether a stream's source is restricted to groups that the actor is not in.
+    pub(crate) async fn is_restricted(
+        &self,
+        state: &State,
+        actor: &ActorId,
+        stream: &StreamKey,
+    ) -> Result<bool, ApiError> {
+        let Some(source) = state.stream(stream).and_then(|stream| stream.source.as_deref()) else {
+            return Ok(false);
+        };
+        match self.authorize_source(actor, source).await {
+            Err(ApiError::Refused { .. }) => Ok(true),
+            authorized => authorized.map(|()| false),
+        }
+    }
+
+    /// Refuses to give a stream to somebody who could not query it.
+    pub(crate) async fn check_new_owner(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        owner: &ActorId,
+    ) -> Result<(), ApiError> {
+        let (_, state, names) = self.authorize_read(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::MakeLink)?;
+        if state.members.contains_key(owner) && self.is_restricted(&state, owner, stream).await? {
+            let name = display_name(&names, owner);
+            let why = format!("{name} has no access to the source of the stream {stream}");
+            return Err(refuse("could not assign the stream", why, "Choose another owner for it."));
+        }
+        Ok(())
+    }
+
+    /// The events that make the author of a query the owner of its stream, if that has none.
+    pub(crate) fn plan_taking_for(
+        &self,
+        state: &State,
+        actor: &Actor,
+        command: &Command,
+    ) -> Vec<Event> {
+        match command {
+            Command::AskQuery { stream, query, .. } if !query.ask.is_calculation() => {
+                self.plan_taking(state, actor, stream)
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// A token claims its stream first, so that a script never changes who coordinates.
+    fn plan_taking(&self, state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Event> {
+        if self.token().is_some() { Vec::new() } else { plan_taking(state, actor, stream) }
+    }
+
+    /// Fails unless the actor owns the stream, or would take it with a query.
+    pub(crate) fn authorize_stream(
+        &self,
+        state: &State,
+        actor: &Actor,
+        stream: &StreamKey,
+    ) -> Result<(), ApiError> {
+        if self.plan_taking(state, actor, stream).is_empty() {
+            may(state, actor, Act::GetHelp(stream))?;
+        }
+        Ok(())
+    }
+
     /// Authorizes requests to a stream's source that are not recorded as queries.
     pub(crate) async fn authorize_lookup(
         &self,
@@ -42,7 +115,7 @@ impl Engine {
         actor: &Actor,
         stream: &StreamKey,
     ) -> Result<(), ApiError> {
-        may(state, actor, Act::GetHelp(stream))?;
+        self.authorize_stream(state, actor, stream)?;
         match state.stream(stream).and_then(|stream| stream.source.as_deref()) {
             Some(source) => self.authorize_source(&actor.id, source).await,
             None => Ok(()),

@@ -64,7 +64,7 @@ impl Engine {
     fn list_check_streams(&self, state: &State, actor: &Actor) -> Vec<(StreamKey, String)> {
         let streams = state.streams.iter().filter_map(|stream| {
             let source = self.find_source(stream.source.as_ref()?).ok()?;
-            may(state, actor, Act::GetHelp(&stream.key)).ok()?;
+            self.authorize_stream(state, actor, &stream.key).ok()?;
             (source.descriptor().has_metrics() && !source.recording)
                 .then(|| (stream.key.clone(), stream.name.clone()))
         });

@@ -193,7 +193,12 @@ impl Engine {
             expects: request.expects,
         };
         // Authorize first, because a policy refusal reveals the source's limits.
-        may(state, actor, Act::Write(&ask))?;
+        let takes_stream = !self.plan_taking_for(state, actor, &ask).is_empty();
+        if takes_stream {
+            self.authorize_source(&actor.id, &source).await?;
+        } else {
+            may(state, actor, Act::Write(&ask))?;
+        }
         if matches!(query.ask.kind(), QueryKind::Esql { .. })
             && !self.sources.list_unsupported_languages(&source).await.is_empty()
         {
@@ -201,14 +206,12 @@ impl Engine {
             return Err(refuse(OPERATION, cause, "Use KQL, Lucene or Query DSL."));
         }
         if let Some(not_sent) = self.find_refusal(state, &source, &query).await? {
-            let reason = not_sent.reason.clone();
-            self.execute(
-                actor,
-                ledger,
-                command_id,
-                &Command::KeepTry { stream, source, query, reason, question },
-            )
-            .await?;
+            // A query that is not sent takes no stream, and only an owner's attempts are recorded.
+            if !takes_stream {
+                let reason = not_sent.reason.clone();
+                let attempt = Command::KeepTry { stream, source, query, reason, question };
+                self.execute(actor, ledger, command_id, &attempt).await?;
+            }
             let offers = not_sent
                 .offers
                 .into_iter()

@@ -1,0 +1,195 @@
+//! Lets a person query a stream that has no owner, without taking it first.
+//!
+//! The write that records the query first records what the query needs:
+//!
+//! | Who queries | What is recorded before the query |
+//! |---|---|
+//! | An investigator, or the coordinator in solo mode | They own the stream |
+//! | A coordinator without investigators | Solo mode starts, and they own the stream |
+//! | The first person in an incident that a webhook opened | They also take over coordination |
+//!
+//! For example, Alertmanager opens an incident with Ada's token, which makes Ada its coordinator.
+//! Ben is paged and opens a lead in the logs. He now coordinates in solo mode and owns the logs. The
+//! other streams stay free for whoever joins.
+
+use crate::actor::{Actor, ActorKind, AuthMethod};
+use crate::command::Command;
+use crate::event::{Attribute, Event, Role};
+use crate::id::{ActorId, StreamKey};
+use crate::may::{Act, may};
+use crate::rules::can_start_solo;
+use crate::state::{LifecycleChange, Stamp, State, Stream};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The label of an incident that Alertmanager's webhook opened. Its value identifies the alerts.
+pub const WEBHOOK_LABEL: &str = "alertmanager_group";
+
+/// What a query changes besides the stream's owner.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Change {
+    Nothing,
+    StartSolo,
+    CoordinateSolo,
+}
+
+/// The value of [`Attribute::SoloStart`].
+#[derive(Serialize, Deserialize)]
+struct SoloStart {
+    /// The coordinator before the query, if that was someone else.
+    replaced: Option<ActorId>,
+}
+
+/// The events that let `actor` query `stream`. Empty if they own it, or if they may not take it.
+pub fn plan_taking(state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Event> {
+    let owner = Some(actor.id.clone());
+    let take = Command::OwnStream { stream: stream.clone(), owner: owner.clone() };
+    let Ok(permit) = may(state, actor, Act::Write(&take)) else { return Vec::new() };
+    let may_take = actor.nature == ActorKind::Person
+        && matches!(actor.via, AuthMethod::Account { .. } | AuthMethod::Link { .. })
+        && matches!(permit.role(), Role::Investigator | Role::Coordinator)
+        && state.stream(stream).is_some_and(|stream| is_free(stream));
+    if !may_take {
+        return Vec::new();
+    }
+    let (Some(change), Some(incident)) = (find_change(state, &actor.id), &state.incident) else {
+        return Vec::new();
+    };
+    let mut events = Vec::new();
+    let mut replaced = None;
+    if change == Change::CoordinateSolo {
+        let from = incident.coordinator.clone();
+        replaced = Some(from.clone());
+        events.push(Event::CommandHandedOver { from, to: actor.id.clone() });
+    }
+    if change != Change::Nothing {
+        events.push(Event::SoloStarted {});
+        events.push(Event::AttributeSet {
+            item: None,
+            attribute: Attribute::SoloStart,
+            value: json!(SoloStart { replaced }).to_string(),
+            cites: Vec::new(),
+        });
+    }
+    events.push(Event::StreamOwned { stream: stream.clone(), owner });
+    events
+}
+
+/// The streams that `person` would take by querying them.
+pub fn list_takeable_streams(state: &State, person: &ActorId) -> Vec<StreamKey> {
+    let free: Vec<StreamKey> = (state.streams.iter())
+        .filter(|stream| is_free(stream))
+        .map(|stream| stream.key.clone())
+        .collect();
+    if free.is_empty() || find_change(state, person).is_none() { Vec::new() } else { free }
+}
+
+fn is_free(stream: &Stream) -> bool {
+    stream.source.is_some() && stream.owner.is_none()
+}
+
+/// `None` if the person's role does not let them query.
+fn find_change(state: &State, person: &ActorId) -> Option<Change> {
+    let incident = state.incident.as_ref()?;
+    if incident.coordinator == *person {
+        return if incident.solo {
+            Some(Change::Nothing)
+        } else if can_start_solo(state) {
+            Some(Change::StartSolo)
+        } else {
+            None
+        };
+    }
+    let member = state.members.get(person);
+    let is_removed = state.assigned_roles.get(person) == Some(&None);
+    if is_removed || member.is_some_and(|member| member.role != Role::Investigator) {
+        return None;
+    }
+    let is_guest = member.is_some_and(|member| member.by_link);
+    let is_first = state.members.keys().all(|id| id == person || *id == incident.coordinator);
+    if is_first && !is_guest && is_unattended(state) {
+        Some(Change::CoordinateSolo)
+    } else {
+        Some(Change::Nothing)
+    }
+}
+
+/// Whether the incident is ongoing, and has a coordinator only because a webhook used their token.
+pub fn is_unattended(state: &State) -> bool {
+    let mut changes = state.lifecycle.iter().map(|entry| &entry.change);
+    state.incident.as_ref().is_some_and(|incident| {
+        !incident.solo
+            && state.assigned_roles.is_empty()
+            && changes.all(is_automatic)
+            && is_idle_opener(state, &incident.coordinator)
+    })
+}
+
+/// The webhook opens an incident and raises its severity. Only people make the other changes.
+fn is_automatic(change: &LifecycleChange) -> bool {
+    matches!(change, LifecycleChange::Opened | LifecycleChange::Severity(_))
+}
+
+/// Whether a webhook opened the incident with this account's token, and the account has done
+/// nothing that only a person does. Files and timeline entries do not count, since alerts add them.
+pub fn is_idle_opener(state: &State, account: &ActorId) -> bool {
+    let is_opener = state.incident.as_ref().is_some_and(|incident| {
+        incident.opened.by == *account && incident.labels.contains_key(WEBHOOK_LABEL)
+    });
+    is_opener
+        && !state.assigned_roles.contains_key(account)
+        && state.streams.iter().all(|stream| stream.owner.as_ref() != Some(account))
+        && !list_manual_writes(state).any(|stamp| stamp.by == *account)
+}
+
+fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
+    use Attribute::{Alert, FirstPass, FirstPassLeads};
+    let attributes = (state.attributes.iter())
+        .filter(|(attribute, _)| !matches!(attribute, Alert | FirstPass | FirstPassLeads))
+        .map(|(_, value)| &value.stamp);
+    let changes = state.lifecycle.iter().filter(|entry| !is_automatic(&entry.change));
+    let decisions = state.actions.values().filter_map(|action| action.decided.as_ref());
+    let runs = state.evidence.values().filter(|record| record.run().is_some());
+    attributes
+        .chain(changes.map(|entry| &entry.stamp))
+        .chain(state.impact.iter().chain(&state.stand).map(|text| &text.stamp))
+        .chain(state.questions.values().map(|question| &question.asked))
+        .chain(state.findings.values().map(|finding| &finding.recorded))
+        .chain(state.hypotheses.values().map(|hypothesis| &hypothesis.noted))
+        .chain(state.actions.values().map(|action| &action.proposed))
+        .chain(decisions.map(|(stamp, ..)| stamp))
+        .chain(state.paragraphs.values().map(|paragraph| &paragraph.written))
+        .chain(state.comments.values().flatten().map(|comment| &comment.stamp))
+        .chain(state.passes.iter().map(|pass| &pass.started))
+        .chain(runs.map(|record| &record.recorded))
+}
+
+/// The query that started solo mode, for as long as that can be undone: until a finding or a
+/// hypothesis is recorded, or another investigator takes part.
+pub fn find_solo_start(state: &State) -> Option<&Stamp> {
+    let incident = state.incident.as_ref().filter(|incident| incident.solo)?;
+    let start = &state.authored_attribute(None, Attribute::SoloStart)?.stamp;
+    let findings = state.findings.values().map(|finding| &finding.recorded);
+    let hypotheses = state.hypotheses.values().map(|hypothesis| &hypothesis.noted);
+    let mut later = findings.chain(hypotheses).chain(&incident.solo_ended);
+    let has_team = (state.members.iter())
+        .any(|(id, member)| member.role == Role::Investigator && !is_idle_opener(state, id));
+    let is_current = incident.coordinator == start.by
+        && incident.closed.is_none()
+        && !has_team
+        && later.all(|stamp| stamp.seq < start.seq);
+    is_current.then_some(start)
+}
+
+/// The commands that end solo mode, free its streams and return coordination. The queries stay on
+/// record. `None` unless [`find_solo_start`] finds one.
+pub fn plan_undo(state: &State) -> Option<Vec<Command>> {
+    find_solo_start(state)?;
+    let start: SoloStart =
+        serde_json::from_str(state.attribute(None, Attribute::SoloStart)?).ok()?;
+    let mut commands = vec![Command::EndSolo { streams_to: None }];
+    if let Some(to) = start.replaced.filter(|previous| state.members.contains_key(previous)) {
+        commands.push(Command::TransferCommand { to, streams_to: None });
+    }
+    Some(commands)
+}

@@ -1,0 +1,110 @@
+// A query in the browser takes a stream that has no owner, and starts solo mode for someone who is alone.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { createToken, restClient } from "../browser/agents.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../browser/alerts.mjs";
+import { desk, post } from "../browser/desk.mjs";
+import { openIncident } from "../browser/operator.mjs";
+
+const query = { stream: "metrics", language: "promql", text: "depth", from: "2024-03-01 09:00", to: "2024-03-01 10:00", step: "60" };
+const cleanups = [];
+let room, ada, ben;
+let serial = 0;
+
+before(async () => {
+  const context = { after: (cleanup) => cleanups.push(cleanup) };
+  const source = await startWatchedSource(context, answerAsQueue);
+  room = await startAlertRoom(context, describeSource("metrics", "prometheus", source) + describeSource("other", "prometheus", source, "stressed = true"));
+  [ada, ben] = await Promise.all([room.ada, room.ben].map(identify));
+});
+after(async () => {
+  for (const cleanup of cleanups.reverse()) await cleanup();
+});
+
+const identify = async (client) => (await (await client.get("/rpc/incidents")).json()).me.actor.id;
+const openAlone = () => openIncident(room.ada, `Alone ${++serial}`, { "sources[0]": "metrics", "sources[1]": "other" });
+
+async function openFromAlert() {
+  const slug = await room.notify(buildGroup(`Backlog${++serial}`));
+  await room.waitForEnd(slug);
+  return slug;
+}
+
+async function describeTeam(slug) {
+  const { incident, streams } = await room.loadState(slug);
+  const ownerOf = (key) => streams.find((stream) => stream.key === key).owner;
+  return { coordinator: incident.coordinator, solo: incident.solo, metrics: ownerOf("metrics"), other: ownerOf("other") };
+}
+
+async function joinAsGuest(slug, role) {
+  const { address } = await room.ada.send("join-link", { slug, role, hours: "1" });
+  const response = await post(room.address, undefined, "join", { secret: address.split("/").pop(), name: `Guest ${++serial}` });
+  return desk(room.address, response.headers.getSetCookie()[0].split(";")[0]);
+}
+
+test("a lone coordinator's first query starts solo mode, which can be undone", async () => {
+  const slug = await openAlone();
+  const { id } = await room.ada.run(slug, query);
+  assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: true, metrics: ada, other: null });
+  await room.ada.send("undo-solo", { slug });
+  assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
+  assert.ok((await room.loadState(slug)).evidence[id], "the query stays on record");
+});
+
+test("the first person in an incident that a webhook opened takes over with a query", async () => {
+  const slug = await openFromAlert();
+  await room.ben.run(slug, query);
+  assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ben, other: null });
+  const { header } = await (await room.ben.get(`/rpc/frame?slug=${slug}`)).json();
+  assert.deepEqual(header.members.map(([{ name }]) => name), ["Ben"]);
+  await room.ben.send("undo-solo", { slug });
+  assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
+});
+
+test("a coordinator who has written or invited keeps coordination", async () => {
+  for (const [endpoint, fields] of [["write-impact", { text: "Mail is late." }], ["join-link", { role: "investigator", hours: "1" }]]) {
+    const slug = await openFromAlert();
+    await room.ada.send(endpoint, { slug, ...fields });
+    await room.ben.run(slug, query);
+    assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: ben, other: null }, endpoint);
+  }
+});
+
+test("in a team an investigator takes a free stream, and the coordinator cannot", async () => {
+  const slug = await openAlone();
+  const guest = await joinAsGuest(slug, "investigator");
+  await assert.rejects(room.ada.run(slug, query), /403.*coordinator evaluates evidence/);
+  await guest.run(slug, query);
+  await assert.rejects(room.ben.run(slug, query), /403.*only the owner/);
+  assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: await identify(guest), other: null });
+});
+
+test("readers, responders, tokens, refused queries and pages take nothing", async () => {
+  const slug = await openAlone();
+  const guests = [await joinAsGuest(slug, "reader"), await joinAsGuest(slug, "responder")];
+  const { seq } = await room.loadState(slug);
+  for (const guest of guests) await assert.rejects(guest.run(slug, query), /403/);
+  const script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+  assert.equal((await script.send("/queries", { stream: "metrics", query: "depth", from: query.from, to: query.to })).status, 403);
+  await assert.rejects(room.ada.run(slug, { ...query, from: "yesterday-ish" }), /422/);
+  await assert.rejects(room.ada.run(slug, { ...query, question: "Q-9" }), /Q-9/);
+  await assert.rejects(room.ada.run(slug, { ...query, stream: "other", from: "2024-02-01 00:00" }), /not sent/);
+  const page = await (await room.ada.get(`/i/${slug}/s/metrics?language=promql&text=depth`)).text();
+  assert.match(page, /\/rpc\/run-query/);
+  for (const path of ["changes", "s/metrics/help/metric-names"]) await room.ada.get(`/i/${slug}/${path}`);
+  assert.equal((await room.loadState(slug)).seq, seq);
+});
+
+test("solo mode cannot be undone once a finding rests on it", async () => {
+  const slug = await openAlone();
+  const { id } = await room.ada.run(slug, query);
+  await room.ada.send("record-finding", { slug, stream: "metrics", text: "The queue grows.", evidence: id });
+  await assert.rejects(room.ada.send("undo-solo", { slug }), /409/);
+});
+
+test("a comparison starts solo mode like any query", async () => {
+  const slug = await openIncident(room.ada, "Compared", { "sources[0]": "metrics", onset: "2024-03-01 09:55" });
+  await room.ada.send("find-changes", { slug });
+  assert.equal((await room.loadState(slug)).incident.solo, true);
+});
