@@ -12,6 +12,7 @@ mod cursor;
 mod events;
 pub(crate) mod facts;
 mod form;
+pub(crate) mod lead_link;
 mod logs;
 pub(crate) mod map;
 mod metrics;

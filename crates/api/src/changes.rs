@@ -5,6 +5,7 @@ mod event;
 mod interpretation;
 mod services;
 mod signal;
+mod target;
 
 pub use drafts::{quote_name, quote_text};
 pub use event::{Event, EventKind};
@@ -15,6 +16,7 @@ pub use services::{
     Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
 };
 pub use signal::{Messages, STANDS_OUT, Signal, SignalKind};
+pub use target::Target;
 
 use crate::explore::{FieldDifference, PatternRow};
 use evidence::time::{Micros, Window};

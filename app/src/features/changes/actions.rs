@@ -1,93 +1,53 @@
 //! What can be done with a lead: open it, record it as a finding, or dismiss it.
 
+use super::lead_link::LeadLink;
 use super::page::Leads;
 use crate::api::changes::DismissLead;
-use crate::features::query::fields::Fields;
-use crate::features::query::requested::request_run;
+use crate::features::query::requested::request_linked_run;
 use crate::ui::dialog::dialog_url;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
-use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
 use crate::ui::submission::Submission;
-use api::changes::{PatternLead, Scan, ScanKind, ScanStatus, Signal as Measured, Windows};
-use api::explore::Filter;
+use api::changes::{PatternLead, Scan, ScanStatus, Signal as Measured, Target};
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
+use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// A metric's query shows at most this many incident windows before the incident, since a baseline
-/// of another day would leave too few points in it.
-const MAX_WINDOWS_BEFORE: i64 = 3;
-/// A shorter window counts as this long, so that a baseline just before it is always shown.
-const MIN_WINDOW_SECS: i64 = 600;
-
 /// Where a lead opens.
 #[derive(Clone)]
-pub(super) struct Link {
-    page: PageContext,
-    url: String,
-    /// The query that a click runs, if the viewer may query its stream.
-    query: Option<(StreamKey, String)>,
-}
+pub(super) struct Link(LeadLink);
 
 impl Link {
-    /// `None` for an empty query.
+    pub fn new(leads: Leads, target: Option<Target>) -> Option<Self> {
+        LeadLink::new(&leads.page.slug(), target?).map(Self)
+    }
+
     pub fn to_query(leads: Leads, scan: &Scan, text: &str, window: Window) -> Option<Self> {
-        if text.is_empty() {
-            return None;
-        }
-        let (language, view) = match scan.kind {
-            ScanKind::Metrics => ("promql", ""),
-            ScanKind::Logs => ("kql", "&explore=1"),
-        };
-        let fields = Fields {
-            language: language.to_owned(),
-            text: text.to_owned(),
-            ..Fields::of_window(window)
-        };
-        let url = leads.page.path(&format!("s/{}{}{view}", scan.stream, fields.to_url(None)));
-        Some(Self { page: leads.page, url, query: Some((scan.stream.clone(), fields.text)) })
+        Self::new(leads, Target::of_query(scan, text, window))
     }
 
     pub fn to_series(leads: Leads, evidence: EvidenceId, query: &str) -> Option<Self> {
-        let scan = leads.find_scan(evidence, ScanKind::Metrics)?;
-        let Windows { baseline, incident } = scan.windows;
-        let before_secs = MAX_WINDOWS_BEFORE * incident.secs().max(MIN_WINDOW_SECS);
-        let start = baseline.start.clamp(incident.start.plus_secs(-before_secs), incident.start);
-        Self::to_query(leads, &scan, query, Window { start, end: incident.end })
+        Self::new(leads, Target::of_series(&leads.view.read(), evidence, query))
     }
 
-    /// Its query, or the page of its source.
     pub fn to_signal(leads: Leads, signal: &Measured) -> Option<Self> {
-        if signal.link.is_empty() {
-            return Self::to_series(leads, signal.evidence?, &signal.shift.query);
-        }
-        Some(Self { page: leads.page, url: leads.page.path(&signal.link), query: None })
+        Self::new(leads, Target::of_signal(&leads.view.read(), signal))
     }
 
-    /// A pattern that is gone has lines only in the baseline.
     pub fn to_pattern(leads: Leads, lead: &PatternLead) -> Option<Self> {
-        let scan = leads.find_scan(lead.evidence, ScanKind::Logs)?;
-        let Windows { baseline, incident } = scan.windows;
-        let window = if lead.pattern.current.count == 0 { baseline } else { incident };
-        Self::to_query(leads, &scan, &Filter::join_as_kql(&lead.pattern.filters), window)
+        Self::new(leads, Target::of_pattern(&leads.view.read(), lead))
     }
 
     /// `html` is markup in which all text is escaped.
     pub fn render(self, class: &'static str, html: String) -> AnyView {
-        let Self { page, url, query } = self;
-        let run = move |_| {
-            if let Some((stream, text)) = &query
-                && page.can_write()
-                && page.header.read().me.asks.contains(stream)
-            {
-                request_run(text.clone());
-            }
-        };
-        view! { <a class=class href=url on:click=run inner_html=html></a> }.into_any()
+        let LeadLink { url, query } = self.0;
+        let run = move |event: MouseEvent| request_linked_run(&event);
+        view! { <a class=class href=url data-run=query on:click=run inner_html=html></a> }
+            .into_any()
     }
 }
 

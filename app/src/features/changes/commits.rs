@@ -1,16 +1,18 @@
 //! The commits between the two versions of a deploy.
 
+use super::lead_link::write_commit_query;
 use super::page::Leads;
 use crate::features::code::links::{CodeLinks, choose_code_stream, find_code_run};
 use crate::features::evidence::notices::render_problems;
 use crate::features::evidence::result::{has_result, load_result, render_result};
+use crate::features::query::requested::take_run_request;
 use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
 use api::changes::Event;
 use api::records::{ResultContent, ResultView};
-use evidence::code::{abbreviate, field, quote};
+use evidence::code::{abbreviate, field};
 use evidence::display::format_count;
 use evidence::reading::Line;
 use ledger::id::{EvidenceId, StreamKey};
@@ -37,15 +39,15 @@ impl CommitQuery {
         let (old, new) = change.find_versions().unwrap_or((&before, &after));
         Some(Self {
             stream,
-            // With three dots, a rollback lists the commits that it removed.
-            text: format!("log {}", quote(&format!("{before}...{after}"))),
+            text: write_commit_query(change)?,
             service: change.subject.clone(),
             versions: format!("from {old} to {new}"),
         })
     }
 }
 
-/// Opening the row runs the query, if the viewer may and nobody has. Others get a link.
+/// Opening the row runs the query, if the viewer may and nobody has. Others get a link. A stream
+/// without an owner is taken only after a click on the deploy.
 pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyView {
     let links = CodeLinks::new(leads.page, query.stream.clone(), Some(Callback::new(|()| ())));
     let query = StoredValue::new(query);
@@ -62,8 +64,11 @@ pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<b
             return was_tried == Some(true);
         }
         untrack(|| {
-            if run.get().is_none() && links.may_query() {
-                links.open(&query.get_value().text, None);
+            let CommitQuery { stream, text, .. } = query.get_value();
+            let is_wanted =
+                take_run_request(&text) || leads.page.header.read().me.owns.contains(&stream);
+            if run.get().is_none() && is_wanted && links.may_query() {
+                links.open(&text, None);
             }
         });
         true

@@ -14,14 +14,10 @@ use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::reactive::{For, Show};
 use crate::ui::submission::Submission;
-use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, quote_name};
-use evidence::time::Window;
+use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target, quote_name};
 use ledger::event::EntryType;
 use ledger::text::escape_markdown;
 use leptos::prelude::*;
-
-/// How much a change's query shows before it.
-const MARGIN_SECS: i64 = 300;
 
 pub(super) fn render_changes(leads: Leads) -> AnyView {
     let shows_all = Toggle::new("all_changes");
@@ -134,9 +130,7 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
             view! { <a class="menu-item" href=url data-item=id>"Show the log line"</a> }.into_any(),
         );
     }
-    let incident = scan.windows.incident;
-    let start = change.at.min(incident.start).plus_secs(-MARGIN_SECS);
-    let link = Link::to_query(leads, scan, &change.query, Window { start, end: incident.end })?;
+    let link = Link::new(leads, Target::of_change(&leads.view.read(), change))?;
     Some(link.render("menu-item", "Open query".to_owned()))
 }
 

@@ -64,11 +64,8 @@ impl Leads {
         events.into_iter().cloned().collect()
     }
 
-    /// The scan that produced a lead. A log scan consists of several results.
     pub fn find_scan(self, evidence: EvidenceId, kind: ScanKind) -> Option<Scan> {
-        let view = self.view.read();
-        let of_kind = view.scans.iter().filter(|scan| scan.kind == kind);
-        of_kind.min_by_key(|scan| scan.evidence.0.abs_diff(evidence.0)).cloned()
+        self.view.read().find_scan(evidence, kind).cloned()
     }
 
     /// That of the scan which `evidence` is, or else of the scan of logs that it is part of.

@@ -3,12 +3,14 @@
 use super::actions::{Link, render_text};
 use super::axis::Axis;
 use super::facts::{Cell, GUESS_HINT, draw_log_line, emphasize, link_row, name_row};
+use super::lead_link::find_deploy;
 use super::page::Leads;
 use super::service_details::{choose_commits, render_details};
 use super::services::is_to_check;
+use crate::features::query::requested::request_run;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
-use api::changes::{Instance, Sentence, Service, Signal as Measured};
+use api::changes::{Instance, Sentence, Service, Signal as Measured, Target};
 use api::explore::Severity;
 use evidence::display::format_count;
 use ledger::text::escape_html;
@@ -29,23 +31,29 @@ pub(super) fn render_service(leads: Leads, axis: Axis, rank: usize, service: &Se
         event.prevent_default();
         leads.open_rows.set_open(name.get_value(), !is_open.get_untracked());
     };
-    let open = move |event: MouseEvent| {
-        event.prevent_default();
-        leads.open_rows.set_open(name.get_value(), true);
+    let commit_query = choose_commits(leads, axis, service).map(|query| query.text);
+    let link_commits = |class: &'static str, html: String| {
+        let query = commit_query.clone()?;
+        let open = move |event: MouseEvent| {
+            event.prevent_default();
+            request_run(query.clone());
+            leads.open_rows.set_open(name.get_value(), true);
+        };
+        Some(
+            view! { <a class=class href=url.clone() on:click=open inner_html=html></a> }.into_any(),
+        )
     };
-    let mut commits = choose_commits(leads, axis, service)
-        .map(|_| view! { <a class="link" href=url.clone() on:click=open>"Commits"</a> }.into_any());
+    let mut commits = link_commits("link", "Commits".to_owned());
     let legend = draw_legend(axis, service).map(|html| {
         view! { <div class="peers"><ul class="legend" inner_html=html></ul> {commits.take()}</div> }
     });
     let sentences = service.sentences.iter().map(|sentence| {
-        let is_of_deploy = service.events.iter().any(|event| {
-            event.find_revisions().is_some()
-                && sentence.key.is_empty()
-                && event.cite() == sentence.citation
-        });
-        let commits = if is_of_deploy { commits.take() } else { None };
-        view! { <p>{render_sentence(leads, service, sentence)} " " {commits}</p> }
+        if find_deploy(service, sentence).is_none() {
+            return view! { <p>{render_sentence(leads, service, sentence, None)}</p> }.into_any();
+        }
+        let link = link_commits("fact", emphasize(&sentence.text, &sentence.emphasis));
+        view! { <p>{render_sentence(leads, service, sentence, link)} " " {commits.take()}</p> }
+            .into_any()
     });
     let sentences = sentences.collect_view();
     let has_values = |signal: &&Measured| signal.shift.before.or(signal.shift.after).is_some();
@@ -112,22 +120,21 @@ fn name_observers(service: &Service) -> Option<String> {
     }
 }
 
-/// Its text opens the query or the log lines behind it.
-fn render_sentence(leads: Leads, service: &Service, sentence: &Sentence) -> AnyView {
-    let overall = service.overall.iter().flatten();
-    let mut signals = service.signals.iter().chain(&service.charts).chain(overall);
-    let signal = signals.find(|signal| signal.shift.key == sentence.key);
-    let pattern = leads.view.read().patterns.iter().find(|lead| lead.key == sentence.key).cloned();
-    let text = match pattern {
-        Some(lead) => {
-            let tone = if lead.pattern.severity == Severity::Error { "danger" } else { "warning" };
-            render_text(Link::to_pattern(leads, &lead), "fact", draw_log_line(sentence, tone))
-        }
-        None => {
-            let link = signal.and_then(|signal| Link::to_signal(leads, signal));
-            render_text(link, "fact", emphasize(&sentence.text, &sentence.emphasis))
-        }
+/// Its text opens the query or the log lines behind it, unless the caller has made it a `link`.
+fn render_sentence(
+    leads: Leads,
+    service: &Service,
+    sentence: &Sentence,
+    link: Option<AnyView>,
+) -> AnyView {
+    let view = leads.view.read();
+    let html = match view.patterns.iter().find(|lead| lead.key == sentence.key) {
+        Some(lead) if lead.pattern.severity == Severity::Error => draw_log_line(sentence, "danger"),
+        Some(_) => draw_log_line(sentence, "warning"),
+        None => emphasize(&sentence.text, &sentence.emphasis),
     };
+    let target = Target::of_sentence(&view, service, sentence);
+    let text = link.unwrap_or_else(|| render_text(Link::new(leads, target), "fact", html));
     let guess =
         sentence.is_guess.then(|| view! { <span class="guess" title=GUESS_HINT>"guess"</span> });
     view! { {text} " " <span class="meta">{sentence.detail.clone()}</span> " " {guess} }.into_any()

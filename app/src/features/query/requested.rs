@@ -3,6 +3,8 @@
 //! The click makes the request. If it were in the URL, a reload or a link from another site would
 //! send a query.
 
+use crate::ui::dom::closest;
+use leptos::web_sys::Event;
 use std::cell::Cell;
 
 thread_local! {
@@ -12,6 +14,12 @@ thread_local! {
 /// Call this only in an event handler.
 pub(crate) fn request_run(text: String) {
     REQUESTED.set(Some(text));
+}
+
+/// Like [`request_run`], for a click inside markup from the server. A link there has its query in
+/// `data-run`.
+pub(crate) fn request_linked_run(event: &Event) {
+    REQUESTED.set(closest(event, "a").and_then(|link| link.get_attribute("data-run")));
 }
 
 /// Whether a click asked for the query `text` to be run. Call this only in an effect.

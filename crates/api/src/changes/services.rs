@@ -1,6 +1,8 @@
 //! "What changed" by service: the rows that are made from what scans measured.
 
-use super::{ChangesView, Event, InterpretationSummary, ScanStatus, Signal, SignalKind, Windows};
+use super::{
+    ChangesView, Event, InterpretationSummary, ScanStatus, Signal, SignalKind, Target, Windows,
+};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, StreamKey};
@@ -157,6 +159,9 @@ pub struct Sentence {
     pub key: String,
     /// What a finding would cite, such as `E-4:17`.
     pub citation: Option<String>,
+    /// Set only in the leads of a first pass, which are shown without their scans.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub target: Option<Target>,
 }
 
 /// A host or pod that runs a service during the incident window.

@@ -38,12 +38,18 @@ impl Budget {
         true
     }
 
-    /// A row that is too large loses its chart first.
+    /// A row that is too large loses its chart first, and then the queries of its sentences.
     fn admit_row(&mut self, mut row: Service) -> Option<Service> {
         if self.admit(&row) {
             return Some(row);
         }
         row.charts.clear();
+        if self.admit(&row) {
+            return Some(row);
+        }
+        for sentence in &mut row.sentences {
+            sentence.target = None;
+        }
         self.admit(&row).then_some(row)
     }
 }

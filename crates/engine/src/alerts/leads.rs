@@ -7,7 +7,7 @@ use super::excerpt::{MAX_TEXT_CHARS, excerpt_rows};
 use api::alerts::{AlertView, FirstLeads};
 use api::changes::{
     ChangesView, Event as Change, EventKind, NAME, Sentence, Service, ServiceState, ServicesView,
-    Windows,
+    Target, Windows,
 };
 use evidence::display::shorten;
 use ledger::event::{Attribute, Event};
@@ -61,7 +61,7 @@ impl Leads {
         if scans.is_empty() {
             return Self { seq: state.seq, ..Self::default() };
         }
-        let view = excerpt_rows(rows, timeline::onset(state));
+        let view = excerpt_rows(&add_targets(changes, rows), timeline::onset(state));
         scans.extend(view.events.iter().filter_map(|change| change.evidence));
         scans.sort();
         scans.dedup();
@@ -168,6 +168,17 @@ impl LeadLine {
         service.state = if self.stands_out { ServiceState::StandsOut } else { ServiceState::Moved };
         service
     }
+}
+
+/// Notes in each sentence what it opens, because the overview reads no scan.
+fn add_targets(changes: &ChangesView, rows: &ServicesView) -> ServicesView {
+    let mut linked = rows.clone();
+    for (row, original) in linked.services.iter_mut().zip(&rows.services) {
+        for sentence in &mut row.sentences {
+            sentence.target = Target::of_sentence(changes, original, sentence);
+        }
+    }
+    linked
 }
 
 /// Gives a change from the timeline the present text and time of its entry. `None` if that was

@@ -1,0 +1,84 @@
+//! The address that opens a lead's result, and the query that a click on it runs.
+
+use crate::features::query::fields::Fields;
+use api::changes::{Event, ScanKind, Sentence, Service, Target};
+use evidence::code::quote;
+use ledger::id::Slug;
+use serde::{Deserialize, Serialize};
+#[cfg(feature = "ssr")]
+use {super::facts::link_row, api::alerts::FirstLeads, ledger::text::escape_html};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LeadLink {
+    pub url: String,
+    /// For [`request_run`](crate::features::query::requested::request_run).
+    pub query: Option<String>,
+}
+
+impl LeadLink {
+    pub fn new(slug: &Slug, target: Target) -> Option<Self> {
+        match target {
+            Target::Query { stream, kind, text, window } => {
+                let (language, view) = match kind {
+                    ScanKind::Metrics => ("promql", ""),
+                    ScanKind::Logs => ("kql", "&explore=1"),
+                };
+                let language = language.to_owned();
+                let fields = Fields { language, text, ..Fields::of_window(window) };
+                let url = format!("/i/{slug}/s/{stream}{}{view}", fields.to_url(None));
+                Some(Self { url, query: Some(fields.text) })
+            }
+            Target::Page(path) => Some(Self { url: format!("/i/{slug}/{path}"), query: None }),
+            _ => None,
+        }
+    }
+
+    /// A deploy opens its service's row, with the commits. So does any sentence without a query.
+    #[cfg(feature = "ssr")]
+    pub fn of_recorded(slug: &Slug, service: &Service, sentence: &Sentence) -> Self {
+        let own = sentence.target.clone().and_then(|target| Self::new(slug, target));
+        own.unwrap_or_else(|| Self {
+            url: link_row(&format!("/i/{slug}/changes"), &service.name),
+            query: find_deploy(service, sentence).and_then(write_commit_query),
+        })
+    }
+}
+
+/// The deploy that a sentence is about, if its commits can be listed.
+pub(super) fn find_deploy<'a>(service: &'a Service, sentence: &Sentence) -> Option<&'a Event> {
+    service.events.iter().find(|event| {
+        sentence.key.is_empty()
+            && event.cite() == sentence.citation
+            && event.find_revisions().is_some()
+    })
+}
+
+/// With three dots, a rollback lists the commits that it removed.
+pub(super) fn write_commit_query(deploy: &Event) -> Option<String> {
+    let (before, after) = deploy.find_revisions()?;
+    Some(format!("log {}", quote(&format!("{before}...{after}"))))
+}
+
+/// For the overview, which passes clicks to
+/// [`request_linked_run`](crate::features::query::requested::request_linked_run). `content` is markup.
+#[cfg(feature = "ssr")]
+pub(crate) fn draw_lead_link(
+    slug: &Slug,
+    service: &Service,
+    sentence: &Sentence,
+    content: &str,
+) -> String {
+    let LeadLink { url, query } = LeadLink::of_recorded(slug, service, sentence);
+    let run = query.map(|text| format!(" data-run=\"{}\"", escape_html(&text))).unwrap_or_default();
+    format!("<a href=\"{}\"{run}>{content}</a>", escape_html(&url))
+}
+
+/// Opens the first fact of the first lead, or else "What changed". `content` is markup.
+#[cfg(feature = "ssr")]
+pub(crate) fn draw_headline_link(slug: &Slug, leads: &FirstLeads, content: &str) -> String {
+    let first = leads.view.find_first_lead(&|_| true);
+    match first.and_then(|service| Some((service, service.sentences.first()?))) {
+        Some((service, sentence)) => draw_lead_link(slug, service, sentence, content),
+        None => format!("<a href=\"/i/{}/changes\">{content}</a>", escape_html(&slug.0)),
+    }
+}

@@ -1,0 +1,106 @@
+//! The result that a lead opens: the query of its series or log lines, or the page of its traces.
+
+use super::{
+    ChangesView, Event, EventKind, PatternLead, Scan, ScanKind, Sentence, Service, Signal, Windows,
+};
+use crate::explore::Filter;
+use evidence::time::Window;
+use ledger::id::{EvidenceId, StreamKey};
+use serde::{Deserialize, Serialize};
+
+/// A metric's query shows at most this many incident windows before the incident, since a baseline
+/// of another day would leave too few points in it.
+const MAX_WINDOWS_BEFORE: i64 = 3;
+/// A shorter window counts as this long, so that a baseline just before it is always shown.
+const MIN_WINDOW_SECS: i64 = 600;
+
+/// How much a change's query shows before it.
+const MARGIN_SECS: i64 = 300;
+
+/// It is stored with the leads of a first pass, so its JSON must stay readable.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Target {
+    Query {
+        stream: StreamKey,
+        kind: ScanKind,
+        /// PromQL for metrics, and KQL for logs.
+        text: String,
+        window: Window,
+    },
+    /// A path relative to the incident.
+    Page(String),
+}
+
+impl Target {
+    /// `None` for an empty query.
+    pub fn of_query(scan: &Scan, text: &str, window: Window) -> Option<Self> {
+        if text.is_empty() {
+            return None;
+        }
+        let stream = scan.stream.clone();
+        Some(Self::Query { stream, kind: scan.kind, text: text.to_owned(), window })
+    }
+
+    pub fn of_series(view: &ChangesView, evidence: EvidenceId, query: &str) -> Option<Self> {
+        let scan = view.find_scan(evidence, ScanKind::Metrics)?;
+        let Windows { baseline, incident } = scan.windows;
+        let before_secs = MAX_WINDOWS_BEFORE * incident.secs().max(MIN_WINDOW_SECS);
+        let start = baseline.start.clamp(incident.start.plus_secs(-before_secs), incident.start);
+        Self::of_query(scan, query, Window { start, end: incident.end })
+    }
+
+    /// Its query, or the page of its source.
+    pub fn of_signal(view: &ChangesView, signal: &Signal) -> Option<Self> {
+        if signal.link.is_empty() {
+            return Self::of_series(view, signal.evidence?, &signal.shift.query);
+        }
+        Some(Self::Page(signal.link.clone()))
+    }
+
+    /// A pattern that is gone has lines only in the baseline.
+    pub fn of_pattern(view: &ChangesView, lead: &PatternLead) -> Option<Self> {
+        let scan = view.find_scan(lead.evidence, ScanKind::Logs)?;
+        let Windows { baseline, incident } = scan.windows;
+        let window = if lead.pattern.current.count == 0 { baseline } else { incident };
+        Self::of_query(scan, &Filter::join_as_kql(&lead.pattern.filters), window)
+    }
+
+    /// The log line or the series in which the change was found.
+    pub fn of_change(view: &ChangesView, change: &Event) -> Option<Self> {
+        let evidence = change.evidence?;
+        if change.kind == EventKind::Setting {
+            return Some(Self::Page(format!("{evidence}#line-{}", change.row?)));
+        }
+        let scan = view.find_scan(evidence, ScanKind::Metrics)?;
+        let incident = scan.windows.incident;
+        let start = change.at.min(incident.start).plus_secs(-MARGIN_SECS);
+        Self::of_query(scan, &change.query, Window { start, end: incident.end })
+    }
+
+    /// That of its change, log pattern or signal. `None` for a deploy whose commits can be listed.
+    pub fn of_sentence(view: &ChangesView, service: &Service, sentence: &Sentence) -> Option<Self> {
+        if sentence.key.is_empty() {
+            let change = service.events.iter().find(|event| event.cite() == sentence.citation)?;
+            return match change.find_revisions() {
+                Some(_) => None,
+                None => Self::of_change(view, change),
+            };
+        }
+        if let Some(lead) = view.patterns.iter().find(|lead| lead.key == sentence.key) {
+            return Self::of_pattern(view, lead);
+        }
+        let overall = service.overall.iter().flatten();
+        let mut signals = service.signals.iter().chain(&service.charts).chain(overall);
+        Self::of_signal(view, signals.find(|signal| signal.shift.key == sentence.key)?)
+    }
+}
+
+impl ChangesView {
+    /// The scan that produced a lead. A log scan consists of several results.
+    pub fn find_scan(&self, evidence: EvidenceId, kind: ScanKind) -> Option<&Scan> {
+        let of_kind = self.scans.iter().filter(|scan| scan.kind == kind);
+        of_kind.min_by_key(|scan| scan.evidence.0.abs_diff(evidence.0))
+    }
+}
