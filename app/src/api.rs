@@ -8,6 +8,7 @@ pub mod actions;
 pub mod admin;
 pub(crate) mod alerts;
 pub(crate) mod analyses;
+pub(crate) mod arrival;
 pub(crate) mod calculations;
 pub(crate) mod changes;
 pub mod charts;
@@ -35,9 +36,11 @@ pub mod restrictions;
 pub(crate) mod results;
 pub(crate) mod steps;
 pub(crate) mod streams;
+pub(crate) mod team;
 pub mod timeline;
 pub mod traps;
 pub mod upload;
+pub(crate) mod wall;
 pub mod write;
 
 #[doc(hidden)]

@@ -206,7 +206,7 @@ test("no join link replaces an account's session or reduces its rights", async (
     const { secret } = await createLink(room.ada, slug, role);
     for (const account of [room.ada, room.ben]) {
       const { headers } = await post(room.address, account.cookie, "join", { secret, name: "Ignored" });
-      assert.deepEqual([headers.getSetCookie(), headers.get("location")], [[], `/i/${slug}`]);
+      assert.deepEqual([headers.getSetCookie(), headers.get("location")], [[], `/i/${slug}/brief?welcome=1`]);
       await account.send("write-paragraph", { slug, text: "Still me." });
     }
     const { members } = (await snapshot(room.ada, slug)).state;
@@ -230,7 +230,7 @@ test("in a browser, an account follows a join link as itself", async () => {
   await page.getByRole("heading", { name: "Access" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("button", { name: "Continue as Ben" }).click();
-  await page.waitForURL(`**/i/${slug}`);
+  await page.getByRole("region", { name: "Your first task" }).waitFor();
   await hydrated(page);
   const { state, names } = await snapshot(room.ada, slug);
   assert.deepEqual(Object.keys(state.members).map((id) => names[id].name).sort(), ["Ada", "Ben"]);

@@ -112,7 +112,7 @@ pub async fn join(secret: String, #[server(default)] name: String) -> Result<(),
         start_session(&cookie).await?;
         slug
     };
-    redirect_locally(&format!("/i/{slug}"));
+    redirect_locally(&format!("/i/{slug}/brief?welcome=1"));
     Ok(())
 }
 

@@ -1,8 +1,10 @@
 //! An incident's members: roles, handover, invitations and agents.
 
+pub(crate) mod arrival;
 pub(crate) mod dialogs;
 mod handover;
 pub(crate) mod invitations;
+mod owners;
 pub(crate) mod page;
 mod roster;
 pub(crate) mod secret;

@@ -1,41 +1,93 @@
-//! Invite links for guests.
+//! Invite links, and the streams that they name.
 
 use super::dialogs::role_field;
 use super::secret::reveal_once;
-use crate::api::write::MakeJoinLink;
+use crate::api::team::{Invitation, Invitations, Invite};
 use crate::format::{capitalize, role_word};
-use crate::ui::dialog::{Dialog, DialogForm, dialog_button};
+use crate::live::live_view;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::error::FormError;
-use crate::ui::field::{CopyField, SelectField, hidden, options};
-use crate::ui::form::form_error;
+use crate::ui::field::{Checkbox, CopyField, SelectField, hidden, options};
+use crate::ui::form::{FormResponse, form_error};
+use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::submission::Submission;
-use api::records::{ActiveLink, JoinLink};
+use api::records::ActiveLink;
 use ledger::event::Role;
+use ledger::invitations::list_streams;
 use leptos::html;
 use leptos::prelude::*;
 
-pub(super) fn invite() -> Dialog {
-    let action = Submission::to::<MakeJoinLink>();
+impl FormResponse for Invitations {}
+
+pub(super) fn invite(request: &DialogRequest<'_>) -> Dialog {
+    let action = Submission::to::<Invite>();
     let options =
         options(&[("8", "8 hours"), ("24", "1 day"), ("72", "3 days"), ("168", "7 days")]);
+    let is_investigator = RwSignal::new(true);
+    let follow_role =
+        move |event| is_investigator.set(event_target_value(&event) == "investigator");
+    let streams = render_streams(request, is_investigator);
     let form = view! {
-        <DialogForm action name="invite" submit="Create link">
-            {role_field(Role::Investigator)}
+        <DialogForm action name="invite" submit="Create links">
+            {streams}
+            <div on:change=follow_role>{role_field(Role::Investigator)}</div>
             <SelectField name="hours" label="Expires after" options/>
         </DialogForm>
     };
-    Dialog::new("Invite a guest", reveal_once(action, form.into_any(), show_link))
+    Dialog::new("Invite people", reveal_once(action, form.into_any(), show_links))
 }
 
-fn show_link(link: JoinLink) -> AnyView {
-    let (role, expires) = (role_word(link.role), link.expires.short());
-    view! {
-        <CopyField text=link.address what="invite link" rows=3/>
-        <p class="meta">{format!("The link grants {role} access until {expires} UTC.")}</p>
+/// The streams that a newcomer could get. Those with a source are selected, or else only the one
+/// that the dialog was opened for.
+fn render_streams(request: &DialogRequest<'_>, is_investigator: RwSignal<bool>) -> Option<AnyView> {
+    let incident = request.state.incident.as_ref()?;
+    let available = request.state.streams.iter().filter(|stream| {
+        stream.owner.as_ref().is_none_or(|owner| incident.solo && *owner == incident.coordinator)
+    });
+    let boxes: Vec<AnyView> = available
+        .map(|stream| {
+            let value = stream.key.0.clone();
+            let checked =
+                request.param("stream").map_or(stream.source.is_some(), |key| key == value);
+            let label = stream.name.clone();
+            view! { <Checkbox name="streams[]" label checked value/> }.into_any()
+        })
+        .collect();
+    if boxes.is_empty() {
+        return None;
     }
-    .into_any()
+    let together = (boxes.len() > 1).then(|| {
+        view! { <Checkbox name="together" label="One link for all selected streams"/> }
+    });
+    let is_off = move || !is_investigator.get();
+    let fields = view! {
+        <fieldset class="field invite-streams" disabled=is_off>
+            <legend><b>"A link for each stream"</b></legend>
+            <div class="cluster">{boxes}</div>
+            <span class="meta">"Whoever opens a link owns its stream."</span>
+            {together}
+        </fieldset>
+    };
+    Some(fields.into_any())
+}
+
+fn show_links(invitations: Invitations) -> AnyView {
+    let terms = invitations.links.first().map(|Invitation { link, .. }| {
+        let role = capitalize(role_word(link.role));
+        format!("{role} access until {} UTC.", link.expires.short())
+    });
+    let links = invitations.links.into_iter().map(|Invitation { link, streams }| {
+        let name = Some(streams.join(", ")).filter(|name| !name.is_empty());
+        let heading = name.clone().map(|name| view! { <b>{name}</b> });
+        view! {
+            <div class="field" role="group" aria-label=name>
+                {heading} <CopyField text=link.address what="invite link"/>
+            </div>
+        }
+    });
+    view! { {links.collect_view()} <p class="meta">{terms}</p> }.into_any()
 }
 
 pub(super) fn invitation_list(
@@ -77,9 +129,15 @@ fn link_row(page: PageContext, link: ActiveLink, revoke: Submission<()>) -> AnyV
     let details =
         format!("{usage} · created by {} · expires {} UTC", link.created_by, link.expires.short());
     let label = format!("Revoke {title}. {usage}");
+    let id = link.id.clone();
+    let streams = live_view(String::new(), move |incident| {
+        let keys = list_streams(&incident.state, &id);
+        let named = keys.iter().filter_map(|key| incident.state.stream(key));
+        Some(named.flat_map(|stream| [" · ", stream.name.as_str()]).collect::<String>())
+    });
     view! {
         <li class="row">
-            <div class="grow"><p>{title}</p> <p class="meta">{details}</p></div>
+            <div class="grow"><p>{move || format!("{title}{}", streams.get())}</p> <p class="meta">{details}</p></div>
             <form method="post" action=revoke.url on:submit=move |event| revoke.submit(&event)>
                 {hidden("slug", page.slug())}
                 {hidden("link", link.id)}

@@ -85,7 +85,6 @@ fn page_actions(page: PageContext, roster: Memo<Roster>, is_adding: RwSignal<boo
     if !roster.read().candidates.is_empty() {
         items.push(MenuItem::action("Add a person", move || is_adding.set(true)));
     }
-    items.push(MenuItem::dialog("Invite a guest", "invite", &[]));
     items.push(MenuItem::dialog("Connect an agent", "connect-agent", &[]));
     if matches!(page.frame.read_value().me.actor.via, AuthMethod::Account { admin: true }) {
         items.push(MenuItem::external("Create an account", "/admin/users"));
@@ -95,14 +94,16 @@ fn page_actions(page: PageContext, roster: Memo<Roster>, is_adding: RwSignal<boo
     let face = view! { {icon(Icon::Plus)} "Add person or agent" }.into_any();
     view! {
         {dialog_button(handover, "button", "hand-over", &[])}
-        {button_menu("Add person or agent", "button primary", face, items)}
+        {button_menu("Add person or agent", "button", face, items)}
+        {dialog_button("Invite people", "button primary", "invite", &[])}
     }
     .into_any()
 }
 
 fn solo_notice(can_manage: Memo<bool>) -> AnyView {
-    let end =
-        move || can_manage.get().then(|| dialog_button("End solo mode", "link", "end-solo", &[]));
+    let end = move || {
+        can_manage.get().then(|| dialog_button("Switch to a team", "link", "end-solo", &[]))
+    };
     notice(Tone::Info, view! { "Solo mode: the coordinator also runs queries. " {end} })
 }
 

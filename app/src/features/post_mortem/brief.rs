@@ -1,10 +1,12 @@
-//! The handover brief.
+//! The handover brief. With `?welcome=1`, a newcomer's short brief comes first.
 
 use super::editor::copy_document;
 use super::page::follow_numbers;
 use super::preview::{PREVIEW_ID, render_document};
+use crate::api::arrival::{ArrivalData, read_arrival};
 use crate::api::numbers::read_number_points;
 use crate::api::read;
+use crate::features::people::arrival::render_arrival;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::fetched_time;
@@ -20,22 +22,39 @@ use ledger::post_mortem::{Attachments, NumberPoints};
 use ledger::view::post_mortem::{BriefPage, brief_page};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
+use serde::{Deserialize, Serialize};
 
 const TITLE: &str = "Handover brief";
+pub(crate) const WELCOME: &str = "Welcome";
 
 #[component]
 pub fn BriefPageView() -> impl IntoView {
     let (slug, query) = (use_slug(), use_query_map());
-    let page = resource(move || slug.get(), move |slug| load(slug, fetched_time(query)));
-    in_frame(page, || Tab::Other(TITLE.to_owned()), render)
+    let is_welcome = Memo::new(move |_| query.read().get_str("welcome").is_some());
+    let page = resource(
+        move || (slug.get(), is_welcome.get()),
+        move |(slug, is_welcome)| load(slug, is_welcome, fetched_time(query)),
+    );
+    let title = move || if is_welcome.get() { WELCOME } else { TITLE };
+    in_frame(page, move || Tab::Other(title().to_owned()), render)
 }
 
-async fn load(slug: Slug, at: Option<Micros>) -> Result<Page<(BriefPage, NumberPoints)>, ApiError> {
-    let Page { frame, view } = read::brief(slug.clone(), at).await?;
-    Ok(Page { frame, view: (view, read_number_points(slug, at).await?) })
+#[derive(Clone, Serialize, Deserialize)]
+struct Loaded {
+    brief: BriefPage,
+    numbers: NumberPoints,
+    arrival: Option<ArrivalData>,
 }
 
-fn render(context: PageContext, (initial, numbers): (BriefPage, NumberPoints)) -> AnyView {
+async fn load(slug: Slug, is_welcome: bool, at: Option<Micros>) -> Result<Page<Loaded>, ApiError> {
+    let Page { frame, view: brief } = read::brief(slug.clone(), at).await?;
+    let arrival = if is_welcome { Some(read_arrival(slug.clone(), at).await?) } else { None };
+    let numbers = read_number_points(slug, at).await?;
+    Ok(Page { frame, view: Loaded { brief, numbers, arrival } })
+}
+
+fn render(context: PageContext, loaded: Loaded) -> AnyView {
+    let Loaded { brief: initial, numbers, arrival } = loaded;
     let (me, slug, toasts) = (context.me(), context.slug(), Toasts::current());
     let (live, numbers) =
         (use_context::<Live>().unwrap_or_default(), follow_numbers(context, numbers));
@@ -48,6 +67,17 @@ fn render(context: PageContext, (initial, numbers): (BriefPage, NumberPoints)) -
     });
     let html =
         move || render_document(&slug, TITLE, &brief.read().document, &[], &Attachments::default());
+    let sheet = view! { <article class="sheet brief" id=PREVIEW_ID inner_html=html></article> };
+    if let Some(arrival) = arrival {
+        return view! {
+            <main id="main" class="page stack" tabindex="-1">
+                <header class="page-header"><h1>{WELCOME}</h1></header>
+                {render_arrival(context, arrival)}
+                <details><summary class="link">"Full brief"</summary> {sheet}</details>
+            </main>
+        }
+        .into_any();
+    }
     view! {
         <main id="main" class="page stack" tabindex="-1">
             <header class="page-header screen-only">
@@ -56,7 +86,7 @@ fn render(context: PageContext, (initial, numbers): (BriefPage, NumberPoints)) -
                     {icon(Icon::Copy)} "Copy"
                 </button>
             </header>
-            <article class="sheet brief" id=PREVIEW_ID inner_html=html></article>
+            {sheet}
         </main>
     }
     .into_any()

@@ -5,7 +5,7 @@ use crate::error::ApiError;
 use crate::records::{ActiveLink, JoinLink};
 use async_trait::async_trait;
 use ledger::event::Role;
-use ledger::id::Slug;
+use ledger::id::{Slug, StreamKey};
 
 #[async_trait]
 pub trait JoinLinks {
@@ -17,6 +17,16 @@ pub trait JoinLinks {
         role: Role,
         hours: u32,
     ) -> Result<JoinLink, ApiError>;
+    /// Creates a link for an investigator. Whoever joins by it gets those of `streams` that are free.
+    async fn create_stream_link(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _streams: &[StreamKey],
+        _hours: u32,
+    ) -> Result<JoinLink, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Lists an incident's active join links, newest first.
     async fn list_join_links(
         &self,

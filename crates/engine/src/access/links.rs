@@ -14,12 +14,15 @@ use async_trait::async_trait;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::Command;
 use ledger::event::{Event, Role};
-use ledger::id::{LedgerId, Slug};
+use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
+use ledger::invitations;
 use ledger::may::{Act, Audience, may};
+use ledger::solo::is_unattended;
 use ledger::state::State;
 use store::links::LinkRow;
 
 const MAX_LINK_HOURS: u32 = 7 * 24;
+const CREATE_FAILED: &str = "could not create the link";
 const JOIN_FAILED: &str = "could not join";
 
 #[async_trait]
@@ -31,24 +34,17 @@ impl JoinLinks for Engine {
         role: Role,
         hours: u32,
     ) -> Result<JoinLink, ApiError> {
-        let ledger = self.authorize_link_management(session, slug).await?;
-        if role == Role::Coordinator || !(1..=MAX_LINK_HOURS).contains(&hours) {
-            let why = format!(
-                "a link admits investigators, responders or readers, for 1 to {MAX_LINK_HOURS} hours"
-            );
-            return Err(refuse(
-                "could not create the link",
-                &why,
-                "Choose another role or duration.",
-            ));
-        }
-        let issuer = &signed_in(session)?.actor.id;
-        let requested = self.clock.now().plus_secs(i64::from(hours) * 3600);
-        let expires = self.auth.effective_expiry(issuer, requested).await.map_err(failed)?;
-        let secret = self.auth.make_link(&ledger, role, issuer, expires).await.map_err(failed)?;
-        let entry = Entry::new(AuditAction::LinkCreated, issuer).incident(&ledger);
-        self.audit(entry.detail(format!("{role:?}"))).await;
-        Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
+        self.issue_link(session, slug, role, &[], hours).await
+    }
+
+    async fn create_stream_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        streams: &[StreamKey],
+        hours: u32,
+    ) -> Result<JoinLink, ApiError> {
+        self.issue_link(session, slug, Role::Investigator, streams, hours).await
     }
 
     async fn list_join_links(
@@ -112,6 +108,7 @@ impl JoinLinks for Engine {
             &Command::Join { role: guest.role },
         )
         .await?;
+        self.assign_invited_streams(&link, &actor.id).await?;
         let entry = Entry::new(AuditAction::SignedIn, &actor.id).incident(&guest.ledger);
         self.audit(entry.detail("Invite link")).await;
         Ok((guest.cookie, link.slug))
@@ -122,7 +119,9 @@ impl JoinLinks for Engine {
         let link = self.require_active_link(secret).await?;
         let state = self.state(&link.ledger).await?;
         if !Audience::of(&state).includes(actor) {
-            return self.admit_outsider(actor, link, &state).await;
+            self.admit_outsider(actor, &link, &state).await?;
+            self.assign_invited_streams(&link, &actor.id).await?;
+            return Ok(link.slug);
         }
         let role = may(&state, actor, Act::ReadIncident)?.role();
         if link.role != Role::Reader
@@ -132,11 +131,82 @@ impl JoinLinks for Engine {
             self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role })
                 .await?;
         }
+        self.assign_invited_streams(&link, &actor.id).await?;
         Ok(link.slug)
     }
 }
 
 impl Engine {
+    async fn issue_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        role: Role,
+        streams: &[StreamKey],
+        hours: u32,
+    ) -> Result<JoinLink, ApiError> {
+        let ledger = self.authorize_link_management(session, slug).await?;
+        if role == Role::Coordinator || !(1..=MAX_LINK_HOURS).contains(&hours) {
+            let why = format!(
+                "a link admits investigators, responders or readers, for 1 to {MAX_LINK_HOURS} hours"
+            );
+            return Err(refuse(CREATE_FAILED, &why, "Choose another role or duration."));
+        }
+        let state = self.state(&ledger).await?;
+        if let Some(unknown) = streams.iter().find(|key| state.stream(key).is_none()) {
+            let why = format!("there is no stream {unknown}");
+            return Err(refuse(CREATE_FAILED, why, "Choose one of the incident's streams."));
+        }
+        // An invitation shows that someone is in charge, so its recipient must not take over.
+        let is_recorded = !streams.is_empty() || is_unattended(&state);
+        drop(state);
+        let issuer = &signed_in(session)?.actor.id;
+        let requested = self.clock.now().plus_secs(i64::from(hours) * 3600);
+        let expires = self.auth.effective_expiry(issuer, requested).await.map_err(failed)?;
+        let secret = self.auth.make_link(&ledger, role, issuer, expires).await.map_err(failed)?;
+        let entry = Entry::new(AuditAction::LinkCreated, issuer).incident(&ledger);
+        self.audit(entry.detail(format!("{role:?}"))).await;
+        if is_recorded {
+            self.record_link(&secret, streams).await?;
+        }
+        Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
+    }
+
+    async fn record_link(&self, secret: &str, streams: &[StreamKey]) -> Result<(), ApiError> {
+        let now = self.clock.now();
+        let link = self.auth.find_active_link(secret, now).await.map_err(failed)?;
+        let link = link.ok_or_else(inactive_link)?;
+        let all = self.auth.people.list_links(&link.ledger).await.map_err(failed)?;
+        let expired: Vec<String> =
+            all.into_iter().filter(|row| row.expires_at <= now).map(|row| row.link).collect();
+        let record =
+            |state: &State| vec![invitations::record_link(state, &link.link, streams, &expired)];
+        self.record_events(&link.ledger, &link.made_by, record).await
+    }
+
+    /// Gives someone who has joined by `link` the streams that it names.
+    async fn assign_invited_streams(
+        &self,
+        link: &LinkRow,
+        person: &ActorId,
+    ) -> Result<(), ApiError> {
+        let state = self.state(&link.ledger).await?;
+        let named = invitations::list_streams(&state, &link.link);
+        if named.is_empty() {
+            return Ok(());
+        }
+        let mut restricted = Vec::new();
+        for stream in named {
+            if self.is_restricted(&state, person, &stream).await? {
+                restricted.push(stream);
+            }
+        }
+        drop(state);
+        let assign =
+            |state: &State| invitations::plan_arrival(state, &link.link, person, &restricted);
+        self.record_events(&link.ledger, person, assign).await
+    }
+
     /// Fails if the link would not admit the caller.
     pub(crate) async fn describe_link(
         &self,
@@ -162,13 +232,12 @@ impl Engine {
     async fn admit_outsider(
         &self,
         actor: &Actor,
-        link: LinkRow,
+        link: &LinkRow,
         state: &State,
-    ) -> Result<Slug, ApiError> {
-        check_admits_outsider(&link, state, actor)?;
+    ) -> Result<(), ApiError> {
+        check_admits_outsider(link, state, actor)?;
         let added = Event::RoleAssigned { member: actor.id.clone(), role: Some(link.role) };
-        self.record_events(&link.ledger, &link.made_by, |_| vec![added.clone()]).await?;
-        Ok(link.slug)
+        self.record_events(&link.ledger, &link.made_by, |_| vec![added.clone()]).await
     }
 
     async fn check_admits_guests(&self, link: &LinkRow) -> Result<(), ApiError> {

@@ -1,0 +1,141 @@
+//! Changes to who works on what: invitations for streams, and handovers that give each stream an
+//! owner.
+//!
+//! Each of `owners` is `STREAM:MEMBER`, or `STREAM:` to leave that stream without an owner.
+
+use api::error::ApiError;
+use api::records::JoinLink;
+use ledger::command::CommandResult;
+use ledger::event::Role;
+use ledger::id::{ActorId, CommandId, Slug, StreamKey};
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+
+#[cfg(feature = "ssr")]
+use {
+    super::load_snapshot,
+    super::request::{execute, invalid, non_blank, request_context},
+    ledger::command::Command,
+    ledger::may::{Act, may},
+    ledger::refusal::{Refusal, RefusalKind},
+};
+
+/// The links that one submission of the form created.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Invitations {
+    pub(crate) links: Vec<Invitation>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Invitation {
+    pub link: JoinLink,
+    /// The names of its streams.
+    pub streams: Vec<String>,
+}
+
+/// Creates a link for each of `streams`, or a single one if there are none or they go `together`.
+#[server(prefix = "/rpc", endpoint = "invite")]
+pub async fn invite(
+    slug: Slug,
+    role: Role,
+    hours: u32,
+    #[server(default)] streams: Vec<StreamKey>,
+    #[server(default)] together: bool,
+) -> Result<Invitations, ApiError> {
+    let (backend, session) = request_context().await?;
+    if streams.is_empty() {
+        let link = backend.create_join_link(&session, &slug, role, hours).await?;
+        return Ok(Invitations { links: vec![Invitation { link, streams: Vec::new() }] });
+    }
+    let known = load_snapshot(&slug, None).await?.frame.streams;
+    if role != Role::Investigator {
+        return Err(invalid("create the link", "only an investigator can be invited to a stream"));
+    }
+    if let Some(unknown) = streams.iter().find(|key| known.iter().all(|(other, _)| other != *key)) {
+        return Err(invalid("create the link", &format!("there is no stream {unknown}")));
+    }
+    // This also drops repeats, so one request creates at most a link per stream.
+    let chosen: Vec<_> = known.into_iter().filter(|(key, _)| streams.contains(key)).collect();
+    let mut links = Vec::new();
+    for group in chosen.chunks(if together { chosen.len() } else { 1 }) {
+        let (keys, names): (Vec<StreamKey>, Vec<String>) = group.iter().cloned().unzip();
+        let link = backend.create_stream_link(&session, &slug, &keys, hours).await?;
+        links.push(Invitation { link, streams: names });
+    }
+    Ok(Invitations { links })
+}
+
+#[server(prefix = "/rpc", endpoint = "hand-over-with-streams")]
+pub async fn hand_over_with_streams(
+    slug: Slug,
+    command_id: CommandId,
+    to: ActorId,
+    #[server(default)] owners: Vec<String>,
+) -> Result<CommandResult, ApiError> {
+    let handover = Command::TransferCommand { to, streams_to: None };
+    execute_with_owners(slug, command_id, &owners, handover).await
+}
+
+#[server(prefix = "/rpc", endpoint = "end-solo-with-streams")]
+pub async fn end_solo_with_streams(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] owners: Vec<String>,
+) -> Result<CommandResult, ApiError> {
+    execute_with_owners(slug, command_id, &owners, Command::EndSolo { streams_to: None }).await
+}
+
+#[server(prefix = "/rpc", endpoint = "remove-member-with-streams")]
+pub async fn remove_member_with_streams(
+    slug: Slug,
+    command_id: CommandId,
+    member: ActorId,
+    #[server(default)] owners: Vec<String>,
+) -> Result<CommandResult, ApiError> {
+    let removal = Command::SetMember { member: member.clone(), role: None };
+    let result = execute_with_owners(slug.clone(), command_id.clone(), &owners, removal).await?;
+    // With the same command ID, this writes nothing more and only revokes the member's credentials.
+    let (backend, session) = request_context().await?;
+    backend.administration()?.set_member(&session, &slug, command_id, member, None).await?;
+    Ok(result)
+}
+
+/// Takes back what a first query changed. The query stays on record.
+#[server(prefix = "/rpc", endpoint = "undo-solo")]
+pub async fn undo_solo(slug: Slug, command_id: CommandId) -> Result<CommandResult, ApiError> {
+    let snapshot = load_snapshot(&slug, None).await?;
+    let end = Command::EndSolo { streams_to: None };
+    may(&snapshot.state, &snapshot.frame.me.actor, Act::Write(&end))?;
+    let commands = ledger::solo::plan_undo(&snapshot.state).ok_or_else(|| {
+        let why = "no query has just started it";
+        let hint = "End solo mode on the People page.";
+        Refusal::new(RefusalKind::Conflict, "could not undo solo mode", why, hint)
+    })?;
+    drop(snapshot);
+    execute(slug, command_id, commands).await
+}
+
+/// Assigns the streams first, in the same write, while the caller still coordinates.
+#[cfg(feature = "ssr")]
+async fn execute_with_owners(
+    slug: Slug,
+    command_id: CommandId,
+    owners: &[String],
+    change: Command,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let mut commands = Vec::new();
+    for choice in owners {
+        let (stream, owner) = choice.split_once(':').ok_or_else(|| {
+            invalid("assign the streams", &format!("\"{choice}\" is not STREAM:MEMBER"))
+        })?;
+        let stream = StreamKey::from(stream);
+        let owner = non_blank(owner.to_owned()).map(ActorId);
+        if let Some(owner) = &owner {
+            backend.administration()?.check_stream_owner(&session, &slug, &stream, owner).await?;
+        }
+        commands.push(Command::OwnStream { stream, owner });
+    }
+    commands.push(change);
+    execute(slug, command_id, commands).await
+}
