@@ -83,13 +83,13 @@ async function openIncident({ ada, ben, cleo }) {
     await hydrated(page);
   }
   await navigate(ben, "Metrics");
-  await ben.getByRole("button", { name: "Take this stream" }).click();
+  await chooseFromMenu(ben, "Stream actions", "Assign to me");
 }
 
 async function answerFirstQuestion({ ada, ben }) {
   await follow(ada, "Ask a question");
   await submit(ada, "Ask", { Question: "How many requests fail per second?" });
-  const openItems = ada.getByRole("region", { name: "Open items" });
+  const openItems = ada.getByRole("region", { name: "Who is doing what" });
   await openItems.waitFor();
   const card = await runQuery(ben, "sum by (code) (rate(checkout_errors_total[2m]))", "E-1");
   await recordFinding(card, "Errors rose to 20 per second with release 4.12.");
@@ -133,9 +133,10 @@ async function rollBack({ ada, cleo }) {
   assert.equal(await ada.locator("#N-1 ol").evaluate((list) => getComputedStyle(list).listStyleType), "decimal");
 
   await cleo.getByRole("tab", { name: "Actions" }).click();
-  await follow(cleo, "Log completed action");
+  await cleo.getByRole("tabpanel", { name: "Actions" }).getByRole("link", { name: "Add action" }).click();
+  await dialog(cleo).getByLabel("Already done").check();
   await dialog(cleo).getByLabel("Outcome").selectOption("improved");
-  await submit(cleo, "Log action", { "What was done?": "Rolled back to release 4.11", Time: minutesAgo(15) });
+  await submit(cleo, "Add action", { "Describe the action": "Rolled back to release 4.11", Time: minutesAgo(15) });
   await cleo.getByRole("tabpanel", { name: "Actions" }).getByText(/Improved.*reported/i).waitFor();
 }
 

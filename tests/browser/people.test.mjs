@@ -75,14 +75,14 @@ test("the coordinator changes a role, removes a member and adds them again", asy
   await assert.rejects(room.ada.send("set-role", { slug: "checkout", member: "nobody", role: "reader" }), /unknown or disabled/);
 });
 
-test("a handover asks who gets the successor's stream, and an administrator can take command back", async () => {
-  await act("Ben", "Make coordinator", "Hand over", (form) => form.getByLabel("New owner of Prometheus").selectOption("Ada"));
+test("a handover swaps the successor's stream, and an administrator can take command back", async () => {
+  await act("Ben", "Make coordinator", "Hand over");
   await row("Ben Person Coordinator").waitFor();
   await row("Ada (you) Person Investigator Prometheus").waitFor();
   await page.getByRole("link", { name: "Change coordinator" }).click();
   await submitDialog(dialog(page), "Hand over");
   await row("Ada (you) Person Coordinator –").waitFor();
-  await row("Ben Person Investigator –").waitFor();
+  await row("Ben Person Investigator Prometheus").waitFor();
 });
 
 test("an agent connects with the configuration shown, until its token is revoked", async () => {

@@ -232,6 +232,22 @@ test("leaving a group ends source access for the user and their tokens, agents a
   for (const client of [personal, agent]) assert.equal((await client.send("")).status, 401);
 });
 
+test("neither a query, a link nor a handover gives a restricted stream to someone outside its groups", async () => {
+  const dan = await signInAs("dan");
+  const alone = await openIncident(dan, "Outside", { "sources[0]": "metrics" });
+  const loadState = async (slug) => (await (await dan.get(`/i/${slug}/state`)).json()).state;
+  await assert.rejects(dan.run(alone, query), /restricted to these groups: sre/);
+  const { incident } = await loadState(alone);
+  assert.equal(incident.solo, false);
+  const { links } = await dan.send("invite", { slug: alone, role: "investigator", hours: "1", "streams[0]": "metrics" });
+  const joined = await post(server.address, undefined, "join", { secret: links[0].link.address.split("/").pop(), name: "Hal" });
+  const guest = desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]);
+  assert.match(await (await guest.get(joined.headers.get("location"))).text(), /you have no access to its source/);
+  const handover = { slug: alone, to: (await read(guest, "incidents")).me.actor.id, "owners[0]": `metrics:${incident.coordinator}` };
+  await assert.rejects(dan.send("hand-over-with-streams", handover), /has no access to the source/);
+  assert.equal((await loadState(alone)).streams[0].owner, null);
+});
+
 test("a password account is linked by its owner, never by its name, and can end its other sign-ins", async () => {
   runCommand("user", "add", "Pat");
   assert.equal(await read(await signInAs("namesake"), "account-name"), "pat@example.test");

@@ -35,6 +35,16 @@ pub trait Administration: Send + Sync {
         member: ActorId,
         role: Option<Role>,
     ) -> Result<CommandResult, ApiError>;
+    /// Fails if `owner` would have no access to the source of `stream`.
+    async fn check_stream_owner(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _stream: &StreamKey,
+        _owner: &ActorId,
+    ) -> Result<(), ApiError> {
+        Ok(())
+    }
     /// Lists the enabled accounts. Empty for a guest.
     async fn list_colleagues(&self, session: &Session) -> Result<Vec<Colleague>, ApiError>;
     async fn preview_invitation(

@@ -1,8 +1,13 @@
 //! The dialogs that change an incident's members.
 
+use super::owners::{
+    count_open_questions, list_investigators, propose_owners, render_owner_fields,
+};
 use super::{handover, invitations, tokens, visibility};
-use crate::api::people::{RemoveMember, SetRole};
+use crate::api::people::SetRole;
+use crate::api::team::RemoveMemberWithStreams;
 use crate::api::write::OwnStream;
+use crate::format::count;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{RadioGroup, SelectField, hidden, options};
 use crate::ui::icon::Icon;
@@ -17,7 +22,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
         "hand-over" => handover::hand_over(request),
         "end-solo" => Some(handover::end_solo(request)),
-        "invite" => Some(invitations::invite()),
+        "invite" => Some(invitations::invite(request)),
         "connect-agent" => Some(tokens::connect_agent(request)),
         "revoke-token" => {
             let name = name_of(request, &request.param("member")?.into());
@@ -89,13 +94,36 @@ fn change_role(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id = ActorId::from(request.param("member")?);
     let role = request.state.members.get(&id)?.role;
     let title = format!("Change the role of {}", name_of(request, &id));
+    let loss = describe_loss(request, &id).map(|text| view! { <p class="meta">{text}</p> });
     let form = view! {
         <DialogForm action={Submission::to::<SetRole>()} name="change-role" submit="Change role">
             {hidden("member", id)}
             {role_field(role)}
+            {loss}
         </DialogForm>
     };
     Some(Dialog::new(title, form))
+}
+
+fn list_streams<'a>(request: &DialogRequest<'a>, member: &ActorId) -> Vec<&'a Stream> {
+    let mut streams: Vec<&Stream> = request.state.streams.iter().map(AsRef::as_ref).collect();
+    streams.retain(|stream| stream.owner.as_ref() == Some(member));
+    streams
+}
+
+/// Names the streams that a member would lose with a role that cannot query.
+fn describe_loss(request: &DialogRequest<'_>, member: &ActorId) -> Option<String> {
+    let describe = |stream: &&Stream| match count_open_questions(request, stream) {
+        0 => stream.name.clone(),
+        open => format!("{} ({})", stream.name, count(open, "open question", "open questions")),
+    };
+    let mut streams = list_streams(request, member);
+    streams.retain(|stream| stream.source.is_some());
+    if streams.is_empty() {
+        return None;
+    }
+    let names = streams.iter().map(describe).collect::<Vec<_>>().join(", ");
+    Some(format!("Responders and readers cannot query, so nobody would own {names}."))
 }
 
 fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -108,11 +136,19 @@ fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
         "They can still read the incident. Agents that they connected are disconnected."
     };
     let title = format!("Remove {}", name_of(request, &id));
-    let action = Submission::to::<RemoveMember>();
+    let solo = request.state.incident.as_ref().filter(|incident| incident.solo);
+    let owners = render_owner_fields(propose_owners(
+        request,
+        &list_streams(request, &id),
+        solo.map(|incident| &incident.coordinator),
+        &list_investigators(request, Some(&id)),
+    ));
+    let action = Submission::to::<RemoveMemberWithStreams>();
     let form = view! {
         <DialogForm action name="remove-member" submit="Remove" danger=true>
             {hidden("member", id)}
-            <p>{effect} " Their streams become unassigned. Everything they recorded stays."</p>
+            <p>{effect} " Everything they recorded stays."</p>
+            {owners}
         </DialogForm>
     };
     Some(Dialog::new(title, form))

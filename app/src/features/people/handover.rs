@@ -2,8 +2,8 @@
 //! coordinator can no longer query.
 
 use super::dialogs::name_of;
-use crate::api::people::TransferCommand;
-use crate::api::write::EndSolo;
+use super::owners::{OwnerChoice, list_investigators, propose_owners, render_owner_fields};
+use crate::api::team::{EndSoloWithStreams, HandOverWithStreams};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::SelectField;
 use crate::ui::icon::Icon;
@@ -13,22 +13,26 @@ use crate::ui::submission::Submission;
 use ledger::event::Role;
 use ledger::id::ActorId;
 use ledger::rules::streams_to_release;
+use ledger::solo::is_idle_opener;
+use ledger::state::{Incident, Stream};
 use leptos::prelude::*;
+use std::collections::BTreeMap;
 
 pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
     let title = "Hand over coordination";
-    let (me, coordinator) = (request.page.me(), &request.state.incident.as_ref()?.coordinator);
-    let mut options = list_people(request, &[Role::Investigator, Role::Responder]);
+    let incident = request.state.incident.as_ref()?;
+    let me = request.page.me();
+    let mut options = list_successors(request);
     // An administrator can take over without being a member.
-    if me != *coordinator {
+    if me != incident.coordinator {
         options.retain(|(id, _)| *id != me.0);
-        options.insert(0, (me.0.clone(), format!("{} (you)", name_of(request, &me))));
+        options.insert(0, (me.0.clone(), "You".to_owned()));
     }
     let Some((first, _)) = options.first() else {
         let href = request.page.path("people");
         let link = view! {
             <div class="cluster">
-                {dialog_button("Invite a guest", "button primary", "invite", &[])}
+                {dialog_button("Invite people", "button primary", "invite", &[])}
                 <a class="button" href=href rel="external">"People"</a>
             </div>
         };
@@ -38,67 +42,83 @@ pub(super) fn hand_over(request: &DialogRequest<'_>) -> Option<Dialog> {
     };
     let value = request.param("member").unwrap_or(first).to_owned();
     let successor = RwSignal::new(value.clone());
-    let streams = released_streams_field(request, successor);
-    let effect = format!("{} becomes an investigator. ", name_of(request, coordinator));
+    let plan = |id: &String| plan_handover(request, incident, &ActorId(id.clone()));
+    let plans: BTreeMap<String, Handover> =
+        options.iter().map(|(id, _)| (id.clone(), plan(id))).collect();
+    let render = move |id: String| plans.get(&id).cloned().map(Handover::render);
     let brief = request.page.path("brief");
-    let action = Submission::to::<TransferCommand>();
+    let action = Submission::to::<HandOverWithStreams>();
     let form = view! {
         <DialogForm action name="hand-over" submit="Hand over">
             <div on:change=move |event| successor.set(event_target_value(&event))>
                 <SelectField name="to" label="New coordinator" options value/>
             </div>
-            {streams}
-            <p class="meta">{effect} <a class="link" href=brief>"Read the handover brief"</a></p>
+            <For each=move || [successor.get()] key=String::clone children=render/>
+            <p class="meta"><a class="link" href=brief>"Read the handover brief"</a></p>
         </DialogForm>
     };
     Some(Dialog::new(title, form))
 }
 
-/// Appears only while the selected successor owns streams that they would have to give up.
-fn released_streams_field(request: &DialogRequest<'_>, successor: RwSignal<String>) -> AnyView {
-    let mut released: Vec<(String, String)> = Vec::new();
-    for id in request.state.members.keys() {
-        let streams = streams_to_release(request.state, id);
-        released.extend(streams.iter().map(|stream| (id.0.clone(), stream.name.clone())));
+/// What a handover to one person changes.
+#[derive(Clone)]
+struct Handover {
+    effect: String,
+    owners: Vec<OwnerChoice>,
+}
+
+impl Handover {
+    fn render(self) -> AnyView {
+        view! { <p>{self.effect}</p> {render_owner_fields(self.owners)} }.into_any()
     }
-    let owners = list_people(request, &[Role::Coordinator, Role::Investigator]);
-    let field = move |successor: String| {
-        let owned = released.iter().filter(|(owner, _)| *owner == successor);
-        let names: Vec<&str> = owned.map(|(_, name)| name.as_str()).collect();
-        let others = owners.iter().filter(|(id, _)| *id != successor);
-        owner_field(&names, others.cloned().collect())
+}
+
+/// By default the two swap: the outgoing coordinator gets the successor's streams.
+fn plan_handover(
+    request: &DialogRequest<'_>,
+    incident: &Incident,
+    successor: &ActorId,
+) -> Handover {
+    let streams = streams_to_release(request.state, successor);
+    let outgoing = name_of(request, &incident.coordinator);
+    let incoming = name_of(request, successor);
+    let consequence = if incident.solo {
+        format!("Solo mode stays on, so {incoming} can run queries. No stream changes its owner.")
+    } else if streams.is_empty() {
+        "No stream changes its owner.".to_owned()
+    } else {
+        format!("As coordinator, {incoming} asks questions and no longer runs queries.")
     };
-    view! { <For each=move || [successor.get()] key=String::clone children=field/> }.into_any()
+    let investigators = list_investigators(request, Some(successor));
+    Handover {
+        effect: format!("{outgoing} becomes an investigator. {consequence}"),
+        owners: propose_owners(request, &streams, Some(&incident.coordinator), &investigators),
+    }
 }
 
 pub(super) fn end_solo(request: &DialogRequest<'_>) -> Dialog {
     let coordinator = request.state.incident.as_ref().map(|incident| &incident.coordinator);
-    let streams = request.state.streams.iter();
-    let owned = streams.filter(|one| one.source.is_some() && one.owner.as_ref() == coordinator);
-    let names: Vec<&str> = owned.map(|stream| stream.name.as_str()).collect();
-    let field = owner_field(&names, list_people(request, &[Role::Investigator]));
+    let mut streams: Vec<&Stream> = request.state.streams.iter().map(AsRef::as_ref).collect();
+    streams.retain(|stream| stream.source.is_some() && stream.owner.as_ref() == coordinator);
+    let investigators = list_investigators(request, None);
+    let fields = render_owner_fields(propose_owners(request, &streams, None, &investigators));
+    let action = Submission::to::<EndSoloWithStreams>();
     let form = view! {
-        <DialogForm action={Submission::to::<EndSolo>()} name="end-solo" submit="End solo mode">
+        <DialogForm action name="end-solo" submit="End solo mode">
             <p>"From now on the coordinator asks questions, and stream owners run the queries."</p>
-            {field}
+            {fields}
         </DialogForm>
     };
-    Dialog::new("End solo mode", form)
+    Dialog::new("Switch to a team", form)
 }
 
-fn owner_field(streams: &[&str], mut options: Vec<(String, String)>) -> Option<AnyView> {
-    options.insert(0, (String::new(), "Leave unassigned".to_owned()));
-    let label = format!("New owner of {}", streams.join(", "));
-    (!streams.is_empty())
-        .then(|| view! { <SelectField name="streams_to" label options/> }.into_any())
-}
-
-/// The ID and name of each member who has one of `roles` and is not an agent.
-fn list_people(request: &DialogRequest<'_>, roles: &[Role]) -> Vec<(String, String)> {
+/// The ID and name of each person who can take over. An account that only lent its token to a
+/// webhook comes last, so that it is not the default.
+fn list_successors(request: &DialogRequest<'_>) -> Vec<(String, String)> {
     let is_agent = |id: &ActorId| request.names.0.get(id).is_some_and(|name| name.agent);
-    let members = request.state.members.iter();
-    members
-        .filter(|(id, member)| roles.contains(&member.role) && !is_agent(id))
-        .map(|(id, _)| (id.0.clone(), name_of(request, id)))
-        .collect()
+    let can_write = |role| matches!(role, Role::Investigator | Role::Responder);
+    let mut members = Vec::from_iter(&request.state.members);
+    members.retain(|(id, member)| can_write(member.role) && !is_agent(id));
+    members.sort_by_key(|(id, member)| (is_idle_opener(request.state, id), member.since));
+    members.into_iter().map(|(id, _)| (id.0.clone(), name_of(request, id))).collect()
 }

@@ -48,6 +48,16 @@ impl Administration for Engine {
         self.assign_role(session, slug, &command_id, member, role).await
     }
 
+    async fn check_stream_owner(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        owner: &ActorId,
+    ) -> Result<(), ApiError> {
+        self.check_new_owner(session, slug, stream, owner).await
+    }
+
     async fn list_colleagues(&self, session: &Session) -> Result<Vec<Colleague>, ApiError> {
         signed_in(session)?;
         if session.account().is_none() {

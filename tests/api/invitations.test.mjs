@@ -1,0 +1,113 @@
+// Invite links that name streams, the brief that newcomers land on, and the owners after a handover.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { desk, post } from "../browser/desk.mjs";
+import { openIncident } from "../browser/operator.mjs";
+import { startPrometheusRoom } from "../browser/stub.mjs";
+
+let room;
+let serial = 0;
+
+before(async () => {
+  room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+});
+after(() => room?.stop());
+
+/** An incident with the streams `prometheus` and `second`, which Ada holds if it is `solo`. */
+async function openWithStreams(fields) {
+  const slug = await openIncident(room.ada, `Team ${++serial}`, { "sources[0]": "prometheus", ...fields });
+  await room.ada.send("open-stream", { slug, name: "Second", source: "prometheus" });
+  return slug;
+}
+
+async function invite(slug, streams, fields) {
+  const named = Object.fromEntries(streams.map((key, index) => [`streams[${index}]`, key]));
+  const { links } = await room.ada.send("invite", { slug, role: "investigator", hours: "1", ...named, ...fields });
+  return links.map(({ link }) => link.address.split("/").pop());
+}
+
+async function joinAsGuest(secret, name) {
+  const response = await post(room.address, undefined, "join", { secret, name });
+  const guest = desk(room.address, response.headers.getSetCookie()[0].split(";")[0]);
+  return { ...guest, landing: response.headers.get("location") };
+}
+
+const load = async (slug) => (await room.ada.get(`/i/${slug}/state`)).json();
+const findId = async (slug, name) => Object.entries((await load(slug)).names).findLast(([, known]) => known.name === name)[0];
+const readBrief = async (client, slug) => (await client.get(`/i/${slug}/brief?welcome=1`)).text();
+
+async function listOwners(slug) {
+  const { state, names } = await load(slug);
+  return state.streams.filter(({ source }) => source).map(({ owner }) => names[owner]?.name ?? null);
+}
+
+test("one request makes a link for each stream, and each joiner lands on a brief with theirs", async () => {
+  const slug = await openWithStreams({ solo: "on" });
+  await room.ada.send("write-impact", { slug, text: "No parcel gets a label." });
+  const [first, second] = await invite(slug, ["prometheus", "second"]);
+  const guest = await joinAsGuest(first, "Gus");
+  await post(room.address, room.ben.cookie, "join", { secret: second });
+  assert.deepEqual(await listOwners(slug), ["Gus", "Ben"]);
+  assert.equal(guest.landing, `/i/${slug}/brief?welcome=1`);
+  assert.match(await readBrief(guest, slug), /What is wrong.*No parcel gets a label.*Coordinator.*Ada.*Your first task.*Open Prometheus/s);
+});
+
+test("a link takes no stream from an investigator, and the brief says so", async () => {
+  const slug = await openWithStreams();
+  await room.ben.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ben") });
+  const [secret] = await invite(slug, ["prometheus", "second"], { together: "true" });
+  const guest = await joinAsGuest(secret, "Hal");
+  assert.deepEqual(await listOwners(slug), ["Hal", "Ben"]);
+  assert.match(await readBrief(guest, slug), /You were invited to Second, but Ben owns it\./);
+});
+
+test("a link gives nothing to a reader, or to the coordinator who tries it", async () => {
+  const slug = await openWithStreams();
+  await room.ada.send("set-role", { slug, member: await findId(slug, "Ben"), role: "reader" });
+  const [secret] = await invite(slug, ["prometheus"]);
+  for (const { cookie } of [room.ada, room.ben]) await post(room.address, cookie, "join", { secret });
+  assert.deepEqual(await listOwners(slug), [null, null]);
+  assert.match(await readBrief(room.ben, slug), /You were invited to Prometheus, but your role/);
+});
+
+test("an unknown stream, or a stream for a reader, creates no link", async () => {
+  const slug = await openWithStreams();
+  await assert.rejects(invite(slug, ["prometheus", "nowhere"]), /422.*no stream nowhere/);
+  await assert.rejects(invite(slug, ["prometheus"], { role: "reader" }), /422.*only an investigator/);
+  assert.deepEqual(await room.ada.send("list-join-links", { slug }), []);
+});
+
+/** Submits a dialog with the owners that it proposes. */
+async function acceptProposal(slug, dialog, endpoint, fields) {
+  const html = await (await room.ada.get(`/i/${slug}/people?dialog=${dialog}`)).text();
+  const proposed = [...html.matchAll(/<option value="([\w-]+:[^"]*)" selected/g)].map(([, value], index) => [`owners[${index}]`, value]);
+  await room.ada.send(endpoint, { slug, ...Object.fromEntries(proposed), ...fields });
+  return html;
+}
+
+test("a handover gives the successor's stream and its questions to the outgoing coordinator", async () => {
+  const slug = await openWithStreams();
+  const ben = await findId(slug, "Ben");
+  await room.ben.send("own-stream", { slug, stream: "prometheus", owner: ben });
+  await room.ada.send("ask-question", { slug, stream: "prometheus", text: "Did errors on web-1 rise after 13:00?", from: "", to: "", component: "", metric: "" });
+  const html = await acceptProposal(slug, "hand-over", "hand-over-with-streams", { to: ben });
+  assert.match(html, /The new owner gets its 1 open question\./);
+  assert.deepEqual(await listOwners(slug), ["Ada", null]);
+  const page = await (await room.ben.get(`/i/${slug}/s/prometheus?text=up`)).text();
+  assert.match(page, /You coordinate, so you ask instead of querying\. Ada runs this stream.*Ask Ada to run this query/s);
+});
+
+test("ending solo mode spreads the streams, and removing a member passes theirs on", async () => {
+  const slug = await openWithStreams({ solo: "on" });
+  await room.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ada") });
+  const [secret] = await invite(slug, []);
+  const ivy = await joinAsGuest(secret, "Ivy");
+  await joinAsGuest(secret, "Jo");
+  await acceptProposal(slug, "end-solo", "end-solo-with-streams");
+  assert.deepEqual(await listOwners(slug), ["Ivy", "Jo"]);
+  const member = await findId(slug, "Ivy");
+  await acceptProposal(slug, `remove-member&member=${member}`, "remove-member-with-streams", { member });
+  assert.deepEqual(await listOwners(slug), ["Jo", "Jo"]);
+  await assert.rejects(ivy.get("/rpc/incidents"), /401/);
+});
