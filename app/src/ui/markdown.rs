@@ -10,20 +10,17 @@ use std::sync::OnceLock;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
 pub(crate) type ToHtml = fn(&str, &dyn Resolver) -> String;
-type Shorten = fn(&str, usize) -> String;
 
 pub(crate) struct Parser {
     pub(super) to_html: ToHtml,
     pub(super) to_inline_html: ToHtml,
-    one_line: Shorten,
-    headline: Shorten,
+    one_line: fn(&str, usize) -> String,
 }
 
 static PARSER: Parser = Parser {
     to_html: text::to_html,
     to_inline_html: text::to_inline_html,
     one_line: text::one_line,
-    headline: text::headline,
 };
 
 static INSTALLED: OnceLock<&Parser> = OnceLock::new();
@@ -66,18 +63,9 @@ fn load_markdown() -> Result<(), SplitLoaderError> {
 
 /// [`text::one_line`] as a view.
 pub(crate) fn render_one_line(source: String, limit: usize) -> AnyView {
-    render_shortened(source, limit, |parser| parser.one_line)
-}
-
-/// [`text::headline`] as a view.
-pub(crate) fn render_headline(source: String, limit: usize) -> AnyView {
-    render_shortened(source, limit, |parser| parser.headline)
-}
-
-fn render_shortened(source: String, limit: usize, choose: fn(&Parser) -> Shorten) -> AnyView {
     let text = move || match parser() {
-        Some(parser) => choose(parser)(&source, limit),
-        None => source.chars().take(limit).collect(),
+        Some(parser) => (parser.one_line)(&source, limit),
+        None => evidence::display::shorten(&source, limit),
     };
     text.into_any()
 }

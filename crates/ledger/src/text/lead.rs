@@ -12,6 +12,7 @@ const MIN_CHARS: usize = 12;
 
 /// The start of a Markdown text: the sentences that fit in `limit` characters, or else the clauses
 /// that do, or else the first sentence or clause. It never ends inside markup or parentheses.
+/// The result does not show that it was shortened, so display [`abridge`] instead.
 pub fn lead(source: &str, limit: usize) -> &str {
     let line = source.lines().next().unwrap_or_default().trim_end();
     let is_block = line.starts_with(['|', '!']) || line.contains("```") || line.contains(" | ");
@@ -36,7 +37,19 @@ pub fn lead(source: &str, limit: usize) -> &str {
     line
 }
 
-/// The [`lead`] as plain text, without citations in parentheses. Only a first clause of more than
+/// The [`lead`], which ends in an ellipsis instead of its full stop if the text goes on.
+pub fn abridge(source: &str, limit: usize) -> String {
+    let start = lead(source, limit);
+    if start.trim_end() == source.trim_end() {
+        return start.to_owned();
+    }
+    // Without a space, the ellipsis would become part of a link.
+    let ends_in_link = start.rsplit(' ').next().is_some_and(|word| word.contains("://"));
+    let space = if ends_in_link { " " } else { "" };
+    format!("{}{space}…", start.strip_suffix(['.', '…']).unwrap_or(start))
+}
+
+/// [`abridge`] as plain text, without citations in parentheses. Only a first clause of more than
 /// twice the limit is cut off.
 pub fn headline(source: &str, limit: usize) -> String {
     let plain = one_line(source, usize::MAX);
@@ -48,7 +61,7 @@ pub fn headline(source: &str, limit: usize) -> String {
             None => text.extend([" (", part]),
         }
     }
-    truncate_words(lead(&text, limit), limit.saturating_mul(2))
+    truncate_words(&abridge(&text, limit), limit.saturating_mul(2))
 }
 
 /// Without the cited lines that a text starts with, as **Cite** puts them there.
@@ -69,7 +82,7 @@ fn is_citation(text: &str) -> bool {
 }
 
 fn ends_sentence(text: &str) -> bool {
-    text.trim_end_matches(['*', '"', '”', ')']).ends_with(['.', '!', '?'])
+    text.trim_end_matches(['*', '"', '”', ')']).ends_with(['.', '!', '?', '…'])
         && !ABBREVIATIONS.iter().any(|word| text.ends_with(word))
 }
 
@@ -131,9 +144,14 @@ mod tests {
     }
 
     #[test]
+    fn a_shortened_title_is_shortened_again_at_its_ellipsis() {
+        assert_eq!(abridge("The pools are full… Trigger: A deploy.", 25), "The pools are full…");
+    }
+
+    #[test]
     fn a_headline_drops_markup_and_citations() {
         let source =
             "`checkout` leaks (E-13, E-2:4) a connection (of 8), until none is left (E-4).";
-        assert_eq!(headline(source, 40), "checkout leaks a connection (of 8)");
+        assert_eq!(headline(source, 40), "checkout leaks a connection (of 8)…");
     }
 }

@@ -232,7 +232,7 @@ fn a_long_finding_is_folded_behind_its_first_sentence_or_title() {
         let Some(NoteRow::Entry(entry)) = note.rows.last() else { panic!("{note:?}") };
         folded_text(entry).map(|text| text.0)
     };
-    assert_eq!(folded(&fixture).as_deref(), Some("The pool is full."));
+    assert_eq!(folded(&fixture).as_deref(), Some("The pool is full…"));
     let title = Attribute::Title;
     fixture.execute(&person("max"), Command::set_attribute(Some(AnyId::from(id)), title, "Full"));
     assert_eq!(folded(&fixture).as_deref(), Some("**Full**"));

@@ -149,12 +149,18 @@ impl AlertGroup {
     }
 }
 
+/// Has no ellipsis, because stored labels are compared with those of later alerts.
 pub(super) fn clip_label(text: &str) -> String {
-    clip(text, MAX_TITLE_CHARS)
+    printable(text).take(MAX_TITLE_CHARS).collect()
 }
 
+/// At most `chars` characters, of which the last is an ellipsis if the text goes on.
 fn clip(text: &str, chars: usize) -> String {
-    printable(text).take(chars).collect()
+    let text: String = printable(text).collect();
+    if text.chars().count() <= chars {
+        return text;
+    }
+    evidence::display::shorten(&text, chars.saturating_sub(1))
 }
 
 fn parse_severity(label: &str) -> Option<u8> {

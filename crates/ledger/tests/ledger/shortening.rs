@@ -1,0 +1,62 @@
+//! Typed text is never cut silently, and a decision is not cut at all.
+
+use crate::fixture::{Fixture, person};
+use ledger::command::{ActionCommand, Command};
+use ledger::event::Attribute;
+use ledger::id::HypothesisId;
+use ledger::text::{abridge, headline, one_line};
+use ledger::view::action_list::action_summaries;
+use ledger::view::chat::chat_copy;
+use ledger::view::drafts::draft_summary;
+use ledger::view::hypothesis_board::hypothesis_summaries;
+use proptest::prelude::*;
+
+/// Plain words, between which stands anything that may end a clause or a sentence.
+fn sentences() -> impl Strategy<Value = String> {
+    let breaks = [" ", " ", " ", " ", ", ", ", and ", ", so ", ", but ", ": ", "; ", ". ", "? "];
+    let word = ("[a-zäß字]{1,9}", prop::sample::select(breaks.to_vec()));
+    prop::collection::vec(word, 1..90).prop_map(|words| {
+        let text: String = words.iter().flat_map(|(word, after)| [word.as_str(), after]).collect();
+        format!("{text}end")
+    })
+}
+
+fn is_whole_or_marked(shown: &str, text: &str) -> bool {
+    shown == text || shown.strip_suffix('…').is_some_and(|start| text.starts_with(start))
+}
+
+proptest! {
+    #[test]
+    fn a_shortened_text_is_a_start_with_an_ellipsis(text in sentences(), limit in 10..200_usize) {
+        for shown in [abridge(&text, limit), headline(&text, limit), one_line(&text, limit)] {
+            prop_assert!(is_whole_or_marked(&shown, &text), "{shown}");
+        }
+    }
+
+    #[test]
+    fn titles_show_a_cut_and_drafts_and_the_chat_have_none(
+        cause in sentences(),
+        action in sentences(),
+    ) {
+        let mut fixture = Fixture::open();
+        let finding = fixture.record_finding("It fits.");
+        let hypothesis = Some(HypothesisId(1).into());
+        let propose = ActionCommand::Propose { text: action.clone(), how: "".into(), effect: None };
+        for command in [
+            Command::NoteHunch { text: cause.clone() },
+            Command::set_attribute(hypothesis, Attribute::SupportedBy, finding),
+            Command::Action(propose),
+        ] {
+            fixture.execute(&person("max"), command);
+        }
+        let state = &fixture.state;
+        prop_assert!(is_whole_or_marked(&hypothesis_summaries(state)[0].title, &cause));
+        let names = crate::fixture::names();
+        prop_assert!(is_whole_or_marked(&action_summaries(state, &names)[0].title, &action));
+        let drafts = draft_summary(state);
+        prop_assert!(drafts.status.is_some_and(|status| status.contains(&cause)));
+        prop_assert!(drafts.next_step.is_some_and(|next_step| next_step.contains(&action)));
+        let chat = chat_copy(state, &"any".into(), "https://inquest.example");
+        prop_assert!(chat.contains(&cause) && chat.contains(&action), "{chat}");
+    }
+}
