@@ -4,16 +4,17 @@ use crate::actor::Names;
 use crate::id::{ActorId, AnyId, HypothesisId, QuestionId};
 use crate::rules::{self, CausalRole, HypothesisState};
 use crate::state::{Hypothesis, State};
-use crate::text::{Prose, headline};
+use crate::text::Prose;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
 use crate::view::hypothesis_review::review_hypotheses;
 use crate::view::parts::count;
+use crate::view::titles::derive_title;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
-const MAX_TITLE_CHARS: usize = 100;
+pub(crate) use crate::view::titles::short_title;
 
 /// The state of a hypothesis and its rank among the others, in display order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -76,7 +77,7 @@ impl From<HypothesisState> for HypothesisStatus {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesisSummary {
     pub id: HypothesisId,
-    /// The short title, or else the start of the text.
+    /// Its [`explanation_title`](crate::view::titles::explanation_title).
     pub title: String,
     pub status: HypothesisStatus,
     /// A test that was repeated counts once.
@@ -165,8 +166,9 @@ pub fn hypothesis_board(state: &State, names: &Names, viewer: &ActorId) -> Hypot
     let mut page = hypotheses_page(state, names, viewer);
     let build_card = |summary: HypothesisSummary| {
         let row = page.rows.iter().chain(&page.hunches).find(|row| row.id == summary.id)?;
+        let derived = derive_title(state, state.hypotheses.get(&row.id)?);
         Some(HypothesisCard {
-            title: state.title(row.id).map(str::to_owned),
+            title: state.title(row.id).map(str::to_owned).or(derived),
             status: summary.status,
             answers: collect_answers(state, row),
             earlier: earlier_texts(state, row.id.into()),
@@ -188,10 +190,6 @@ pub fn hypothesis_board(state: &State, names: &Names, viewer: &ActorId) -> Hypot
     }
     page.chips.extend(ViewContext::new(state, names, viewer).chips(&referenced));
     HypothesisBoard { cards, page }
-}
-
-pub(crate) fn short_title(state: &State, id: AnyId, text: &str) -> String {
-    state.title(id).map_or_else(|| headline(text, MAX_TITLE_CHARS), str::to_owned)
 }
 
 pub(super) fn earlier_texts(state: &State, id: AnyId) -> Vec<Prose> {
