@@ -70,6 +70,28 @@ pub async fn set_next_step(
     execute(slug, command_id, Command::set_attribute(None, Attribute::NextStep, text)).await
 }
 
+/// Saves the drafts of the summary together. A field that is empty stays as it is.
+#[server(prefix = "/rpc", endpoint = "accept-drafts")]
+pub async fn accept_drafts(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] impact: String,
+    #[server(default)] status: String,
+    #[server(default)] next_step: String,
+) -> Result<CommandResult, ApiError> {
+    use crate::api::request::{invalid, non_blank};
+    let mut commands = Vec::new();
+    commands.extend(non_blank(impact).map(|text| Command::WriteImpact { text }));
+    commands.extend(non_blank(status).map(|text| Command::WriteStand { text }));
+    commands.extend(
+        non_blank(next_step).map(|text| Command::set_attribute(None, Attribute::NextStep, text)),
+    );
+    if commands.is_empty() {
+        return Err(invalid("accept the drafts", "there are none"));
+    }
+    execute(slug, command_id, commands).await
+}
+
 /// Adds a chart or image to the overview, or removes it.
 #[server(prefix = "/rpc", endpoint = "pin-chart")]
 pub async fn pin_chart(

@@ -23,6 +23,7 @@ use ledger::rules::milestone_times;
 use ledger::state::State;
 use ledger::view::action_list::describe_pending_actions;
 use ledger::view::chip::Chips;
+use ledger::view::drafts::draft_resolution;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 
@@ -103,6 +104,7 @@ fn resolve(state: &State) -> Dialog {
         <TextAreaField
             name="summary"
             label="Summary"
+            value=draft_resolution(state).unwrap_or_default()
             placeholder="What happened, and what fixed it?"
             hint="The post-mortem starts with this."
             required=true

@@ -1,6 +1,7 @@
-//! Dialogs for the summary, short titles and solo mode.
+//! Dialogs for the summary and short titles.
 
-use crate::api::incident::{SetNextStep, SetTitle, StartSolo};
+use super::summary::render_stale_notice;
+use crate::api::incident::{SetNextStep, SetTitle};
 use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::Composer;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
@@ -11,6 +12,7 @@ use crate::ui::raw_text::TextArea;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::id::AnyId;
+use ledger::stale::check_summary;
 use ledger::text::Prose as Text;
 use ledger::view::drafts::draft_summary;
 use ledger::view::overview::status_summary;
@@ -23,20 +25,24 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "edit-next-step" => ("Next step", Submission::to::<SetNextStep>()),
         "summary" => return show_summary(request),
         "rename" => return rename(request),
-        "start-solo" => return Some(start_solo()),
         _ => return None,
     };
     let (page, name) = (request.page, request.name.to_owned());
     let summary = status_summary(request.state, request.names, &page.me());
     let drafts = draft_summary(request.state);
-    let (written, draft) = match request.name {
-        "edit-impact" => (summary.impact, drafts.impact),
-        "edit-status" => (summary.status, drafts.status),
-        _ => (summary.next_step, drafts.next_step),
+    let (written, draft, warning) = match request.name {
+        "edit-impact" => (summary.impact, drafts.impact, drafts.stale.impact),
+        "edit-status" => (summary.status, drafts.status, drafts.stale.status),
+        _ => (summary.next_step, drafts.next_step, drafts.stale.next_step),
     };
-    let text = written.map(|written| written.text.0).or(draft).unwrap_or_default();
+    let written = written.map(|written| written.text.0);
+    // Saving a stale text again would clear its warning, so the editor starts from the new draft.
+    let text = if warning.is_some() { draft.or(written) } else { written.or(draft) };
+    let text = text.unwrap_or_default();
+    let warning = warning.map(render_stale_notice);
     let form = view! {
         <DialogForm action name submit="Save">
+            {warning}
             <Composer page>
                 <TextArea text={text} {..} name="text" rows="4" aria-label=label/>
             </Composer>
@@ -53,17 +59,19 @@ fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
         Some(Text(incident.description.clone())).filter(|text| !text.0.is_empty()).map(|text| {
             view! { <section><h3>"Description"</h3> <Prose text chips/></section> }
         });
+    let stale = check_summary(request.state);
     let fields = [
-        ("Impact", summary.impact),
-        ("Current status", summary.status),
-        ("Next step", summary.next_step),
+        ("Impact", summary.impact, stale.impact),
+        ("Current status", summary.status, stale.status),
+        ("Next step", summary.next_step, stale.next_step),
     ];
-    let fields = fields.into_iter().filter_map(|(title, written)| {
+    let fields = fields.into_iter().filter_map(|(title, written, warning)| {
         let written = written?;
         let byline = view! { {written.by.name} " · " {short_time(written.at)} };
         Some(view! {
             <section>
                 <h3>{title} " " <span class="meta">{byline}</span></h3>
+                {warning.map(render_stale_notice)}
                 <Prose text=written.text chips/>
             </section>
         })
@@ -84,14 +92,4 @@ fn rename(request: &DialogRequest<'_>) -> Option<Dialog> {
         </DialogForm>
     };
     Some(Dialog::new(format!("Rename {id}"), form))
-}
-
-fn start_solo() -> Dialog {
-    let form = view! {
-        <DialogForm action={Submission::to::<StartSolo>()} name="start-solo" submit="Work solo">
-            <p>"You take the unassigned streams and run their queries yourself."</p>
-            <p>"Your findings are marked as unreviewed until someone else confirms them."</p>
-        </DialogForm>
-    };
-    Dialog::new("Work solo", form)
 }

@@ -1,6 +1,6 @@
 //! The impact, the current status and the next step.
 
-use crate::api::incident::SetNextStep;
+use crate::api::incident::{AcceptDrafts, SetNextStep};
 use crate::api::overview::ORIGIN_PLACEHOLDER;
 use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::can_add;
@@ -14,29 +14,31 @@ use crate::ui::numbers::checked_prose;
 use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::reactive::effect;
-use crate::ui::status::{Tone, status};
+use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::command::CommandResult;
 use ledger::id::AnyId;
-use ledger::text::{Prose as Text, lead};
+use ledger::text::{Prose as Text, abridge};
 use ledger::view::chip::Chips;
 use ledger::view::drafts::Drafts;
 use ledger::view::overview::StatusSummary;
 use ledger::view::war_room::WrittenView;
 use leptos::prelude::*;
 
-/// A status of this length is shown whole. A longer first sentence fades out.
-const MAX_VISIBLE_CHARS: usize = 200;
-/// About two lines. Longer texts end after a sentence and link to their full version.
-const MAX_SHORT_TEXT_CHARS: usize = 130;
+/// A status or next step of this length is shown whole, so that a decision needs no further click.
+const MAX_DECISION_CHARS: usize = 320;
+/// The same for an impact or a description.
+const MAX_REPORT_CHARS: usize = 200;
+/// About two lines. A text that is not shown whole ends after a sentence and links to the rest.
+const MAX_START_CHARS: usize = 130;
 
 /// The summary has a box for each field that has a text or a draft, and offers to add the others.
 #[derive(Clone, Copy)]
 pub(crate) struct Summary {
     page: PageContext,
     written: Memo<StatusSummary>,
-    /// Empty unless the user can accept them.
+    /// Has only the warnings unless the user can accept a draft.
     drafts: Memo<Drafts>,
     /// Stands in for the status, until there is one.
     description: Memo<String>,
@@ -61,8 +63,9 @@ impl Summary {
     ) -> Self {
         let can_edit = Memo::new(move |_| page.coordinates() && can_add(page));
         let offered = live_view(drafts, |incident| Some((incident.views.drafts)(&incident.state)));
-        let drafts =
-            Memo::new(move |_| if can_edit.get() { offered.get() } else { Drafts::default() });
+        let drafts = Memo::new(move |_| {
+            if can_edit.get() { offered.get() } else { offered.get().keep_only_warnings() }
+        });
         let description = Memo::new(move |_| {
             if is_first_screen.get() || written.read().status.is_some() {
                 return String::new();
@@ -136,10 +139,12 @@ impl Summary {
             <div>
                 <header class="cluster">
                     <h2 class="grow">"Impact"</h2>
+                    {move || self.drafts.with(|drafts| drafts.next_step.is_none()).then(|| self.offer_all())}
                     {move || self.render_details_link()}
                     {self.render_edit_button("Edit impact", "edit-impact")}
                 </header>
-                {move || render_field(self.written.get().impact, MAX_SHORT_TEXT_CHARS, chips)}
+                {self.render_warning(|drafts| drafts.stale.impact)}
+                {move || render_field(self.written.get().impact, MAX_REPORT_CHARS, chips)}
                 {self.offer_draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact)}
             </div>
         }
@@ -157,10 +162,10 @@ impl Summary {
         let text = move || {
             let description = self.description.get();
             if description.is_empty() {
-                return render_field(self.written.get().status, MAX_VISIBLE_CHARS, chips);
+                return render_field(self.written.get().status, MAX_DECISION_CHARS, chips);
             }
             // It is written before there is any evidence, so its numbers are not checked.
-            Some(render_start(&description, MAX_SHORT_TEXT_CHARS, |text| {
+            Some(render_start(&description, MAX_REPORT_CHARS, |text| {
                 view! { <Prose text chips/> }.into_any()
             }))
         };
@@ -172,6 +177,7 @@ impl Summary {
                     {render_chat_copy(chat_text)}
                     {self.render_edit_button("Edit current status", "edit-status")}
                 </header>
+                {self.render_warning(|drafts| drafts.stale.status)}
                 {text}
                 {self.offer_draft("current status", Submission::to::<WriteStand>(), |drafts| drafts.status)}
             </div>
@@ -185,9 +191,11 @@ impl Summary {
             <div>
                 <header class="cluster">
                     <h2 class="grow">"Next step"</h2>
+                    {move || self.drafts.with(|drafts| drafts.next_step.is_some()).then(|| self.offer_all())}
                     {self.render_edit_button("Edit next step", "edit-next-step")}
                 </header>
-                {move || render_field(self.written.get().next_step, MAX_SHORT_TEXT_CHARS, chips)}
+                {self.render_warning(|drafts| drafts.stale.next_step)}
+                {move || render_field(self.written.get().next_step, MAX_DECISION_CHARS, chips)}
                 {self.offer_draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step)}
             </div>
         }
@@ -213,6 +221,31 @@ impl Summary {
         button.into_any()
     }
 
+    fn render_warning(self, choose: fn(Drafts) -> Option<String>) -> AnyView {
+        let warning = Memo::new(move |_| choose(self.drafts.get()));
+        (move || warning.get().map(render_stale_notice)).into_any()
+    }
+
+    /// `None` unless there are several drafts. The status has no room for it, so it stands with the
+    /// next step's draft, or else with that of the impact.
+    fn offer_all(self) -> Option<AnyView> {
+        let Drafts { impact, status, next_step, .. } = self.drafts.get();
+        let fields: Vec<_> = [("impact", impact), ("status", status), ("next_step", next_step)]
+            .into_iter()
+            .filter_map(|(name, text)| Some(hidden(name, &text?)))
+            .collect();
+        if fields.len() < 2 {
+            return None;
+        }
+        let form = view! {
+            <CommandForm action={Submission::to::<AcceptDrafts>()} name="accept-drafts">
+                {fields}
+                <button class="button primary">"Accept all drafts"</button>
+            </CommandForm>
+        };
+        Some(form.into_any())
+    }
+
     fn offer_draft(
         self,
         field: &'static str,
@@ -223,6 +256,10 @@ impl Summary {
         let text = Memo::new(move |_| choose(self.drafts.get()));
         (move || Some(render_draft(field, action, text.get()?, chips))).into_any()
     }
+}
+
+pub(crate) fn render_stale_notice(warning: String) -> AnyView {
+    notice(Tone::Warning, view! { <b>"Out of date: "</b> {warning} })
 }
 
 fn render_add_button(text: &'static str, dialog: &str) -> AnyView {
@@ -255,11 +292,8 @@ fn render_field(
     chips: Signal<Chips>,
 ) -> Option<AnyView> {
     let written = written?;
-    let warning =
-        written.marked.map(|_| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"));
     let cites = list_ids(&written.text.0);
-    let text = render_start(&written.text.0, limit, |start| checked_prose(start, &cites, chips));
-    Some(view! { {text} {warning} }.into_any())
+    Some(render_start(&written.text.0, limit, |start| checked_prose(start, &cites, chips)))
 }
 
 /// The start that is shown may end before the citations, and the overview has no Markdown parser.
@@ -268,14 +302,15 @@ fn list_ids(text: &str) -> Vec<AnyId> {
     words.filter_map(|word| word.parse().ok()).collect()
 }
 
+/// A text of up to `limit` characters is shown whole. A start that is still too long is clamped.
 fn render_start(text: &str, limit: usize, render: impl FnOnce(Text) -> AnyView) -> AnyView {
-    let start = lead(text, limit);
-    let overflows = start.chars().count() > MAX_VISIBLE_CHARS
-        || start.lines().count() > 3
-        || start.contains("![");
+    let is_short = text.chars().count() <= limit;
+    let start = if is_short { text.to_owned() } else { abridge(text, MAX_START_CHARS) };
+    let overflows =
+        start.chars().count() > limit || start.lines().count() > 3 || start.contains("![");
     let more =
         (overflows || start != text).then(|| dialog_button("Read more", "link", "summary", &[]));
-    let start = render(start.into());
+    let start = render(Text(start));
     view! { <div class:excerpt=overflows>{start}</div> {more} }.into_any()
 }
 

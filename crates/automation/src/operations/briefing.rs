@@ -11,7 +11,8 @@ use crate::problem::Problem;
 use api::error::ApiError;
 use api::records::AgentRole;
 use api::services::Services;
-use ledger::view::overview::status_summary;
+use ledger::event::Attribute;
+use ledger::stale::check_summary;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -37,7 +38,8 @@ struct Briefing {
     incident: Incident,
     description: Option<String>,
     impact: Option<String>,
-    /// Why the impact or the incident's summary should not be relied on.
+    next_step: Option<String>,
+    /// Why the impact, the incident's summary or the next step should not be relied on.
     warnings: Option<Vec<String>>,
     labels: BTreeMap<String, String>,
     /// The person in command.
@@ -89,6 +91,7 @@ async fn get_briefing(context: Context, _: NoInput) -> Result<Briefing, Problem>
         incident: Incident::from_state(context.engine(), &context.slug, state)?,
         description: non_empty(&incident.description),
         impact: state.impact.last().map(|impact| impact.text.clone()),
+        next_step: state.attribute(None, Attribute::NextStep).map(str::to_owned),
         warnings: list_warnings(&context),
         labels: incident.labels.clone(),
         commander: context.display_name(&incident.coordinator),
@@ -115,13 +118,12 @@ async fn get_briefing(context: Context, _: NoInput) -> Result<Briefing, Problem>
 }
 
 fn list_warnings(context: &Context) -> Option<Vec<String>> {
-    let viewer = &context.client.caller.token.actor;
-    let summary = status_summary(&context.state, &context.names, viewer);
+    let stale = check_summary(&context.state);
     let mut warnings = Vec::new();
-    for (field, written) in [("impact", summary.impact), ("summary", summary.status)] {
-        if let Some(warning) = written.and_then(|written| written.marked) {
-            warnings.push(format!("`{field}`: {}.", warning.describe()));
-        }
+    for (field, warning) in
+        [("impact", stale.impact), ("summary", stale.status), ("next_step", stale.next_step)]
+    {
+        warnings.extend(warning.map(|warning| format!("`{field}`: {warning}")));
     }
     (!warnings.is_empty()).then_some(warnings)
 }

@@ -62,6 +62,9 @@ pub(crate) struct Incident {
     /// The latest status summary.
     #[serde(skip_serializing_if = "Option::is_none")]
     summary: Option<String>,
+    /// Why the summary is out of date. A list of incidents does not check this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    summary_warning: Option<String>,
     url: String,
     /// Whether only members can see it.
     private: bool,
@@ -99,15 +102,14 @@ impl Incident {
             onset: row.onset.map(Micros::rfc3339),
             opened_at: row.opened.rfc3339(),
             summary: row.stand.map(|summary| summary.0),
+            summary_warning: None,
         }
     }
 
     pub fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
-        Ok(Self::new(
-            engine,
-            incident_row(slug, state).ok_or(ApiError::Missing)?,
-            state.is_private(),
-        ))
+        let row = incident_row(slug, state).ok_or(ApiError::Missing)?;
+        let summary_warning = ledger::stale::check_summary(state).status;
+        Ok(Self { summary_warning, ..Self::new(engine, row, state.is_private()) })
     }
 }
 

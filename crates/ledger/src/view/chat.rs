@@ -1,15 +1,21 @@
 //! The incident as plain text, to paste into a chat.
+//!
+//! The status, the next step, causes and pending actions are whole. Other texts may end in an
+//! ellipsis, and the links lead to the rest.
 
 use crate::event::Attribute;
 use crate::id::Slug;
 use crate::post_mortem::status_label;
 use crate::retraction_impact::RetractionImpact;
+use crate::stale::{Lapse, Purpose, describe_retractions, list_action_lapses, list_lapses};
 use crate::state::State;
 use crate::text::one_line;
+use crate::view::action_list::pending_actions;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use crate::view::titles::Statement;
 
-/// Limits each list, so that the message is readable on a phone.
+/// Limits each list except that of the actions, so that the message is readable on a phone.
 const MAX_ITEMS: usize = 3;
 const MAX_LINE_CHARS: usize = 400;
 const RETRACTION_WARNING: &str = " (depends on a retracted claim)";
@@ -30,9 +36,10 @@ pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     }
     lines.extend(list_updates(state, &impact));
     lines.extend(state.update_due.map(|due| format!("Next update: {} UTC", due.short())));
-    lines.extend(format_list("Hypotheses", list_hypotheses(state, &impact)));
-    lines.extend(format_list("Current findings", list_findings(state, &impact, &url)));
-    lines.extend(format_list("Last retractions", list_retractions(state, &url)));
+    lines.extend(format_list("Hypotheses", list_hypotheses(state, &impact), MAX_ITEMS));
+    lines.extend(format_list("Pending actions", list_actions(state, &impact), usize::MAX));
+    lines.extend(format_list("Current findings", list_findings(state, &impact, &url), MAX_ITEMS));
+    lines.extend(format_list("Last retractions", list_retractions(state, &url), MAX_ITEMS));
     lines.join("\n")
 }
 
@@ -40,26 +47,48 @@ fn shorten(text: &str) -> String {
     one_line(text, MAX_LINE_CHARS)
 }
 
-fn format_list(heading: &str, items: impl Iterator<Item = String>) -> Option<String> {
-    let items: Vec<String> = items.take(MAX_ITEMS).collect();
-    (!items.is_empty()).then(|| format!("\n{heading}:\n- {}", items.join("\n- ")))
+fn flatten(text: &str) -> String {
+    one_line(text, usize::MAX)
 }
 
-fn list_updates(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
+/// The heading says so if there are more than `limit` items.
+fn format_list(heading: &str, items: impl Iterator<Item = String>, limit: usize) -> Option<String> {
+    let mut items: Vec<String> = items.collect();
+    let total = items.len();
+    if total == 0 {
+        return None;
+    }
+    items.truncate(limit);
+    let share = if total > limit { format!(" ({limit} of {total})") } else { String::new() };
+    Some(format!("\n{heading}{share}:\n- {}", items.join("\n- ")))
+}
+
+/// An overtaken text is replaced by what overtook it, because a reader may see only a part of the
+/// message, and nobody can correct it there.
+fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
     let updates = [
-        ("Impact", state.impact.last().map(|latest| &**latest)),
-        ("Status", state.stand.last().map(|latest| &**latest)),
-        ("Next step", state.authored_attribute(None, Attribute::NextStep)),
+        ("Impact", state.impact.last().map(AsRef::as_ref), Purpose::Report),
+        ("Status", state.stand.last().map(AsRef::as_ref), Purpose::Report),
+        ("Next step", state.authored_attribute(None, Attribute::NextStep), Purpose::Plan),
     ];
-    updates.into_iter().filter_map(move |(label, update)| {
-        let update = update?;
-        let warning = impact.for_citations(state, &update.cites).map_or("", |_| RETRACTION_WARNING);
-        Some(format!(
-            "{label} ({} UTC): {}{warning}",
-            update.stamp.at.short(),
-            shorten(&update.text)
-        ))
-    })
+    let mut lines = Vec::new();
+    for (label, update, purpose) in updates {
+        let Some(update) = update else { continue };
+        let lapses = list_lapses(state, update, purpose);
+        let text = if lapses.is_empty() {
+            let retracted = describe_retractions(state, impact, update);
+            flatten(&update.text) + retracted.map_or("", |_| RETRACTION_WARNING)
+        } else {
+            format!("Out of date.{}", describe_lapses(&lapses))
+        };
+        lines.push(format!("{label} ({} UTC): {text}", update.stamp.at.short()));
+    }
+    lines
+}
+
+/// Each sentence starts with a space.
+fn describe_lapses(lapses: &[Lapse<'_>]) -> String {
+    lapses.iter().map(|lapse| format!(" {}", lapse.describe())).collect()
 }
 
 fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
@@ -67,9 +96,25 @@ fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<It
     let decided = hypothesis_summaries(state)
         .into_iter()
         .filter(|summary| matches!(summary.status, RootCause | Leading | RuledOut));
-    decided.map(move |summary| {
-        let warning = impact.for_item(summary.id.into()).map_or("", |_| RETRACTION_WARNING);
-        format!("{}: {}{warning}", summary.status.label(), summary.title)
+    decided.filter_map(move |summary| {
+        let Statement { cause, steps } = Statement::of(state, state.hypotheses.get(&summary.id)?);
+        let mut line = format!("{} ({}): {}", summary.status.label(), summary.id, flatten(&cause));
+        line.push_str(impact.for_item(summary.id.into()).map_or("", |_| RETRACTION_WARNING));
+        if summary.status.is_best() {
+            line.extend(
+                steps.iter().map(|step| format!("\n  {}: {}", step.label, flatten(&step.text))),
+            );
+        }
+        Some(line)
+    })
+}
+
+fn list_actions(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
+    pending_actions(state).map(move |action| {
+        let status = if action.decided.is_some() { "Approved" } else { "Awaiting approval" };
+        let warning = impact.for_item(action.id.into()).map_or("", |_| RETRACTION_WARNING);
+        let lapses = describe_lapses(&list_action_lapses(state, action));
+        format!("{status} ({}): {}{warning}{lapses}", action.id, flatten(&action.text))
     })
 }
 

@@ -1,116 +1,298 @@
 //! Drafts of the summary from the record. Nothing is stored until a person accepts one.
+//!
+//! A draft quotes causes, actions and tests whole, and adds only labels and citations, as in
+//! `Root cause: The pool leaks (H-1). Trigger: Release 4.2 went out (F-1).` It is offered for a field
+//! that is empty, [stale](crate::stale), or older than what the draft reports.
 
-use crate::event::Attribute;
+use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::explanations;
-use crate::state::{AuthoredText, State};
+use crate::rules::{explanations, is_candidate, root_causes};
+use crate::stale::{
+    Lapse, Purpose, StaleSummary, check_action, check_summary, find_elimination, list_lapses,
+};
+use crate::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::steps::StepRole;
-use crate::text::{citations, escape_markdown, lead};
-use crate::view::action_list::{describe_status, pending_actions};
-use crate::view::hypothesis_board::short_title;
+use crate::text::{citations, skip_cited_lines};
+use crate::view::action_list::{ActionStatus, action_status, describe_status, pending_actions};
+use crate::view::titles::{Statement, derive_title};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 
-const MAX_IMPACT_CHARS: usize = 200;
+/// A status names the latest ones. The Hypotheses page has the others.
+const MAX_ELIMINATED: usize = 2;
+const NO_EXPLANATION: &str = "No hypothesis is leading.";
 
-/// Markdown for each field that is empty, or older than what its draft reports.
+/// Markdown for each field that is empty, stale, or older than what its draft reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Drafts {
     pub impact: Option<String>,
     pub status: Option<String>,
     pub next_step: Option<String>,
+    /// Why the written texts are out of date.
+    #[serde(default)]
+    pub stale: StaleSummary,
 }
 
-/// A text, and the last event that should replace what a person wrote; 0 if none should.
-type Draft = (String, u64);
+impl Drafts {
+    /// For a reader who cannot accept a draft.
+    #[must_use]
+    pub fn keep_only_warnings(self) -> Self {
+        Self { stale: self.stale, ..Self::default() }
+    }
+}
+
+struct Draft {
+    text: String,
+    /// The last event that should replace what a person wrote; 0 if none should.
+    seq: u64,
+}
+
+impl Draft {
+    /// One that fills an empty or stale field, but replaces nothing else.
+    fn filler(text: impl Into<String>) -> Self {
+        Self { text: text.into(), seq: 0 }
+    }
+
+    fn join(self, next: Self) -> Self {
+        Self { text: format!("{} {}", self.text, next.text), seq: self.seq.max(next.seq) }
+    }
+}
 
 pub fn draft_summary(state: &State) -> Drafts {
+    let stale = check_summary(state);
     if state.past_onset().is_some() {
-        return Drafts::default();
+        return Drafts { stale, ..Drafts::default() };
     }
-    let offer = |draft: Option<Draft>, written: Option<&AuthoredText>| {
-        let (text, seq) = draft?;
-        written.is_none_or(|it| it.stamp.seq < seq && it.text != text).then_some(text)
-    };
-    let next_step = state.authored_attribute(None, Attribute::NextStep);
-    let impact = RetractionImpact::of(state);
+    let retractions = RetractionImpact::of(state);
+    let written_impact = state.impact.last().map(AsRef::as_ref);
+    let written_status = state.stand.last().map(AsRef::as_ref);
+    let written_next_step = state.authored_attribute(None, Attribute::NextStep);
+    let impact = draft_impact(state, &retractions)
+        .or_else(|| written_impact.map(|_| Draft::filler("The impact is being reassessed.")));
+    let status = draft_status(state, &retractions, written_status)
+        .or_else(|| written_status.map(|_| Draft::filler(NO_EXPLANATION)));
+    let next_step = draft_next_step(state)
+        .or_else(|| written_next_step.map(|written| draft_follow_on(state, written)));
     Drafts {
-        impact: offer(draft_impact(state, &impact), state.impact.last().map(AsRef::as_ref)),
-        status: offer(draft_status(state, &impact), state.stand.last().map(AsRef::as_ref)),
-        next_step: offer(draft_next_step(state, &impact), next_step),
+        impact: offer(impact, written_impact, stale.impact.as_deref()),
+        status: offer(status, written_status, stale.status.as_deref()),
+        next_step: offer(next_step, written_next_step, stale.next_step.as_deref()),
+        stale,
     }
+}
+
+/// The summary with which an incident is resolved, once it has a root cause.
+pub fn draft_resolution(state: &State) -> Option<String> {
+    if root_causes(state).is_empty() {
+        return None;
+    }
+    Some(draft_status(state, &RetractionImpact::of(state), None)?.text)
+}
+
+fn offer(
+    draft: Option<Draft>,
+    written: Option<&AuthoredText>,
+    warning: Option<&str>,
+) -> Option<String> {
+    let draft = draft?;
+    let Some(written) = written else { return Some(draft.text) };
+    let is_due = warning.is_some() || written.stamp.seq < draft.seq;
+    if is_due && written.text != draft.text { Some(draft.text) } else { None }
 }
 
 /// The first observed impact step. It holds whichever hypothesis is right.
-fn draft_impact(state: &State, impact: &RetractionImpact) -> Option<Draft> {
-    let others = state.hypotheses.values().filter(|it| state.retraction_of(it.id).is_none());
-    let others = others.map(AsRef::as_ref);
-    let mut steps = explanations(state).into_iter().chain(others).flat_map(|it| state.steps(it.id));
-    let is_sound = |id: AnyId| state.retraction_of(id).is_none() && impact.for_item(id).is_none();
-    let step = steps.find(|step| {
+fn draft_impact(state: &State, retractions: &RetractionImpact) -> Option<Draft> {
+    let others = state.hypotheses.values().map(AsRef::as_ref);
+    let others = others.filter(|other: &&Hypothesis| state.retraction_of(other.id).is_none());
+    let hypotheses = explanations(state).into_iter().chain(others);
+    let is_sound =
+        |id: AnyId| state.retraction_of(id).is_none() && retractions.for_item(id).is_none();
+    let step = hypotheses.flat_map(|hypothesis| state.steps(hypothesis.id)).find(|step| {
         step.role == StepRole::Impact
             && !step.is_inferred
             && step.finding.is_none_or(|id| is_sound(id.into()))
             && citations(&step.text).into_iter().all(|(id, _)| is_sound(id))
     })?;
     let Some(finding) = step.finding.and_then(|id| state.findings.get(&id)) else {
-        return Some((step.text, 0));
+        return Some(Draft::filler(step.text));
     };
-    let text = if step.text.is_empty() { &finding.text } else { &step.text };
-    Some((cite(lead(text, MAX_IMPACT_CHARS), finding.id.into()), 0))
+    let text = if step.text.is_empty() { skip_cited_lines(&finding.text) } else { &step.text };
+    Some(Draft::filler(cite(text, finding.id.into())))
 }
 
-/// The explanation, and the outcome of the latest action.
-fn draft_status(state: &State, impact: &RetractionImpact) -> Option<Draft> {
-    let causes = explanations(state).into_iter().map(|it| {
-        let name = name(state, it.id.into(), &it.text);
-        let draft = match &it.cause {
-            Some((marked, _)) => (format!("Root cause: {name}"), marked.seq),
-            None => (format!("Leading hypothesis: {name}"), it.noted.seq),
-        };
-        add_warning(draft, impact, it.id.into())
-    });
-    let active = state.actions.values().filter(|it| state.retraction_of(it.id).is_none());
-    let done = active.filter_map(|action| Some((action, action.done.as_ref()?)));
-    let action = done.max_by_key(|(_, done)| done.at).map(|(action, done)| {
-        let reported = state.authored_attribute(Some(action.id.into()), Attribute::Outcome);
-        let measured = action.measured.as_ref().map_or(done.recorded.seq, |(stamp, ..)| stamp.seq);
-        let seq = reported.map_or(measured, |it| it.stamp.seq.max(measured));
-        let name = name(state, action.id.into(), &action.text);
-        (format!("{name} {}.", describe_status(state, action)), seq)
-    });
-    causes
-        .chain(action)
-        .reduce(|(text, seq), (more, other)| (format!("{text} {more}"), seq.max(other)))
+/// The explanation, what was ruled out, and the outcome of the latest action.
+fn draft_status(
+    state: &State,
+    retractions: &RetractionImpact,
+    written: Option<&AuthoredText>,
+) -> Option<Draft> {
+    let best = explanations(state);
+    let mut parts: Vec<Draft> =
+        best.iter().map(|best| describe_explanation(state, retractions, best)).collect();
+    // Beside an explanation, only those that the written status relied on are news.
+    let mut eliminated = if best.is_empty() {
+        let all = state.hypotheses.values().filter(|found| state.retraction_of(found.id).is_none());
+        all.filter_map(|hypothesis| find_elimination(state, hypothesis)).collect()
+    } else {
+        written.map(|written| list_lapses(state, written, Purpose::Report)).unwrap_or_default()
+    };
+    eliminated.sort_by_key(|lapse| Reverse(lapse.stamp.seq));
+    let described = eliminated.iter().filter_map(|lapse| describe_elimination(state, lapse));
+    parts.extend(described.take(MAX_ELIMINATED));
+    if best.is_empty() && !parts.is_empty() {
+        parts.push(Draft::filler(NO_EXPLANATION));
+    }
+    parts.extend(find_latest_done(state).map(|(action, done)| Draft {
+        text: format!("{} {}.", quote_action(action), describe_status(state, action)),
+        seq: find_outcome_seq(state, action, done),
+    }));
+    parts.into_iter().reduce(Draft::join)
+}
+
+fn describe_explanation(
+    state: &State,
+    retractions: &RetractionImpact,
+    hypothesis: &Hypothesis,
+) -> Draft {
+    let id = AnyId::from(hypothesis.id);
+    let Statement { cause, steps } = Statement::of(state, hypothesis);
+    let label = if hypothesis.cause.is_some() { "Root cause" } else { "Leading hypothesis" };
+    let mut sentences = vec![format!("{label}: {}", cite(&cause, id))];
+    let mut seq = hypothesis.cause.as_ref().map_or(hypothesis.noted.seq, |(marked, _)| marked.seq);
+    // An accepted draft is replaced when another hypothesis takes its place, or when the steps give
+    // its own a new cause or trigger.
+    if let Some(status) = state.stand.last().filter(|status| status.text.starts_with(label)) {
+        let named = status.cites.iter().find(|cite| matches!(cite.id, AnyId::HypothesisId(_)));
+        if named.is_some() && status.cites.iter().all(|cite| cite.id != id) {
+            seq = state.seq;
+        } else if let Some(edit) = state.authored_attribute(Some(id), Attribute::Steps)
+            && (!steps.is_empty() || derive_title(state, hypothesis).is_some())
+        {
+            seq = seq.max(edit.stamp.seq);
+        }
+    }
+    for step in steps {
+        let source = step.finding.map_or(id, AnyId::from);
+        sentences.push(format!("{}: {}", step.label, cite(&step.text, source)));
+    }
+    sentences.extend(retractions.for_item(id).map(|warning| format!("{}.", warning.describe())));
+    Draft { text: sentences.join(" "), seq }
+}
+
+/// `None` unless the lapse is that of a hypothesis which is no longer a candidate.
+fn describe_elimination(state: &State, lapse: &Lapse<'_>) -> Option<Draft> {
+    let AnyId::HypothesisId(id) = lapse.item else { return None };
+    let hypothesis = state.hypotheses.get(&id).filter(|found| !is_candidate(state, found))?;
+    let claim = quote(&Statement::of(state, hypothesis).cause);
+    Some(Draft { text: format!("{}: “{claim}”.", lapse.state_fact()), seq: lapse.stamp.seq })
 }
 
 /// The oldest pending action, or else an open test of the explanation.
-fn draft_next_step(state: &State, impact: &RetractionImpact) -> Option<Draft> {
+fn draft_next_step(state: &State) -> Option<Draft> {
     if let Some(action) = pending_actions(state).next() {
-        let name = name(state, action.id.into(), &action.text);
         let verb = if action.decided.is_some() { "" } else { "Decide: " };
-        let draft = (format!("{verb}{name}"), action.proposed.seq);
-        return Some(add_warning(draft, impact, action.id.into()));
+        let mut sentences = vec![format!("{verb}{}", quote_action(action))];
+        sentences.extend(check_action(state, action));
+        return Some(Draft { text: sentences.join(" "), seq: action.proposed.seq });
     }
-    let tests = explanations(state).into_iter().flat_map(|it| &it.refuters);
+    draft_test(state, &explanations(state))
+}
+
+fn draft_test(state: &State, hypotheses: &[&Hypothesis]) -> Option<Draft> {
+    let tests = hypotheses.iter().flat_map(|hypothesis| &hypothesis.refuters);
     let mut questions = tests.filter_map(|test| state.questions.get(&test.question));
-    let test = questions.find(|question| state.is_open(question))?;
-    Some((format!("Check: {}", name(state, test.id.into(), &test.text)), 0))
+    let test: &Question = questions.find(|question| state.is_open(question))?;
+    Some(Draft::filler(format!("Check: {}", cite(&test.text, test.id.into()))))
 }
 
-/// Says so if `id` depends on a retracted claim.
-fn add_warning((text, seq): Draft, impact: &RetractionImpact, id: AnyId) -> Draft {
-    match impact.for_item(id) {
-        Some(warning) => (format!("{text} {}.", warning.describe()), seq),
-        None => (text, seq),
+/// What replaces a written next step when no action is pending and the explanation has no open test.
+fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
+    if let Some((action, done)) = find_latest_done(state) {
+        let is_about_action = written.cites.iter().any(|cite| cite.id == action.id.into());
+        let text = match action_status(state, action).0 {
+            ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
+            ActionStatus::NotMeasured | ActionStatus::Inconclusive => {
+                format!("Check whether {} helped.", action.id)
+            }
+            _ => "Propose another action.".to_owned(),
+        };
+        if is_about_action {
+            // Only an outcome makes a text that was written after the action obsolete.
+            return Draft { text, seq: find_outcome_seq(state, action, done) };
+        }
+    }
+    if let Some(best) = explanations(state).first() {
+        return Draft::filler(format!("Propose an action that addresses {}.", best.id));
+    }
+    let all = state.hypotheses.values().map(AsRef::as_ref);
+    let candidates: Vec<&Hypothesis> = all.filter(|found| is_candidate(state, found)).collect();
+    draft_test(state, &candidates).unwrap_or_else(|| Draft::filler("Look for another explanation."))
+}
+
+fn find_latest_done(state: &State) -> Option<(&Action, &Done)> {
+    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+    let done = active.filter_map(|action| Some((action.as_ref(), action.done.as_ref()?)));
+    done.max_by_key(|(_, done)| done.at)
+}
+
+/// The last event that said what became of an action.
+fn find_outcome_seq(state: &State, action: &Action, done: &Done) -> u64 {
+    let reported = state.authored_attribute(Some(action.id.into()), Attribute::Outcome);
+    let measured = action.measured.as_ref().map_or(done.recorded.seq, |(stamp, ..)| stamp.seq);
+    reported.map_or(measured, |outcome| outcome.stamp.seq.max(measured))
+}
+
+/// The passages that a draft with these citations quotes from the record.
+pub(crate) fn list_quotes(state: &State, cites: &[Cite]) -> Vec<String> {
+    let mut texts = Vec::new();
+    for cite in cites {
+        match cite.id {
+            AnyId::FindingId(id) => {
+                let finding = state.findings.get(&id);
+                texts.extend(finding.map(|found| skip_cited_lines(&found.text).to_owned()));
+            }
+            AnyId::HypothesisId(id) => {
+                let Some(hypothesis) = state.hypotheses.get(&id) else { continue };
+                texts.push(Statement::of(state, hypothesis).cause);
+                texts.push(hypothesis.text.clone());
+                texts.extend(state.steps(id).into_iter().map(|step| step.text));
+            }
+            AnyId::ActionId(id) => {
+                texts.extend(state.actions.get(&id).map(|action| action.text.clone()));
+            }
+            _ => {}
+        }
+    }
+    texts.iter().map(|text| quote(text)).filter(|quoted| !quoted.is_empty()).collect()
+}
+
+fn quote_action(action: &Action) -> String {
+    cite(&action.text, action.id.into())
+}
+
+/// The whole text on one line, without its full stop and a closing citation.
+fn quote(text: &str) -> String {
+    let (words, _) = split_closing_citation(text);
+    let line = words.split_whitespace().collect::<Vec<_>>().join(" ");
+    line.strip_suffix('.').unwrap_or(&line).to_owned()
+}
+
+/// A closing citation shares its parentheses with `id`, as in `Roll back (H-1, A-1).`
+fn cite(text: &str, id: AnyId) -> String {
+    match split_closing_citation(text) {
+        (_, Some(cited)) if cited != id => format!("{} ({cited}, {id}).", quote(text)),
+        _ => format!("{} ({id}).", quote(text)),
     }
 }
 
-fn name(state: &State, id: AnyId, text: &str) -> String {
-    cite(&escape_markdown(&short_title(state, id, text)), id)
-}
-
-fn cite(text: &str, id: AnyId) -> String {
-    format!("{} ({id}).", text.trim_end_matches('.'))
+fn split_closing_citation(text: &str) -> (&str, Option<AnyId>) {
+    let unclosed = text.trim_end().trim_end_matches('.').strip_suffix(')');
+    if let Some((words, aside)) = unclosed.and_then(|unclosed| unclosed.rsplit_once(" ("))
+        && let Ok(cited) = aside.parse()
+    {
+        return (words, Some(cited));
+    }
+    (text, None)
 }

@@ -1,0 +1,286 @@
+//! Stale summary texts, their new drafts, and the titles that come from steps.
+
+use crate::fixture::{Fixture, person};
+use crate::steps::investigated;
+use ledger::command::{ActionCommand, Command, NewRefuter};
+use ledger::event::{Attribute, Observed};
+use ledger::id::{ActionId, FindingId, HypothesisId, QuestionId};
+use ledger::post_mortem::{Lint, lint};
+use ledger::stale::{StaleSummary, check_action, check_summary};
+use ledger::steps::{Step, StepRole};
+use ledger::view::chat::chat_copy;
+use ledger::view::drafts::draft_summary;
+use ledger::view::hypothesis_board::hypothesis_summaries;
+use ledger::view::note_feed::list_verdicts;
+
+const H1: HypothesisId = HypothesisId(1);
+const A1: ActionId = ActionId(1);
+const RULED_OUT: &str = "H-1 was ruled out on 10 Sep 13:00 UTC.";
+
+fn coordinate(fixture: &mut Fixture, command: Command) {
+    fixture.execute(&person("carla"), command);
+}
+
+fn write_status(fixture: &mut Fixture, text: &str) {
+    coordinate(fixture, Command::WriteStand { text: text.into() });
+}
+
+fn write_next_step(fixture: &mut Fixture, text: &str) {
+    coordinate(fixture, Command::set_attribute(None, Attribute::NextStep, text));
+}
+
+fn accept_status(fixture: &mut Fixture) -> String {
+    let draft = draft_summary(&fixture.state).status.expect("a draft");
+    write_status(fixture, &draft);
+    draft
+}
+
+fn rule_out_first(fixture: &mut Fixture) {
+    let finding = fixture.record_finding("The disk is half empty.");
+    coordinate(fixture, Command::set_attribute(Some(H1.into()), Attribute::RuledOutBy, finding));
+}
+
+/// As Max, whose proposals await a decision.
+fn propose(fixture: &mut Fixture, text: &str) {
+    let propose = ActionCommand::Propose { text: text.into(), how: String::new(), effect: None };
+    fixture.execute(&person("max"), Command::Action(propose));
+}
+
+fn decide(fixture: &mut Fixture, approve: bool) {
+    let decision = ActionCommand::Decide { action: A1, approve, why: "We talked.".into() };
+    coordinate(fixture, Command::Action(decision));
+}
+
+fn finish(fixture: &mut Fixture) {
+    let (text, by, how) = Default::default();
+    let done = ActionCommand::Done { action: Some(A1), text, by, at: fixture.now, how };
+    coordinate(fixture, Command::Action(done));
+}
+
+fn add_step(fixture: &mut Fixture, role: StepRole, text: &str) -> FindingId {
+    let finding = fixture.record_finding(text);
+    coordinate(fixture, Command::add_step(H1, Step::new(role, None, Some(finding), "")));
+    finding
+}
+
+/// Like the finding form: the first finding gives the new hypothesis its text.
+fn explain(steps: &[(StepRole, &str)]) -> Fixture {
+    let mut fixture = Fixture::open();
+    coordinate(&mut fixture, Command::NoteHunch { text: steps[0].1.into() });
+    for (role, text) in steps {
+        add_step(&mut fixture, *role, text);
+    }
+    fixture
+}
+
+fn copy_for_chat(fixture: &Fixture) -> String {
+    chat_copy(&fixture.state, &"disk".into(), "https://inquest.example")
+}
+
+#[test]
+fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepted() {
+    let mut fixture = investigated();
+    accept_status(&mut fixture);
+    assert_eq!(check_summary(&fixture.state), StaleSummary::default());
+    rule_out_first(&mut fixture);
+    assert_eq!(check_summary(&fixture.state).status.as_deref(), Some(RULED_OUT));
+    let chat = copy_for_chat(&fixture);
+    assert!(chat.contains(&format!("Out of date. {RULED_OUT}")), "{chat}");
+    assert!(!chat.contains("Leading"), "{chat}");
+    assert_eq!(
+        accept_status(&mut fixture),
+        "H-1 was ruled out: “Release 4.2 of the indexer fills the disk”. \
+         H-2 was ruled out: “The mailer upgrade saturates the network”. No hypothesis is leading."
+    );
+    let drafts = draft_summary(&fixture.state);
+    assert_eq!((drafts.status, drafts.stale.status), (None, None));
+}
+
+#[test]
+fn only_a_text_that_relied_on_the_hypothesis_is_stale() {
+    for (text, is_stale) in [
+        ("We suspect H-1.", true),
+        ("H-1 is not ruled out.", true),
+        ("H-1 can't be ruled out yet.", true),
+        ("H-2 is ruled out and H-1 leads.", true),
+        ("H-1 is ruled out.", false),
+        ("Ruled out: H-1 and H-2.", false),
+        ("The mailer is innocent (H-2).", false),
+        ("The disk is full (F-1).", false),
+    ] {
+        let mut fixture = investigated();
+        write_status(&mut fixture, text);
+        rule_out_first(&mut fixture);
+        assert_eq!(check_summary(&fixture.state).status.is_some(), is_stale, "{text}");
+        write_status(&mut fixture, &format!("Later. {text}"));
+        assert_eq!(check_summary(&fixture.state).status, None, "{text}");
+    }
+}
+
+#[test]
+fn a_status_that_calls_a_hypothesis_ruled_out_is_stale_once_that_is_disputed() {
+    let mut fixture = investigated();
+    write_status(&mut fixture, "H-2 is ruled out.");
+    let test = Some(QuestionId(2).into());
+    coordinate(&mut fixture, Command::set_attribute(test, Attribute::Dispute, "A weak test."));
+    let warning = check_summary(&fixture.state).status;
+    assert_eq!(warning.as_deref(), Some("H-2 was reopened on 10 Sep 13:00 UTC."));
+}
+
+#[test]
+fn a_superseded_hypothesis_makes_its_status_stale() {
+    let mut fixture = investigated();
+    accept_status(&mut fixture);
+    coordinate(&mut fixture, Command::NoteHunch { text: "Only one shard fills it.".into() });
+    let successor = Some(HypothesisId(3).into());
+    coordinate(&mut fixture, Command::set_attribute(successor, Attribute::SupportedBy, "F-1"));
+    let supersede = Command::set_attribute(Some(H1.into()), Attribute::SupersededBy, "H-3");
+    coordinate(&mut fixture, supersede);
+    let warning = check_summary(&fixture.state).status;
+    assert_eq!(warning.as_deref(), Some("H-1 was superseded on 10 Sep 13:00 UTC."));
+}
+
+#[test]
+fn a_next_step_follows_its_action_from_the_decision_to_the_outcome() {
+    let mut fixture = investigated();
+    propose(&mut fixture, "Roll back, and then empty the disk.");
+    let mut accept_after = |change: fn(&mut Fixture)| {
+        change(&mut fixture);
+        let drafts = draft_summary(&fixture.state);
+        let draft = drafts.next_step.expect("a draft");
+        write_next_step(&mut fixture, &draft);
+        assert_eq!(check_summary(&fixture.state).next_step, None, "{draft}");
+        format!("{} | {draft}", drafts.stale.next_step.unwrap_or_default())
+    };
+    assert_eq!(accept_after(|_| {}), " | Decide: Roll back, and then empty the disk (A-1).");
+    assert_eq!(
+        accept_after(|fixture| decide(fixture, true)),
+        "A-1 was approved on 10 Sep 13:00 UTC. | Roll back, and then empty the disk (A-1)."
+    );
+    assert_eq!(
+        accept_after(finish),
+        "A-1 was done on 10 Sep 13:00 UTC. | Check whether A-1 helped."
+    );
+}
+
+#[test]
+fn doing_an_action_leaves_a_report_and_a_later_step_current_but_declining_it_does_not() {
+    for is_done in [true, false] {
+        let mut fixture = investigated();
+        propose(&mut fixture, "Roll back.");
+        write_status(&mut fixture, "We hope for A-1.");
+        write_next_step(&mut fixture, "After A-1, watch the disk.");
+        decide(&mut fixture, is_done);
+        if is_done {
+            finish(&mut fixture);
+        }
+        let stale = check_summary(&fixture.state);
+        assert_eq!([stale.status.is_none(), stale.next_step.is_none()], [is_done; 2]);
+    }
+}
+
+#[test]
+fn a_next_step_is_stale_once_its_question_is_answered() {
+    let mut fixture = investigated();
+    let test = NewRefuter::Ask {
+        observation: "It was full before.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    };
+    coordinate(&mut fixture, Command::AddRefuters { hypothesis: H1, refuters: vec![test] });
+    write_next_step(&mut fixture, "Check Q-3.");
+    let evidence = vec![fixture.run_query(evidence::reading::Outcome::Value, "9")];
+    let text = "It was not.".to_owned();
+    let answer =
+        Command::LookFor { question: QuestionId(3), observed: Observed::No, evidence, text };
+    fixture.execute(&person("max"), answer);
+    let drafts = draft_summary(&fixture.state);
+    assert_eq!(drafts.stale.next_step.as_deref(), Some("Q-3 was answered on 10 Sep 13:00 UTC."));
+    assert_eq!(drafts.next_step.as_deref(), Some("Propose an action that addresses H-1."));
+}
+
+#[test]
+fn an_action_and_the_step_that_calls_for_it_share_the_warning_until_it_is_approved() {
+    let mut fixture = investigated();
+    propose(&mut fixture, "Roll back (H-1).");
+    write_next_step(&mut fixture, "Max does A-1.");
+    rule_out_first(&mut fixture);
+    let list_warnings = |fixture: &Fixture| {
+        let state = &fixture.state;
+        [check_action(state, &state.actions[&A1]), check_summary(state).next_step]
+    };
+    assert_eq!(list_warnings(&fixture), [Some(RULED_OUT.to_owned()), Some(RULED_OUT.to_owned())]);
+    decide(&mut fixture, true);
+    assert_eq!(list_warnings(&fixture), [None, None]);
+}
+
+#[test]
+fn the_title_and_the_status_name_the_cause_and_the_trigger_in_any_order() {
+    let trigger = (StepRole::Trigger, "Flag `retry_all` was enabled");
+    let cause = (StepRole::Cause, "The consumer retries each record.");
+    let impact = (StepRole::Impact, "No mail is sent.");
+    for steps in [[trigger, cause, impact], [cause, impact, trigger], [impact, trigger, cause]] {
+        let fixture = explain(&steps);
+        assert_eq!(
+            hypothesis_summaries(&fixture.state)[0].title,
+            "The consumer retries each record. Trigger: Flag retry_all was enabled"
+        );
+        let number = steps.iter().position(|step| *step == trigger).expect("a trigger") + 1;
+        let expected = format!(
+            "Leading hypothesis: The consumer retries each record (H-1). \
+             Trigger: Flag `retry_all` was enabled (F-{number})."
+        );
+        assert_eq!(draft_summary(&fixture.state).status, Some(expected));
+    }
+}
+
+#[test]
+fn what_a_person_wrote_remains_the_title_and_new_steps_renew_the_accepted_status() {
+    let mut fixture = investigated();
+    let accepted = accept_status(&mut fixture);
+    let trigger = add_step(&mut fixture, StepRole::Trigger, "It was deployed.");
+    let cause = add_step(&mut fixture, StepRole::Cause, "It keeps old segments. (E-1)");
+    let title = &hypothesis_summaries(&fixture.state)[0].title;
+    assert_eq!(title, "Release 4.2 of the indexer fills the disk.");
+    let expected = format!(
+        "{accepted} Cause: It keeps old segments (E-1, {cause}). Trigger: It was deployed ({trigger})."
+    );
+    assert_eq!(draft_summary(&fixture.state).status, Some(expected));
+}
+
+#[test]
+fn an_accepted_status_is_drafted_again_when_another_hypothesis_takes_the_lead() {
+    let mut fixture = explain(&[(StepRole::Cause, "The disk is full.")]);
+    coordinate(&mut fixture, Command::NoteHunch { text: "The network is slow.".into() });
+    accept_status(&mut fixture);
+    for text in ["Pings are slow.", "Packets are lost."] {
+        let finding = fixture.record_finding(text);
+        let rival = Some(HypothesisId(2).into());
+        coordinate(&mut fixture, Command::set_attribute(rival, Attribute::SupportedBy, finding));
+    }
+    assert_eq!(accept_status(&mut fixture), "Leading hypothesis: The network is slow (H-2).");
+}
+
+#[test]
+fn the_numbers_that_a_draft_quotes_are_not_called_uncited_but_added_ones_are() {
+    let mut fixture = explain(&[
+        (StepRole::Cause, "The pool has 8 connections. Each leak takes 1 of them."),
+        (StepRole::Trigger, "There were 16 rejections. All came at once."),
+    ]);
+    let count_uncited = |fixture: &Fixture| {
+        let lints = lint(&fixture.state);
+        lints.iter().filter(|point| matches!(point, Lint::UncitedNumber { .. })).count()
+    };
+    let draft = accept_status(&mut fixture);
+    assert_eq!(count_uncited(&fixture), 0, "{draft}");
+    write_status(&mut fixture, &format!("{draft} We lost 500 orders."));
+    assert_ne!(count_uncited(&fixture), 0);
+}
+
+#[test]
+fn the_note_says_what_a_finding_was_used_for() {
+    let mut fixture = investigated();
+    rule_out_first(&mut fixture);
+    assert_eq!(list_verdicts(&fixture.state, 20), [(FindingId(2), "Rules out H-1".to_owned())]);
+}

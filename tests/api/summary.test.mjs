@@ -1,0 +1,79 @@
+// The summary's drafts and warnings, on the overview and over REST. The rules themselves are tested in `ledger`.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { createToken, restClient } from "../browser/agents.mjs";
+import { sample, startPrometheusRoom } from "../browser/stub.mjs";
+
+const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
+const TRIGGER = "The node was drained";
+const CAUSE = "The broker has no volume elsewhere";
+const ACTION =
+  "Cordon the other nodes of the rack until the volume has been attached to one of them again, and then restart the broker by hand";
+
+const room = await startPrometheusRoom(async (_, response) => {
+  response.writeHead(200, { "content-type": "application/json" }).end(await sample(RECORDING.file));
+});
+after(() => room.stop());
+const token = createToken(room.data, "Laptop", { user: "Ada" });
+const stream = "prometheus";
+
+/** The trigger F-1 starts H-1, whose cause is F-2 and whose impact is F-3. */
+async function investigate(title) {
+  const fields = { title, severity: "2", onset: "", description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" };
+  const slug = await room.ada.send("open-incident", fields);
+  const { call } = restClient(room.address, token, `/incidents/${slug}`);
+  await call("/queries", { stream, query: "up", from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" });
+  const record = (text, meaning, hypothesis) => call("/findings", { stream, text, evidence: ["E-1"], meaning, hypothesis });
+  await record(`${TRIGGER}.`, "trigger");
+  await record(`${CAUSE}.`, "cause", "H-1");
+  await record("Orders wait.", "impact", "H-1");
+  const readPage = async () => (await room.ada.get(`/i/${slug}`)).text();
+  const readSummary = async () => (await readPage()).match(/aria-label="Summary".*?<\/section>/s)[0];
+  return { call, record, readPage, readSummary, send: (endpoint, values) => room.ada.send(endpoint, { slug, ...values }) };
+}
+
+const listDrafts = (html) => [...html.matchAll(/class="summary-draft".*?name="text" value="([^"]*)"/gs)].map(([, text]) => text);
+const stripTags = (html) => html.replaceAll(/<[^>]*>/g, "");
+
+test("the title and the drafted status name the cause and the trigger", async () => {
+  const { readPage } = await investigate("Titled");
+  const page = await readPage();
+  assert.equal(listDrafts(page)[1], `Leading hypothesis: ${CAUSE} (H-1). Trigger: ${TRIGGER} (F-1).`);
+  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`${CAUSE}. Trigger: ${TRIGGER}.`));
+});
+
+test("one form accepts every draft, with the whole action", async () => {
+  const { call, readSummary, send } = await investigate("Accepted");
+  await call("/actions", { text: `${ACTION}.` });
+  const [form] = (await readSummary()).match(/action="\/rpc\/accept-drafts".*?<\/form>/s);
+  const fields = [...form.matchAll(/name="(impact|status|next_step)" value="([^"]*)"/g)].map(([, name, text]) => [name, text]);
+  await send("accept-drafts", Object.fromEntries(fields));
+  const briefing = await call("/briefing");
+  assert.equal(briefing.impact, "Orders wait (F-3).");
+  assert.match(briefing.incident.summary, /^Leading hypothesis: /);
+  assert.ok(briefing.next_step.endsWith(`${ACTION} (A-1).`), briefing.next_step);
+  assert.deepEqual(listDrafts(await readSummary()), []);
+});
+
+test("a status whose hypothesis was ruled out says so, and its new draft ends the warning", async () => {
+  const { call, record, readSummary, send } = await investigate("Stale");
+  await send("write-stand", { text: listDrafts(await readSummary())[1] });
+  await record("The volume is attached.", "rules_out", "H-1");
+  const summary = await readSummary();
+  assert.match(stripTags(summary), /Out of date: H-1 was ruled out on /);
+  const { warnings, incident } = await call("/briefing");
+  assert.match(warnings[0], /^`summary`: H-1 was ruled out on /);
+  assert.match(incident.summary_warning, /^H-1 was ruled out on /);
+  const draft = listDrafts(summary)[1];
+  assert.equal(draft, `H-1 was ruled out: “${CAUSE}”. No hypothesis is leading.`);
+  await send("write-stand", { text: draft });
+  assert.doesNotMatch(await readSummary(), /Out of date/);
+});
+
+test("the running note shows who recorded a finding, and its verdict", async () => {
+  const { record, readPage } = await investigate("Noted");
+  await record("The network is idle.", "rules_out", "The network is slow.");
+  const [entry] = (await readPage()).match(/<article id="F-4".*?<\/article>/s);
+  assert.match(stripTags(entry), /Ada.*Rules out H-2.*The network is idle\./s);
+});
