@@ -9,10 +9,11 @@ use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
     missing_milestones, state_of,
 };
-use crate::state::State;
+use crate::state::{AuthoredText, State};
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{citations, code_span, one_line};
 use crate::view::action_list::pending_actions;
+use crate::view::drafts::list_quotes;
 use crate::view::steps::list_steps;
 use serde::{Deserialize, Serialize};
 
@@ -205,11 +206,30 @@ fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
     for (place, written) in
         texts.into_iter().filter_map(|(place, text)| Some((place, text?))).chain(parts)
     {
-        check_text(place, &written.text, lints);
+        check_section(state, place, written, lints);
         lints.extend(
             impact.for_citations(state, &written.cites).map(|_| Lint::TextRestsOnFallen(place)),
         );
     }
+}
+
+/// A passage that is quoted from a cited item, as in a draft, has that item as its source.
+fn check_section(state: &State, place: Place, written: &AuthoredText, lints: &mut Vec<Lint>) {
+    let mut own_words = written.text.clone();
+    for quote in list_quotes(state, &written.cites) {
+        own_words = own_words.replace(&quote, "…");
+    }
+    let mut found = Vec::new();
+    check_text(place, &written.text, &mut found);
+    if own_words != written.text {
+        let is_about_number = |lint: &Lint| matches!(lint, Lint::UncitedNumber { .. });
+        let mut unquoted = Vec::new();
+        check_text(place, &own_words, &mut unquoted);
+        if !unquoted.iter().any(is_about_number) {
+            found.retain(|lint| !is_about_number(lint));
+        }
+    }
+    lints.extend(found);
 }
 
 fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
