@@ -1,5 +1,6 @@
 //! One row of the running note.
 
+use crate::layout::claims::render_author;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -12,11 +13,15 @@ use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::time::short_time;
 use ledger::event::Score;
-use ledger::id::AnyId;
+use ledger::id::{AnyId, FindingId};
 use ledger::view::chip::Chips;
 use ledger::view::note::{Author, NoteEntry, PassView};
 use ledger::view::note_feed::{NoteRow, folded_text};
 use leptos::prelude::*;
+
+/// What each finding was used for. Provided as context, because a note entry has no field for it.
+#[derive(Clone, Copy)]
+pub(super) struct Verdicts(pub(super) Memo<Vec<(FindingId, String)>>);
 
 pub(super) fn render_row(
     page: PageContext,
@@ -84,8 +89,12 @@ fn render_byline(
     can_write: bool,
 ) -> AnyView {
     let id = entry.id;
+    let author = match id {
+        AnyId::FindingId(finding) => Some(render_author(finding)),
+        _ => None,
+    };
     let mut byline = match &entry.voice {
-        Author::Stream(stream) => stream.name.clone(),
+        Author::Stream(stream) => format!(" · {}", stream.name),
         Author::Person(person) if person.agent => format!("{} (agent)", person.name),
         Author::Person(person) => person.name.clone(),
     };
@@ -106,10 +115,19 @@ fn render_byline(
     view! {
         {short_time(entry.at)}
         <Chip id chips/>
-        <span class="grow truncate">{byline}</span>
+        <span class="grow truncate">{author} {byline}</span>
         {menu(&format!("Actions for {id}"), items)}
     }
     .into_any()
+}
+
+fn render_verdict(id: FindingId) -> Option<AnyView> {
+    let Verdicts(verdicts) = use_context()?;
+    let verdict = move || {
+        let (_, verdict) = verdicts.read().iter().find(|(other, _)| *other == id)?.clone();
+        Some(view! { <p class="meta"><b>{verdict}</b></p> })
+    };
+    Some(verdict.into_any())
 }
 
 fn render_body(
@@ -120,7 +138,11 @@ fn render_body(
 ) -> AnyView {
     let folded = folded_text(&entry).filter(|_| !is_expanded);
     let NoteEntry { id, text, .. } = entry;
-    let mut parts = vec![match entry.fallen {
+    let mut parts = Vec::new();
+    if let AnyId::FindingId(finding) = id {
+        parts.extend(render_verdict(finding));
+    }
+    parts.push(match entry.fallen {
         Some(retraction) => view! {
             <p class="prose"><s><InlineProse text chips/></s></p>
             {render_retraction(retraction, chips)}
@@ -136,7 +158,7 @@ fn render_body(
             }
             .into_any(),
         },
-    }];
+    });
     parts.extend(
         entry.marked.map(|warning| render_retraction_warning(id, warning, chips).into_any()),
     );

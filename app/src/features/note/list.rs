@@ -1,9 +1,9 @@
 //! The running note: a composer, followed by the entries.
 
 use super::composer::{Composer, can_add};
-use super::entry::render_row;
+use super::entry::{Verdicts, render_row};
 use crate::api::write::WriteParagraph;
-use crate::live::Live;
+use crate::live::{Live, live_view};
 use crate::ui::dialog::{Overlays, dialog_url};
 use crate::ui::draft::DraftArea;
 use crate::ui::form::{CommandForm, count_successes};
@@ -13,6 +13,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect};
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
+use ledger::id::FindingId;
 use ledger::view::note_feed::{NoteFeed, NoteRow};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -28,6 +29,14 @@ pub(crate) fn note_limit(query: &ParamsMap) -> usize {
 
 pub(crate) fn is_expanded(query: &ParamsMap) -> bool {
     query.get_str("note") == Some("full")
+}
+
+/// Lets the note below say what each finding was used for, and keeps that current.
+pub(crate) fn provide_verdicts(initial: Vec<(FindingId, String)>) {
+    let query = use_query_map();
+    provide_context(Verdicts(live_view(initial, move |incident| {
+        Some((incident.views.verdicts)(&incident.state, query.with(note_limit)))
+    })));
 }
 
 fn url_with(mut query: ParamsMap, name: &'static str, value: &str) -> String {

@@ -1,11 +1,13 @@
 //! The running note as one list, newest first.
 
 use crate::event::Score;
-use crate::id::{AnyId, PredictionId};
+use crate::id::{AnyId, FindingId, PredictionId};
 use crate::rules::score_of;
-use crate::text::{Prose, escape_markdown, lead};
+use crate::state::State;
+use crate::text::{Prose, abridge, escape_markdown, lead};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::finding_uses::list_uses;
 use crate::view::note::{NoteEntry, NoteView, PassView, build_note};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -90,8 +92,23 @@ pub(super) fn build_feed(context: &ViewContext<'_>, limit: usize) -> NoteFeed {
 
 /// What stands for a long entry until it is unfolded: its title, or else its start.
 pub fn folded_text(entry: &NoteEntry) -> Option<Prose> {
-    let start = lead(&entry.text.0, MAX_FOLDED_CHARS);
-    (is_long(entry) && start != entry.text.0).then(|| start.into())
+    let text = &entry.text.0;
+    let start = lead(text, MAX_FOLDED_CHARS);
+    if !is_long(entry) || start == text {
+        return None;
+    }
+    // A title is complete in itself, so it gets no ellipsis.
+    let is_title = start.starts_with("**") && start.ends_with("**");
+    Some(if is_title { start.into() } else { Prose(abridge(text, MAX_FOLDED_CHARS)) })
+}
+
+/// What each of the newest `limit` findings was used for, such as `Rules out H-2`. Findings without
+/// a use, and retracted ones, are left out.
+pub fn list_verdicts(state: &State, limit: usize) -> Vec<(FindingId, String)> {
+    let newest = state.findings.keys().rev().take(limit);
+    let active = newest.filter(|id| state.retraction_of(**id).is_none());
+    let verdicts = active.map(|id| (*id, list_uses(state, *id).join(" · ")));
+    verdicts.filter(|(_, verdict)| !verdict.is_empty()).collect()
 }
 
 /// A note is written to be read whole, so it may be longer than a finding. Screenshots stay
