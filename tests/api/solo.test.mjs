@@ -62,6 +62,19 @@ test("the first person in an incident that a webhook opened takes over with a qu
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
 });
 
+test("a more severe alert raises the severity after a query took over", async () => {
+  const group = buildGroup("Worsening", { labels: { severity: "warning" } });
+  const slug = await room.notify(group);
+  await room.waitForEnd(slug);
+  await room.ben.run(slug, query);
+  group.alerts.push(...buildGroup("Down", { labels: { severity: "critical" } }).alerts);
+  assert.equal(await room.notify(group), slug);
+  const { incident } = await room.loadState(slug);
+  assert.deepEqual([incident.coordinator, incident.severity], [ben, 1]);
+  const script = restClient(room.address, createToken(room.data, "Lowering", { user: "Ada" }), `/incidents/${slug}`);
+  assert.equal((await script.send("/severity", { severity: 4 })).status, 403);
+});
+
 test("a coordinator who has written or invited keeps coordination", async () => {
   for (const [endpoint, fields] of [["write-impact", { text: "Mail is late." }], ["join-link", { role: "investigator", hours: "1" }]]) {
     const slug = await openFromAlert();

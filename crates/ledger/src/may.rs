@@ -11,6 +11,7 @@ use crate::command::{
 use crate::event::{Attribute, Material, Role};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
+use crate::solo::was_replaced;
 use crate::state::{EvidenceKind, State};
 use crate::trap::TrapCommand;
 use evidence::calculation::SOURCE;
@@ -350,7 +351,7 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
                     AuthMethod::Account { admin: true } | AuthMethod::CommandLine
                 )
         }
-        Rule::Coordinate => coordinates,
+        Rule::Coordinate => coordinates || contributes && is_escalation(state, actor, act),
         Rule::Direct => directs,
         Rule::Contribute => contributes,
         Rule::Judge => contributes && actor.nature == ActorKind::Person,
@@ -463,6 +464,13 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         | AccessLevel::Admin => Role::Investigator,
     };
     Ok(Permit { actor, act, role })
+}
+
+/// A webhook goes on raising the severity after a query has replaced its account as coordinator.
+fn is_escalation(state: &State, actor: &Actor, act: Act<'_>) -> bool {
+    let Act::Write(Command::ChangeSeverity { severity, .. }) = act else { return false };
+    state.incident.as_ref().is_some_and(|incident| *severity < incident.severity)
+        && was_replaced(state, &actor.id)
 }
 
 /// For a contributor who does not coordinate.

@@ -181,6 +181,14 @@ pub fn find_solo_start(state: &State) -> Option<&Stamp> {
     is_current.then_some(start)
 }
 
+/// Whether the present coordinator took over from `account` with a query.
+pub(crate) fn was_replaced(state: &State, account: &ActorId) -> bool {
+    let Some(stored) = state.authored_attribute(None, Attribute::SoloStart) else { return false };
+    state.incident.as_ref().is_some_and(|incident| incident.coordinator == stored.stamp.by)
+        && serde_json::from_str::<SoloStart>(&stored.text)
+            .is_ok_and(|start| start.replaced.as_ref() == Some(account))
+}
+
 /// The commands that end solo mode, free its streams and return coordination. The queries stay on
 /// record. `None` unless [`find_solo_start`] finds one.
 pub fn plan_undo(state: &State) -> Option<Vec<Command>> {
