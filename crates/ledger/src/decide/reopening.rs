@@ -32,7 +32,15 @@ pub(super) fn reopen(
         if find_support_conflict(state, hypothesis).is_none() {
             context.require_active(id)?;
         }
-        events = propose_again(state, hypothesis);
+        let successor = HypothesisId::next(&state.hypotheses);
+        events = propose_again(state, hypothesis, successor);
+        // Members are told of a reopening only for a hypothesis that is not retracted.
+        events.push(Event::AttributeSet {
+            item: Some(successor.into()),
+            attribute: Attribute::Dispute,
+            value: value.clone(),
+            cites: cites.clone(),
+        });
     } else {
         for test in &hypothesis.refuters {
             if test.looks.iter().any(|result| evaluate_test(state, result) == TestOutcome::Seen) {
@@ -49,8 +57,7 @@ pub(super) fn reopen(
 }
 
 /// A retraction is final, so a new hypothesis takes over the text, the steps and the support.
-fn propose_again(state: &State, retracted: &Hypothesis) -> Vec<Event> {
-    let successor = HypothesisId::next(&state.hypotheses);
+fn propose_again(state: &State, retracted: &Hypothesis, successor: HypothesisId) -> Vec<Event> {
     let mut events = vec![Event::HypothesisProposed {
         hypothesis: successor,
         text: retracted.text.clone(),

@@ -7,7 +7,8 @@
 use crate::actor::Names;
 use crate::id::{ActionId, ActorId, AnyId};
 use crate::retraction_impact::RetractionImpact;
-use crate::state::{Action, Assignment, State};
+use crate::rules::find_dismissal;
+use crate::state::{Action, Assignment, Question, State};
 use crate::text::one_line;
 use crate::view::action_list::pending_actions;
 use evidence::time::Micros;
@@ -87,7 +88,7 @@ pub fn list_work(state: &State, names: &Names) -> Vec<Work> {
         };
         add_task(&mut rows, names, assignment.map(|assignment| assignment.person), task);
     }
-    for question in state.questions.values().filter(|question| state.is_open(question)) {
+    for question in state.questions.values().filter(|question| needs_answer(state, question)) {
         let owner = state.stream(&question.stream).and_then(|stream| stream.owner.clone());
         let taken_by = question.taken.as_ref().map(|stamp| stamp.by.clone());
         // Anyone may take a question of a stream without an owner.
@@ -103,6 +104,13 @@ pub fn list_work(state: &State, names: &Names) -> Vec<Work> {
     }
     rows.sort_by_key(|row| row.person.is_none());
     rows
+}
+
+/// As in the inbox, nobody has to test a hypothesis that is ruled out, superseded or retracted.
+fn needs_answer(state: &State, question: &Question) -> bool {
+    let tested = question.refutes.and_then(|id| state.hypotheses.get(&id));
+    state.is_open(question)
+        && tested.is_none_or(|hypothesis| find_dismissal(state, hypothesis).is_none())
 }
 
 fn add_task(rows: &mut Vec<Work>, names: &Names, person: Option<ActorId>, task: Task) {

@@ -12,6 +12,8 @@ use ledger::rules::{
 use ledger::steps::{MAX_STEPS, Step, StepRole};
 use ledger::view::claim_context::ClaimContext;
 use ledger::view::finding_uses::list_uses;
+use ledger::view::inbox::list_messages;
+use ledger::view::work::list_work;
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);
@@ -196,6 +198,18 @@ fn a_retracted_hypothesis_takes_support_and_returns_under_a_new_id() {
     assert_eq!(status(&fixture, H1), HypothesisState::Retracted);
     assert_eq!(fixture.state.hypotheses[&HypothesisId(3)].text, "The deploy broke it.");
     assert_eq!(list_uses(&fixture.state, FindingId(1)), ["Cause in H-3"]);
+    let news = list_messages(&fixture.state, &names(), &"max".into());
+    let reopened = news.iter().find(|message| message.item == Some(HypothesisId(3).into()));
+    assert_eq!(reopened.expect("announced").heading, "Reopened by Carla");
+}
+
+#[test]
+fn nobody_is_shown_as_testing_a_hypothesis_that_is_ruled_out() {
+    let mut fixture = proposed();
+    rule_out(&mut fixture, "carla");
+    let work = list_work(&fixture.state, &names());
+    let tasks: Vec<AnyId> = work.iter().flat_map(|row| &row.tasks).map(|task| task.id).collect();
+    assert_eq!(tasks, [AnyId::from(QuestionId(2))]);
 }
 
 #[test]
