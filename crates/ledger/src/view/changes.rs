@@ -454,6 +454,9 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         }
         Event::AttributeSet { item, attribute, value, .. } if !attribute.is_structured() => {
             let verb = match attribute {
+                Attribute::Dispute if matches!(item, Some(AnyId::HypothesisId(_))) => {
+                    Some("reopened")
+                }
                 Attribute::Dispute => Some("disputed"),
                 Attribute::ContributingFactor => Some("marked as a contributing factor"),
                 Attribute::SupersededBy => Some("superseded by"),
