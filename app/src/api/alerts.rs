@@ -17,7 +17,7 @@ use server_fn::codec::GetUrl;
 /// code out of the overview's download. Each is markup in which all user text is escaped, or empty.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AlertScreen {
-    /// Whether the alert and its leads fill the page. Otherwise they take one line.
+    /// Whether the alert and its leads fill the page. Otherwise the alert takes one line.
     pub(crate) is_first_screen: bool,
     pub(crate) is_running: bool,
     pub(crate) has_onset: bool,
@@ -87,23 +87,26 @@ pub async fn load_alert_screen(
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let alerts = backend.alerts()?;
-    let view = alerts.describe_alert(&session, &slug, &snapshot.state).await?;
-    draw_alert_screen(alerts, &session, &slug, &snapshot.state, view).await
+    let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
+        return Ok(None);
+    };
+    Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, report).await))
 }
 
-/// `None` for an incident without an alert.
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_alert_screen(
     alerts: &dyn api::alerts::Alerts,
     session: &api::backend::Session,
     slug: &Slug,
     state: &ledger::state::State,
-    view: Option<AlertView>,
-) -> Result<Option<AlertScreen>, ApiError> {
-    use crate::features::overview::first_screen::Scene;
-    let Some(view) = view else { return Ok(None) };
-    let leads = alerts.load_first_leads(session, slug, state).await?;
-    // Without it the overview shows the pinned chart's card, which says why it cannot be read.
-    let chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
-    Ok(Some(Scene { slug, state, view, chart, leads }.draw()))
+    report: api::alerts::AlertReport,
+) -> AlertScreen {
+    use crate::features::overview::first_screen::{Scene, is_first_screen};
+    let mut chart = None;
+    if is_first_screen(state) {
+        // Without it the overview shows the pinned chart's card, which says why it cannot be read.
+        chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
+    }
+    let api::alerts::AlertReport { view, leads, skipped, .. } = report;
+    Scene { slug, state, view, chart, leads, skipped }.draw()
 }

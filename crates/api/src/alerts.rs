@@ -40,15 +40,27 @@ pub trait Alerts: Send + Sync {
     ) -> Result<Option<AlertChart>, ApiError> {
         Ok(None)
     }
-    /// `None` until a first pass has scanned a source, and after its leads were redacted.
-    async fn load_first_leads(
+    /// Like [`Self::describe_alert`], with the leads in full.
+    async fn report_alert(
         &self,
-        _session: &Session,
-        _slug: &Slug,
-        _state: &State,
-    ) -> Result<Option<FirstLeads>, ApiError> {
-        Ok(None)
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Option<AlertReport>, ApiError> {
+        let view = self.describe_alert(session, slug, state).await?;
+        Ok(view.map(|view| AlertReport { view, ..AlertReport::default() }))
     }
+}
+
+/// An alert, and the results of its first pass. Those are left out once there is a root cause.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct AlertReport {
+    pub view: AlertView,
+    /// `None` until a first pass has scanned a source, and after its leads were redacted.
+    pub leads: Option<FirstLeads>,
+    /// A sentence for each source without a complete result.
+    pub skipped: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

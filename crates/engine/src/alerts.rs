@@ -18,7 +18,7 @@ pub(crate) use leads::Leads;
 use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use api::alerts::{AlertChart, AlertView, Alerts, FirstLeads};
+use api::alerts::{AlertChart, AlertReport, AlertView, Alerts};
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -26,6 +26,7 @@ use evidence::paste::{Context, read_alert};
 use first_pass::FirstPass;
 use ledger::alert::{Alert, MAX_PASS_SECS, PassStatus};
 use ledger::id::Slug;
+use ledger::rules::root_cause;
 use ledger::state::State;
 use ledger::view::timeline;
 use serde_json::json;
@@ -89,31 +90,45 @@ impl Alerts for Engine {
         slug: &Slug,
         state: &State,
     ) -> Result<Option<AlertView>, ApiError> {
+        Ok(self.report_alert(session, slug, state).await?.map(|report| report.view))
+    }
+
+    async fn report_alert(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Option<AlertReport>, ApiError> {
         let Some(alert) = state.alert() else { return Ok(None) };
         let (ledger, current) = self.authorize_incident(session, slug).await?;
-        let mut view = AlertView::default();
-        view.runbook = alert.find_runbook().map(str::to_owned);
+        let mut report = AlertReport::default();
+        report.view.runbook = alert.find_runbook().map(str::to_owned);
         let onset = timeline::onset(state);
-        view.onset = (onset.zip(state.qualify_onset()))
+        report.view.onset = (onset.zip(state.qualify_onset()))
             .map(|(at, origin)| format!("Impact began {} UTC ({origin})", at.clock()));
         let now = self.clock.now();
-        let status = state.find_pass_status(now);
+        let Some(status) = state.find_pass_status(now) else { return Ok(Some(report)) };
         // A page of an earlier time must not wait for a pass that ended long ago.
         let is_overdue = !alert.is_finished && !alert.is_running(now);
-        if is_overdue && current.find_pass_status(now) != status {
-            return Ok(Some(view));
+        let has_ended_since = is_overdue && current.find_pass_status(now) != Some(status);
+        report.view.is_running = status == PassStatus::Running && !has_ended_since;
+        if root_cause(state).is_some() {
+            return Ok(Some(report));
         }
-        view.is_running = status == Some(PassStatus::Running);
-        // Leads only help until somebody has a hypothesis.
-        if let Some(status) = status
-            && state.hypotheses.is_empty()
-        {
-            if let Some(leads) = self.find_leads(&ledger, state, status).await? {
-                leads.describe(state, &mut view);
+        let leads = self.find_leads(&ledger, state, status).await?;
+        if !has_ended_since {
+            report.skipped =
+                ending::explain_stop(status).into_iter().chain(alert.skipped).collect();
+            // The chat and other clients get the leads only until somebody has a hypothesis.
+            if state.hypotheses.is_empty() {
+                report.view.skipped.clone_from(&report.skipped);
+                if let Some(leads) = leads.clone() {
+                    leads.describe(state, &mut report.view);
+                }
             }
-            view.skipped = ending::explain_stop(status).into_iter().chain(alert.skipped).collect();
         }
-        Ok(Some(view))
+        report.leads = leads.and_then(|leads| leads.bring_up_to_date(state));
+        Ok(Some(report))
     }
 
     async fn load_alert_chart(
@@ -124,17 +139,5 @@ impl Alerts for Engine {
     ) -> Result<Option<AlertChart>, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.summarize_alert_chart(&ledger, state).await
-    }
-
-    async fn load_first_leads(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        state: &State,
-    ) -> Result<Option<FirstLeads>, ApiError> {
-        let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let Some(status) = state.find_pass_status(self.clock.now()) else { return Ok(None) };
-        let leads = self.find_leads(&ledger, state, status).await?;
-        Ok(leads.and_then(|leads| leads.bring_up_to_date(state)))
     }
 }

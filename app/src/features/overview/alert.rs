@@ -2,6 +2,7 @@
 
 use crate::api::alerts::{AlertScreen, load_alert_screen};
 use crate::features::charts::refresh::keep_current;
+use crate::features::query::requested::request_linked_run;
 use crate::live::Live;
 use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
@@ -13,7 +14,7 @@ use std::time::Duration;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// `initial` shows the incident at `seq`.
-pub(super) fn follow_alert(
+pub(crate) fn follow_alert(
     page: PageContext,
     initial: Option<AlertScreen>,
     seq: u64,
@@ -52,9 +53,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
 }
 
 pub(super) fn render_alert(page: PageContext, alert: AlertScreen) -> AnyView {
-    let AlertScreen {
-        is_first_screen, is_running, has_onset, caption, plot, leads, others, ..
-    } = alert;
+    let AlertScreen { is_running, has_onset, caption, plot, .. } = alert;
     let edit_onset = (has_onset && page.can_write()).then(|| {
         let url = dialog_url("milestone-time", &[("milestone", "onset")]);
         view! { <a class="link" href=url aria-label="Edit the start of impact">"Edit"</a> }
@@ -64,33 +63,38 @@ pub(super) fn render_alert(page: PageContext, alert: AlertScreen) -> AnyView {
     });
     let has_card = !plot.is_empty();
     let class = if has_card { "card scene overview-alert" } else { "overview-alert" };
-    let leads = (is_first_screen && !leads.is_empty()).then(|| render_leads(page, leads, others));
     view! {
         <section class=class aria-label="Alert">
             <div class="alert-title"><div class="drawn" inner_html=caption></div> {edit_onset}</div>
             <div inner_html=plot></div>
             {status}
         </section>
-        {leads}
     }
     .into_any()
 }
 
-fn render_leads(page: PageContext, leads: String, others: String) -> AnyView {
+pub(super) fn render_leads(page: PageContext, alert: &AlertScreen) -> Option<AnyView> {
+    if alert.leads.is_empty() {
+        return None;
+    }
+    let leads = alert.leads.clone();
+    let others = alert.others.clone();
     let add = page
         .can_write()
         .then(|| dialog_button("Add hypothesis", "button quiet", "new-hypothesis", &[]));
-    view! {
+    let card = view! {
         <section class="card overview-leads" aria-label="Leads">
-            <div inner_html=leads></div>
+            <div inner_html=leads on:click=|event| request_linked_run(&event)></div>
             <footer class="card-footer">
-                <a class="button primary" href=page.path("changes")>"Open What changed"</a>
+                <a class="button" class:primary=alert.is_first_screen href=page.path("changes")>
+                    "Open What changed"
+                </a>
                 {add}
                 <span class="meta push">{others}</span>
             </footer>
         </section>
-    }
-    .into_any()
+    };
+    Some(card.into_any())
 }
 
 pub(super) fn render_map(map: String) -> AnyView {

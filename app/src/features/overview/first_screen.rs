@@ -5,6 +5,7 @@ use crate::features::changes::alert_chart::draw_alert_chart;
 use crate::features::changes::axis::Axis;
 use crate::features::changes::change_lines::{draw_change_lines, find_key};
 use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
+use crate::features::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::features::changes::map::draw_map;
 use api::alerts::{AlertChart, AlertView, FirstLeads};
 use api::changes::{Event, MetricShift, Sentence, Service, ServiceState, Windows};
@@ -30,58 +31,45 @@ pub(crate) struct Scene<'a> {
     pub view: AlertView,
     pub chart: Option<AlertChart>,
     pub leads: Option<FirstLeads>,
+    pub skipped: Vec<String>,
+}
+
+/// Whether the alert fills the overview. From the first hypothesis on, only its leads remain.
+pub(crate) fn is_first_screen(state: &State) -> bool {
+    let has_pass = state.alert().is_some_and(|alert| alert.deadline.is_some());
+    has_pass && state.hypotheses.is_empty()
 }
 
 impl Scene<'_> {
     pub fn draw(&self) -> AlertScreen {
         let mut screen = AlertScreen {
+            is_first_screen: is_first_screen(self.state),
             is_running: self.view.is_running,
+            caption: self.draw_caption(),
             has_onset: self.view.onset.is_some(),
             ..AlertScreen::default()
         };
-        let has_pass = self.state.alert().is_some_and(|alert| alert.deadline.is_some());
-        if !has_pass || !self.state.hypotheses.is_empty() {
-            screen.caption = self.draw_line();
-            return screen;
-        }
-        screen.is_first_screen = true;
-        screen.chart = self.chart.as_ref().and_then(|chart| chart.evidence);
-        screen.caption = self.draw_caption();
-        screen.plot = self.draw_plot().unwrap_or_default();
         if let Some(leads) = &self.leads {
             screen.leads = self.draw_leads(leads);
             screen.others = describe_others(leads);
-            screen.map = draw_map(&list_involved(leads), &leads.view.edges, &self.link_changes());
         }
-        if !self.view.skipped.is_empty() {
-            let skipped = escape_html(&self.view.skipped.join(" "));
+        if !self.skipped.is_empty() {
+            let skipped = escape_html(&self.skipped.join(" "));
             screen.leads += &format!("<p class=\"scene meta\">{skipped}</p>");
+        }
+        if !screen.is_first_screen {
+            return screen;
+        }
+        screen.chart = self.chart.as_ref().and_then(|chart| chart.evidence);
+        screen.plot = self.draw_plot().unwrap_or_default();
+        if let Some(leads) = &self.leads {
+            screen.map = draw_map(&list_involved(leads), &leads.view.edges, &self.link_changes());
         }
         screen
     }
 
     fn link_changes(&self) -> String {
         format!("/i/{}/changes", self.slug)
-    }
-
-    /// Beside the hypotheses, the headline stays until one of them is the root cause. The line has no
-    /// room for sources that were skipped, without which the headline could mislead.
-    fn draw_line(&self) -> String {
-        let has_cause = self.state.hypotheses.values().any(|hypothesis| hypothesis.cause.is_some());
-        let is_complete = self.state.alert().is_some_and(|alert| alert.skipped.is_empty());
-        let mut headline = String::new();
-        if !has_cause
-            && is_complete
-            && let Some(leads) = &self.leads
-        {
-            headline = draw_link(&self.link_changes(), &escape_html(&leads.headline));
-        }
-        format!(
-            "<h2>{}</h2>{}{headline}{}",
-            self.draw_name(),
-            self.draw_runbook(),
-            self.draw_onset()
-        )
     }
 
     fn draw_caption(&self) -> String {
@@ -167,7 +155,7 @@ impl Scene<'_> {
         }
         let mut html = format!(
             "<header class=\"scene\"><h2 class=\"headline\">{}</h2><p>{}</p></header>",
-            escape_html(&leads.headline),
+            draw_headline_link(self.slug, leads, &escape_html(&leads.headline)),
             lines.join(" "),
         );
         if !shown.is_empty() {
@@ -182,7 +170,7 @@ impl Scene<'_> {
         let draw_fact = |sentence: &Sentence| {
             format!(
                 "<p>{}{}</p>",
-                draw_link(&row, &draw_sentence(sentence)),
+                draw_lead_link(self.slug, service, sentence, &draw_sentence(sentence)),
                 draw_start(service, sentence)
             )
         };
