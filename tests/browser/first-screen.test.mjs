@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "./alerts.mjs";
-import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
+import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
 
@@ -40,24 +40,43 @@ test("it has no sideways scrolling on a phone", async (context) => {
   assert.equal(await page.locator("html").evaluate((root) => root.scrollWidth), 390);
 });
 
-test("a lead's text opens its row, under the same headline", async () => {
-  const headline = await region("Leads").getByRole("heading", { level: 2 }).innerText();
+test("one click on a lead shows its result and starts solo mode, which can be undone", async () => {
   await region("Leads").getByRole("listitem").first().getByRole("paragraph").first().getByRole("link").click();
-  await page.locator("#service-rating-service").getByRole("link", { expanded: true }).first().waitFor();
-  await page.getByRole("heading", { name: headline }).waitFor();
+  await page.waitForURL(`**/s/${METRICS}?*`);
+  await page.getByRole("button", { name: "Record finding" }).waitFor();
+  await page.getByRole("button", { name: "Undo" }).click();
+  await page.getByText("Solo mode is on").waitFor({ state: "detached" });
   await page.goBack();
 });
 
-test("with a hypothesis, the alert keeps its headline on one line", async () => {
+test("with a hypothesis, the leads stay and the alert takes one line", async () => {
   const headline = await region("Leads").getByRole("heading", { level: 2 }).innerText();
   await region("Leads").getByRole("link", { name: "Add hypothesis" }).click();
   await dialog(page).getByLabel("Possible cause").fill("The canary leaks memory");
   await dialog(page).getByLabel("Refuted if").fill("Its heap is flat");
   await submitDialog(dialog(page), "Add hypothesis");
-  await region("Alert").getByRole("link", { name: headline }).waitFor();
-  const cards = await listCards(page);
-  assert.deepEqual([cards.includes("Alert"), cards.includes("Chart"), cards.includes("Hypotheses")], [false, true, true]);
+  await region("Hypotheses").getByText("The canary leaks memory").waitFor();
+  await region("Services involved").waitFor({ state: "detached" });
+  await region("Leads").getByRole("heading", { name: headline }).waitFor();
+  await region("Who is doing what").getByText("Its heap is flat").waitFor();
+  assert.deepEqual(await listCards(page), ["Hypotheses", "Chart", "Timeline", "Leads", "Who is doing what", "Note and actions"]);
   assert.deepEqual(complaints, []);
+});
+
+test("long texts, pinned charts and pending decisions leave the hypotheses on the first screen", async () => {
+  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+  const long = "Quotes take several seconds in every region, and some customers give up before they see a price. ".repeat(3);
+  for (const endpoint of ["write-impact", "write-stand", "set-next-step", "propose-action", "propose-action"]) await send(endpoint, { text: long });
+  for (const text of ["The database is overloaded", "A carrier's API is slow"]) await send("propose-hypothesis", { text, observation: long, stream: METRICS });
+  for (const evidence of ["E-2", "E-3"]) await send("pin-chart", { evidence, pinned: "true" });
+  await page.reload();
+  await region("Decisions").waitFor();
+  const rows = await region("Hypotheses").getByRole("listitem").all();
+  assert.equal(rows.length, 3);
+  for (const part of [...rows, region("Who is doing what").getByRole("listitem").nth(1)]) {
+    const { y, height } = await part.boundingBox();
+    assert.ok(y + height <= LAPTOP.height, await part.innerText());
+  }
 });
 
 test("a new incident without an alert has no empty card", async (context) => {

@@ -15,7 +15,6 @@ test("without scripts: sign in, ask, write, record", async () => {
   await chooseFromMenu(page, "Add", "Ask a question");
   await page.locator("dialog [name=text]").fill("Was any batch late between 17:30 and 17:50?");
   await page.locator("dialog button[type=submit]").click();
-  await page.getByRole("tab", { name: "Open questions" }).click();
   await page.getByText("Was any batch late between 17:30 and 17:50?").first().waitFor();
   await page.locator("#note-text").first().fill("A paragraph by a plain form.");
   await page.getByRole("button", { name: "Post" }).click();
@@ -37,6 +36,7 @@ test("what was typed into a form outlives a reload where the form begins alike, 
   const open = (path) => page.goto(`${demo.address}${path}`).then(() => hydrated(page));
   const index = () => page.locator("input[name=step]:not([type=hidden])").inputValue();
   const begun = await index();
+  await page.locator(".query-options > summary").click();
   await page.locator("input[name=step]:not([type=hidden])").fill("45");
   await open("/i/lock-convoy/s/metrics");
   const again = await index();

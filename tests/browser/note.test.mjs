@@ -40,7 +40,7 @@ function countVisibleWords() {
 test("the overview fits 1440x900 in at most 400 words", async () => {
   await waitForScripts();
   const text = await page.getByRole("main").innerText();
-  for (const part of [/Impact/, /Current status/, /Next step/, /Timeline/, /Running note/, /How it happened/, /Hypotheses/, /Open questions/]) {
+  for (const part of [/Impact/, /Current status/, /Next step/, /Timeline/, /Running note/, /How it happened/, /Hypotheses/, /Who is doing what/]) {
     assert.match(text, part);
   }
   assert.ok(text.indexOf("Impact") < text.indexOf("Running note"));
@@ -130,7 +130,6 @@ test("a pass is started, and ended with a summary", async () => {
 });
 
 test("a question is asked, reassigned, and closed with what would be needed", async () => {
-  await page.getByRole("tab", { name: "Open questions" }).click();
   await page.getByRole("link", { name: "Ask a question" }).click();
   await dialog(page).getByRole("textbox", { name: "Question" }).fill("Was broker-a swapping at 13:18?");
   await submitDialog(dialog(page), "Ask");

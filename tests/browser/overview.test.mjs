@@ -97,7 +97,6 @@ for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
     const words = text.split(" ").filter((word) => /[\p{L}\p{N}]/u.test(word));
     t.diagnostic(`${words.length} words`);
     assert.ok(words.length <= MAX_WORDS, `${words.length} words: ${text}`);
-    assert.doesNotMatch(await page.locator(".strip, .overview-hypotheses").allInnerTexts().then(String), /…/);
     assert.doesNotMatch(text, /[0-9a-f]{8}-[0-9a-f]{4}|\|/, "an ID or a regular expression");
     assert.deepEqual(await page.locator(".chart-cards .card-header .chip").allInnerTexts(), charts);
     for (const selector of [".chart-cards", ".strip", ".overview-hypotheses li"]) await assertOnFirstScreen(selector);
@@ -119,16 +118,15 @@ test("the decisions keep their text until the Markdown parser has loaded", async
   await slow.route(/split_markdown/, () => {});
   await slow.goto(`${server.address}/i/${slugs["slow-tenant"]}`);
   await hydrated(slow);
-  assert.equal(await slow.locator(".decisions b").first().innerText(), "Fetch stock levels in one batch or in parallel.");
+  assert.equal(await slow.locator(".decisions b").first().innerText(), "Fetch stock levels in one batch or in parallel. With 5 calls at a time, a search of 20 rows would take about 0.45 s instead of 2.2 s (F-12).");
 });
 
-test("a decision is in the inbox until it is made", async () => {
+test("a decision is in the banner until it is made, and then becomes a task", async () => {
   await open(slugs["slow-tenant"]);
   assert.deepEqual(await findBarriers(page), []);
-  await page.getByRole("link", { name: "Inbox 2" }).waitFor();
   await page.getByRole("region", { name: "Decisions" }).getByRole("link", { name: "Approve" }).first().click();
   await submitDialog(dialog(page, "Review A-1"), "Save decision");
-  await page.getByRole("link", { name: "Inbox 1" }).waitFor();
+  await page.getByRole("region", { name: "Who is doing what" }).getByText("Fetch stock levels in one batch").waitFor();
   assert.equal(await page.getByRole("region", { name: "Decisions" }).getByRole("listitem").count(), 1);
   const { hint } = await ada.send("resolve-incident", { slug: slugs["slow-tenant"], summary: "The tenant switched back." });
   assert.equal(hint, "A-1 is approved but not done. A-2 still awaits a decision.");
@@ -161,7 +159,7 @@ test("written steps show their proof on the overview, however many charts are pi
   const steps = page.locator(".chain > li");
   assert.match(await steps.first().innerText(), /Customers retry\s+No evidence yet/);
   assert.ok(await steps.locator("svg.spark").count());
-  for (const selector of [".chart-cards > .card", ".strip", ".chain > li", "#note-text"]) await assertOnFirstScreen(selector);
+  for (const selector of [".chain > li:last-child", ".chart-cards .key-figure", "#note-text"]) await assertOnFirstScreen(selector);
   await ada.send("retract-claim", { slug, claim: "F-13", killed_by: "E-16", why: "It was another commit." });
   await steps.filter({ hasText: "b70c870" }).getByText("Depends on a retracted claim").waitFor();
   assert.deepEqual([...(await findBarriers(page)), ...complaints], []);

@@ -44,7 +44,8 @@ test("a zero is unverified until a control of the same shape finds a known event
 test("a prediction is submitted with its query and scored beside the result", async () => {
   const { context, page, complaints } = await open("/s/prometheus");
   await replaceQuery(page, "vector(6)");
-  const prediction = page.getByLabel("Prediction (optional)");
+  await page.locator(".query-options > summary").click();
+  const prediction = page.getByLabel("Expected result (optional)");
   await prediction.fill("above five");
   await prediction.press("Control+Enter");
   await until("the field to be cleared", async () => (await prediction.inputValue()) === "");
@@ -70,8 +71,7 @@ test("a contradiction stays on the overview until it is explained", async () => 
   for (const id of ["E-1", "E-2"]) await pickItem(dialog(page), id);
   await submitDialog(dialog(page), "Flag contradiction");
   const overview = await open("");
-  await overview.page.getByRole("tab", { name: "Contradictions" }).click();
-  const listed = overview.page.getByRole("tabpanel", { name: "Contradictions" }).getByText("Errors at nine");
+  const listed = overview.page.getByRole("region", { name: "Contradictions" }).getByText("Errors at nine");
   await listed.waitFor();
 
   await chooseFromMenu(page, "Actions for X-1", "Explain");

@@ -9,10 +9,11 @@ use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
 use ledger::event::Pin;
-use ledger::id::{HypothesisId, Slug};
+use ledger::id::{FindingId, HypothesisId, Slug};
 use ledger::view::drafts::Drafts;
 use ledger::view::overview::Overview;
 use ledger::view::steps::StepsView;
+use ledger::view::work::Work;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -40,6 +41,10 @@ pub struct OverviewData {
     #[serde(default)]
     pub(crate) alert_screen: Option<AlertScreen>,
     pub(crate) drafts: Drafts,
+    #[serde(default)]
+    pub(crate) work: Vec<Work>,
+    #[serde(default)]
+    pub(crate) verdicts: Vec<(FindingId, String)>,
 }
 
 /// `notes` limits the entries of the running note.
@@ -58,11 +63,12 @@ pub async fn load_overview_page(
     let pins = charts.cards.iter().map(|card| &card.links.pin);
     let mut alert = None;
     let mut alert_screen = None;
-    if let Ok(alerts) = backend.alerts() {
-        alert = alerts.describe_alert(&session, &slug, state).await.unwrap_or_default();
-        let screen =
-            super::alerts::draw_alert_screen(alerts, &session, &slug, state, alert.clone());
-        alert_screen = screen.await.unwrap_or_default();
+    if let Ok(alerts) = backend.alerts()
+        && let Ok(Some(report)) = alerts.report_alert(&session, &slug, state).await
+    {
+        alert = Some(report.view.clone());
+        let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, report);
+        alert_screen = Some(screen.await);
     }
     let view = OverviewData {
         alert,
@@ -70,6 +76,8 @@ pub async fn load_overview_page(
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
         drafts: ledger::view::drafts::draft_summary(state),
+        verdicts: ledger::view::note_feed::list_verdicts(state, notes),
+        work: ledger::view::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
         remarks: ledger::view::hypothesis_board::hypothesis_remarks(state),
         steps: draw_steps(backend.as_ref(), &session, &slug, state).await,

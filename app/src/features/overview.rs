@@ -1,6 +1,6 @@
 //! The dashboard of an incident.
 
-mod alert;
+pub(crate) mod alert;
 pub(crate) mod cards;
 mod decisions;
 pub(crate) mod dialogs;
@@ -9,3 +9,4 @@ pub(crate) mod first_screen;
 pub(crate) mod first_steps;
 pub(crate) mod page;
 pub(crate) mod summary;
+mod work;

@@ -4,10 +4,11 @@ use crate::features::actions::summary::{ActionButtons, ActionSummaries};
 use crate::features::findings::contradictions::ContradictionRows;
 use crate::features::hypotheses::summary::render_summaries;
 use crate::features::note::list::{ExpandButton, RunningNote};
-use crate::features::questions::list::QuestionList;
 use crate::features::steps::list::render_steps;
 use crate::features::timeline::strip::TimelineStrip;
 use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::Show;
@@ -18,6 +19,7 @@ use ledger::id::HypothesisId;
 use ledger::timeline::Category;
 use ledger::view::action_list::ActionSummary;
 use ledger::view::activity::Activity;
+use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
 use ledger::view::overview::Overview;
 use ledger::view::steps::StepsView;
 use ledger::view::timeline_list::StripEntry;
@@ -42,8 +44,8 @@ pub(super) fn TimelineCard(
         Some(view! {
             <section class="card overview-timeline" aria-label="Timeline">
                 <header class="card-header">
-                    <h2>"Timeline"</h2>
-                    <a class="link push" href=page.path("timeline")>"View all"</a>
+                    <h2 class="grow">"Timeline"</h2>
+                    {link_page(page, "timeline")}
                 </header>
                 <div class="card-body"><TimelineStrip entries/></div>
             </section>
@@ -51,8 +53,8 @@ pub(super) fn TimelineCard(
     }
 }
 
-/// The hypotheses beside the open items, each once there is one. Written steps need the full width,
-/// so they turn both into tabs of their card.
+/// The hypotheses beside the contradictions, each once there is one. Written steps need the full
+/// width, so they turn both into tabs of their card.
 #[component]
 pub(super) fn InvestigationCards(
     page: PageContext,
@@ -62,38 +64,31 @@ pub(super) fn InvestigationCards(
 ) -> impl IntoView {
     let rows = Memo::new(move |_| overview.read().hypotheses.clone());
     let hypotheses = move || render_summaries(rows.get(), &remarks.read());
-    let link = move || {
-        view! { <a class="link push" href=page.path("hypotheses")>"View all " {rows.read().len()}</a> }
-    };
+    let add_action = move || offer_action(page, rows.read().first()?);
     let chain = move || {
         let view = steps.get()?;
         let href = page.path(&format!("steps/{}", view.hypothesis.id));
-        Some(render_steps(view, view! { <a class="link" href=href>"Open"</a> }.into_any()))
+        let open = view! { <a class="link" href=href>"Open"</a> };
+        let links = (offer_action(page, &view.hypothesis), open).into_any();
+        Some(render_steps(view, links))
     };
+    let chips = Signal::from(Memo::new(move |_| overview.read().chips.clone()));
+    let conflicting = Signal::from(Memo::new(move |_| overview.read().contradictions.clone()));
+    let contradictions = move || view! { <ContradictionRows rows=conflicting chips/> }.into_any();
     let has_steps = Memo::new(move |_| steps.read().is_some());
-    let shows_open_items = Memo::new(move |_| {
-        let open = overview.read().questions.len() + overview.read().contradictions.len();
-        // As tabs they leave no card empty, so a team keeps them.
-        open > 0 || (has_steps.get() && !page.is_alone())
-    });
-    let has_only_contradictions = Memo::new(move |_| {
-        overview.with(|open| open.questions.is_empty() && !open.contradictions.is_empty())
-    });
     let has_hypotheses = Memo::new(move |_| !rows.read().is_empty());
+    let has_contradictions = Memo::new(move |_| !conflicting.read().is_empty());
     move || {
-        let mut panels = list_open_items(page, overview);
-        if has_only_contradictions.get() && !has_steps.get() {
-            // The first tab is the one that is open.
-            panels.reverse();
-        }
-        panels.retain(|_| shows_open_items.get());
         if has_steps.get() {
-            let own = [
+            let mut panels = vec![
                 TabPanel::new("steps", "How it happened", move || chain.into_any()),
                 TabPanel::new("hypotheses", "Hypotheses", move || hypotheses.into_any())
                     .count(Signal::derive(move || rows.read().len())),
             ];
-            panels.splice(..0, own);
+            if has_contradictions.get() {
+                let panel = TabPanel::new("contradictions", "Contradictions", contradictions);
+                panels.push(panel.count(Signal::derive(move || conflicting.read().len())));
+            }
             return view! {
                 <section class="card overview-steps" aria-label="Investigation">
                     <Tabs label="Investigation" param="open" panels/>
@@ -101,39 +96,45 @@ pub(super) fn InvestigationCards(
             }
             .into_any();
         }
-        let open_items = (!panels.is_empty()).then(|| {
-            view! {
-                <section class="card overview-open" aria-label="Open items">
-                    <Tabs label="Open items" param="open" panels/>
-                </section>
-            }
-        });
         let hypotheses = has_hypotheses.get().then(|| {
             view! {
                 <section class="card overview-hypotheses" aria-label="Hypotheses">
-                    <header class="card-header"><h2>"Hypotheses"</h2> {link}</header>
+                    <header class="card-header">
+                        <h2 class="grow">"Hypotheses"</h2>
+                        {add_action}
+                        {link_page(page, "hypotheses")}
+                    </header>
                     {hypotheses}
                 </section>
             }
         });
-        view! { {hypotheses} {open_items} }.into_any()
+        let contradictions = has_contradictions.get().then(|| {
+            view! {
+                <section class="card overview-contradictions" aria-label="Contradictions">
+                    <header class="card-header"><h2>"Contradictions"</h2></header>
+                    {contradictions()}
+                </section>
+            }
+        });
+        view! { {hypotheses} {contradictions} }.into_any()
     }
 }
 
-fn list_open_items(page: PageContext, overview: Memo<Overview>) -> Vec<TabPanel> {
-    let chips = Signal::from(Memo::new(move |_| overview.read().chips.clone()));
-    let questions = Signal::from(Memo::new(move |_| overview.read().questions.clone()));
-    let contradictions = Signal::from(Memo::new(move |_| overview.read().contradictions.clone()));
-    vec![
-        TabPanel::new("questions", "Open questions", move || {
-            view! { <QuestionList page rows=questions chips/> }.into_any()
-        })
-        .count(Signal::derive(move || questions.read().len())),
-        TabPanel::new("contradictions", "Contradictions", move || {
-            view! { <ContradictionRows rows=contradictions chips/> }.into_any()
-        })
-        .count(Signal::derive(move || contradictions.read().len())),
-    ]
+fn link_page(page: PageContext, path: &str) -> AnyView {
+    view! {
+        <a class="icon-button" href=page.path(path) aria-label="View all" title="View all">
+            {icon(Icon::Right)}
+        </a>
+    }
+    .into_any()
+}
+
+/// A root cause is followed by its fix.
+fn offer_action(page: PageContext, hypothesis: &HypothesisSummary) -> Option<AnyView> {
+    if hypothesis.status != HypothesisStatus::RootCause || !page.can_write() {
+        return None;
+    }
+    Some(dialog_button("Add action", "link", "new-action", &[("item", &hypothesis.id.to_string())]))
 }
 
 #[component]

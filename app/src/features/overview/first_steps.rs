@@ -61,7 +61,7 @@ fn list_steps(page: PageContext, setup: &SetupProgress) -> Vec<Step> {
         let team = Step {
             title: "Assign an owner to each stream",
             hint: "A stream is one data source, investigated by one person or agent.",
-            button: (!setup.has_team).then(|| ("Add people", page.path("people"))),
+            button: (!setup.has_team).then(|| ("Invite people", dialog_url("invite", &[]))),
         };
         steps.insert(1, team);
     }
@@ -78,16 +78,12 @@ fn list_steps(page: PageContext, setup: &SetupProgress) -> Vec<Step> {
 
 /// A coordinator who works alone runs a query; one with a team asks a question.
 fn investigation_step(page: PageContext, setup: &SetupProgress) -> Step {
-    let query = |button| Step {
-        title: "Run the first query",
-        hint: "Every result is saved as evidence.",
-        button: Some(button),
-    };
     if let Some(stream) = page.header.read().me.asks.first() {
-        return query(("Run a query", page.path(&format!("s/{stream}"))));
-    }
-    if setup.can_start_solo && setup.query_stream.is_some() {
-        return query(("Work solo", dialog_url("start-solo", &[])));
+        return Step {
+            title: "Run the first query",
+            hint: "Every result is saved as evidence.",
+            button: Some(("Run a query", page.path(&format!("s/{stream}")))),
+        };
     }
     Step {
         title: "Ask the first question",

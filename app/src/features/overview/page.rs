@@ -1,14 +1,19 @@
 //! The layout of the dashboard.
+//!
+//! The hypotheses come before the charts and the leads, whose height depends on the data, so that
+//! they are always on the first screen.
 
-use super::alert::{follow_alert, render_alert, render_map};
+use super::alert::{follow_alert, render_alert, render_leads, render_map};
 use super::cards::{InvestigationCards, NoteCard, TimelineCard};
 use super::decisions::render_decisions;
 use super::first_steps::FirstSteps;
 use super::summary::Summary;
+use super::work::render_work;
 use crate::api::overview::{Dashboard, OverviewData, load_overview_page, load_overview_steps};
 use crate::features::charts::cards::ChartRow;
 use crate::features::charts::refresh::keep_current;
-use crate::features::note::list::{is_expanded, note_limit};
+use crate::features::findings::conflicts::render_conflicts;
+use crate::features::note::list::{is_expanded, note_limit, provide_verdicts};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, live_view};
 use crate::ui::asof::fetched_time;
@@ -39,13 +44,18 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         chat_text,
         alert_screen,
         drafts,
+        work,
+        verdicts,
         ..
     } = data;
     provide_context(StoredValue::new(chart_statuses));
+    provide_verdicts(verdicts);
     let (query, live) = (use_query_map(), use_context::<Live>().unwrap_or_default());
     let overview = follow_overview(page, overview);
     let remarks =
         live_view(remarks, |incident| Some((incident.views.hypothesis_remarks)(&incident.state)));
+    let work =
+        live_view(work, |incident| Some((incident.views.work)(&incident.state, &incident.names)));
     let steps = RwSignal::new(steps);
     keep_current(steps, charts.seq, move |at| {
         let has_steps = live
@@ -67,6 +77,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         let map = alert.read().as_ref()?.map.clone();
         (!map.is_empty()).then(|| render_map(map))
     };
+    let leads = move || render_leads(page, alert.read().as_ref()?);
     let summary = Summary::new(page, summary, drafts, is_first_screen);
     let setup = Memo::new(move |_| {
         let setup = overview.read().setup.clone();
@@ -89,15 +100,21 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
             <div class="with-rail" class:note-expanded=is_note_expanded>
                 <div class="overview-main">
                     <FirstSteps page setup/>
-                    {move || alert.get().map(|alert| render_alert(page, alert))}
-                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart/></div>
-                    <TimelineCard page overview is_first_screen/>
+                    {render_conflicts()}
                     <div class="overview-investigation">
                         <InvestigationCards page overview remarks steps/>
                     </div>
+                    {move || alert.get().map(|alert| render_alert(page, alert))}
+                    {move || if is_first_screen.get() { leads() } else { None }}
+                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart/></div>
+                    <TimelineCard page overview is_first_screen/>
+                    {move || if is_first_screen.get() { None } else { leads() }}
                 </div>
-                {map}
-                <NoteCard page overview actions footer=summary.render_missing(chat_text)/>
+                <div class="overview-rail">
+                    {render_work(page, overview, work)}
+                    {map}
+                    <NoteCard page overview actions footer=summary.render_missing(chat_text)/>
+                </div>
             </div>
         </main>
     }
