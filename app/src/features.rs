@@ -32,3 +32,4 @@ pub(crate) mod streams;
 pub(crate) mod thread_dumps;
 pub(crate) mod timeline;
 pub(crate) mod traps;
+pub(crate) mod wall;

@@ -2,6 +2,7 @@
 
 pub(crate) mod account_menu;
 pub(crate) mod changes;
+pub(crate) mod claims;
 pub(crate) mod clock;
 mod commands;
 pub(crate) mod connection;
@@ -18,5 +19,4 @@ pub(crate) mod shortcuts;
 mod sidebar;
 pub(crate) mod site;
 pub(crate) mod site_page;
-pub(crate) mod wall;
 pub(crate) mod watch;

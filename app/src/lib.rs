@@ -24,7 +24,6 @@ mod views;
 pub use compat::root::*;
 
 use layout::shortcuts::GlobalHandlers;
-use layout::wall::WallDisplay;
 use leptos::prelude::*;
 use leptos_meta::provide_meta_context;
 use leptos_router::components::Router;
@@ -40,7 +39,6 @@ pub fn App() -> impl IntoView {
     provide_navigation_focus();
     provide_context(Live::new());
     provide_context(Overlays::default());
-    provide_context(WallDisplay::default());
     Toasts::provide();
     view! {
         <Router>

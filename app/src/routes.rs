@@ -114,6 +114,7 @@ pages! {
     Traps: path!("/i/:slug/traps") => traps::page::TrapsPage in reports, Tools Warn "Traps";
     People: path!("/i/:slug/people") => people::page::PeoplePage in site, Footer People "People";
     Brief: path!("/i/:slug/brief") => post_mortem::brief::BriefPageView in reports;
+    Wall: path!("/i/:slug/wall") => wall::page::WallPage in reports;
     Steps: path!("/i/:slug/steps/:hypothesis") => explanation::page::HypothesesPage in investigation;
     Stream: path!("/i/:slug/s/:stream") => streams::page::StreamPageView in investigation;
     Item: path!("/i/:slug/:id") => items::page::ItemPageView in investigation;
@@ -238,7 +239,7 @@ mod tests {
             ("analyses", "/i/x/timeline /i/x/leadership /i/x/queue-map /i/x/consumer-groups"),
             ("investigation", "/i/x/steps/H-1 /i/x/calculate"),
             ("analyses", "/i/x/changes /i/x/analyses/any"),
-            ("reports", "/i/x/post-mortem /i/x/brief /i/x/playbooks /i/x/traps"),
+            ("reports", "/i/x/post-mortem /i/x/brief /i/x/playbooks /i/x/traps /i/x/wall"),
             ("", "/i/x /missing"),
         ];
         let files = cases.iter().map(|(part, _)| (part.to_string(), vec![part.to_string()]));

@@ -67,8 +67,8 @@ test("arrow keys move through menus and tabs", async () => {
   await expectFocus("[href='?dialog=ask']");
   await press("Escape");
   await expectFocus("[aria-label=Add]:not([open]) summary");
-  await page.getByRole("tab", { name: "Open questions" }).press("ArrowRight");
-  await page.getByRole("tabpanel", { name: "Contradictions" }).waitFor();
+  await page.getByRole("tab", { name: "How it happened" }).press("ArrowRight");
+  await page.getByRole("tabpanel", { name: "Hypotheses" }).waitFor();
 });
 
 test("an ID previews on focus and opens the drawer", async () => {
@@ -86,8 +86,8 @@ test("the palette runs commands and finds pages and IDs", async () => {
   await dialog(page, "Ask a question").waitFor();
   await closeDialog();
   await runInPalette("wall display");
-  await page.locator(".sidebar").waitFor({ state: "hidden" });
-  await page.getByRole("button", { name: "Exit wall display" }).press("Enter");
+  await page.getByRole("link", { name: "Exit wall display" }).press("Enter");
+  await page.locator(".sidebar").waitFor();
   await runInPalette("hypotheses");
   await page.getByRole("heading", { name: "Hypotheses", level: 1 }).waitFor();
   await expectFocus("#main");
@@ -113,7 +113,6 @@ test("on a stream, e and f reach the query and the finding", async () => {
 });
 
 test("a menu command is confirmed, and the focus stays on the page", async () => {
-  await page.getByRole("tab", { name: "Open questions" }).press("Enter");
   const menu = page.locator(".menu-anchor", { hasText: "Assign to me" }).first();
   await menu.locator("summary").press("Enter");
   await menu.getByText("Assign to me").press("Enter");

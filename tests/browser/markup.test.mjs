@@ -93,7 +93,7 @@ async function listPages() {
   assert.equal(new Set([...ids].map((id) => id.split("-")[0])).size, 11, "every kind of item has a page");
   const encoded = encodeURIComponent(MARKUP);
   const pages = [
-    "hypotheses", "timeline", "leadership", "queue-map", "brief", "people", "playbooks", "thread-dumps", "calculate?e=E-1", "consumer-groups", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
+    "hypotheses", "timeline", "leadership", "queue-map", "brief", "wall", "people", "playbooks", "thread-dumps", "calculate?e=E-1", "consumer-groups", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
     "post-mortem", "post-mortem?profile=management", "post-mortem?profile=customer",
     `s/metrics?text=${encoded}&from=${encoded}`, `s/metrics?paste=${encoded}`, `timeline?at=${encoded}`, `leadership?topics=${encoded}`,
   ];

@@ -1,7 +1,6 @@
 //! The incident-wide commands, shared by the header's menus and the palette.
 
 use super::navigation::use_navigation;
-use super::wall::WallDisplay;
 use crate::api::incident::ShowKafkaViews;
 use crate::format::state_word;
 use crate::ui::menu::MenuItem;
@@ -14,7 +13,7 @@ pub(super) fn add_items() -> Vec<MenuItem> {
     vec![
         MenuItem::dialog("Ask a question", "ask", &[]),
         MenuItem::dialog("Add hypothesis", "new-hypothesis", &[]),
-        MenuItem::dialog("Add action", "log-action", &[]),
+        MenuItem::dialog("Add action", "new-action", &[]),
         MenuItem::dialog("Add timeline entry", "new-entry", &[]),
         MenuItem::dialog("Flag contradiction", "new-contradiction", &[]),
     ]
@@ -38,9 +37,8 @@ pub(super) fn status_items(page: PageContext) -> Vec<MenuItem> {
 }
 
 pub(super) fn incident_items(page: PageContext) -> Vec<MenuItem> {
-    let wall = WallDisplay::current();
     let mut items = vec![
-        MenuItem::action("Wall display", move || wall.switch(true)),
+        MenuItem::link("Wall display", page.path("wall")),
         MenuItem::dialog("Incident details", "incident-details", &[]),
         MenuItem::link("Handover brief", page.path("brief")),
     ];

@@ -8,13 +8,12 @@ use super::overlays::{InitialDialog, OverlayHost};
 use super::preview::ItemPreview;
 use super::sidebar::IncidentSidebar;
 use super::site::page_error;
-use super::wall::WallDisplay;
 use crate::live::{Live, live_view, live_view_of};
 use crate::ui::asof::fetched_time;
 use crate::ui::cautions::PageCautions;
 use crate::ui::form::CommandSeed;
 use crate::ui::page::{PageContext, use_slug, use_url};
-use crate::ui::reactive::{effect, resource};
+use crate::ui::reactive::{Loaded, effect, resource};
 use crate::ui::time::{Clock, LocalZone, WallClock, provide_clock};
 use api::error::ApiError;
 use api::records::{Frame, Page};
@@ -48,6 +47,9 @@ struct LoadedPage {
     body: Box<dyn FnOnce(PageContext) -> AnyView + Send>,
 }
 
+/// Draws what surrounds a page.
+type Shell = fn(LoadedPage, Navigation, InitialDialog) -> AnyView;
+
 type PageLoader = Box<dyn Fn() -> BoxFuture<'static, Result<LoadedPage, ApiError>> + Send + Sync>;
 
 /// Renders `page` once it has loaded. `body` renders its `<main>`.
@@ -76,8 +78,28 @@ pub(crate) fn in_titled_frame<V: Clone + Send + Sync + 'static>(
     tab: impl Fn(&V) -> Tab + Send + Sync + 'static,
     body: impl Fn(PageContext, V) -> AnyView + Clone + Send + Sync + 'static,
 ) -> AnyView {
+    render_when_loaded(create_loader(page, tab, body), render)
+}
+
+/// Like [`in_frame`], without the sidebar, header and overlays.
+pub(crate) fn in_bare_frame<V: Clone + Send + Sync + 'static>(
+    page: Loaded<Result<Page<V>, ApiError>>,
+    body: fn(PageContext, V) -> AnyView,
+) -> AnyView {
+    render_when_loaded(create_loader(page, |_| Tab::Other(String::new()), body), render_bare)
+}
+
+fn create_loader<V: Clone + Send + Sync + 'static>(
+    page: impl IntoFuture<Output = Result<Page<V>, ApiError>, IntoFuture: Send>
+    + Copy
+    + Send
+    + Sync
+    + 'static,
+    tab: impl Fn(&V) -> Tab + Send + Sync + 'static,
+    body: impl Fn(PageContext, V) -> AnyView + Clone + Send + Sync + 'static,
+) -> PageLoader {
     let tab = std::sync::Arc::new(tab);
-    render_when_loaded(Box::new(move || {
+    Box::new(move || {
         let (tab, body) = (tab.clone(), body.clone());
         async move {
             let Page { frame, view } = page.await?;
@@ -88,10 +110,10 @@ pub(crate) fn in_titled_frame<V: Clone + Send + Sync + 'static>(
             })
         }
         .boxed()
-    }))
+    })
 }
 
-fn render_when_loaded(load: PageLoader) -> AnyView {
+fn render_when_loaded(load: PageLoader, shell: Shell) -> AnyView {
     let (slug, query, url) = (use_slug(), use_query_map(), use_url());
     let navigation =
         resource(move || slug.get(), move |slug| load_navigation(slug, fetched_time(query)));
@@ -106,7 +128,7 @@ fn render_when_loaded(load: PageLoader) -> AnyView {
             match (page.await, navigation.await) {
                 (Ok(page), navigation) => {
                     let dialog = dialog.await;
-                    render_once(move || render(page, navigation.unwrap_or_default(), dialog))
+                    render_once(move || shell(page, navigation.unwrap_or_default(), dialog))
                 }
                 (Err(error), _) => page_error(error).into_any(),
             }
@@ -131,19 +153,11 @@ fn render(loaded: LoadedPage, navigation: Navigation, dialog: InitialDialog) -> 
     // The overview is rendered from its own data alone, so it opens quickly however long the incident.
     let needs_state = tab != Tab::WarRoom || frame.as_of.is_some();
     let page = provide_page(frame, needs_state);
-    let analyses = navigation.analyses.clone();
-    let navigation = live_view(navigation, move |incident| {
-        Some(
-            (incident.views.navigation)(&incident.state, &incident.names)
-                .with_analyses(analyses.clone()),
-        )
-    });
-    provide_context(navigation);
-    PageCautions::provide(Memo::new(move |_| navigation.read().cautions.clone()));
+    provide_navigation(navigation);
+    follow_wall_parameter(page);
     let past = use_context::<Live>().unwrap_or_default().past;
-    let wall = WallDisplay::current();
     view! {
-        <div class="shell" class:past=move || past.is_on() class:wall=move || wall.is_on()>
+        <div class="shell" class:past=move || past.is_on()>
             <IncidentSidebar page/>
             <div class="workspace">
                 <IncidentHeader page tab/>
@@ -156,6 +170,34 @@ fn render(loaded: LoadedPage, navigation: Navigation, dialog: InitialDialog) -> 
         </div>
     }
     .into_any()
+}
+
+fn render_bare(loaded: LoadedPage, navigation: Navigation, _: InitialDialog) -> AnyView {
+    let page = provide_page(loaded.frame, true);
+    provide_navigation(navigation);
+    (loaded.body)(page)
+}
+
+/// `?wall` on any page leads to the wall display.
+fn follow_wall_parameter(page: PageContext) {
+    let query = use_query_map();
+    effect(move |_| {
+        if query.read().get_str("wall").is_some() {
+            let _ = location().replace(&page.path("wall"));
+        }
+    });
+}
+
+fn provide_navigation(navigation: Navigation) {
+    let analyses = navigation.analyses.clone();
+    let navigation = live_view(navigation, move |incident| {
+        Some(
+            (incident.views.navigation)(&incident.state, &incident.names)
+                .with_analyses(analyses.clone()),
+        )
+    });
+    provide_context(navigation);
+    PageCautions::provide(Memo::new(move |_| navigation.read().cautions.clone()));
 }
 
 fn provide_page(frame: Frame, needs_state: bool) -> PageContext {

@@ -1,7 +1,6 @@
 //! Keyboard shortcuts. A page declares its own with `data-key` on a field, link or button.
 
 use super::overlays::follow_links;
-use super::wall::WallDisplay;
 use crate::glue::{keep_focus, storage};
 use crate::live::{Live, Move};
 use crate::ui::dialog::{Overlays, dialog_url};
@@ -29,7 +28,8 @@ const SHORTCUTS: &[(&str, &str)] = &[
     ("i", "New incident, in the incident list"),
     ("b", "View an earlier time"),
     ("[ ]", "Previous or next event"),
-    ("Ctrl+Enter", "Submit the form or run the query"),
+    ("Enter", "Run the query; Shift+Enter starts a new line"),
+    ("Ctrl+Enter", "Submit any form"),
     ("Esc", "Leave a field, close, or return to live"),
     ("← → + − 0", "In a chart: move, zoom, reset"),
     ("Enter", "In a chart: add the point to the timeline"),
@@ -39,12 +39,8 @@ const SHORTCUTS: &[(&str, &str)] = &[
 /// Installs the application's keyboard and click handlers.
 #[component]
 pub fn GlobalHandlers() -> impl IntoView {
-    let shortcuts = Shortcuts {
-        live: use_context().unwrap_or_default(),
-        overlays: Overlays::current(),
-        wall: WallDisplay::current(),
-    };
-    shortcuts.wall.follow_browser();
+    let shortcuts =
+        Shortcuts { live: use_context().unwrap_or_default(), overlays: Overlays::current() };
     follow_links();
     effect(move |_| {
         keep_focus();
@@ -63,7 +59,6 @@ pub fn GlobalHandlers() -> impl IntoView {
 struct Shortcuts {
     live: Live,
     overlays: Overlays,
-    wall: WallDisplay,
 }
 
 impl Shortcuts {
@@ -81,10 +76,7 @@ impl Shortcuts {
                 None
             }
             ("Escape", Some(field)) => field.dyn_ref::<HtmlElement>()?.blur().ok(),
-            ("Escape", None) => {
-                self.wall.switch(false);
-                self.travel(Move::Now)
-            }
+            ("Escape", None) => self.travel(Move::Now),
             (key, None) if are_single_keys_on() => {
                 activate_element(key).or_else(|| self.handle_single_key(key))
             }

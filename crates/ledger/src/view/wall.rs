@@ -1,0 +1,188 @@
+//! The wall display. It is the same for every viewer, and all its texts are plain.
+//!
+//! A text that is too long to read across a room ends in an ellipsis. Actions are never shortened.
+
+use crate::actor::Names;
+use crate::id::AnyId;
+use crate::rules::list_support_conflicts;
+use crate::stale::{check_action, check_summary};
+use crate::state::{AuthoredText, State};
+use crate::text::one_line;
+use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
+use crate::view::inbox::{Message, find_newest_decision};
+use crate::view::steps::{StepRow, explanation_with_steps, list_steps};
+use crate::view::work::{Task, Work, list_work};
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+
+/// About four lines of half the screen.
+const MAX_STATEMENT_CHARS: usize = 240;
+/// About two lines, for a step or a question.
+const MAX_LINE_CHARS: usize = 130;
+/// As many as fit beside the chart.
+const MAX_HYPOTHESES: usize = 4;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Wall {
+    pub impact: Option<Statement>,
+    /// The incident's description stands in until there is a status.
+    pub status: Option<Statement>,
+    /// The root cause, or the leading hypothesis.
+    pub explanation: Option<Explanation>,
+    /// The first of the other hypotheses. Written steps take their place.
+    pub hypotheses: Vec<HypothesisSummary>,
+    /// How many hypotheses that list leaves out.
+    pub more_hypotheses: usize,
+    /// A sentence for each dismissed hypothesis that findings support.
+    pub conflicts: Vec<String>,
+    pub decision: Option<Message>,
+    pub work: Vec<WorkLine>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Statement {
+    pub heading: String,
+    pub text: String,
+    pub at: Option<Micros>,
+    /// Why it may no longer be true.
+    pub stale: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Explanation {
+    pub hypothesis: HypothesisSummary,
+    /// Only written ones.
+    pub steps: Vec<WallStep>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct WallStep {
+    pub label: String,
+    pub text: String,
+    /// Why it is not established.
+    pub doubt: Option<String>,
+}
+
+/// An action, or the oldest open question of somebody who has no action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct WorkLine {
+    pub name: String,
+    pub text: String,
+    /// Its progress, and how many questions are not shown; may be empty.
+    pub remark: String,
+    /// Why the basis of an action no longer holds.
+    pub stale: Option<String>,
+}
+
+pub fn build_wall(state: &State, names: &Names) -> Wall {
+    let stale = check_summary(state);
+    let mut hypotheses = hypothesis_summaries(state);
+    let explanation = take_explanation(state, &mut hypotheses);
+    if explanation.as_ref().is_some_and(|explanation| !explanation.steps.is_empty()) {
+        hypotheses.clear();
+    }
+    let more_hypotheses = hypotheses.len().saturating_sub(MAX_HYPOTHESES);
+    hypotheses.truncate(MAX_HYPOTHESES);
+    let status = state.stand.last().map(|status| quote("Status", status, stale.status));
+    let conflicts = list_support_conflicts(state);
+    Wall {
+        impact: state.impact.last().map(|impact| quote("Impact", impact, stale.impact)),
+        status: status.or_else(|| quote_description(state)),
+        explanation,
+        hypotheses,
+        more_hypotheses,
+        conflicts: conflicts.iter().map(|conflict| conflict.describe()).collect(),
+        decision: find_newest_decision(state, names),
+        work: list_work(state, names).iter().flat_map(|work| list_lines(state, work)).collect(),
+    }
+}
+
+fn quote(heading: &str, written: &AuthoredText, stale: Option<String>) -> Statement {
+    let text = one_line(trim_citations(&written.text), MAX_STATEMENT_CHARS);
+    Statement { heading: heading.to_owned(), text, at: Some(written.stamp.at), stale }
+}
+
+/// Drops the IDs that follow the last sentence, since nobody can open them on a wall.
+fn trim_citations(text: &str) -> &str {
+    match text.rsplit_once(". ") {
+        Some((_, end)) if end.split_whitespace().all(|word| word.parse::<AnyId>().is_ok()) => {
+            text.strip_suffix(end).unwrap_or(text)
+        }
+        _ => text,
+    }
+}
+
+fn quote_description(state: &State) -> Option<Statement> {
+    let text = one_line(&state.incident.as_ref()?.description, MAX_STATEMENT_CHARS);
+    if text.is_empty() {
+        return None;
+    }
+    Some(Statement { heading: "Description".to_owned(), text, at: None, stale: None })
+}
+
+/// Like the overview, this prefers the explanation that has written steps.
+fn take_explanation(state: &State, hypotheses: &mut Vec<HypothesisSummary>) -> Option<Explanation> {
+    let Some(id) = explanation_with_steps(state) else {
+        let position = hypotheses.iter().position(|summary| summary.status.is_best())?;
+        return Some(Explanation { hypothesis: hypotheses.remove(position), steps: Vec::new() });
+    };
+    let steps = list_steps(state, state.hypotheses.get(&id)?).iter().map(describe_step).collect();
+    let position = hypotheses.iter().position(|summary| summary.id == id)?;
+    Some(Explanation { hypothesis: hypotheses.remove(position), steps })
+}
+
+fn describe_step(step: &StepRow) -> WallStep {
+    let doubt = if step.is_flagged {
+        Some("Depends on a retracted claim")
+    } else if step.is_inferred {
+        Some("Inferred")
+    } else if step.evidence.is_empty() {
+        Some("No evidence yet")
+    } else {
+        None
+    };
+    WallStep {
+        label: step.label.clone(),
+        text: one_line(&step.text.0, MAX_LINE_CHARS),
+        doubt: doubt.map(str::to_owned),
+    }
+}
+
+fn list_lines(state: &State, work: &Work) -> Vec<WorkLine> {
+    let mut lines = Vec::new();
+    let mut more_questions = 0;
+    for Task { id, text, is_taken, .. } in &work.tasks {
+        let name = work.name.clone();
+        match *id {
+            AnyId::ActionId(id) => lines.push(WorkLine {
+                name,
+                text: text.clone(),
+                remark: if *is_taken { "(in progress)" } else { "(not started)" }.to_owned(),
+                stale: state.actions.get(&id).and_then(|action| check_action(state, action)),
+            }),
+            AnyId::QuestionId(id) if lines.is_empty() => {
+                let source = state.questions.get(&id).map_or(text, |question| &question.text);
+                let text = word_as_question(one_line(source, MAX_LINE_CHARS));
+                lines.push(WorkLine { name, text, remark: String::new(), stale: None });
+            }
+            _ => more_questions += 1,
+        }
+    }
+    if more_questions > 0
+        && let Some(last) = lines.last_mut()
+    {
+        let noun = if more_questions == 1 { "question" } else { "questions" };
+        last.remark = format!("{} +{more_questions} {noun}", last.remark).trim_start().to_owned();
+    }
+    lines
+}
+
+/// A test may be worded as a statement, which must not be mistaken for an observation.
+fn word_as_question(text: String) -> String {
+    if text.contains('?') { text } else { format!("To check: {text}") }
+}
