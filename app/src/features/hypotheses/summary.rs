@@ -6,7 +6,6 @@ use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use ledger::id::HypothesisId;
-use ledger::text::abridge;
 use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
 use leptos::prelude::*;
 
@@ -45,7 +44,7 @@ fn render_row(
     remark: Option<String>,
 ) -> AnyView {
     if !row.status.is_best() {
-        let title = abridge(&row.title, MAX_OTHER_TITLE_CHARS);
+        let title = if row.status.is_eliminated() { cut_title(&row.title) } else { row.title };
         let label = match remark.filter(|_| row.status != HypothesisStatus::Contradicted) {
             Some(role) => status(Tone::Neutral, Icon::Ring, &role),
             None => status_label(row.status),
@@ -73,6 +72,15 @@ fn render_row(
         </li>
     }
     .into_any()
+}
+
+/// Ends at a word. [`ledger::text::one_line`] would add the Markdown parser to the overview.
+fn cut_title(title: &str) -> String {
+    let Some((end, _)) = title.char_indices().nth(MAX_OTHER_TITLE_CHARS) else {
+        return title.to_owned();
+    };
+    let (start, _) = title.split_at(end);
+    format!("{}…", start.rsplit_once(' ').map_or(start, |(words, _)| words))
 }
 
 pub(crate) fn status_label(value: HypothesisStatus) -> AnyView {
