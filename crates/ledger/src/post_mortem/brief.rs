@@ -13,6 +13,7 @@ use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     HypothesisState, explanations, state_of, supporting_findings, supporting_results,
 };
+use crate::stale::check_summary;
 use crate::state::{Contradiction, Incident, Question, State};
 use crate::text::escape_markdown;
 use crate::view::action_list::{action_summaries, describe_status};
@@ -37,11 +38,14 @@ pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
     );
     facts.extend(state.update_due.map(|due| ("Next update".to_owned(), format_time(due))));
     let next_step = Vec::from_iter(state.attribute(None, Attribute::NextStep).map(prose));
+    let stale = check_summary(state);
+    let impact = add_warning(stale.impact, prose_blocks(state.impact.last()));
+    let status = add_warning(stale.status, prose_blocks(state.stand.last()));
     let sections = vec![
         section("description", "Description", describe_incident(state, incident)),
-        section("impact", "Impact", prose_blocks(state.impact.last())),
-        section("stand", "Current status", prose_blocks(state.stand.last())),
-        section("next-step", "Next step", next_step),
+        section("impact", "Impact", impact),
+        section("stand", "Current status", status),
+        section("next-step", "Next step", add_warning(stale.next_step, next_step)),
         section("live", "Hypotheses", list_hypotheses(state)),
         section("findings", "Key findings", list_key_findings(state)),
         section("charts", "Charts", list_key_charts(state)),
@@ -55,6 +59,11 @@ pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
         section("streams", "Streams", list_streams(state, names)),
     ];
     Some(add_cautions(Document::new(state, incident.title.clone(), facts, sections), state, names))
+}
+
+fn add_warning(warning: Option<String>, text: Vec<Block>) -> Vec<Block> {
+    let warning = warning.map(|warning| prose(format!("**Out of date:** {warning}")));
+    warning.into_iter().chain(text).collect()
 }
 
 /// Prefilled values for the form that ends a pass.

@@ -5,7 +5,7 @@ use crate::steps::investigated;
 use ledger::command::{ActionCommand, Command, NewRefuter};
 use ledger::event::{Attribute, Observed};
 use ledger::id::{ActionId, FindingId, HypothesisId, QuestionId};
-use ledger::post_mortem::{Lint, lint};
+use ledger::post_mortem::{Lint, brief, lint};
 use ledger::stale::{StaleSummary, check_action, check_summary};
 use ledger::steps::{Step, StepRole};
 use ledger::view::chat::chat_copy;
@@ -87,6 +87,8 @@ fn a_status_whose_hypothesis_is_ruled_out_says_so_until_its_new_draft_is_accepte
     let chat = copy_for_chat(&fixture);
     assert!(chat.contains(&format!("Out of date. {RULED_OUT}")), "{chat}");
     assert!(!chat.contains("Leading"), "{chat}");
+    let brief = format!("{:?}", brief(&fixture.state));
+    assert!(brief.contains("**Out of date:** H-1"), "{brief}");
     assert_eq!(
         accept_status(&mut fixture),
         "H-1 was ruled out: “Release 4.2 of the indexer fills the disk”. \
