@@ -71,6 +71,25 @@ test("the coordinator approves and assigns at once, and the assignee takes the a
   await assert.rejects(send(ada, "assign-action", { action: "A-1", assignee: "" }), /409/);
 });
 
+test("an approval changes the assignee only if the approver changed that field", async () => {
+  const { api, send, benId, readPage } = await openIncident("Taken meanwhile");
+  const read = async (id) => {
+    const { status, assignee } = await api.call(`/items/${id}`);
+    return [status, assignee ?? null];
+  };
+  for (const action of ["A-1", "A-2"]) {
+    await api.call("/actions", { text: `Restart node ${action.slice(2)}` });
+    await send(ben, "assign-action", { action, assignee: benId });
+  }
+  await send(ada, "review-action", { action: "A-1", approve: "true", shown_assignee: "", assignee: "" });
+  assert.deepEqual(await read("A-1"), ["approved", "Ben"]);
+
+  const dialog = await readPage(ada, "?dialog=decide-action&item=A-2");
+  assert.ok(dialog.match(/<input[^>]*name="shown_assignee"[^>]*>/)[0].includes(`value="${benId}"`));
+  await send(ada, "review-action", { action: "A-2", approve: "true", shown_assignee: benId, assignee: "" });
+  assert.deepEqual(await read("A-2"), ["approved", null]);
+});
+
 test("a contributor takes only what nobody has, and hands on only what is theirs", async () => {
   const { api, connect, send, adaId } = await openIncident("Taken");
   const assignAsBen = async (assignee) => (await connect(tokens.Ben).send("/items/A-1", { assignee })).status;

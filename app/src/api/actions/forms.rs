@@ -86,13 +86,14 @@ pub async fn add_action(
     };
     let proposal = Command::Action(ActionCommand::Propose { text, how, effect });
     let batch = Batch::creating(proposal, move |item| match item {
-        AnyId::ActionId(action) if is_approved => approve_for(action, String::new(), &assignee),
+        AnyId::ActionId(action) if is_approved => approve_for(action, String::new(), &assignee, ""),
         _ => vec![Command::set_attribute(Some(item), Attribute::Assignee, assignee.clone())],
     });
     execute(slug, command_id, batch).await
 }
 
-/// Approves an action and gives it to `assignee`, who may be nobody, or declines it.
+/// Approves or declines an action. An approval also gives it to `assignee`, who may be nobody, if
+/// that differs from `shown_assignee`, with which the dialog opened.
 #[server(prefix = "/rpc", endpoint = "review-action")]
 pub async fn review_action(
     slug: Slug,
@@ -101,9 +102,10 @@ pub async fn review_action(
     approve: bool,
     #[server(default)] why: String,
     #[server(default)] assignee: String,
+    #[server(default)] shown_assignee: String,
 ) -> Result<CommandResult, ApiError> {
     let commands = if approve {
-        approve_for(action, why, &assignee)
+        approve_for(action, why, &assignee, &shown_assignee)
     } else {
         vec![Command::Action(ActionCommand::Decide { action, approve, why })]
     };
@@ -143,12 +145,15 @@ pub async fn choose_chart(
     choose_metric(slug, command_id, action, metric, stream, direction, before, settle, after).await
 }
 
+/// Leaves the assignee alone if it equals the one `shown` at first, since someone
+/// may have taken the action after the dialog opened.
 #[cfg(feature = "ssr")]
-fn approve_for(action: ActionId, why: String, assignee: &str) -> Vec<Command> {
-    vec![
-        Command::Action(ActionCommand::Decide { action, approve: true, why }),
-        Command::set_attribute(Some(action.into()), Attribute::Assignee, assignee),
-    ]
+fn approve_for(action: ActionId, why: String, assignee: &str, shown: &str) -> Vec<Command> {
+    let mut commands = vec![Command::Action(ActionCommand::Decide { action, approve: true, why })];
+    if assignee != shown {
+        commands.push(Command::set_attribute(Some(action.into()), Attribute::Assignee, assignee));
+    }
+    commands
 }
 
 #[cfg(feature = "ssr")]

@@ -74,11 +74,12 @@ fn review(request: &DialogRequest<'_>, proposal: &Action) -> Dialog {
     let decisions = options(&[("true", "Approve"), ("false", "Decline")]);
     let value = request.param("approve").unwrap_or_default().to_owned();
     let current = request.state.assignee(id).map(|assignment| assignment.person);
+    let shown = current.clone().map(|person| person.0).unwrap_or_default();
     let assignee = render_assignee_field(request, current);
     let action = Submission::to::<ReviewAction>();
     let form = view! {
         <DialogForm action name=format!("decide-{id}") submit="Save decision">
-            {hidden("action", id)} {description}
+            {hidden("action", id)} {hidden("shown_assignee", shown)} {description}
             {(!command.is_empty()).then(|| view! { <pre class="code">{command}</pre> })}
             <RadioGroup name="approve" label="Decision" options=decisions value/>
             <div class="action-assignee">{assignee}</div>
