@@ -62,6 +62,15 @@ test("the first person in an incident that a webhook opened takes over with a qu
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
 });
 
+test("someone who took over and ended solo mode can start it again", async () => {
+  const slug = await openFromAlert();
+  await room.ben.run(slug, query);
+  await room.ben.send("end-solo", { slug, streams_to: "" });
+  assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: false, metrics: null, other: null });
+  await room.ben.run(slug, query);
+  assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ben, other: null });
+});
+
 test("a more severe alert raises the severity after a query took over", async () => {
   const group = buildGroup("Worsening", { labels: { severity: "warning" } });
   const slug = await room.notify(group);
@@ -76,7 +85,13 @@ test("a more severe alert raises the severity after a query took over", async ()
 });
 
 test("a coordinator who has written or invited keeps coordination", async () => {
-  for (const [endpoint, fields] of [["write-impact", { text: "Mail is late." }], ["join-link", { role: "investigator", hours: "1" }]]) {
+  const writes = {
+    "write-impact": { text: "Mail is late." },
+    "add-paste": { stream: "other", title: "A log", text: "The queue is full." },
+    "add-moment": { at: "2024-03-01 09:30", precision: "minute", text: "A customer called." },
+    "join-link": { role: "investigator", hours: "1" },
+  };
+  for (const [endpoint, fields] of Object.entries(writes)) {
     const slug = await openFromAlert();
     await room.ada.send(endpoint, { slug, ...fields });
     await room.ben.run(slug, query);

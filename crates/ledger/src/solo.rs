@@ -15,15 +15,17 @@
 use crate::actor::{Actor, ActorKind, AuthMethod};
 use crate::command::Command;
 use crate::event::{Attribute, Event, Role};
-use crate::id::{ActorId, StreamKey};
+use crate::id::{ActorId, AnyId, StreamKey};
 use crate::may::{Act, may};
 use crate::rules::can_start_solo;
-use crate::state::{LifecycleChange, Stamp, State, Stream};
+use crate::state::{LifecycleChange, Moment, Stamp, State, Stream};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 /// The label of an incident that Alertmanager's webhook opened. Its value identifies the alerts.
 pub const WEBHOOK_LABEL: &str = "alertmanager_group";
+/// The key of the stream in which the webhook keeps each notification.
+const WEBHOOK_STREAM: &str = "alertmanager-alerts";
 
 /// What a query changes besides the stream's owner.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -131,7 +133,8 @@ fn is_automatic(change: &LifecycleChange) -> bool {
 }
 
 /// Whether a webhook opened the incident with this account's token, and the account has done
-/// nothing that only a person does. Files and timeline entries do not count, since alerts add them.
+/// nothing that only a person does. Files in the webhook's stream and timeline entries that cite
+/// them do not count, since alerts add them. Nor does a new title, whose author the state lacks.
 pub fn is_idle_opener(state: &State, account: &ActorId) -> bool {
     let is_opener = state.incident.as_ref().is_some_and(|incident| {
         incident.opened.by == *account && incident.labels.contains_key(WEBHOOK_LABEL)
@@ -149,7 +152,9 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
         .map(|(_, value)| &value.stamp);
     let changes = state.lifecycle.iter().filter(|entry| !is_automatic(&entry.change));
     let decisions = state.actions.values().filter_map(|action| action.decided.as_ref());
-    let runs = state.evidence.values().filter(|record| record.run().is_some());
+    let evidence = (state.evidence.values())
+        .filter(|record| record.run().is_some() || record.stream.0 != WEBHOOK_STREAM);
+    let entries = state.moments.values().filter(move |entry| !cites_notification(state, entry));
     attributes
         .chain(changes.map(|entry| &entry.stamp))
         .chain(state.impact.iter().chain(&state.stand).map(|text| &text.stamp))
@@ -161,7 +166,15 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
         .chain(state.paragraphs.values().map(|paragraph| &paragraph.written))
         .chain(state.comments.values().flatten().map(|comment| &comment.stamp))
         .chain(state.passes.iter().map(|pass| &pass.started))
-        .chain(runs.map(|record| &record.recorded))
+        .chain(evidence.map(|record| &record.recorded))
+        .chain(entries.map(|entry| &entry.recorded))
+}
+
+fn cites_notification(state: &State, entry: &Moment) -> bool {
+    entry.cites.iter().any(|cite| {
+        let AnyId::EvidenceId(id) = cite.id else { return false };
+        state.evidence.get(&id).is_some_and(|record| record.stream.0 == WEBHOOK_STREAM)
+    })
 }
 
 /// The query that started solo mode, for as long as that can be undone: until a finding or a

@@ -2,12 +2,15 @@
 
 use crate::event::Role;
 use crate::id::ActorId;
+use crate::solo::is_idle_opener;
 use crate::state::{State, Stream};
 
-/// Whether the coordinator has no investigator to run queries for them.
+/// Whether the coordinator has no investigator to run queries for them. An account is none if
+/// only a webhook has used it.
 pub fn can_start_solo(state: &State) -> bool {
     state.incident.as_ref().is_some_and(|incident| !incident.solo)
-        && state.members.values().all(|member| member.role != Role::Investigator)
+        && (state.members.iter())
+            .all(|(id, member)| member.role != Role::Investigator || is_idle_opener(state, id))
 }
 
 /// Lists the streams that `successor` could no longer query as coordinator.
