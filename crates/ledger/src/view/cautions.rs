@@ -3,7 +3,7 @@
 use crate::actor::Names;
 use crate::id::{ActionId, AnyId};
 use crate::retraction_impact::RetractionImpact;
-use crate::stale::check_action;
+use crate::stale::check_pending_action;
 use crate::state::State;
 use crate::view::action_list::pending_actions;
 use crate::view::work::PendingAction;
@@ -50,7 +50,7 @@ impl Cautions {
             shown.filter_map(|id| Some((id, impact.for_item(id)?.describe()))).collect();
         for action in pending_actions(state) {
             // This warning also covers a hypothesis that was ruled out.
-            if let Some(warning) = check_action(state, action) {
+            if let Some(warning) = check_pending_action(state, &impact, action) {
                 cautions.flagged.retain(|(item, _)| *item != action.id.into());
                 cautions.flagged.push((action.id.into(), warning));
             }
