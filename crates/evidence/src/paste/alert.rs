@@ -1,6 +1,7 @@
 //! Alertmanager JSON: a webhook payload, the response of `/api/v2/alerts`, or a single alert.
 
 use super::{Context, DEFAULT_POINTS, Pasted, Translation, translate_url};
+use crate::display::shorten;
 use crate::query::{Ask, Query};
 use crate::time::{Micros, Window, default_step, parse_timestamp};
 use serde_json::Value;
@@ -8,6 +9,8 @@ use url::Url;
 
 /// How long before its onset the query of an alert begins, in seconds.
 const LEAD_SECS: i64 = 3_600;
+/// An incident's title may have 200 characters. The rest is for the ellipsis and the number of alerts.
+const MAX_TITLE_CHARS: usize = 180;
 /// Completes the relative URL that a ruler without an external URL sends. It matches no source.
 const UNKNOWN_BASE: &str = "http://generator.invalid/";
 
@@ -141,7 +144,7 @@ fn build_title(json: &Value, first: &Value, labels: &[(String, String)], count: 
         .or_else(name)
         .or_else(|| text(first, "/labels/alertname"))
         .unwrap_or_else(|| "Alert without a name".to_owned());
-    let title: String = title.chars().take(200).collect();
+    let title = shorten(&title, MAX_TITLE_CHARS);
     if count > 1 { format!("{title} ({count} alerts)") } else { title }
 }
 
