@@ -34,7 +34,7 @@ test("consumer groups", async (t) => {
   await t.test("kafka_exporter gives lag, empty groups, missing commits and negative lag", async () => {
     const form = await openQuery(page, iso(AT), iso(AT + 120));
     await form.getByRole("button", { name: "Run query" }).click();
-    await page.waitForURL(/of=E-2/);
+    await page.waitForURL(/of=E-3/);
     await page.locator(".chart-host svg").waitFor();
     for (const group of ["billing", "nightly-export", "profile-sync"]) assert.equal(Number((await cells(group))[3]), sumOf(group));
     assert.deepEqual(await cells("edge"), ["edge", "no value", "4", "7", "7", "1", "2"]);
@@ -44,16 +44,16 @@ test("consumer groups", async (t) => {
 
   await t.test("a time without samples does not show older data", async () => {
     await ada.send("query-consumer-groups", { slug, stream: "prometheus", from: iso(AT), to: iso(AT + 3600) });
-    await ada.answered(slug, "E-4");
+    await ada.answered(slug, "E-6");
     const { view } = await (await ada.get(`/rpc/consumer-groups?slug=${slug}`)).json();
-    assert.deepEqual([view.snapshot, view.warnings], [null, ["E-4 has no consumer group data for 1 Mar 2024 11:00:00 UTC."]]);
+    assert.deepEqual([view.snapshot, view.warnings], [null, ["E-6 has no consumer group data for 1 Mar 2024 11:00:00 UTC."]]);
   });
 
   await t.test("CLI output gives partitions per member, and its chart can be pinned", async () => {
     await page.getByRole("link", { name: "Import CLI output" }).click();
     await dialog(page).getByLabel("Output of").fill(await readFile(`${RECORDING}/cli/groups-convoy-members.txt`, "utf8"));
     await dialog(page).getByRole("button", { name: "Import" }).click();
-    await page.waitForURL(/of=E-5/);
+    await page.waitForURL(/of=E-7/);
     await hydrated(page);
     await page.getByText("Lag is not shown.").waitFor();
     await chooseFromMenu(page, "Chart options for Partitions per member, highest", "Pin to overview");

@@ -66,7 +66,10 @@ fn form(data: RwSignal<ConsumerGroupsPage>) -> AnyView {
         ),
         select_field("group", "Group", groups, select_part(data, |data| data.params.group.clone())),
     ];
-    let summary = select_part(data, |data| format!("{}: change evidence or group", data.params.of));
+    let summary = select_part(data, |data| match data.params.group.as_str() {
+        "" => format!("Data from {}", data.params.of),
+        group => format!("Group {group}, from {}", data.params.of),
+    });
     selection_form(summary, false, fields.into_any())
 }
 
@@ -76,7 +79,7 @@ fn suggest_finding(snapshot: &GroupsSnapshot) -> AnyView {
 
 fn empty_card() -> AnyView {
     let text = "Query kafka_exporter, or import the output of kafka-consumer-groups --describe.";
-    let content = empty_state(Icon::Groups, "No snapshot of the groups", text, None);
+    let content = empty_state(Icon::Groups, "No data about consumer groups yet", text, None);
     view! { <div class="card card-body">{content}</div> }.into_any()
 }
 

@@ -3,6 +3,7 @@
 mod exporter;
 mod present;
 mod queries;
+mod stalls;
 
 pub use queries::run_queries;
 
@@ -105,7 +106,11 @@ pub async fn analyze(
                 page.params.group.clone_from(&group.name);
                 let mut snapshot = reading.to_snapshot(record.stream.clone(), group);
                 let peak = describe_peak(context, history, &reading).await;
-                snapshot.summary.extend(peak.map(|peak| format!(" {peak}")));
+                let stalls = describe_stalls(context, &reading).await;
+                for sentence in stalls.into_iter().chain(peak) {
+                    snapshot.summary.push(' ');
+                    snapshot.summary.push_str(&sentence);
+                }
                 page.snapshot = Some(snapshot);
             }
             page.warnings = reading.warnings;
@@ -161,6 +166,20 @@ async fn describe_peak(
         let (lag, at) = (format_value(lag, ""), at.day_time());
         format!("Peak lag: {group} ({lag}) at {at} UTC, from {id}.")
     })
+}
+
+/// The offsets that had stopped at the time of the reading, from the newest evidence of that time.
+async fn describe_stalls(context: &dyn Context, reading: &Reading) -> Option<String> {
+    let state = context.evidence().state();
+    let at = reading.at;
+    let others = find_other_clusters(state, reading.id);
+    let is_usable = |id: EvidenceId| is_active(state, id) && !others.contains(&id);
+    let id = (state.primary_evidence_except_checks())
+        .rfind(|record| stalls::covers(record, at) && is_usable(record.id))?
+        .id;
+    let read = move |body: Body<'_>| stalls::find(body, at);
+    let found = context.evidence().parse(id, read).await.ok()?;
+    stalls::describe(&found, id)
 }
 
 /// Sorts the groups by lag, the most first.

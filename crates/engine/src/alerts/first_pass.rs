@@ -8,6 +8,8 @@
 //! The ledger says whether a pass is running, and `may` lets it query only for so long. Its server
 //! holds a lease from before it records the start until it has recorded the end.
 
+mod consumer_groups;
+
 use super::ending::Omissions;
 use super::lanes::Lanes;
 use super::ranking::Ranker;
@@ -170,8 +172,13 @@ impl FirstPass {
         let windows = async { self.choose_windows(self.chart().await).await }.boxed().shared();
         let targets = self.list_targets().await;
         let scans = targets.iter().map(|target| self.scan(target, windows.clone()));
+        let groups = async {
+            windows.clone().await;
+            // Many sources have no kafka_exporter. The page then says how to get the data.
+            let _ = self.read_consumer_groups().await;
+        };
         tokio::select! {
-            _ = join(windows.clone(), join_all(scans)) => {}
+            _ = join(groups, join_all(scans)) => {}
             () = self.keep_publishing_leads() => {}
         }
     }

@@ -1,6 +1,7 @@
 //! Queries kafka_exporter's consumer group metrics.
 
 use super::exporter::{LAG, MEMBERS, OFFSET};
+use super::stalls;
 use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
 use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
@@ -10,7 +11,7 @@ use api::error::ApiError;
 use api::plan::INSTANT;
 use api::records::RunStarted;
 
-/// Queues the lag over a window and a snapshot at its end, and returns the latter.
+/// Queues the lag and the offsets over a window and a snapshot at its end, and returns the snapshot.
 pub async fn run_queries(
     source: &dyn Source,
     ConsumerGroupsQuery { from, to, only, .. }: &ConsumerGroupsQuery,
@@ -35,5 +36,7 @@ pub async fn run_queries(
     let snapshot =
         format!(r#"{lag} or {members} or label_replace({offset}, "kind", "offset", "", "")"#);
     source.submit("history", source.resolve_promql(&history, from, to, "")?).await?;
+    let offsets = stalls::write_query(&offset, &lag);
+    source.submit("offsets", source.resolve_promql(&offsets, from, to, "")?).await?;
     source.submit("", source.resolve_promql(&snapshot, from, to, INSTANT)?).await
 }
