@@ -57,7 +57,7 @@ pub(crate) async fn check_one_cluster(
                 clusters.join(", ")
             );
             let hint = format!(
-                "Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster."
+                "Under \"Label filter\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster."
             );
             return Err(refuse(QUERY_METRICS, why, &hint));
         }

@@ -114,8 +114,8 @@ impl TraceReader {
         let mut skipped = self.traces.slices.iter().filter(|slice| slice.is_skipped);
         if let Some(first) = skipped.next() {
             losses.push(format!(
-                "The size limit left out {} of time, the first at {} UTC.",
-                format_count(1 + skipped.count(), "slice"),
+                "The size limit left out {} of the time range, the first at {} UTC.",
+                format_count(1 + skipped.count(), "part"),
                 first.window.start.clock()
             ));
         }
