@@ -138,34 +138,41 @@ fn render_labels(metric: StoredValue<MetricEntry>, draft: Draft) -> AnyView {
         .into_any()
 }
 
-/// A counter is read as a rate, and a histogram as its 95th percentile.
+/// A counter is read as a rate, a histogram's buckets as their 95th percentile, and the sum of a
+/// histogram or summary as the mean.
 fn write_query(metric: &MetricEntry, label: Option<(&str, &str)>) -> String {
-    let quote = |text: &str| serde_json::Value::from(text).to_string();
-    let is_plain =
-        |name: &str| name.chars().all(|it| it.is_ascii_alphanumeric() || "_:".contains(it));
     let name = metric.name.as_str();
+    let selector = write_selector(name, label);
+    let is_gauge = metric.help.starts_with("gauge");
+    let is_counter = metric.help.starts_with("counter");
+    if name.ends_with("_bucket") && label.is_none_or(|(label, _)| label != "le") {
+        return format!("histogram_quantile(0.95, sum by (le) (rate({selector}[5m])))");
+    }
+    if let Some(family) = name.strip_suffix("_sum")
+        && !is_gauge
+        && !is_counter
+    {
+        let count = write_selector(&format!("{family}_count"), label);
+        return format!("rate({selector}[5m]) / rate({count}[5m])");
+    }
+    let has_suffix = FAMILY_SUFFIXES.iter().any(|suffix| name.ends_with(suffix));
+    if is_counter || (has_suffix && !is_gauge) { format!("rate({selector}[5m])") } else { selector }
+}
+
+fn write_selector(name: &str, label: Option<(&str, &str)>) -> String {
+    let quote = |text: &str| serde_json::Value::from(text).to_string();
+    let is_plain = |name: &str| {
+        name.chars().all(|letter| letter.is_ascii_alphanumeric() || "_:".contains(letter))
+    };
     let matcher = label.map(|(label, value)| {
-        format!(
-            "{}={}",
-            if is_plain(label) { label.to_owned() } else { quote(label) },
-            quote(value)
-        )
+        let label = if is_plain(label) { label.to_owned() } else { quote(label) };
+        format!("{label}={}", quote(value))
     });
-    let selector = match (is_plain(name), matcher) {
+    match (is_plain(name), matcher) {
         (true, None) => name.to_owned(),
         (true, Some(matcher)) => format!("{name}{{{matcher}}}"),
         (false, None) => format!("{{{}}}", quote(name)),
         (false, Some(matcher)) => format!("{{{},{matcher}}}", quote(name)),
-    };
-    let has_suffix = FAMILY_SUFFIXES.iter().any(|it| name.ends_with(it));
-    let is_counter =
-        metric.help.starts_with("counter") || has_suffix && !metric.help.starts_with("gauge");
-    if name.ends_with("_bucket") && label.is_none_or(|(label, _)| label != "le") {
-        format!("histogram_quantile(0.95, sum by (le) (rate({selector}[5m])))")
-    } else if is_counter {
-        format!("rate({selector}[5m])")
-    } else {
-        selector
     }
 }
 
@@ -180,6 +187,9 @@ mod tests {
             ("sent_total", "", None, "rate(sent_total[5m])"),
             ("locks_count", "gauge: Locks held", None, "locks_count"),
             ("http.sent", "counter", None, r#"rate({"http.sent"}[5m])"#),
+            ("t_sum", "summary: Time", None, "rate(t_sum[5m]) / rate(t_count[5m])"),
+            ("t_sum", "", Some(("a", "b")), r#"rate(t_sum{a="b"}[5m]) / rate(t_count{a="b"}[5m])"#),
+            ("lag_sum", "gauge: Lag of a topic", None, "lag_sum"),
             ("t_bucket", "", None, "histogram_quantile(0.95, sum by (le) (rate(t_bucket[5m])))"),
         ] {
             let metric = MetricEntry { name: name.into(), help: help.into(), ..Default::default() };
