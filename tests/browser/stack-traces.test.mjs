@@ -29,6 +29,9 @@ test("the frames of libraries are folded, and open by keyboard", async () => {
   await page.getByRole("button", { name: `Details of ${id}:1`, exact: true }).press("Enter");
   const shown = page.locator(".stack-trace");
   await shown.waitFor();
+  const first = page.locator(".log-details .root-exception");
+  assert.match(await first.innerText(), /^Root exception java\.sql\.SQLTransientConnectionException at com\.larkpost\.rating\.Tariffs\.baseCents .*HikariPool-1/);
+  assert.ok((await first.boundingBox()).y < (await page.locator(".log-fields").boundingBox()).y);
   assert.match(await shown.locator("strong").innerText(), /^java\.sql\.SQLTransientConnectionException: HikariPool-1/);
   assert.match(await shown.innerText(), /com\.larkpost\.rating\.Tariffs\.baseCents/);
   assert.doesNotMatch(await shown.innerText(), /JdbcTemplate/);

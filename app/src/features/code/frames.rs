@@ -7,8 +7,23 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use api::files::Deployment;
 use evidence::code::{find_frame, find_revision, format_file_query};
-use evidence::stack_trace::{Section, fold_library_frames};
+use evidence::stack_trace::{Section, find_root_cause, fold_library_frames};
 use leptos::prelude::*;
+
+/// The root exception of the first stack trace in a message or its fields, to show above them all.
+pub(crate) fn render_root_exception(message: &str, fields: &[(String, String)]) -> Option<AnyView> {
+    let texts = std::iter::once(message).chain(fields.iter().map(|(_, value)| value.as_str()));
+    let cause = texts.filter(|text| is_stack_trace(text)).find_map(find_root_cause)?;
+    let text = cause.to_string();
+    Some(
+        view! { <p class="root-exception"><b>"Root exception"</b> " " <code>{text}</code></p> }
+            .into_any(),
+    )
+}
+
+pub(crate) fn is_stack_trace(text: &str) -> bool {
+    text.contains('\n') && !fold_library_frames(text).is_empty()
+}
 
 /// Links the frames of one program. Text stays plain unless the incident has a code stream.
 #[derive(Clone, Copy)]

@@ -1,5 +1,6 @@
 //! Search hits as log lines. Each can be cited, as in `E-28:4`.
 
+use crate::features::code::frames::{FrameLinks, is_stack_trace, render_root_exception};
 use crate::ui::count::format_portion;
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::item::details::Properties;
@@ -32,9 +33,14 @@ pub fn LinesView(
 
 fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>) -> AnyView {
     let mut fields = Properties::default();
-    for (name, value) in line.fields {
-        fields.add_view(&name, value);
+    for (name, value) in &line.fields {
+        if is_stack_trace(value) {
+            fields.add_view(name, FrameLinks::for_fields("", &line.fields).render_value(value));
+        } else {
+            fields.add_view(name, value.clone());
+        }
     }
+    let root_exception = render_root_exception(&line.message, &line.fields);
     fields.add("_index", line.origin.0);
     fields.add("_id", line.origin.1);
     let button = cite.map(|cite| {
@@ -62,7 +68,7 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
                     <span class="meta">{line.at.map(|at| at.day_time())}</span>
                     " " <code>{line.message}</code>
                 </summary>
-                {fields.render()}
+                {root_exception} {fields.render()}
             </details>
             {button}
         </li>

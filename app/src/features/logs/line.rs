@@ -3,7 +3,7 @@
 use super::columns::Columns;
 use super::context::LogContext;
 use super::filters::render_filter_buttons;
-use crate::features::code::frames::FrameLinks;
+use crate::features::code::frames::{FrameLinks, render_root_exception};
 use crate::live::Live;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
@@ -158,6 +158,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     let message = frames
         .render_trace(&line.message)
         .unwrap_or_else(|| view! { <pre>{frames.link(&line.message)}</pre> }.into_any());
+    let root_exception = render_root_exception(&line.message, &line.fields);
     let all = line.fields;
     let shows_all = RwSignal::new(false);
     let is_complete = all.iter().all(|(name, _)| is_listed(name));
@@ -188,7 +189,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
                 <span class="meta push">{line.at.map(|at| format!("{} · ", at.day()))} {format_citation(id)}</span>
             </div>
             <Show when=move || related.read().is_some()><RelatedLines context columns anchor=id task=related/></Show>
-            {message}
+            {root_exception} {message}
             <dl class="log-fields">{fields}</dl>
         </div>
     }

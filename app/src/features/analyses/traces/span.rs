@@ -1,7 +1,7 @@
 //! The selected span: its times and attributes, and the ways to its logs and code.
 
 use super::{Place, render_facts, render_query_link};
-use crate::features::code::frames::FrameLinks;
+use crate::features::code::frames::{FrameLinks, render_root_exception};
 use crate::features::query::fields::Fields;
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, notice};
@@ -45,6 +45,7 @@ pub(super) fn render(
     let source =
         find(&["code.file.path", "code.filepath"]).zip(find(&["code.line.number", "code.lineno"]));
     let source = source.map(|(path, line)| frames.link_briefly(&format!("{path}:{line}")));
+    let root_exception = render_root_exception("", &attributes);
     let attribute = |(key, value): &(String, String)| {
         view! { <div><dt>{key.clone()}</dt><dd>{frames.render_value(value)}</dd></div> }
     };
@@ -52,7 +53,7 @@ pub(super) fn render(
     view! {
         <header class="card-header"><h2>{row.service.clone()}</h2> <span class="meta">{row.name.clone()}</span></header>
         <div class="card-body stack">
-            {error} {flags} {render_facts(facts)}
+            {error} {root_exception} {flags} {render_facts(facts)}
             <div class="cluster">
                 {place.render_cite("Cite span", &text, row.row)}
                 {render_query_link(place.page, "kql", "Logs", logs)}
