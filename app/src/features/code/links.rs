@@ -55,6 +55,10 @@ pub(crate) fn find_code_run(
     Some((id, is_usable && state.retraction_of(id).is_none()))
 }
 
+/// The links of the results on a stream's page, which provides them as context.
+#[derive(Clone, Copy)]
+pub(crate) struct StreamPageLinks(pub(crate) CodeLinks);
+
 /// Makes links for one stream.
 #[derive(Clone, Copy)]
 pub(crate) struct CodeLinks {
@@ -137,6 +141,13 @@ impl CodeLinks {
             }
         };
         view! { <a class=class href=self.page.path(&path) title=title on:click=on_click>{label}</a> }.into_any()
+    }
+
+    /// Whether a click on one of the links ran this query. Its event can arrive before the response.
+    pub(crate) fn has_started(self, id: EvidenceId) -> bool {
+        let last = self.run.value.get_untracked();
+        self.run.pending.get_untracked()
+            || matches!(last, Some(Ok(RunStarted::InLine { evidence, .. })) if evidence == id)
     }
 
     pub(crate) fn may_query(self) -> bool {

@@ -1,7 +1,7 @@
 //! Commits, diffs and files with line numbers. A line or a range can be cited, as in `E-28:4-9`.
 
-use super::links::CodeLinks;
-use crate::ui::item::context::use_cited_lines;
+use super::links::{CodeLinks, StreamPageLinks};
+use crate::ui::item::context::{is_in_drawer, use_cited_lines};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use api::records::{ResultContent, ResultView};
@@ -40,11 +40,10 @@ pub(crate) fn render_code_result(
     if lines.is_empty() {
         return Some(note.into_any());
     }
-    let links = use_context::<PageContext>().zip(stream);
     let listing = Listing {
         evidence: result.evidence,
         cite,
-        links: links.map(|(page, stream)| CodeLinks::new(page, stream, None)),
+        links: stream.and_then(find_links),
         marked: RwSignal::new(None),
         is_log: lines.iter().all(|line| LineKind::of(line) == LineKind::Commit),
     };
@@ -53,7 +52,7 @@ pub(crate) fn render_code_result(
         listing.marked.set(cited.get());
         let find = |(first, _): Span| list.get()?.query_selector(&format!("#line-{first}")).ok()?;
         if let Some((list, row)) = list.get().zip(cited.get().and_then(find)) {
-            // Scrolls only the list, so that the notices and the finding form stay in view.
+            // Scrolls only the list, so that the notices stay in view.
             let row: HtmlElement = row.unchecked_into();
             request_animation_frame(move || {
                 list.set_scroll_top(row.offset_top() - list.client_height() / 3);
@@ -87,6 +86,13 @@ pub(crate) fn render_code_result(
         {hint}
     };
     Some((code.into_any(), note).into_any())
+}
+
+fn find_links(stream: StreamKey) -> Option<CodeLinks> {
+    match use_context::<StreamPageLinks>() {
+        Some(StreamPageLinks(links)) if !is_in_drawer() => Some(links),
+        _ => Some(CodeLinks::new(use_context::<PageContext>()?, stream, None)),
+    }
 }
 
 /// The first and last changed line of the hunk that `lines` start with.
@@ -195,6 +201,14 @@ impl Listing {
         self.render_row("code-hunk", line.index, content.into_any())
     }
 
+    /// Opens a match of a search in its file. `None` for any other line.
+    fn link_match(self, line: &Line) -> Option<AnyView> {
+        let path = line.find_field(field::PATH)?;
+        let number: u32 = line.find_field(field::LINE)?.parse().ok()?;
+        let query = format_file_query(abbreviate(&line.origin.0), path, Some((number, number)));
+        Some(self.links?.render(query, Some(number), "Open".to_owned()))
+    }
+
     fn render_line(self, line: &Line, kind: LineKind, file_url: Option<&str>) -> AnyView {
         let number = line.find_field(field::NEW).or(line.find_field(field::LINE));
         let number = number.map(|number| match file_url {
@@ -212,7 +226,7 @@ impl Listing {
             <span>{line.find_field(field::OLD).map(str::to_owned)}</span>
             <span>{number}</span>
             <code>{line.message.clone()}</code>
-            {self.render_cite((line.index, line.index), "Cite")}
+            <div>{self.link_match(line)} {self.render_cite((line.index, line.index), "Cite")}</div>
         };
         let row = self.render_row(class, line.index, content.into_any());
         if line.find_field(field::COMMIT).is_none() {
