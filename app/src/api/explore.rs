@@ -27,6 +27,7 @@ pub async fn explore(
     #[server(default)] sort: String,
     #[server(default)] from: String,
     #[server(default)] to: String,
+    #[server(default)] question: String,
 ) -> Result<RunStarted, ApiError> {
     use api::explore::{ExploreRequest, LogQuery, LogSearch, Scope};
     use ledger::id::StreamKey;
@@ -39,7 +40,11 @@ pub async fn explore(
         None => Scope::Stream(StreamKey(stream), LogQuery { search, from, to }),
     };
     let request = ExploreRequest { scope, task: parse("the task", &task)? };
-    backend.explorer()?.explore(&session, &slug, &command_id, request).await
+    let explorer = backend.explorer()?;
+    match super::request::parse_id(&question)? {
+        Some(id) => explorer.explore_for_question(&session, &slug, &command_id, request, id).await,
+        None => explorer.explore(&session, &slug, &command_id, request).await,
+    }
 }
 
 /// Reads a result as of `at`. For an uploaded log, `query` and `task` say what to compute.

@@ -16,7 +16,7 @@ pub use result::{
 #[cfg(feature = "backend")]
 use {
     crate::{backend::Session, error::ApiError, records::RunStarted},
-    ledger::id::{CommandId, EvidenceId, Slug},
+    ledger::id::{CommandId, EvidenceId, QuestionId, Slug},
     ledger::state::State,
 };
 
@@ -33,6 +33,18 @@ pub trait Explorer: Send + Sync {
         command_id: &CommandId,
         request: ExploreRequest,
     ) -> Result<RunStarted, ApiError>;
+    /// Like [`explore`](Self::explore), and records that the result was collected for `question`.
+    /// The default is for implementations that predate this method.
+    async fn explore_for_question(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: &CommandId,
+        _request: ExploreRequest,
+        _question: QuestionId,
+    ) -> Result<RunStarted, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Reads a result from the responses in `state`, and sends nothing. `Missing` unless
     /// [`explore`](Self::explore) recorded the evidence.
     async fn read_exploration(

@@ -97,6 +97,7 @@ impl Subject {
                 blank(),
                 blank(),
                 blank(),
+                blank(),
             );
             match started.await {
                 Ok(RunStarted::InLine { evidence, .. }) => self.read(evidence).await,

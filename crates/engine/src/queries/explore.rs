@@ -19,7 +19,7 @@ use api::records::RunStarted;
 use async_trait::async_trait;
 use evidence::time::Window;
 use job::{Job, TaskRequest};
-use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::id::{CommandId, EvidenceId, QuestionId, Slug};
 use ledger::state::State;
 
 const OPERATION: &str = "could not search the logs";
@@ -32,35 +32,20 @@ impl Explorer for Engine {
         session: &Session,
         slug: &Slug,
         command_id: &CommandId,
-        ExploreRequest { scope, task }: ExploreRequest,
+        request: ExploreRequest,
     ) -> Result<RunStarted, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let actor = signed_in(session)?.actor.clone();
-        let stream = match &scope {
-            Scope::Stream(stream, _) => stream.clone(),
-            Scope::Result(id) => state.evidence.get(id).ok_or(ApiError::Missing)?.stream.clone(),
-        };
-        self.authorize_lookup(&state, &actor, &stream).await?;
-        let source = source_of(&state, &stream)?;
-        let request = match scope {
-            Scope::Stream(_, query) => {
-                let (search, window) = self.resolve_log_query(session, &state, &source, query)?;
-                TaskRequest { task, search, window, parent: None }
-            }
-            Scope::Result(id) => apply_to_result(&state, id, task)?,
-        };
-        let job = Job {
-            engine: self.clone(),
-            actor,
-            ledger,
-            state,
-            command_id: command_id.clone(),
-            stream,
-            source,
-            is_scan: false,
-        };
-        // It is spawned, so that the later requests follow even if the client disconnects.
-        tokio::spawn(job.run(request)).await.map_err(failed)?
+        self.start_task(session, slug, command_id, request, None).await
+    }
+
+    async fn explore_for_question(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: ExploreRequest,
+        question: QuestionId,
+    ) -> Result<RunStarted, ApiError> {
+        self.start_task(session, slug, command_id, request, Some(question)).await
     }
 
     async fn read_exploration(
@@ -90,6 +75,44 @@ impl Explorer for Engine {
 }
 
 impl Engine {
+    async fn start_task(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        ExploreRequest { scope, task }: ExploreRequest,
+        question: Option<QuestionId>,
+    ) -> Result<RunStarted, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let actor = signed_in(session)?.actor.clone();
+        let stream = match &scope {
+            Scope::Stream(stream, _) => stream.clone(),
+            Scope::Result(id) => state.evidence.get(id).ok_or(ApiError::Missing)?.stream.clone(),
+        };
+        self.authorize_lookup(&state, &actor, &stream).await?;
+        let source = source_of(&state, &stream)?;
+        let request = match scope {
+            Scope::Stream(_, query) => {
+                let (search, window) = self.resolve_log_query(session, &state, &source, query)?;
+                TaskRequest { task, search, window, parent: None }
+            }
+            Scope::Result(id) => apply_to_result(&state, id, task)?,
+        };
+        let job = Job {
+            engine: self.clone(),
+            actor,
+            ledger,
+            state,
+            command_id: command_id.clone(),
+            stream,
+            source,
+            is_scan: false,
+            question,
+        };
+        // It is spawned, so that the later requests follow even if the client disconnects.
+        tokio::spawn(job.run(request)).await.map_err(failed)?
+    }
+
     /// Resolves typed times, and fills in the source's defaults.
     fn resolve_log_query(
         &self,

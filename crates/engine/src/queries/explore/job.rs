@@ -21,7 +21,7 @@ use api::records::RunStarted;
 use evidence::query::Query;
 use evidence::time::Window;
 use ledger::actor::Actor;
-use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
+use ledger::id::{CommandId, EvidenceId, LedgerId, QuestionId, StreamKey};
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, State};
 use std::sync::Arc;
@@ -62,6 +62,8 @@ pub(super) struct Job {
     pub source: String,
     /// Whether its result is for "What changed".
     pub is_scan: bool,
+    /// The question that its result is collected for.
+    pub question: Option<QuestionId>,
 }
 
 impl Job {
@@ -251,6 +253,7 @@ impl Job {
             }
         }
         let request = RunRequest {
+            question: if parent.is_none() { self.question } else { None },
             link: parent.map(RunLink::ProbeOf),
             ..RunRequest::new(self.stream.clone(), self.source.clone(), query)
         };

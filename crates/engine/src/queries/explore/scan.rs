@@ -57,6 +57,7 @@ impl Engine {
             stream: stream.clone(),
             source,
             is_scan: true,
+            question: None,
         };
         let (sender, queued) = oneshot::channel();
         let scan = tokio::spawn(job.scan(request, baseline, sender));
