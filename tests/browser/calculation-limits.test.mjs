@@ -9,6 +9,7 @@ import { createToken, restClient } from "./agents.mjs";
 import { scratchFolder } from "./operator.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
+import { replaceQuery } from "./ui.mjs";
 
 const stream = "prometheus";
 const COUNTER = "WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c";
@@ -92,7 +93,7 @@ test("a calculation's process ends with its client or the server, and its own en
   const browser = await launchBrowser();
   t.after(() => browser.close());
   const { page } = await room.open(browser, room.ada, `/i/${room.slug}/calculate?e=${id}`);
-  await page.getByRole("textbox", { name: "SQL" }).fill(ENDLESS);
+  await replaceQuery(page, ENDLESS);
   const answer = page.waitForEvent("requestfailed", (request) => request.url().endsWith("/rpc/calculate"));
   await page.getByRole("button", { name: "Run", exact: true }).click();
   const cancelled = await findWorker(room.pid, answer);

@@ -10,7 +10,7 @@ import { scratchFolder } from "./operator.mjs";
 import { succeed } from "./released.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
-import { chooseFromMenu } from "./ui.mjs";
+import { chooseFromMenu, replaceQuery } from "./ui.mjs";
 
 const stream = "prometheus";
 const STALLS = "pod,stall_ms\nkafka-0,900\nkafka-1,500\nkafka-2,600\nkafka-7,100\n";
@@ -43,12 +43,12 @@ test("a result is calculated, edited, run again and compared in the browser", as
   await chooseFromMenu(page, `Actions for ${leaders}`, "Calculate");
   assert.match(await page.getByRole("list", { name: "Columns of E_1" }).innerText(), /time.*value.*metric.*broker.*pod/s);
   await page.getByRole("link", { name: "Percentiles of value" }).click();
-  await page.locator("textarea", { hasText: "percentile(value, 99)" }).waitFor();
+  await page.locator(".cm-content", { hasText: "percentile(value, 99)" }).waitFor();
   await press("Run");
   await page.getByRole("cell", { name: "706.5" }).waitFor(); // between the middle brokers, 674 and 739
 
   await page.getByRole("link", { name: "Edit SQL" }).last().click();
-  await page.getByRole("textbox", { name: "SQL" }).fill("SELECT max(value) AS most FROM E_1");
+  await replaceQuery(page, "SELECT max(value) AS most FROM E_1");
   const edited = await press("Run");
   const repeated = await open(() => chooseFromMenu(page, `Actions for ${edited}`, "Run again"), /E-\d+/);
   assert.notEqual(repeated, edited);

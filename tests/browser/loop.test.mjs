@@ -65,7 +65,6 @@ for (const [what, stream, address, expected] of [
 ]) {
   test(`from ${what} to the result: two keys`, async () => {
     const { context, page, complaints } = await open(room.ada, `/i/${room.slug}/s/${stream}`);
-    if (stream === "logs") await page.getByTitle("Index and language").click();
     await page.getByRole("link", { name: "Import URL or curl" }).click();
     await page.getByLabel("URL or curl command").fill(address());
     await page.keyboard.press("Enter");
@@ -90,7 +89,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   await ada.send("ask-question", { slug, stream: "prometheus", text: "Is broker 1 up?" });
   await ada.send("propose-hypothesis", { slug, text: "A broker is down.", observation: "All brokers are up.", stream: "prometheus" });
   await ada.send("take-question", { slug, question: "Q-2" });
-  const { context, page, complaints } = await open(ada, `/i/${slug}/s/prometheus`);
+  const { context, page, complaints } = await open(ada, `/i/${slug}/s/prometheus?q=Q-2`);
   await replaceQuery(page, "up%3600");
   const result = await runWithKey(page, "Control+Enter");
   await result.getByLabel("Finding", { exact: true }).fill("All eight are up.");

@@ -44,7 +44,8 @@ test("the editor warns without blocking, and a result keeps its warning", async 
   await form.getByText("Known trap").waitFor({ state: "detached" });
   assert.equal(await editor.and(page.locator(":focus")).innerText(), "count by (job) (up == 0)");
 
-  await page.getByRole("link", { name: "Open corrected query" }).click();
+  await Promise.all([page.waitForResponse("**/rpc/run-query"), page.getByRole("link", { name: "Run corrected query" }).click()]);
+  await page.getByRole("article", { name: "Evidence E-71" }).waitFor({ state: "detached" });
   await editor.filter({ hasText: '{pod="broker-a",container!=""}' }).waitFor();
   await replaceQuery(page, 'sum by (pod) (rate(container_cpu_usage_seconds_total{pod="broker-a"}[20m]))');
   await form.getByRole("button", { name: "Run" }).click();

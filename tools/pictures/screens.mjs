@@ -32,12 +32,12 @@ export const SCREENS = {
       await replaceQuery(main.page(), "sum by (job) (up == 0)");
       await main.getByText("This adds up zeros").click();
     },
-    frame: ({ main }) => [main.getByRole("form", { name: "Query editor" })],
+    frame: ({ main }) => [main.locator(".query-form")],
   },
   calculations: {
     path: "/calculate?e=E-112",
     async prepare(you) {
-      await you.fill("SQL", "SELECT pod, count(*) * 5 AS blocked_minutes\nFROM E_112\nWHERE value < 0.2\nGROUP BY pod");
+      await replaceQuery(you.page, "SELECT pod, count(*) * 5 AS blocked_minutes\nFROM E_112\nWHERE value < 0.2\nGROUP BY pod");
       await you.click("Run");
       await you.page.waitForURL(/\/E-\d+/);
       await hydrated(you.page);

@@ -23,6 +23,7 @@ pub mod panels {
         pub use crate::features::query::editor::NamedWindows;
         use crate::features::query::editor::QueryEditor;
         use crate::features::query::fields::{Draft, Fields};
+        use crate::features::query::purpose::Purpose;
         pub use crate::features::streams::access::QueryAccess as Door;
         use api::records::SourceCard;
         use ledger::id::QuestionId;
@@ -37,7 +38,8 @@ pub mod panels {
             on_sent: Callback<Fields>,
         ) -> impl IntoView {
             let source = Memo::new(move |_| source.read().describe());
-            view! { <QueryEditor source draft question windows on_sent/> }
+            let purpose = Purpose::new(question);
+            view! { <QueryEditor source draft purpose windows on_sent/> }
         }
     }
     pub mod fields {

@@ -1,15 +1,18 @@
 //! Writing and running queries.
 
 mod builder;
+mod correction;
 pub(crate) mod editor;
 pub(crate) mod examples;
 pub(crate) mod fields;
+pub(crate) mod form;
 pub(crate) mod history;
 mod metric_browser;
 pub(crate) mod options;
 pub(crate) mod paste;
 pub(crate) mod pending;
 pub(crate) mod prepared;
+pub(crate) mod purpose;
 pub(crate) mod refusal;
 pub(crate) mod requested;
 pub(crate) mod warnings;

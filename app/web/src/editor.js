@@ -11,8 +11,10 @@ import {
   closeCompletion,
   completionKeymap,
   completionStatus,
+  moveCompletionSelection,
+  selectedCompletion,
 } from "@codemirror/autocomplete";
-import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { defaultKeymap, history, historyKeymap, insertNewlineAndIndent } from "@codemirror/commands";
 import { json } from "@codemirror/lang-json";
 import { bracketMatching, syntaxHighlighting, syntaxTree } from "@codemirror/language";
 import { linter, lintKeymap } from "@codemirror/lint";
@@ -24,9 +26,13 @@ import { completeCode, suggestInFields } from "./code.js";
 import { completionClient } from "./completion.js";
 import { completeFields } from "./fields.js";
 import { highlighting, look } from "./look.js";
+import { completeFromList } from "./suggestions.js";
+
+/** Any word is a whole query in these languages, so Enter must not replace it with a suggestion that nobody chose. */
+const SEARCH_LANGUAGES = ["kql", "lucene", "search"];
 
 /**
- * Lays the editor over `textarea`, which names its language in `data-language` (promql, json, kql, lucene, esql, git, text) and
+ * Lays the editor over `textarea`, which names its language in `data-language` (promql, json, kql, lucene, esql, code, search) and
  * the address of the completion routes in `data-help`.
  * @param {HTMLTextAreaElement} textarea
  * @returns {{ destroy(): void }} `destroy` puts the bare textarea back, with what was typed.
@@ -90,7 +96,16 @@ function common(textarea) {
   };
   // While the list is open Tab accepts, or does nothing in the moment in which the list still ignores keys; otherwise it leaves the
   // field, as it leaves any other.
-  const complete = (view) => acceptCompletion(view) || completionStatus(view.state) === "active";
+  const complete = (view) => {
+    if (!selectedCompletion(view.state)) moveCompletionSelection(true)(view);
+    return acceptCompletion(view) || completionStatus(view.state) === "active";
+  };
+  // A suggestion that is already typed in full has nothing to add.
+  const acceptOrSend = (view) => {
+    const label = selectedCompletion(view.state)?.label;
+    const isNew = label && !view.state.sliceDoc(0, view.state.selection.main.head).endsWith(label);
+    return (isNew && acceptCompletion(view)) || send(view);
+  };
   const write = EditorView.updateListener.of((update) => {
     if (!update.docChanged) return;
     const text = update.state.doc.toString();
@@ -108,12 +123,13 @@ function common(textarea) {
     highlightSpecialChars(),
     bracketMatching(),
     closeBrackets(),
-    autocompletion({ icons: false }),
+    autocompletion({ icons: false, defaultKeymap: false, selectOnOpen: !SEARCH_LANGUAGES.includes(textarea.dataset.language) }),
     placeholder(textarea.placeholder),
     syntaxHighlighting(highlighting),
     look,
     write,
     keymap.of([
+      { key: "Enter", run: acceptOrSend, shift: insertNewlineAndIndent },
       { key: "Ctrl-Enter", mac: "Cmd-Enter", run: send },
       { key: "Tab", run: complete },
       ...closeBracketsKeymap,
@@ -131,7 +147,7 @@ function languageOf(textarea, report) {
       const promql = new PromQLExtension();
       const address = textarea.dataset.help;
       if (address) promql.setComplete({ remote: completionClient(address, report) });
-      // A closed expression is probably finished, and a list of operators would cover the Run button.
+      // A closed expression is probably finished, and Enter should run it instead of accepting an operator.
       const strategy = promql.getComplete();
       const complete = (context) => (!context.explicit && context.matchBefore(/[)\]}]$/) ? null : strategy.promQL(context));
       promql.setComplete({ completeStrategy: { promQL: complete, destroy: () => strategy.destroy?.() } });
@@ -144,6 +160,8 @@ function languageOf(textarea, report) {
     case "esql":
     case "fields":
       return addFieldCompletion([], textarea, report);
+    case "search":
+      return { extension: completeFromList(document.getElementById(textarea.dataset.suggestions)), destroy() {} };
     case "code": {
       const client = completionClient(textarea.dataset.help, report);
       const autocomplete = completeCode(textarea.dataset.commands.split(" "), client.fields);

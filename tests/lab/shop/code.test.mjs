@@ -10,7 +10,7 @@ import { connectHttp, createToken, restClient } from "../../browser/agents.mjs";
 import { hydrated } from "../../browser/demo.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { findBarriers, launchBrowser } from "../../browser/support.mjs";
-import { failWithPage } from "../../browser/ui.mjs";
+import { chooseFromMenu, failWithPage, replaceQuery } from "../../browser/ui.mjs";
 
 const [METRICS, LOGS, CODE] = ["prometheus-main", "shop-logs", "shop-code"];
 const [CULPRIT, CHECKOUT] = ["b70c8706710265803a847c1bdd27c770f0b9e4fd", "services/checkout/index.js"];
@@ -64,7 +64,7 @@ step("a stack frame opens its line at the deployed revision", async () => {
   await page.getByLabel("From", { exact: true }).fill(leak.onset);
   await page.getByLabel("To", { exact: true }).fill(leak.blind_cutoff);
   await page.getByLabel("To", { exact: true }).press("Escape");
-  await page.getByRole("search").locator("[name=text]").fill("error.stack_trace: saveOrder");
+  await replaceQuery(page, "error.stack_trace: saveOrder");
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: /^Details of/ }).first().click();
   assert.equal(await page.getByRole("link", { name: /node_modules/ }).count(), 0);
@@ -89,7 +89,7 @@ step("a dump's frame opens at the revision that the scan found for its time", as
 
 step("the fields write a query, and a range is cited with Shift", async () => {
   await visit(`s/${CODE}`);
-  await page.getByLabel("What to read").selectOption("Blame");
+  await chooseFromMenu(page, "Build a query", "Blame");
   await page.getByLabel("Revision").fill("checkout-v1.3.0");
   await page.locator('#code-revisions option[value="payments-v1.2.1"]').waitFor({ state: "attached" });
   await page.getByLabel("Path").fill("services/");

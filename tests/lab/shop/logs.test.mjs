@@ -38,7 +38,7 @@ async function searchIncident(target) {
 
 /** Zooms, and checks the new total against the window that the bar then shows. */
 async function checkZoom(zoom) {
-  const range = () => Promise.all(["from", "to"].map(async (name) => (await page.locator(`.log-bar [name=${name}]`).inputValue()).replace(" ", "T")));
+  const range = () => Promise.all(["from", "to"].map(async (name) => (await page.locator(`.log-search [name=${name}]`).inputValue()).replace(" ", "T")));
   const earlier = within(...(await range()));
   await Promise.all([page.waitForResponse("**/rpc/explore"), zoom()]);
   const zoomed = within(...(await range()));
@@ -112,7 +112,7 @@ step("a search works without JavaScript", async () => {
   await room.enter(context, room.ada);
   const plain = await context.newPage();
   await plain.goto(`${room.address}/i/${slug}/s/${STREAM}`);
-  await plain.getByLabel("Query", { exact: true }).fill("service.name: gateway");
+  await plain.getByLabel("Query text").fill("service.name: gateway");
   await Promise.all([plain.waitForEvent("load"), searchIncident(plain)]);
   await room.ada.answered(slug, await plain.locator(".run-row .chip").first().getAttribute("data-item"));
   await plain.reload();
@@ -122,7 +122,7 @@ step("a search works without JavaScript", async () => {
 step("the bar returns to a KQL search that was run in the editor", async () => {
   await room.ada.run(slug, { stream: STREAM, language: "kql", text: "log.level: warn", index: "logs-shop-*", from: leak.onset, to: leak.end, step: "" });
   const html = await (await room.ada.get(`/i/${slug}/s/${STREAM}`)).text();
-  for (const value of ["log.level: warn", "logs-shop-*"]) assert.ok(html.includes(`value="${value}"`), value);
+  for (const part of [">log.level: warn</textarea>", 'value="logs-shop-*"']) assert.ok(html.includes(part), part);
 });
 
 step("an uploaded log gets the same view", async () => {
@@ -130,7 +130,7 @@ step("an uploaded log gets the same view", async () => {
   const upload = await fetch(`${room.address}/i/${slug}/s/${STREAM}/upload?name=checkout-1.log`, { method: "PUT", headers: { cookie: room.ada.cookie }, body: text });
   assert.ok(upload.ok);
   await button("Explore lines").click();
-  await page.getByRole("search", { name: "This file" }).getByLabel("Query").fill("level: error");
+  await page.getByRole("search", { name: "This file" }).locator(".cm-content").fill("level: error");
   await page.keyboard.press("Enter");
   await waitForTotal(text.split("\n").filter((line) => line.includes('"level":"error"')));
   assert.deepEqual(complaints, []);

@@ -97,7 +97,7 @@ test("a pattern keeps the time range and is removed at once, and a wildcard lead
   await act("tab", "Patterns");
   const [top, chips] = [page.locator("li.pattern").first(), page.locator(".filter")];
   const count = /[\d,]+/.exec(await top.locator(".now").innerText())[0];
-  const readRange = async () => Date.parse((await page.locator(".log-bar [name=from]").inputValue()).replace(" ", "T"));
+  const readRange = async () => Date.parse((await page.locator(".log-search [name=from]").inputValue()).replace(" ", "T"));
   const from = await readRange();
   await top.locator("code").click({ position: { x: 5, y: 5 } });
   await page.locator(".log-summary").getByText(count, { exact: true }).first().waitFor();
@@ -112,7 +112,7 @@ test("a pattern keeps the time range and is removed at once, and a wildcard lead
   const text = await value.innerText();
   assert.deepEqual(await findBarriers(page), []);
   await value.press("Enter");
-  assert.equal(JSON.parse(await page.getByLabel("Query", { exact: true }).inputValue()), text);
+  assert.equal(JSON.parse(await page.locator(".log-search [name=text]").inputValue()), text);
   assert.deepEqual(complaints, []);
 });
 

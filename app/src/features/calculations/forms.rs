@@ -1,16 +1,17 @@
 //! The forms that run a calculation.
 
 use crate::api::calculations::{CalculationData, CompareByLabel, FetchAllLines, RunCalculation};
+use crate::features::query::form::{OptionsMenu, QueryControls, QueryText, Syntax};
 use crate::format::capitalize;
 use crate::ui::field::{SelectField, hidden, stream_choices};
 use crate::ui::form::CommandForm;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::query_string::with_param;
-use crate::ui::raw_text::TextArea;
 use crate::ui::submission::Submission;
 use api::calculations::{Example, Statistic};
 use ledger::id::{EvidenceId, StreamKey};
+use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_query_map};
 
@@ -27,6 +28,7 @@ pub(super) fn render_comparison_form(
     let statistics =
         Statistic::ALL.map(|it| (it.as_str().to_owned(), capitalize(it.as_str()))).to_vec();
     let fields = (hidden("stream", stream), hidden("evidence", first), hidden("with", second));
+    let submit = NodeRef::<html::Button>::new();
     let form = match labels.is_empty() {
         true => {
             let text = format!("{first} and {second} have no label with a value in common.");
@@ -38,7 +40,8 @@ pub(super) fn render_comparison_form(
                 <div class="field-row">
                     <SelectField name="label" label="Label" options/>
                     <SelectField name="statistic" label="Statistic" options=statistics/>
-                    {render_submit("button", "Compare", action)}
+                    <button type="submit" class="button" node_ref=submit>"Compare"</button>
+                    {render_progress(action, submit)}
                 </div>
             </CommandForm>
         }
@@ -99,48 +102,47 @@ pub(super) fn render_sql_form(
         };
         untrack(|| render_editor(page, name, sql, stream.0.clone()))
     };
-    render_card("SQL", (links, form).into_any())
+    (form, links).into_any()
 }
 
 fn render_editor(page: PageContext, name: String, sql: String, stream: String) -> AnyView {
-    let (action, options) = (Submission::to::<RunCalculation>(), stream_choices(page));
+    let action = Submission::to::<RunCalculation>();
+    let options = stream_choices(page);
+    let sql = RwSignal::new(sql);
+    let syntax = Signal::stored(Syntax::default());
+    let placeholder = Signal::stored("e.g. SELECT count(*) FROM E_1".to_owned());
+    let text = view! {
+        <QueryText text=sql syntax placeholder name="sql" required=true described_by="sql-functions"/>
+    }
+    .into_any();
+    let summary = Signal::stored("SQL".to_owned());
+    let run_button = NodeRef::new();
     view! {
-        <CommandForm action name answers_here=true>
-            <div class="stack">
-                <TextArea
-                    text={sql}
-                    {..}
-                    class="code editor"
-                    name="sql"
-                    rows=10
-                    required=true
-                    spellcheck="false"
-                    autocapitalize="off"
-                    aria-label="SQL"
-                    aria-describedby="sql-functions"
-                />
-                <p id="sql-functions" class="meta">{FUNCTIONS}</p>
-                <div class="field-row">
+        <CommandForm action name class="card query-form" answers_here=true>
+            <QueryControls text run_button>
+                <OptionsMenu summary>
                     <SelectField name="stream" label="Save in stream" options value=stream/>
-                    {render_submit("button primary", "Run", action)}
-                </div>
-            </div>
+                </OptionsMenu>
+                {render_progress(action, run_button)}
+            </QueryControls>
+            <p id="sql-functions" class="meta">{FUNCTIONS}</p>
         </CommandForm>
     }
     .into_any()
 }
 
-fn render_submit(class: &'static str, text: &'static str, action: Submission<()>) -> AnyView {
-    let (submit, is_pending) = (NodeRef::<leptos::html::Button>::new(), action.pending);
-    let text = move || if is_pending.get() { "Calculating…" } else { text };
+/// Says that a calculation is running, and offers to cancel it.
+fn render_progress(action: Submission<()>, submit: NodeRef<html::Button>) -> AnyView {
+    let is_pending = action.pending;
+    let status = move || is_pending.get().then_some("Calculating…");
     let cancel = move |_| {
         action.cancel();
         // The button that has the focus is about to disappear.
         let _ = submit.get_untracked().map(|button| button.focus());
     };
     view! {
-        <button type="submit" class=class node_ref=submit>{text}</button>
         <button type="button" class="button" hidden=move || !is_pending.get() on:click=cancel>"Cancel"</button>
+        <span class="meta" role="status">{status}</span>
     }
     .into_any()
 }

@@ -1,4 +1,4 @@
-//! An expanded result: its outcome, the finding form and the data.
+//! An expanded result: its outcome, the data and the finding form.
 
 use super::comparison::Comparison;
 use super::details::{find_run, list_material, render_query};
@@ -8,7 +8,7 @@ use super::notices::{render_link, render_notices};
 use super::result::{LoadedResult, has_result, load_result, render_result};
 use super::views::{Renderer, ViewProps, find_view};
 use crate::features::files::view::FileView;
-use crate::features::findings::quick_form::{CurrentQuestion, FindingForm, suggest_question};
+use crate::features::findings::quick_form::{FindingForm, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
 use crate::features::logs::FileLines;
 use crate::features::query::pending::Pending;
@@ -46,9 +46,10 @@ pub(crate) fn ResultCard(
     let result = load_result(id, is_ready.into());
     let can_record =
         Memo::new(move |_| is_ready.get() && record.read().fallen.is_none() && can_write());
-    let current = use_context::<CurrentQuestion>();
-    let question =
-        Memo::new(move |_| suggest_question(&record.read(), current.and_then(|id| id.0.get())));
+    let question = Memo::new(move |_| suggest_question(&record.read()));
+    let purpose = record.read_untracked().question.as_ref().map(|(question, _)| {
+        view! { <span class="meta result-purpose">"for " {id_chip(*question)}</span> }
+    });
     let open = Memo::new(move |_| record.read().open.clone());
     let prediction = Memo::new(move |_| record.read().prediction.clone());
     let renderer = find_view(&record.read_untracked(), None);
@@ -103,7 +104,7 @@ pub(crate) fn ResultCard(
                 <div class="card-body stack">{notices} {comparison}</div>
                 <Show when=has_lines>{render(id, cite)}</Show>
                 <div class="card-footer">
-                    {id_chip(id)} <div class="grow">{finding}</div> {actions}
+                    {id_chip(id)} {purpose} <div class="grow">{finding}</div> {actions}
                 </div>
             </article>
         }
@@ -114,11 +115,13 @@ pub(crate) fn ResultCard(
             <header class="card-header">
                 <h2>{(!is_detailed).then(|| id_chip(id))} " " {title}</h2>
                 <span class="meta">{short_time(record.read_untracked().recorded.at)}</span>
+                {purpose}
                 <div class="cluster push">{pin} {actions}</div>
             </header>
             <div class="card-body stack">
-                {notices} {finding} {comparison}
+                {notices} {comparison}
                 <div class="result">{move || render_headline(&record.read().shown)} {content}</div>
+                {finding}
                 {(!is_detailed).then(|| render_origin(&record.read_untracked()))}
             </div>
         </article>

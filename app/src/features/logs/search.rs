@@ -4,6 +4,7 @@ use super::task::{Subject, next_command_id, to_json};
 use crate::api::codec::from_json;
 use crate::api::explore::Explore;
 use crate::features::query::fields::{Draft, Fields};
+use crate::features::query::purpose::Purpose;
 use crate::ui::menu::MenuItem;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
@@ -77,6 +78,8 @@ pub(crate) struct Search {
     /// The search in effect, if this searches an uploaded log.
     pub(super) file_query: Option<RwSignal<LogQuery>>,
     pub(super) shown: RwSignal<Option<ShownLines>>,
+    /// Set for the search of a stream page.
+    pub(super) purpose: Option<Purpose>,
     pub(super) stream: StoredValue<(Slug, StreamKey)>,
 }
 
@@ -94,8 +97,13 @@ impl Search {
             run: Submission::to::<Explore>(),
             file_query: None,
             shown: RwSignal::new(None),
+            purpose: None,
             stream: StoredValue::new((expect_context::<Slug>(), stream)),
         }
+    }
+
+    pub(crate) fn with_purpose(self, purpose: Purpose) -> Self {
+        Self { purpose: Some(purpose), ..self }
     }
 
     pub(super) fn in_file() -> Self {
@@ -171,20 +179,35 @@ impl Search {
     pub(super) fn send(self, query: &LogQuery, task: &Task) {
         let Fields { language, text, from, to, index, time_field, .. } = to_fields(query);
         let (slug, stream) = self.stream.get_value();
-        self.run.send(&[
-            ("slug", &slug.0),
-            ("command_id", &next_command_id().0),
-            ("stream", &stream.0),
-            ("task", &to_json(task)),
-            ("index", &index),
-            ("time_field", &time_field),
-            ("language", &language),
-            ("text", &text),
-            ("filters", &to_json(&query.search.filters)),
-            ("sort", &to_json(&query.search.sort)),
-            ("from", &from),
-            ("to", &to),
-        ]);
+        let question = untrack(|| self.purpose?.find_question(&text));
+        let question = question.map(|id| id.to_string()).unwrap_or_default();
+        let sent_text = text.clone();
+        let note_run = move |started: &RunStarted| {
+            // The user may have left the page meanwhile.
+            if let (Some(purpose), RunStarted::InLine { evidence, .. }) = (self.purpose, started)
+                && !self.stream.is_disposed()
+            {
+                purpose.note_run(sent_text, *evidence);
+            }
+        };
+        self.run.send_then(
+            &[
+                ("slug", &slug.0),
+                ("command_id", &next_command_id().0),
+                ("stream", &stream.0),
+                ("task", &to_json(task)),
+                ("index", &index),
+                ("time_field", &time_field),
+                ("language", &language),
+                ("text", &text),
+                ("filters", &to_json(&query.search.filters)),
+                ("sort", &to_json(&query.search.sort)),
+                ("from", &from),
+                ("to", &to),
+                ("question", &question),
+            ],
+            note_run,
+        );
     }
 }
 

@@ -1,10 +1,14 @@
 //! Inputs that write a query from a language's templates. `code.js` fills in their suggestions.
 
 use super::fields::Draft;
+use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
+use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::reactive::{Show, effect};
 use evidence::connector::{Input, Language, Suggestions};
 use leptos::prelude::*;
+
+const MENU_LABEL: &str = "Build a query";
 
 pub(super) fn render_builder(language: Language, draft: Draft) -> AnyView {
     let Language { templates, inputs, .. } = language;
@@ -55,23 +59,21 @@ pub(super) fn render_builder(language: Language, draft: Draft) -> AnyView {
             </Show>
         }
     });
-    let choose = move |event| {
-        chosen.set(event_target_value(&event));
-        write();
+    let choice = |label: &String| {
+        let template = label.clone();
+        MenuItem::action(label, move || {
+            chosen.set(template.clone());
+            write();
+        })
     };
-    let options = labels.into_iter().map(|label| {
-        let value = label.clone();
-        view! { <option value=value>{label}</option> }
-    });
+    let name = move || if chosen.read().is_empty() { MENU_LABEL.to_owned() } else { chosen.get() };
+    let face = (name, icon(Icon::Down)).into_any();
+    let menu = button_menu(MENU_LABEL, "button", face, labels.iter().map(choice).collect());
     let lists = Suggestions::ALL.map(|names| view! { <datalist id=name_list(names)></datalist> });
     view! {
-        <div class="cluster code-form needs-script">
-            <select class="input" aria-label="What to read" prop:value=chosen on:change=choose>
-                <option value="" hidden>"Build a query"</option>
-                {options.collect_view()}
-            </select>
-            {inputs.collect_view()}
-            {lists}
+        <div class="needs-script">{menu}</div>
+        <div class="cluster query-builder" hidden=move || chosen.read().is_empty()>
+            {inputs.collect_view()} {lists}
         </div>
     }
     .into_any()

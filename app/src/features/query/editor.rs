@@ -2,23 +2,21 @@
 
 use super::builder::render_builder;
 use super::fields::{Draft, Fields, format_field_time};
+use super::form::{QueryControls, QueryText, Syntax};
 use super::metric_browser::MetricBrowser;
-use super::options::{LanguageChoice, LanguageFields, PredictionFields, StepField};
+use super::options::EditorOptions;
 use super::paste::QueryImport;
+use super::purpose::Purpose;
 use super::refusal::NotSent;
 use super::requested::take_run_request;
 use super::warnings::EditorWarnings;
 use crate::api::write::RunQuery;
-use crate::features::charts::time_range::TimeRangePicker;
 use crate::glue;
 use crate::live::Live;
-use crate::ui::chip::id_chip;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, count_successes, form_error};
-use crate::ui::icon::{Icon, icon};
 use crate::ui::outcome::OutcomeBadge;
-use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
@@ -32,7 +30,6 @@ use ledger::view::describe_result;
 use leptos::ev::MouseEvent;
 use leptos::html;
 use leptos::prelude::*;
-use leptos::web_sys::Event;
 use leptos_router::hooks::use_query_map;
 
 pub(super) const FORM_ID: &str = "run";
@@ -50,35 +47,35 @@ pub struct NamedWindows {
 pub(crate) fn QueryEditor(
     source: Memo<SourceDescription>,
     draft: Draft,
-    /// The question that the runs are for.
-    #[prop(into)]
-    question: Signal<Option<QuestionId>>,
+    purpose: Purpose,
     #[prop(into)] windows: Signal<NamedWindows>,
     /// Called once the server has recorded a query.
     on_sent: Callback<Fields>,
+    /// Further tools.
+    #[prop(optional)]
+    children: Option<Children>,
 ) -> impl IntoView {
     let (slug, stream) =
         (expect_context::<Slug>(), expect_context::<StreamContext>().stream.get_value());
     let descriptor = source.read_untracked().descriptor().clone();
-    let languages = descriptor.languages.clone();
-    let has_step = languages.iter().any(Language::has_step);
-    let has_fields = languages.iter().any(|language| !language.fields.is_empty());
     let has_metrics = descriptor.has_metrics();
     let can_import = has_metrics || descriptor.has_documents();
     let language = Memo::new(move |_| descriptor.find_language(&draft.language.get()).cloned());
     let run = Submission::to::<RunQuery>();
     let (form, run_button) = (NodeRef::<html::Form>::new(), NodeRef::<html::Button>::new());
     let (prediction, hypothesis) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
+    let question = Signal::derive(move || purpose.find_question(&draft.text.get()));
     let successes = count_successes(run);
     let command = use_command_id(move || {
         (draft.fields(), question.get(), prediction.get(), hypothesis.get(), successes.get())
     });
-    follow_question(draft, question, windows);
+    follow_question(draft, purpose.offered, windows);
     run_if_requested(run, draft, question);
     save_unsent_input(form, format!("inquest:form:{slug}:run-{stream}"), successes);
     effect(move |_| {
         if successes.get() > 0 {
-            if matches!(*run.value.read_untracked(), Some(Ok(RunStarted::InLine { .. }))) {
+            if let Some(Ok(RunStarted::InLine { evidence, .. })) = run.value.get_untracked() {
+                purpose.note_run(draft.text.get_untracked(), evidence);
                 prediction.set(String::new());
             }
             untrack(|| on_sent.run(draft.fields()));
@@ -106,53 +103,37 @@ pub(crate) fn QueryEditor(
             </button>
         }
     });
-    let question_id = move || question.get().map(|id| id.to_string()).unwrap_or_default();
+    let text = render_text(language, draft, format!("/i/{slug}/s/{stream}/help"));
+    let builder = move || language.get().map(|language| render_builder(language, draft));
+    let busy = move || run.pending.get().then_some("true");
     view! {
         <Show when=move || is_importing.get()><QueryImport draft source on_read/></Show>
-        <form
-            id=FORM_ID
-            class="card query-editor"
-            aria-label="Query editor"
-            method="post"
-            action=run.url
-            node_ref=form
-            on:submit=move |event| run.submit(&event)
-        >
-            {hidden("slug", &slug)}
-            {hidden("stream", &stream)}
-            <input type="hidden" name="command_id" value=command/>
-            <input type="hidden" name="question" value=question_id/>
-            <header class="card-header">
-                <h2>"Query"</h2>
-                <LanguageChoice languages draft/>
-                <div class="cluster push">
-                    {browse}
+        <div class="card query-form">
+            <form
+                id=FORM_ID
+                aria-label="Query editor"
+                method="post"
+                action=run.url
+                aria-busy=busy
+                node_ref=form
+                on:submit=move |event| run.submit(&event)
+            >
+                {hidden("slug", &slug)}
+                {hidden("stream", &stream)}
+                <input type="hidden" name="command_id" value=command/>
+                {purpose.render(draft.text)}
+                <QueryControls text range=draft run_button>
+                    <EditorOptions source language draft prediction hypothesis/>
+                    {browse} {builder} {children.map(|children| children())}
                     <a class="button quiet" href="?paste=" hidden=!can_import on:click=toggle_import>
                         "Import URL or curl"
                     </a>
-                    <TimeRangePicker from=draft.from to=draft.to/>
-                    {has_step.then(|| view! { <StepField draft/> })}
-                </div>
-            </header>
-            <div class="card-body stack">
-                {move || question.get().map(render_question)}
-                {has_fields.then(|| view! { <LanguageFields source draft/> })}
-                {move || language.get().map(|language| render_builder(language, draft))}
-                <div class="stack tight">
-                    <QueryText language draft help_url=format!("/i/{slug}/s/{stream}/help")/>
-                    <PlanPreview source language draft/>
-                </div>
-                <div class="cluster">
-                    <PredictionFields prediction hypothesis/>
-                    <button class="button primary" node_ref=run_button>
-                        {icon(Icon::Play)} "Run"
-                        <kbd class="wide-only" aria-hidden="true">"Ctrl Enter"</kbd>
-                    </button>
-                </div>
+                </QueryControls>
+                <PlanPreview source language draft prediction/>
                 <EditorWarnings source draft/>
                 <FormError error=form_error(run)/>
-            </div>
-        </form>
+            </form>
+        </div>
         <Show when=move || is_browsing.get()><MetricBrowser draft/></Show>
         <RunStatus run draft question/>
     }
@@ -173,16 +154,17 @@ fn use_command_id<T: PartialEq + Send + Sync + 'static>(
     Signal::derive(move || command_id(&seed, "run", version.get()).0)
 }
 
+/// Runs the query that a link has put into the form, if its click asked for that.
 fn run_if_requested(
     run: Submission<RunStarted>,
     draft: Draft,
     question: Signal<Option<QuestionId>>,
 ) {
-    let (slug, stream) =
-        (expect_context::<Slug>(), expect_context::<StreamContext>().stream.get_value());
+    let slug = expect_context::<Slug>();
+    let stream = expect_context::<StreamContext>().stream.get_value();
     let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
-    let fields = untrack(|| draft.fields());
     effect(move |_| {
+        let fields = draft.fields();
         if take_run_request(&fields.text) {
             let command = command_id(&seed, "link", glue::now_us().unsigned_abs());
             let question = question.get_untracked().map(|id| id.to_string()).unwrap_or_default();
@@ -229,76 +211,37 @@ pub(crate) fn follow_question(
     Effect::watch(move || range.get(), move |range, _, _| apply(*range), false);
 }
 
-pub(crate) fn render_question(id: QuestionId) -> AnyView {
-    let chips = expect_context::<StreamContext>().chips;
-    let text = move || Some(chips.read().get(&id.into())?.text.clone());
-    view! {
-        <div class="notice info">
-            <p><b>"Working on "</b> {id_chip(id)} " " {text}</p>
-            <a class="link" href="?q=">"Clear"</a>
-        </div>
-    }
-    .into_any()
-}
-
-/// A text area that `editor.js` replaces with a code editor.
-#[component]
-fn QueryText(language: Memo<Option<Language>>, draft: Draft, help_url: String) -> impl IntoView {
-    let element = NodeRef::<html::Textarea>::new();
-    let syntax = Memo::new(move |_| match language.get().and_then(|own| own.completion) {
-        Some(completion) => completion.as_str().to_owned(),
-        None => draft.language.get().replace("dsl", "json"),
-    });
-    let commands = move || {
-        let templates = language.get()?.templates;
-        let words = templates.iter().filter_map(|template| template.pattern.split(' ').next());
-        Some(words.collect::<Vec<_>>().join(" "))
-    };
-    effect(move |_| {
-        let (text, Some(element)) = (draft.text.get(), element.get()) else { return };
-        if element.value() != text {
-            element.set_value(&text);
-        }
-        let _ = Event::new("inquest:set").map(|event| element.dispatch_event(&event));
-    });
-    effect(move |_| {
-        if let (_, Some(element)) = (syntax.get(), element.get()) {
-            glue::enhance("editor", &element);
+fn render_text(language: Memo<Option<Language>>, draft: Draft, help_url: String) -> AnyView {
+    let syntax = Memo::new(move |_| {
+        let language = language.get();
+        let name = match language.as_ref().and_then(|language| language.completion) {
+            Some(completion) => completion.as_str().to_owned(),
+            None => draft.language.get().replace("dsl", "json"),
+        };
+        let templates = language.iter().flat_map(|language| &language.templates);
+        let commands = templates.filter_map(|template| template.pattern.split(' ').next());
+        Syntax {
+            language: name,
+            help_url: Some(help_url.clone()),
+            commands: Some(commands.collect::<Vec<_>>().join(" ")),
+            suggestions: None,
         }
     });
-    let placeholder = move || {
+    let syntax = Signal::from(syntax);
+    let placeholder = Signal::derive(move || {
         language.get().map(|language| format!("e.g. {}", language.example)).unwrap_or_default()
-    };
-    view! {
-        <div class="query-text">
-            <label for="query-text" class="sr-only" data-key="e" aria-hidden="true"></label>
-            <TextArea
-                text=draft.text.get_untracked()
-                node_ref={element}
-                {..}
-                name="text"
-                id="query-text"
-                rows="1"
-                required=true
-                spellcheck="false"
-                placeholder=placeholder
-                aria-label="Query text"
-                aria-describedby="plan"
-                data-language=move || syntax.get()
-                data-commands=commands
-                data-help=help_url
-                on:input=move |event| draft.text.set(event_target_value(&event))
-            />
-        </div>
-    }
+    });
+    view! { <QueryText text=draft.text syntax placeholder required=true described_by="plan"/> }
+        .into_any()
 }
 
-/// The absolute time range and step that would be sent.
+/// The absolute time range and step that would be sent, and the prediction.
 #[component]
 fn PlanPreview(
     source: Memo<SourceDescription>,
     language: Memo<Option<Language>>,
     draft: Draft,
+    prediction: RwSignal<String>,
 ) -> impl IntoView {
     let (clock, times) = (use_clock(), use_time_context());
     let preview = Memo::new(move |_| {
@@ -311,9 +254,13 @@ fn PlanPreview(
             })
             .map_err(|error| format!("Cannot run: {error}."))
     });
+    let expected = move || {
+        let text = prediction.get();
+        (!text.is_empty()).then(|| format!(" · Expected result: {text}"))
+    };
     view! {
         <p class="meta query-plan" class:danger=move || preview.read().is_err() id="plan">
-            {move || preview.get().unwrap_or_else(|error| error)}
+            {move || preview.get().unwrap_or_else(|error| error)} {expected}
         </p>
     }
 }

@@ -1,6 +1,8 @@
 //! The "Known trap" notices in the query editor and on evidence.
 
+use super::correction::Correction;
 use super::fields::{Draft, Fields};
+use super::requested::request_run;
 use crate::api::traps::{check_draft, read_trap_warnings};
 use crate::live::live_view;
 use crate::ui::error::describe;
@@ -126,10 +128,14 @@ pub(crate) fn EvidenceWarnings(record: Memo<EvidencePage>) -> impl IntoView {
     let link_correction = move |text: String| {
         let record = record.read_untracked();
         let EvidenceBody::Run(run) = &record.body else { return None };
-        let query = Fields { text, ..Fields::of(&run.query) }.to_url(None);
-        let url = format!("/i/{slug}/s/{}{query}&e={}", context.stream.get_value(), record.id);
-        (can_write() && context.asks())
-            .then(|| view! { <a class="link" href=url>"Open corrected query"</a> }.into_any())
+        let question = record.question.as_ref().map(|(id, _)| *id);
+        let Correction { text, params } = Correction::new(&run.query, text, question);
+        let url = format!("/i/{slug}/s/{}{params}", context.stream.get_value());
+        let on_click = move |_| request_run(text.clone());
+        (can_write() && context.asks()).then(|| {
+            view! { <a class="link" href=url on:click=on_click>"Run corrected query"</a> }
+                .into_any()
+        })
     };
     move || {
         let render = |warning: TrapWarning| {

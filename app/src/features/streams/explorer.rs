@@ -1,15 +1,16 @@
 //! Chooses between the log explorer and the query editor, and restores the last search.
 
+use crate::api::codec::from_json;
 use crate::api::streams::StreamData;
-use crate::features::findings::quick_form::CurrentQuestion;
 use crate::features::logs::{Search, SearchBar, find_any_search, find_search};
 use crate::features::query::editor::NamedWindows;
 use crate::features::query::examples::Examples;
 use crate::features::query::fields::Fields;
+use crate::features::query::purpose::Purpose;
 use crate::features::query::requested::take_run_request;
-use crate::ui::icon::{Icon, icon};
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::effect;
+use crate::ui::stream_context::StreamContext;
 use api::explore::{LogQuery, LogSearch};
 use api::records::SourceDescription;
 use evidence::query::Query;
@@ -37,27 +38,30 @@ pub(super) struct Explorer {
 }
 
 impl Explorer {
-    pub(super) fn new(data: Memo<StreamData>) -> Self {
+    pub(super) fn new(data: Memo<StreamData>, purpose: Purpose) -> Self {
         let expanded = Memo::new(move |_| find_expanded_search(&data.read()));
         let history = data.read_untracked().workspace.history.clone();
         let own =
             || history.iter().filter(|row| row.by.by.is_me).filter_map(|row| row.query.as_ref());
         let url = use_location().search;
-        let linked = find_linked_search(&url.get_untracked());
+        let linked = Memo::new(move |_| find_linked_search(&url.read()));
         let last = linked
-            .clone()
+            .get_untracked()
             .or_else(|| expanded.get_untracked().map(|(_, query)| query))
             .or_else(|| own().find_map(find_any_search));
-        let search = Search::new(last.unwrap_or_default());
+        let search = Search::new(last.unwrap_or_default()).with_purpose(purpose);
         provide_context(search);
         effect(move |has_run: Option<()>| {
             if let (Some((id, query)), Some(())) = (expanded.get(), has_run) {
                 search.follow(id, query);
             }
         });
-        effect(move |_| {
-            if linked.as_ref().is_some_and(|query| take_run_request(&query.search.text)) {
-                search.submit();
+        let stream = expect_context::<StreamContext>();
+        effect(move |has_run: Option<()>| {
+            let Some(query) = linked.get() else { return };
+            if take_run_request(&query.search.text) && untrack(|| stream.asks()) {
+                // When the page opens, the bar has the search already, and a default time range.
+                untrack(|| if has_run.is_some() { search.start(query) } else { search.submit() });
             }
         });
         link_after_search(search);
@@ -85,30 +89,33 @@ impl Explorer {
         windows: Signal<NamedWindows>,
         examples: Vec<Query>,
     ) -> AnyView {
-        let (search, question) = (self.search, expect_context::<CurrentQuestion>().0);
+        let search = self.search;
         let on_run = Callback::new(move |query: Query| {
             if let Some(query) = find_search(&query) {
                 search.start(query);
             }
         });
         view! {
-            <SearchBar search source question windows/>
+            <SearchBar search source windows/>
             <Examples queries=examples on_run/>
         }
         .into_any()
     }
 
     pub(super) fn render_link() -> AnyView {
-        view! { <div><a class="link" href="?explore=1">{icon(Icon::Left)} "Log explorer"</a></div> }
-            .into_any()
+        view! { <a class="button quiet" href="?explore=1">"Log explorer"</a> }.into_any()
     }
 }
 
-/// The KQL search in a link to the explorer.
+/// The search in a link to the explorer. It is KQL without filters, unless `search` has its settings.
 fn find_linked_search(url: &str) -> Option<LogQuery> {
     find_param(url, "explore")?;
     let Fields { text, from, to, .. } = Fields::from_params(|name| find_param(url, name));
-    let search = LogSearch { text, ..LogSearch::default() };
+    let settings = match find_param(url, "search") {
+        Some(json) => from_json(&json).ok()?,
+        None => LogSearch::default(),
+    };
+    let search = LogSearch { text, ..settings };
     (!search.text.is_empty()).then_some(LogQuery { search, from, to })
 }
 
@@ -119,14 +126,14 @@ fn link_after_search(search: Search) {
         let Some(evidence) = search.started() else { return };
         let url = url.get_untracked();
         let is_current = |pair: &&str| {
-            !["language", "text", "from", "to"]
+            !["language", "text", "from", "to", "search", "q"]
                 .contains(&pair.split('=').next().unwrap_or_default())
         };
         let kept: Vec<_> = url.split('&').filter(is_current).collect();
         let new = with_param(&kept.join("&"), "e", &evidence.to_string());
-        // Navigating loads the page's data again, which only a pinned result or search needs.
+        // Navigating loads the page's data again, which only a linked result, search or question needs.
         let is_set = |name: &str| find_param(&url, name).is_some_and(|value| !value.is_empty());
-        if is_set("e") || is_set("text") {
+        if is_set("e") || is_set("text") || is_set("q") {
             navigate(&new, NavigateOptions { replace: true, scroll: false, ..Default::default() });
         } else if let Ok(history) = window().history() {
             let state = history.state().unwrap_or_default();

@@ -23,7 +23,10 @@ pub(super) fn StreamHeader(
         let source = source?.get();
         let url = dialog_url("source", &[("stream", &card.read().key.0)]);
         let health = render_health(&source);
-        Some(view! { <a class="meta" href=url>{source.name}</a> {health} })
+        // A stream is often named after its source.
+        let is_repeat = source.name.eq_ignore_ascii_case(&card.read().name);
+        let label = if is_repeat { "Source details".to_owned() } else { source.name };
+        Some(view! { {health} <a class="meta" href=url>{label}</a> })
     };
     view! {
         <header class="page-header stream-header">
@@ -41,12 +44,12 @@ pub(super) fn StreamHeader(
 #[component]
 pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) -> impl IntoView {
     let owner = move || match &card.read().owner {
-        Some(owner) if owner.is_me => format!("{} (you)", owner.name),
+        Some(owner) if owner.is_me => "You".to_owned(),
         Some(owner) => owner.name.clone(),
         None => "Unassigned".to_owned(),
     };
     let is_obvious =
-        move || page.is_alone() && card.read().owner.as_ref().is_none_or(|it| it.is_me);
+        move || page.is_alone() && card.read().owner.as_ref().is_none_or(|owner| owner.is_me);
     view! {
         <div class="cluster push">
             <span class="meta" hidden=is_obvious>"Owner"</span>

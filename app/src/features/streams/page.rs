@@ -8,6 +8,7 @@ use super::restriction::follow_restriction;
 use crate::api::read::read_paste;
 use crate::api::restrictions::read_restriction;
 use crate::api::streams::{StreamData, StreamSelection, read_workspace};
+use crate::features::code::links::{CodeLinks, StreamPageLinks};
 use crate::features::evidence::card::ResultCard;
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
 use crate::features::findings::quick_form::CurrentQuestion;
@@ -17,20 +18,21 @@ use crate::features::query::examples::{Examples, run_in_editor};
 use crate::features::query::fields::{Draft, Fields};
 use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
+use crate::features::query::purpose::Purpose;
 use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_string::find_param;
-use crate::ui::reactive::{For, resource};
+use crate::ui::reactive::{For, effect, resource};
 use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;
 use api::records::{Page, ParsedPaste, SourceDescription};
 use api::restrictions::SourceRestriction;
 use evidence::query::Query;
 use evidence::time::Micros;
-use ledger::id::{EvidenceId, Slug, StreamKey};
+use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::question::QuestionRow;
 use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
@@ -101,19 +103,21 @@ fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let Loaded { data, examples, paste, results, warnings, lines, restriction } = loaded;
     let initial = data.workspace.card.clone();
-    let (data, selected) = follow_stream(page, data);
+    let code_links = CodeLinks::new(page, initial.key.clone(), None);
+    let (data, selected) = follow_stream(page, data, code_links);
     let workspace = Memo::new(move |_| data.read().workspace.clone());
     let card = Memo::new(move |_| workspace.read().card.clone());
     let chips = Memo::new(move |_| workspace.read().chips.clone());
     let context = StreamContext::new(page, initial.key.clone(), chips.into());
     let query = use_query_map();
-    let question = Memo::new(move |_| find_current_question(&workspace.read(), &query.read()));
+    let (question, purpose) = follow_linked_question(workspace);
     provide_context(context);
+    provide_context(StreamPageLinks(code_links));
     provide_context(Pasted(paste));
     provide_context(warnings);
     provide_context(lines);
     provide_context(PreloadedResults(StoredValue::new(results)));
-    provide_context(CurrentQuestion(Memo::new(move |_| Some(question.read().as_ref()?.id))));
+    provide_context(CurrentQuestion(Memo::new(move |_| purpose.current())));
 
     let source = initial.source.and_then(|name| context.describe_source(&name)).map(|first| {
         Memo::new(move |_| context.describe_source(&first.name).unwrap_or_else(|| first.clone()))
@@ -122,25 +126,22 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
         source.map(|source| follow_restriction(page, initial.key.clone(), source, restriction));
     let access = Memo::new(move |_| QueryAccess::of(&context.me.read(), &card.read()));
     let can_write = Memo::new(move |_| page.can_write());
-    let can_start_solo = Memo::new(move |_| data.read().can_start_solo);
     let windows = Signal::derive(move || NamedWindows {
         incident: None,
         question: question.read().as_ref().and_then(|row| row.window),
     });
     let explorer = source
         .filter(|source| has_explorer(&source.read_untracked(), &examples))
-        .map(|_| Explorer::new(data));
+        .map(|_| Explorer::new(data, purpose));
     let editor = move || match (access.get(), source) {
-        _ if !can_write.get() => ().into_any(),
-        (QueryAccess::Runs, Some(source)) => match explorer {
+        (QueryAccess::Runs, Some(source)) if can_write.get() => match explorer {
             Some(explorer) if explorer.is_chosen.get() => {
                 untrack(|| explorer.render_bar(source, windows, examples.clone()))
             }
-            _ => view! { <Editor source windows explorer examples=examples.clone()/> }.into_any(),
+            _ => view! { <Editor source purpose windows explorer examples=examples.clone()/> }
+                .into_any(),
         },
-        (access, _) => {
-            (move || render_access(page, &access, &card.read(), can_start_solo.get())).into_any()
-        }
+        (access, _) => (move || render_access(page, &access, &card.read())).into_any(),
     };
     let expanded = Memo::new(move |_| Some(data.read().expanded.as_ref()?.0.id));
     let shows_lines = Memo::new(move |_| {
@@ -175,6 +176,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
 fn follow_stream(
     page: PageContext,
     initial: StreamData,
+    code_links: CodeLinks,
 ) -> (Memo<StreamData>, RwSignal<Option<EvidenceId>>) {
     let (live, query) = (use_context::<Live>().unwrap_or_default(), use_query_map());
     let key = initial.workspace.card.key.clone();
@@ -191,22 +193,40 @@ fn follow_stream(
         current.unwrap_or_else(|| previous.unwrap_or(&initial).clone())
     });
     let latest_own = Memo::new(move |_| data.read().workspace.latest_own);
-    for changed in [linked, latest_own] {
-        Effect::watch(move || changed.get(), move |id, _, _| selected.set(*id), false);
+    for (changed, is_new_result) in [(linked, false), (latest_own, true)] {
+        let select = move |id: &Option<EvidenceId>, _: Option<&Option<EvidenceId>>, _| {
+            // A link in a listing opens its result in the drawer, so the listing stays.
+            if !(is_new_result && id.is_some_and(|id| code_links.has_started(id))) {
+                selected.set(*id);
+            }
+        };
+        Effect::watch(move || changed.get(), select, false);
     }
     (data, selected)
 }
 
-/// The question in the URL, or else the last one that the user took. An empty `q` means none.
-fn find_current_question(workspace: &Workspace, query: &ParamsMap) -> Option<QuestionRow> {
-    let open = workspace.card.open.iter();
-    let question = match query.get_str("q") {
-        Some(id) => open.chain(&workspace.resolved).find(|row| id.parse().ok() == Some(row.id)),
-        None => open
-            .filter(|row| row.taken.as_ref().is_some_and(|taken| taken.by.is_me))
-            .max_by_key(|row| row.taken.as_ref().map(|taken| taken.at)),
-    };
-    question.filter(|row| !row.is_closed()).cloned()
+/// The question whose link opened the page. A run takes it out of the URL, so that a reload starts
+/// without it; the form goes on offering it until it is answered.
+fn follow_linked_question(workspace: Memo<Workspace>) -> (Memo<Option<QuestionRow>>, Purpose) {
+    let query = use_query_map();
+    let linked = Memo::new(move |_| query.read().get_str("q")?.parse::<QuestionId>().ok());
+    let last_linked = Memo::new(move |previous: Option<&Option<QuestionId>>| {
+        linked.get().or(previous.copied().flatten())
+    });
+    let question = Memo::new(move |_| {
+        let id = last_linked.get()?;
+        let workspace = workspace.read();
+        let answered = if linked.get().is_some() { workspace.resolved.as_slice() } else { &[] };
+        let mut rows = workspace.card.open.iter().chain(answered);
+        rows.find(|row| row.id == id && !row.is_closed()).cloned()
+    });
+    let purpose = Purpose::new(Memo::new(move |_| Some(question.read().as_ref()?.id)).into());
+    effect(move |_| {
+        if linked.get().is_some() {
+            purpose.restart();
+        }
+    });
+    (question, purpose)
 }
 
 fn render_expanded(
@@ -235,6 +255,7 @@ fn render_expanded(
 #[component]
 fn Editor(
     source: Memo<SourceDescription>,
+    purpose: Purpose,
     windows: Signal<NamedWindows>,
     /// Set if the source also has the log explorer.
     explorer: Option<Explorer>,
@@ -267,7 +288,7 @@ fn Editor(
     Effect::watch(move || linked.get(), follow_link, false);
     let on_sent = Callback::new(move |fields: Fields| {
         let search = search.get_untracked();
-        let kept = ["q", "findings", "list"].map(|name| {
+        let kept = ["findings", "list"].map(|name| {
             find_param(&search, name).map(|value| format!("&{name}={}", Url::escape(&value)))
         });
         let mut url = fields.to_url(None);
@@ -277,10 +298,10 @@ fn Editor(
         navigate(&url, options);
     });
     let on_run = Callback::new(move |query: Query| run_in_editor(draft, &query));
-    let question = expect_context::<CurrentQuestion>().0;
     view! {
-        {explorer.map(|_| Explorer::render_link())}
-        <QueryEditor source draft question windows on_sent/>
+        <QueryEditor source draft purpose windows on_sent>
+            {explorer.map(|_| Explorer::render_link())}
+        </QueryEditor>
         <Examples queries=examples on_run/>
     }
 }
