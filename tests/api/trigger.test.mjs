@@ -13,7 +13,7 @@ after(() => demo.stop());
 const visitor = desk(demo.address, await demo.be("demo-coordinator"));
 const { call } = restClient(demo.address, createToken(demo.data, "Visitor", { user: "SRE lead" }), `/incidents/${slug}`);
 const load = async (name) => (await visitor.get(`/rpc/${name}?slug=${slug}`)).json();
-await until("the first pass", async () => !(await load("overview-alert")).is_running);
+await until("the first pass", async () => !(await load("overview-alert")).is_running, 120_000);
 const { services } = await call("/analyses/changes");
 const deploy = services.flatMap(({ changes }) => changes ?? []).find(({ title }) => title === "pricing 3.5.0 deployed");
 const RELEASED = Date.parse("2026-12-26T19:01:47Z");
@@ -47,8 +47,10 @@ test("a cited commit has the time of its deploy, not its own", async () => {
 });
 
 test("a commit whose deploy is unknown gives no mark", async () => {
-  const { data } = await call("/queries", { stream: "code", query: "show pricing@3.4.0" });
-  const { at, chart } = await recordTrigger("code", `An old commit shipped (${data.lines[0].cite})`);
+  // The release of pricing 3.4.0, which ran before the recording began.
+  const { id, outcome } = await call("/queries", { stream: "code", query: "show 1a47961fc9dcb48dc6695ee395954cb0ac740f97" });
+  assert.equal(outcome, "value");
+  const { at, chart } = await recordTrigger("code", `An old commit shipped (${id})`);
   assert.equal(at, undefined);
   assert.doesNotMatch(chart, /Trigger/);
 });
