@@ -129,7 +129,9 @@ fn repeats(state: &State, news: &Message, task: &Message) -> bool {
         (Kind::RuledOut, Kind::Contradiction, _) => news.item == task.item,
         (Kind::Reopened, Kind::DisputedAnswer, Some(AnyId::QuestionId(test))) => {
             let tested = state.questions.get(&test).and_then(|question| question.refutes);
-            news.seq == task.seq && news.item == tested.map(AnyId::from)
+            // Reopening disputes each failed test in an event of its own, with the same reason.
+            let has_same_reason = news.details.iter().all(|line| task.details.contains(line));
+            has_same_reason && news.item == tested.map(AnyId::from)
         }
         _ => false,
     }

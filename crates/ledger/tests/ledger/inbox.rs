@@ -132,6 +132,16 @@ fn a_disputed_answer_returns_with_the_reason_and_the_earlier_answer() {
 }
 
 #[test]
+fn whoever_gets_a_test_back_is_not_also_told_of_the_reopening() {
+    let mut fixture = open_room();
+    propose(&mut fixture, "The release.");
+    answer(&mut fixture, Q1, Observed::Yes);
+    set(&mut fixture, "carla", H1.into(), Attribute::Dispute, "Two is normal.");
+    assert_eq!(list_kinds(&fixture, "max"), [Kind::DisputedAnswer]);
+    assert_eq!(list_kinds(&fixture, "lena"), [Kind::Reopened]);
+}
+
+#[test]
 fn support_for_a_ruled_out_hypothesis_is_a_task_of_the_coordinator() {
     let mut fixture = open_room();
     propose(&mut fixture, "The release.");
