@@ -1,0 +1,473 @@
+// Three people work the first incident of tests/samples/parcels/TRUTH.md, with a wrong claim, a weak test and a dispute. They have only their
+// browsers, and never reload. Ada coordinates, Max queries the metrics, and Lena reads the code. The tests are the steps of one story.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { hydrated } from "./demo.mjs";
+import { until } from "./desk.mjs";
+import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
+import { findBarriers, launchBrowser, openPage } from "./support.mjs";
+import { chooseFromMenu, dialog, failWithPage, replaceQuery, submitDialog } from "./ui.mjs";
+
+const REPOSITORY = fileURLToPath(new URL("../samples/parcels/repo-blind-1.bundle", import.meta.url));
+const CODE = "parcels-code";
+const MAX = "Max (guest)";
+const LENA = "Lena (guest)";
+
+/** Long enough for a busy machine. */
+const PATIENCE_MS = 15_000;
+
+const QUESTION = "Does notification-service still send messages?";
+const WRONG_CLAIM = "notification-service has hung since its last deploy";
+const RESTART = "Restart notification-service, because of F-1";
+const RETRACTION = "It sent messages for minutes after that deploy";
+const DECLINE = "Nothing shows that it hangs";
+const RIVAL = "The consumer is stuck";
+const RIVAL_TEST = "Its offsets keep rising";
+const RIVAL_RESULT = "Events are consumed as fast as before";
+const TRIGGER = "shipment-service 4.13.0 was rolled out";
+const WEAK_TEST = "Recipient lookups still succeed";
+const WEAK_RESULT = "Every lookup succeeds";
+const COMMIT = "The release has a commit that renames fields";
+const CAUSE = "The field optedIn is now consent, so all recipients are skipped";
+const DISPUTE = "A lookup can succeed, and still return the wrong field";
+const SECOND_ANSWER = "The metrics do not show what a lookup returns";
+const ROLLBACK = "Roll back shipment-service to 4.12.0, on both hosts, and then send the skipped notifications again from the start of the rollout";
+/** An action cites the root cause unless its author chooses otherwise. */
+const ACTION = `${ROLLBACK} (H-2)`;
+const TITLE = `${CAUSE}. Trigger: ${TRIGGER}`;
+
+let browser, metrics, room, ada, max, lena, wall;
+/** Whether someone could not do their part, which all later steps need. */
+let isInterrupted = false;
+
+before(async () => {
+  [browser, metrics] = await Promise.all([launchBrowser(), serveMetrics("parcels")]);
+  const [incident] = await listIncidents("parcels");
+  room = await openFromAlert(incident, `${describeMetrics(metrics)}[[source]]\nname = "${CODE}"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
+  ada = { name: "Ada", ...(await room.open(browser, room.ada, `/i/${room.slug}`)) };
+  wall = { name: "The wall", ...(await room.open(browser, room.ada, `/i/${room.slug}/wall`)) };
+  max = { name: "Max", ...(await openPage(browser)) };
+  lena = { name: "Lena", ...(await openPage(browser)) };
+  for (const { page } of [ada, max, lena]) page.setDefaultTimeout(PATIENCE_MS);
+});
+after(() => Promise.all([browser?.close(), room?.stop(), metrics?.stop()]));
+
+/** One step of the story. Afterwards everyone marks their news as read. A wrong screen fails only its own step. */
+function step(name, body) {
+  test(name, async (t) => {
+    if (isInterrupted) return t.skip("an earlier step could not be completed");
+    try {
+      await body();
+    } catch (error) {
+      isInterrupted = !(error instanceof assert.AssertionError);
+      throw error;
+    } finally {
+      await Promise.all([ada, max, lena].map(markAsRead));
+    }
+  });
+}
+
+// What people do
+
+/** Adds the person's screen to the error if they cannot do it. */
+const act = ({ page, complaints }, perform) => perform(page).catch((error) => failWithPage(error, page, complaints));
+
+const region = ({ page }, name) => page.getByRole("region", { name, exact: true });
+const strip = (person) => region(person, "For you");
+const follow = (scope, name) => scope.getByRole("link", { name, exact: true }).first().click();
+const press = (scope, name) => scope.getByRole("button", { name, exact: true }).click();
+
+async function markAsRead(person) {
+  const button = strip(person).getByRole("button", { name: "Mark as read" });
+  while (await button.isVisible()) await button.click();
+}
+
+function goTo(person, name) {
+  return act(person, async (page) => {
+    await page.getByRole("navigation", { name: "Incident" }).getByRole("link", { name }).click();
+    await page.getByRole("heading", { name, level: 1 }).waitFor();
+  });
+}
+
+function join(person, link) {
+  return act(person, async (page) => {
+    await page.goto(new URL(new URL(link).pathname, room.address).href);
+    await hydrated(page);
+    await page.getByLabel("Your name").fill(person.name);
+    await press(page, "Join as a guest");
+    await region(person, "Your first task").waitFor();
+    await hydrated(page);
+  });
+}
+
+/** Fills the open dialog, whose fields are given by their labels, and submits it. */
+async function complete(page, { fill = {}, select = {}, check, submit }) {
+  const form = dialog(page);
+  for (const [name, value] of Object.entries(fill)) await form.getByRole("textbox", { name }).or(form.getByRole("combobox", { name })).first().fill(value);
+  for (const [name, label] of Object.entries(select)) await form.getByRole("combobox", { name }).selectOption({ label });
+  if (check) await form.getByRole("radio", { name: check }).check();
+  await submitDialog(form, submit);
+}
+
+function add(person, item, fields) {
+  return act(person, async (page) => {
+    await chooseFromMenu(page, "Add", item);
+    await complete(page, fields);
+  });
+}
+
+/** Returns the card of the result, once it offers the finding form. */
+function runQuery(person, text) {
+  return act(person, async (page) => {
+    await replaceQuery(page, text);
+    const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), press(page, "Run")]);
+    const card = page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
+    await card.getByRole("textbox", { name: "Finding" }).waitFor();
+    return card;
+  });
+}
+
+/** Starts from the question in the person's strip. */
+async function queryForQuestion(person, text) {
+  await act(person, async (page) => {
+    await follow(strip(person), "Run a query");
+    await page.getByRole("checkbox", { name: "Run for the question", checked: true }).waitFor();
+  });
+  return runQuery(person, text);
+}
+
+function draftFinding(person, card, { text, meaning, hypothesis, verdict }) {
+  return act(person, async () => {
+    await card.getByRole("textbox", { name: "Finding" }).fill(text);
+    if (meaning) await card.getByLabel("Meaning").selectOption(meaning);
+    if (hypothesis) await card.getByRole("combobox", { name: "Hypothesis" }).selectOption(hypothesis);
+    if (verdict) await card.getByRole("radio", { name: verdict }).check();
+  });
+}
+
+function saveFinding(person, card, id) {
+  return act(person, async (page) => {
+    await press(card, "Record finding");
+    await page.getByRole("list", { name: "Findings" }).getByRole("link", { name: id }).waitFor();
+  });
+}
+
+async function recordFinding(person, card, finding) {
+  await draftFinding(person, card, finding);
+  await saveFinding(person, card, finding.id);
+}
+
+// What their screens say
+
+/** Repeats `check` until it passes, because each screen learns of an event in its own time. Otherwise throws its last failure. */
+async function eventually(check) {
+  let failure;
+  const passes = () => check().then(() => true, (error) => void (failure = error));
+  await until("a screen", passes, PATIENCE_MS).catch(() => Promise.reject(failure));
+}
+
+const readText = async (locator) => (await locator.allInnerTexts()).join(" ").replaceAll(/\s+/g, " ");
+
+/** Waits until the element has each text or pattern of `shown`, and none of `absent`. */
+function expectText(locator, shown, absent = []) {
+  return eventually(async () => {
+    const text = await readText(locator);
+    const has = (part) => (part instanceof RegExp ? part.test(text) : text.includes(part));
+    for (const part of shown) assert.ok(has(part), `${locator} lacks “${part}”: ${text}`);
+    for (const part of absent) assert.ok(!has(part), `${locator} has “${part}”: ${text}`);
+  });
+}
+
+/** Runs in the page. Each message is its heading, its text and its further lines. */
+function readMessages(elements) {
+  return elements.map((element) => {
+    const [first, ...details] = element.querySelectorAll(".grow > p");
+    const heading = first.querySelector("b").textContent;
+    return [heading, first.textContent.slice(heading.length).trim(), ...details.map((line) => line.textContent)];
+  });
+}
+
+/** The strip has exactly the messages `inStrip`. The tab's title counts those, and the tasks that the page shows itself, and starts one of them. */
+function expectInbox(person, inStrip = [], onPage = []) {
+  return eventually(async () => {
+    const messages = await strip(person).locator(".inbox-message").evaluateAll(readMessages);
+    assert.deepEqual({ [person.name]: messages }, { [person.name]: inStrip });
+    const title = await person.page.title();
+    const [, count = "0", start] = title.match(/^\((\d+)\) (.*?)…? · /) ?? [];
+    const waiting = [...inStrip, ...onPage];
+    assert.equal(Number(count), waiting.length, `${person.name}'s tab: ${title}`);
+    if (start) assert.ok(waiting.some(([heading, text]) => `${heading}: ${text}`.startsWith(start)), `${person.name}'s tab: ${title}`);
+  });
+}
+
+/** Checks all three people. Whoever is not named must have nothing; a stray message that comes late fails the next step. */
+function expectInboxes({ forAda, forMax, forLena, onAdasPage }) {
+  return Promise.all([expectInbox(ada, forAda, onAdasPage), expectInbox(max, forMax), expectInbox(lena, forLena)]);
+}
+
+const main = ({ page }) => page.getByRole("main");
+const status = (person) => region(person, "Summary").locator("> div", { has: person.page.getByRole("heading", { name: "Current status" }) });
+const readChatCopy = ({ page }) => page.getByRole("button", { name: "Copy for chat" }).getAttribute("data-copy");
+
+// The story
+
+step("each engineer arrives at a brief with their own stream and a first task", async () => {
+  const [forMetrics, forCode] = await act(ada, async (page) => {
+    await follow(page, "Invite");
+    await press(dialog(page), "Create links");
+    const readLink = (name) => dialog(page).getByRole("group", { name, exact: true }).getByRole("textbox").inputValue();
+    const links = [await readLink(METRICS), await readLink(CODE)];
+    await press(dialog(page), "Done");
+    return links;
+  });
+  await join(max, forMetrics);
+  await join(lena, forCode);
+
+  await expectText(region(max, "Where things stand"), ["notification-service", "Coordinator Ada", `Your stream ${METRICS}`], [CODE]);
+  await expectText(region(lena, "Where things stand"), ["notification-service", "Coordinator Ada", `Your stream ${CODE}`], [METRICS]);
+  for (const engineer of [max, lena]) await expectText(region(engineer, "Your first task"), [/Check this lead|Look for what changed/]);
+  await expectText(ada.page.getByRole("navigation", { name: "Incident" }), [`${METRICS} Max`, `${CODE} Lena`]);
+  await expectInboxes({});
+  await goTo(max, METRICS);
+  await goTo(lena, CODE);
+});
+
+step("a question reaches only the owner of its stream", async () => {
+  await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { Stream: METRICS }, submit: "Ask" });
+
+  await expectInboxes({ forMax: [["Ada asks you", QUESTION]] });
+  await expectText(region(ada, "Who is doing what"), [`Max Q-1 ${QUESTION}`], ["Lena"]);
+});
+
+step("its answer, a wrong claim, reaches only the coordinator", async () => {
+  const card = await queryForQuestion(max, "sum(rate(notifications_sent_total[1m]))");
+  await recordFinding(max, card, { id: "F-1", text: WRONG_CLAIM });
+
+  await expectInboxes({ forAda: [[`${MAX} answered`, `${WRONG_CLAIM} (F-1)`, `Asked: ${QUESTION}`]] });
+  await expectText(region(ada, "Who is doing what"), [], [QUESTION]);
+});
+
+step("an action that rests on the claim waits for the coordinator", async () => {
+  await add(lena, "Add action", { fill: { "Describe the action": RESTART }, submit: "Add action" });
+
+  await expectInboxes({ onAdasPage: [["Needs your decision", RESTART]] });
+  await expectText(region(ada, "Decisions"), [RESTART], ["retracted"]);
+});
+
+step("the claim's retraction reaches everyone, the banner and the open approval dialog", async () => {
+  await act(ada, async (page) => {
+    await follow(region(ada, "Decisions"), "Approve");
+    await dialog(page, "Review A-1").getByText(RESTART).waitFor();
+  });
+  await act(max, async (page) => {
+    await chooseFromMenu(page, "Actions for F-1", "Retract");
+    await complete(page, { fill: { Reason: RETRACTION }, submit: "Retract" });
+  });
+
+  await expectText(dialog(ada.page, "Review A-1"), [RESTART, WRONG_CLAIM, `was retracted: ${RETRACTION}`]).finally(() => ada.page.keyboard.press("Escape"));
+  await expectText(region(ada, "Decisions"), [RESTART, /retracted/i]);
+  const retraction = [`Retracted by ${MAX}`, WRONG_CLAIM, `Reason: ${RETRACTION}`];
+  await expectInboxes({
+    forAda: [retraction],
+    onAdasPage: [["Needs your decision", RESTART]],
+    forLena: [retraction, ["Depends on a retracted claim", RESTART]],
+  });
+});
+
+step("both engineers hear that the action was declined, and why", async () => {
+  await act(ada, async (page) => {
+    await follow(region(ada, "Decisions"), "Decline");
+    await complete(page, { fill: { Reason: DECLINE }, submit: "Save decision" });
+  });
+
+  const declined = ["Declined by Ada", RESTART, `Ada: ${DECLINE}`];
+  await expectInboxes({ forMax: [declined], forLena: [declined] });
+  await expectText(main(ada), [], ["Needs your decision"]);
+});
+
+step("a test says what it would rule out", async () => {
+  await add(ada, "Add hypothesis", { fill: { "Possible cause": RIVAL, "Refuted if": RIVAL_TEST }, select: { "Tested by": METRICS }, submit: "Add hypothesis" });
+
+  await expectInboxes({ forMax: [["Ada asks you to test H-1", `Check whether: ${RIVAL_TEST}`, `If so, it rules out H-1: ${RIVAL}`]] });
+});
+
+step("its result reaches the others with the verdict first", async () => {
+  const card = await queryForQuestion(max, 'sum(rate(kafka_consumergroup_current_offset{consumergroup="notification-service"}[1m]))');
+  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "Yes, it is ruled out" });
+
+  const ruledOut = [`Ruled out by ${MAX}`, RIVAL, `Reason: ${RIVAL_RESULT} (F-2)`];
+  await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
+  await expectText(region(ada, "Hypotheses"), [`${RIVAL} Ruled out`]);
+});
+
+step("a trigger starts H-2, and the coordinator accepts the status that calls it leading", async () => {
+  const card = await runQuery(max, 'count(app_build_info{application="shipment-service",version="4.13.0"})');
+  await recordFinding(max, card, { id: "F-3", text: TRIGGER, meaning: "trigger" });
+  await expectText(status(ada), [`Draft Leading hypothesis: ${TRIGGER}`]);
+  await act(ada, (page) => press(page, "Accept current status"));
+
+  await expectText(status(ada), [`Leading hypothesis: ${TRIGGER}`], ["Draft", "Out of date"]);
+  await expectText(region(wall, "Status"), [`Leading hypothesis: ${TRIGGER}`], ["Out of date"]);
+  assert.match(await readChatCopy(ada), /^Status .*: Leading hypothesis: /m);
+  await expectInboxes({});
+});
+
+step("the coordinator gives H-2 a weak test", async () => {
+  await goTo(ada, "Hypotheses");
+  await act(ada, async (page) => {
+    await follow(region(ada, "Still to test"), "Add a test");
+    await complete(page, { fill: { "Refuted if": WEAK_TEST }, select: { "Tested by": METRICS }, submit: "Add test" });
+  });
+  await goTo(ada, "Overview");
+
+  await expectInboxes({ forMax: [["Ada asks you to test H-2", `Check whether: ${WEAK_TEST}`, `If so, it rules out H-2: ${TRIGGER}`]] });
+});
+
+step("the test rules H-2 out, and no status still calls it leading", async () => {
+  const card = await queryForQuestion(max, 'sum by (status) (rate(http_server_requests_seconds_count{uri="/internal/shipments/{number}/recipient"}[1m]))');
+  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "Yes, it is ruled out" });
+
+  const ruledOut = [`Ruled out by ${MAX}`, TRIGGER, `Reason: ${WEAK_RESULT} (F-4)`];
+  await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
+  await expectText(status(ada), ["Out of date: H-2 was ruled out", /Draft H-2 .*was ruled out.*No hypothesis is leading/]);
+  await expectText(region(wall, "Status"), ["Out of date: H-2 was ruled out"]);
+  await expectText(region(wall, "Latest decision"), [`Ruled out by ${MAX}: ${TRIGGER}`]);
+  const copy = await readChatCopy(ada);
+  assert.match(copy, /^Status .*: Out of date\. H-2 was ruled out/m);
+  assert.doesNotMatch(copy, /leading/i);
+});
+
+step("the other engineer is warned before recording a trigger and a cause for H-2", async () => {
+  const findings = [
+    { id: "F-5", query: "log shipment-service-4.12.0..shipment-service-4.13.0", text: COMMIT, meaning: "trigger" },
+    { id: "F-6", query: "show 1fdc17d9b29d4de18def4d513ad089c621e63c42", text: CAUSE, meaning: "cause" },
+  ];
+  for (const { id, query, text, meaning } of findings) {
+    const card = await runQuery(lena, query);
+    await draftFinding(lena, card, { text, meaning, hypothesis: "H-2" });
+    await expectText(card, ["This hypothesis was ruled out."]);
+    await saveFinding(lena, card, id);
+  }
+
+  await expectText(region(ada, "Contradiction about H-2"), ["F-5 and F-6 support H-2, which was ruled out", /F-6 by Lena/, CAUSE, WEAK_RESULT]);
+  await expectText(region(wall, "Explanation"), ["F-5 and F-6 support H-2"]);
+  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", TITLE]] });
+});
+
+step("every finding is on the Hypotheses page, with its author", async () => {
+  await goTo(lena, "Hypotheses");
+
+  await expectText(lena.page.getByRole("article", { name: "H-2" }), [`${TRIGGER} Max`, `${COMMIT} Lena`, `${CAUSE} Lena`, WEAK_RESULT]);
+  await expectText(main(lena), [WRONG_CLAIM, RIVAL_RESULT], ["No explanation yet"]);
+  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", TITLE]] });
+});
+
+step("the coordinator reopens H-2, and the test returns as disputed, with the reason", async () => {
+  await act(ada, async (page) => {
+    await follow(region(ada, "Contradiction about H-2"), "Reopen H-2");
+    await complete(page, { fill: { Reason: DISPUTE }, submit: "Reopen" });
+  });
+
+  await expectText(region(ada, "Who is doing what"), ["Disputed by Ada", DISPUTE], ["Not answered yet"]);
+  for (const person of [ada, lena]) await expectText(main(person), [CAUSE], ["Contradiction:"]);
+  const details = [`If so, it rules out H-2: ${TITLE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled out H-2): ${WEAK_RESULT} (F-4)`];
+  await expectInboxes({
+    forMax: [["Ada disputed your answer", `Check whether: ${WEAK_TEST}`, ...details]],
+    forLena: [["Reopened by Ada", TITLE, `Reason: ${DISPUTE}`]],
+  });
+});
+
+step("an inconclusive answer starts with that verdict", async () => {
+  await act(max, async (page) => {
+    await follow(strip(max), "Answer");
+    await complete(page, { fill: { Answer: SECOND_ANSWER }, check: "Inconclusive", submit: "Answer" });
+  });
+
+  await expectInboxes({ forAda: [["Inconclusive for H-2", `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
+});
+
+step("the root cause reaches everyone, named by its cause and its trigger", async () => {
+  await goTo(ada, "Hypotheses");
+  await act(ada, async (page) => {
+    await follow(page.getByRole("article", { name: "H-2" }), "Mark as root cause");
+    await complete(page, { submit: "Mark as root cause" });
+  });
+  await goTo(ada, "Overview");
+
+  const marked = ["Root cause, marked by Ada", TITLE];
+  await expectInboxes({ forMax: [marked], forLena: [marked] });
+  await expectText(region(lena, "Explanation"), ["Root cause", TITLE]);
+  await expectText(region(wall, "Explanation"), [`Root cause ${TITLE}`]);
+});
+
+step("the drafted status names the cause and the trigger", async () => {
+  const parts = [`Root cause: ${CAUSE}`, `Trigger: ${TRIGGER}`];
+  await expectText(status(ada), ["Draft", ...parts]);
+  await act(ada, (page) => press(page, "Accept current status"));
+
+  await expectText(status(ada), parts, ["Draft", "Out of date", "Leading"]);
+  await expectText(region(wall, "Status"), parts, ["Out of date"]);
+  await expectInboxes({});
+});
+
+step("a proposed rollback is shown whole", async () => {
+  await add(lena, "Add action", { fill: { "Describe the action": ROLLBACK }, submit: "Add action" });
+
+  await expectText(region(ada, "Decisions"), [ROLLBACK], ["retracted"]);
+  await expectText(region(ada, "Summary"), [`Decide: ${ROLLBACK}`]);
+  await expectInboxes({ onAdasPage: [["Needs your decision", ACTION]] });
+});
+
+step("its approval tells everyone who is to do it", async () => {
+  await act(ada, async (page) => {
+    await follow(region(ada, "Decisions"), "Approve");
+    await complete(page, { select: { Assignee: MAX }, submit: "Save decision" });
+  });
+
+  await expectInboxes({ forMax: [["Approved, for you to do", ACTION]], forLena: [[`Approved, for ${MAX} to do`, ACTION]] });
+  await expectText(strip(lena), [], ["Take", "Mark done"]);
+  await expectText(region(ada, "Who is doing what"), [`Max A-2 ${ACTION}`, "not started"]);
+  await expectText(region(wall, "Who is doing what"), [`Max ${ACTION}`, "not started"]);
+});
+
+step("a page with a task in its strip has no barriers", async () => {
+  await expectText(strip(max), [ACTION]);
+  assert.deepEqual(await findBarriers(max.page), []);
+});
+
+step("the overview and the wall show that the assignee has taken it", async () => {
+  await act(max, () => press(strip(max), "Take"));
+
+  await expectText(region(ada, "Who is doing what"), [`Max A-2 ${ACTION}`, "In progress"], ["not started"]);
+  await expectText(region(wall, "Who is doing what"), ["in progress"], ["not started"]);
+  await expectInboxes({ forAda: [[`Approved, and ${MAX} is on it`, ACTION]], forMax: [["Approved, for you to do", ACTION]] });
+});
+
+step("the others hear that it is done", async () => {
+  await act(max, () => press(strip(max), "Mark done"));
+
+  const done = [`Done by ${MAX}`, ACTION];
+  await expectInboxes({ forAda: [done], forLena: [done] });
+  await expectText(region(wall, "Latest decision"), [`Done by ${MAX}: ${ACTION}`]);
+  for (const screen of [ada, wall]) await expectText(region(screen, "Who is doing what"), [], [ROLLBACK]);
+});
+
+step("a handover leaves no stream without an owner", async () => {
+  await act(ada, async (page) => {
+    await chooseFromMenu(page, "Incident actions", "Hand over coordination");
+    await complete(page, { select: { "New coordinator": MAX }, submit: "Hand over" });
+  });
+
+  await expectInboxes({
+    forMax: [["Ada handed coordination to you", `${METRICS}: Ada. ${CODE}: ${LENA}.`, "As coordinator you ask questions, and run no queries."]],
+    forLena: [[`${MAX} now coordinates`, `${METRICS}: Ada. ${CODE}: you.`]],
+  });
+  for (const { page } of [ada, max, lena]) await expectText(page.getByRole("navigation", { name: "Incident" }), [`${METRICS} Ada`, `${CODE} Lena`]);
+  await expectText(main(max), ["You coordinate, so you ask instead of querying. Ada runs this stream's queries."]);
+});
+
+test("no browser complained", () => {
+  assert.deepEqual([ada, max, lena, wall].flatMap(({ name, complaints }) => complaints.map((complaint) => `${name}: ${complaint}`)), []);
+});
