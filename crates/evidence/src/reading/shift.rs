@@ -7,6 +7,9 @@
 //! 3. It moved to another level. The running sum of its deviations from the mean turns there.
 //! 4. It spiked far beyond its noise. A spike also outranks a much smaller change of level.
 //!
+//! Of two changes of level the first is reported, unless the second is far larger, or ends far on
+//! the other side of the first level, or the first is only a climb at the very start of the data.
+//!
 //! [`crate::onset`] then finds the start, and tells a step from a ramp.
 //!
 //! For example, 1, 1, 1, 1, 9, 9 has the mean 3.67. The running sum falls to -10.67 at the fourth
@@ -47,6 +50,12 @@ const MIN_CORRELATION: f64 = 0.9;
 /// A straight line covers 15% of its rise from its first tenth to the next two. A series that covers
 /// less than half of that is a ramp, which has a start to name.
 const MIN_EARLY_RISE: f64 = 0.075;
+/// A `rate` climbs for one range after its counter appears. A climb that is under way at the first
+/// sample, and is dated within this share of the samples, is taken for such a warm-up.
+const MAX_WARM_UP_SHARE: f64 = 0.1;
+/// A series that goes back past its first level by this share of its first change has not merely
+/// recovered. With less, a burst of errors that ends a little below its start would be a fall.
+const MIN_OVERSHOOT: f64 = 0.5;
 /// How often the start of a change and the level before it are estimated from each other.
 const MAX_REFINEMENTS: usize = 4;
 /// A movement this many times as large as a change is the news instead.
@@ -208,13 +217,39 @@ fn find_level_change<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     }
     let exit = test_cut(samples.get(start..)?, end - start);
     let Some(entry) = test_cut(samples.get(..end)?, start) else { return exit };
-    if exit.is_some_and(|exit| exit.size() > 2.0 * entry.size()) {
+    let is_the_news = |exit: Shift<'_>| {
+        exit.size() > 2.0 * entry.size() || overshoots(&entry, &exit) || is_warm_up(samples, &entry)
+    };
+    if exit.is_some_and(is_the_news) {
         return exit;
     }
     let (before, after) = entry.values();
     let rest = samples.get(end..)?;
     let is_halfway_back = (select_middle(rest)?.value - before) / (after - before) <= 0.5;
+    if is_halfway_back && is_warm_up(samples, &entry) {
+        // The return is the only real movement, and it is not yet clear.
+        return None;
+    }
     Some(Shift { until: is_halfway_back.then_some(rest.first()?.point.at), ..entry })
+}
+
+/// Whether `exit` ends far beyond the level that `entry` left, as in 10, then 30, then 0.
+fn overshoots(entry: &Shift<'_>, exit: &Shift<'_>) -> bool {
+    let (first, second) = entry.values();
+    let (_, last) = exit.values();
+    (first - last) / (second - first) >= MIN_OVERSHOOT
+        && relative_change(first, last) >= MAJOR_CHANGE
+}
+
+/// Whether only a few samples precede `entry`, and they are already climbing, so are no level.
+fn is_warm_up(samples: &[Sample<'_>], entry: &Shift<'_>) -> bool {
+    let count = samples.partition_point(|sample| sample.point.at < entry.began);
+    let Some(earlier @ [first, .., last]) = samples.get(..count) else { return false };
+    let (before, after) = entry.values();
+    count as f64 <= MAX_WARM_UP_SHARE * samples.len() as f64
+        && before < after
+        && first.value < last.value
+        && earlier.is_sorted_by(|one, next| one.value <= next.value)
 }
 
 /// The stretch that differs most from the rest. It lies between the extremes of the running sum of

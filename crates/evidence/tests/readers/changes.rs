@@ -99,6 +99,28 @@ fn a_climb_to_a_new_level_is_not_described_as_a_jump() {
 }
 
 #[test]
+fn a_lasting_change_outranks_a_warm_up_and_an_earlier_rise() {
+    let warm_up = [(4.0, 1), (6.0, 1), (8.0, 1), (10.0, 1), (12.0, 1), (14.0, 1)];
+    let after_warm_up = |last: f64| levels(&[&warm_up[..], &[(16.0, 39), (last, 15)]].concat());
+    for (values, expected) in [
+        (after_warm_up(0.0), "fell at 00:45:00 from 16 to 0"),
+        (after_warm_up(5.0), "fell at 00:45:00 from 16 to 5"),
+        (levels(&[(10.0, 20), (25.0, 20), (0.0, 20)]), "fell at 00:40:00 from 25 to 0"),
+        // An early burst after a level, and an outage with a catch-up, are still episodes.
+        (
+            levels(&[(2.0, 4), (90.0, 20), (1.0, 36)]),
+            "rose at 00:04:00 (until 00:24:00) from 2 to 90",
+        ),
+        (
+            levels(&[(10.0, 20), (0.0, 20), (16.0, 20)]),
+            "fell at 00:20:00 (until 00:40:00) from 10 to 0",
+        ),
+    ] {
+        assert_eq!(read(vec![series("a", 0, values)]).headline.text, expected);
+    }
+}
+
+#[test]
 fn the_last_samples_of_a_series_are_not_a_fall() {
     let describe = |count: usize, tail: &[f64]| {
         let values = noisy(50.0).into_iter().take(count).chain(tail.iter().copied());
