@@ -22,10 +22,12 @@ mod tests;
 
 use super::Verdict;
 use super::chance::Rivals;
-use super::index::Index;
+use super::index::{Index, Kind};
 use super::measurement::Measurement;
 use super::pin::Pin;
 use super::subject::list_mentions;
+use super::unit::Unit;
+use super::wording::FALLS;
 use api::numbers::{Offer, Origin};
 use candidate::{Candidate, Doubt};
 use ledger::id::EvidenceId;
@@ -38,6 +40,8 @@ use std::sync::Arc;
 const MAX_OFFERS: usize = 4;
 /// A number with fewer significant digits is somewhere in nearly every incident.
 const MIN_SPECIFIC_DIGITS: i32 = 3;
+/// One or two zeros at the end of a series may be an interval that is still incomplete.
+const MIN_FINAL_ZEROS: usize = 3;
 /// The relative error that converting a unit in floating point may cause.
 const CONVERSION_ERROR: f64 = 1e-9;
 /// The factors by which a misplaced decimal point or a wrong unit changes a number.
@@ -74,6 +78,9 @@ impl<'a> Search<'a> {
             && self.is_convincing(best, &self.scopes)
         {
             return best.confirm(self.wanted, &matches);
+        }
+        if let Some(zero) = matches.iter().find(|candidate| self.is_fall_to_zero(candidate)) {
+            return zero.confirm(self.wanted, &matches);
         }
         if matches.is_empty() {
             matches.extend(self.find_support_for_bound());
@@ -173,6 +180,33 @@ impl<'a> Search<'a> {
             });
         }
         rivals.are_few()
+    }
+
+    /// Whether the text says that something fell to 0, and its only evidence is one series that
+    /// ends at exactly 0 and stays there. A series has one final level, so that is not chance.
+    fn is_fall_to_zero(&self, candidate: &Candidate<'_>) -> bool {
+        let [scope] = self.scopes.as_slice() else { return false };
+        let Measurement { quantity, wording, .. } = self.wanted;
+        let column = candidate.column;
+        let is_claimed = quantity.magnitude == 0.0
+            && wording.word_before == "to"
+            && wording.mentions(&FALLS)
+            && !self.wanted.is_timed
+            && !self.wanted.is_period_own;
+        // A bare 0 is the same in every unit.
+        let is_meant = candidate.doubt <= Doubt::Uncited
+            && !candidate.is_other_named
+            && (!candidate.is_unrelated || quantity.unit == Unit::PLAIN);
+        let is_only_series = column.kind == Kind::Samples
+            && candidate.statistic.is_none()
+            && scope.index.is_complete
+            && scope.list_series().count() == 1;
+        let zeros = column.values.iter().rev().take_while(|sample| sample.value == 0.0);
+        is_claimed
+            && is_meant
+            && is_only_series
+            && column.highest > 0.0
+            && zeros.count() >= MIN_FINAL_ZEROS
     }
 
     /// Whether a match would have few rivals among the values that a citation of it covers.

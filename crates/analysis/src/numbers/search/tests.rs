@@ -70,6 +70,20 @@ fn the_nearest_value_is_of_the_stated_series_and_time() {
 }
 
 #[test]
+fn a_fall_to_zero_is_confirmed_by_the_final_level_of_the_only_series() {
+    let is_confirmed = |pods: &[(&str, &[f64])]| {
+        let wanted = measure("Calls fell to 0.");
+        let verdict = Search::new(&wanted, &[index_series("sent", pods)], &[], &[]).judge();
+        matches!(verdict, Verdict::Confirmed { .. })
+    };
+    let stopped: &[f64] = &[1.5, 1.7, 0.8, 0.0, 0.0, 0.0];
+    let recovered: &[f64] = &[1.5, 0.0, 0.0, 0.0, 0.8, 1.7];
+    assert!(is_confirmed(&[("web-a", stopped)]));
+    assert!(!is_confirmed(&[("web-a", recovered)]));
+    assert!(!is_confirmed(&[("web-a", stopped), ("web-b", recovered)]));
+}
+
+#[test]
 fn a_misplaced_point_is_nearer_than_a_similar_value() {
     let wanted = measure("950 ms");
     for (value, expected) in [(95.0, 0.01), (760.0, 0.25), (1_900.0, 1.0), (0.0, 1e9)] {
