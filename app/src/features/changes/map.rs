@@ -179,9 +179,10 @@ impl Map<'_> {
     }
 }
 
-/// The classes of an edge. It has the `tone` if it stands out.
+/// The classes of an edge. It has the `tone` if it stands out, and is grey once that has ended.
 fn classify(edge: &Edge, tone: &str) -> String {
     let kind = if edge.topic.is_some() { "topic" } else { "call" };
+    let tone = if edge.has_ended { "neutral" } else { tone };
     if edge.stands_out { format!("{kind} {tone}") } else { kind.to_owned() }
 }
 

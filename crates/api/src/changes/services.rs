@@ -196,6 +196,8 @@ pub struct Edge {
     /// What was measured, such as `Calls take 4 s, 50% fail`; may be empty.
     pub text: String,
     pub stands_out: bool,
+    /// Whether it stands out only by measurements that are back at their usual level.
+    pub has_ended: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

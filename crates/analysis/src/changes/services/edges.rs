@@ -73,7 +73,7 @@ pub(super) fn add_edges(view: &mut ServicesView, signals: &[Signal]) {
         view.calls.push(Call { caller: caller.to_owned(), callee: callee.to_owned(), changed });
 
         let mut edge = Edge::default();
-        edge.stands_out = signals.iter().any(|signal| has_changed(signal));
+        mark_edge(&mut edge, &signals, has_changed);
         // The topic shows where messages go, so their broker is drawn only if it is in trouble.
         if edge.stands_out || signals.iter().any(|signal| signal.messages.is_none()) {
             caller.clone_into(&mut edge.from);
@@ -83,6 +83,13 @@ pub(super) fn add_edges(view: &mut ServicesView, signals: &[Signal]) {
         }
     }
     view.edges.extend(list_topic_edges(signals));
+}
+
+/// Sets whether any of its signals stands out, and whether all that do have ended.
+fn mark_edge(edge: &mut Edge, signals: &[&Signal], stands_out: fn(&Signal) -> bool) {
+    let changed = || signals.iter().copied().filter(|signal| stands_out(signal));
+    edge.stands_out = changed().next().is_some();
+    edge.has_ended = edge.stands_out && changed().all(|signal| signal.ended.is_some());
 }
 
 fn list_topic_edges(signals: &[Signal]) -> Vec<Edge> {
@@ -101,7 +108,7 @@ fn list_topic_edges(signals: &[Signal]) -> Vec<Edge> {
                 edge.to = (*consumer).to_owned();
                 edge.topic = Some(name.to_owned());
                 edge.text = describe_topic(signals);
-                edge.stands_out = signals.iter().any(|signal| signal.stands_out());
+                mark_edge(&mut edge, signals, Signal::stands_out);
                 edges.push(edge);
             }
         }

@@ -432,6 +432,14 @@ fn the_map_says_what_has_ended() {
 }
 
 #[test]
+fn an_edge_has_ended_when_all_that_stood_out_has() {
+    let has_ended = |signals: Vec<Signal>| view(find(signals)).edges[0].has_ended;
+    let errors = ended(call("web", "db", Errors, 3.0));
+    assert!(has_ended(vec![errors.clone()]));
+    assert!(!has_ended(vec![errors, call("web", "db", Latency, 3.0)]));
+}
+
+#[test]
 fn instances_that_took_turns_are_not_compared() {
     let describe = |worst_of_peers: f64| {
         let mut errors = signal("mail", Errors, 3.0);
