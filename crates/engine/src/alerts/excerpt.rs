@@ -134,14 +134,21 @@ fn excerpt_shift(shift: &MetricShift) -> MetricShift {
     }
 }
 
-/// Those that could have been the trigger come first, and otherwise the order of the rows holds.
+/// Those that could have been the trigger come first, with the last deploy of each leading service,
+/// which may be its rollback. Otherwise the order of the rows holds.
 fn list_changes(rows: &ServicesView, onset: Option<Micros>) -> Vec<Event> {
     // Within a row, the latest change is the nearest to the incident.
     let of_services = rows.services.iter().flat_map(|service| service.events.iter().rev());
     let mut changes: Vec<&Event> = of_services.chain(&rows.events).collect();
+    let first_rows = rows.services.iter().take(FIRST_ROWS);
+    let last_deploys: Vec<&Event> = first_rows
+        .filter(|row| row.state == ServiceState::StandsOut)
+        .filter_map(|row| row.events.iter().rfind(|change| change.kind == EventKind::Deploy))
+        .collect();
     changes.sort_by_key(|change| {
         let earliest = change.at.plus_secs(-change.uncertainty_secs);
-        (is_symptom(change.kind), onset.is_some_and(|onset| earliest > onset))
+        let is_late = onset.is_some_and(|onset| earliest > onset);
+        (is_symptom(change.kind), is_late && !last_deploys.contains(change))
     });
     changes.into_iter().take(MAX_CHANGES).map(excerpt_change).collect()
 }
@@ -192,6 +199,24 @@ fn cut(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_rollback_of_a_leading_service_precedes_the_flag_of_another() {
+        let mut rows = ServicesView::default();
+        for (state, kind, secs) in [
+            (ServiceState::StandsOut, EventKind::Deploy, 200),
+            (ServiceState::Changed, EventKind::Deploy, 300),
+            (ServiceState::Changed, EventKind::Setting, 50),
+        ] {
+            let mut service = Service::default();
+            service.state = state;
+            service.events.push(Event { kind, at: Micros::from_secs(secs), ..Event::default() });
+            rows.services.push(service);
+        }
+        let changes = list_changes(&rows, Some(Micros::from_secs(100)));
+        let times: Vec<i64> = changes.iter().map(|change| change.at.secs()).collect();
+        assert_eq!(times, [200, 50, 300]);
+    }
 
     #[test]
     fn many_rows_with_long_names_fit_in_an_event_and_the_first_are_kept() {
