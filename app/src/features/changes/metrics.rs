@@ -22,7 +22,7 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
     });
     let summary = Signal::derive(move || match listed.read().len() {
         0 => String::new(),
-        count => format!("{count} moved more than any does within the baseline"),
+        count => format!("{count} changed more than usual"),
     });
     let rows = move || {
         let revision = leads.find_revision();

@@ -57,7 +57,7 @@ pub struct GuessedMetric {
 pub struct InterpretationSummary {
     pub evidence: EvidenceId,
     pub source: String,
-    /// Such as `Read as 6 services, with 10 metrics guessed`.
+    /// Such as `Found 6 services, and guessed the meaning of 10 metrics`.
     pub text: String,
 }
 
@@ -66,8 +66,11 @@ impl Interpretation {
     pub fn describe(&self) -> String {
         let services = format_count(self.service_count, "service");
         match self.guess_count {
-            0 => format!("Read as {services}, with no metric guessed"),
-            count => format!("Read as {services}, with {} guessed", format_count(count, "metric")),
+            0 => format!("Found {services}, with nothing to guess"),
+            count => format!(
+                "Found {services}, and guessed the meaning of {}",
+                format_count(count, "metric")
+            ),
         }
     }
 
