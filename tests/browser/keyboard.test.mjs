@@ -113,6 +113,7 @@ test("on a stream, e and f reach the query and the finding", async () => {
 });
 
 test("a menu command is confirmed, and the focus stays on the page", async () => {
+  await page.getByRole("tab", { name: "Open questions" }).press("Enter");
   const menu = page.locator(".menu-anchor", { hasText: "Assign to me" }).first();
   await menu.locator("summary").press("Enter");
   await menu.getByText("Assign to me").press("Enter");
