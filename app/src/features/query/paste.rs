@@ -11,6 +11,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use api::records::{ParsedPaste, SourceDescription};
+use evidence::display::shorten;
 use evidence::query::Query;
 use ledger::id::Slug;
 use leptos::ev::{Event, KeyboardEvent};
@@ -133,8 +134,7 @@ fn render_outcome(parsed: &ParsedPaste, own: &SourceDescription) -> AnyView {
 /// Offers to record the URL as evidence, titled with the reason it was not run.
 fn render_untranslated(url: &str, reason: &str) -> AnyView {
     let message = format!("Not run: {reason}");
-    let title: String =
-        message.replace(char::is_control, " ").chars().take(MAX_TITLE_CHARS).collect();
+    let title = shorten(&message.replace(char::is_control, " "), MAX_TITLE_CHARS);
     let stream = expect_context::<StreamContext>().stream.get_value();
     let fields = [
         hidden("stream", stream),
