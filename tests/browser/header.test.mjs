@@ -54,6 +54,27 @@ test("a decision is announced on any page, and stays until it is read", async ()
   await reader.context.close();
 });
 
+for (const width of [1440, 390]) {
+  test(`a decision is in view at the bottom of a long page, ${width} px wide`, async () => {
+    const reader = await demo.open(browser, "demo-metrics", `/i/${slug}/timeline`);
+    await reader.page.setViewportSize({ width, height: 800 });
+    await reader.page.getByRole("main").evaluate((main) => (main.style.minHeight = "5000px"));
+    await reader.page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
+    const coordinator = desk(demo.address, await demo.be("demo-coordinator"));
+    const text = `Add ${width} partitions.`;
+    const { ids: [action] } = await coordinator.send("propose-action", { slug, text });
+    await coordinator.send("decide-action", { slug, action, approve: "false", why: "Too many." });
+    const strip = reader.page.getByRole("region", { name: "For you" });
+    await strip.getByText(text).waitFor();
+    const { y, height } = await strip.boundingBox();
+    const covered = await reader.page.evaluate(() => parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop));
+    assert.ok((await reader.page.evaluate(() => scrollY)) > 3000);
+    assert.ok(y >= 0 && y + height < 800 / 2, `the strip spans ${y} to ${y + height}`);
+    assert.ok(y + height <= covered, "a focused control would be under the strip");
+    await reader.context.close();
+  });
+}
+
 test("a toast moves off the form field in its usual place", async () => {
   await page.evaluate(() => {
     const field = Object.assign(document.createElement("textarea"), { id: "obstacle" });

@@ -25,7 +25,7 @@ test("a new hypothesis needs a test, whose verdict rules it out in a second brow
   const { context, page, complaints } = await demo.open(browser, "demo-metrics", path);
   await row(page, "H-7").getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "E-72");
-  const verdict = dialog(page).getByLabel("Yes, it is ruled out");
+  const verdict = dialog(page).getByLabel("Seen: rules out");
   assert.ok(await verdict.evaluate((field) => field.validity.valueMissing));
   await verdict.check();
   await submitDialog(dialog(page), "Answer");
@@ -65,7 +65,7 @@ test("a result is disputed, answered again from an earlier finding, and becomes 
   await submitDialog(dialog(page), "Dispute and reopen");
   await hypothesis.getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "F-16");
-  await dialog(page).getByLabel("No, ").check();
+  await dialog(page).getByLabel("Not seen").check();
   await submitDialog(dialog(page), "Answer");
   await hypothesis.getByText("Fits the evidence, but has not passed a test").waitFor();
 

@@ -118,11 +118,11 @@ test("concurrent edits are both kept until someone chooses one", async () => {
 });
 
 test("a pass is started, and ended with a summary", async () => {
-  await chooseFromMenu(page, "Passes", "Start a new pass");
+  await chooseFromMenu(page, "Start or end a pass of the investigation", "Start a new pass");
   await dialog(page).getByLabel("Title").fill("Recovery");
   await submitDialog(dialog(page), "Start pass");
   await page.getByRole("heading", { name: /^Pass \d+: Recovery$/ }).waitFor();
-  await chooseFromMenu(page, "Passes", "End pass");
+  await chooseFromMenu(page, "Start or end a pass of the investigation", "End pass");
   await dialog(page).getByLabel("Conclusions").fill("Publishing has recovered.");
   await submitDialog(dialog(page), "End pass");
   await page.locator(".pass-summary", { hasText: "Publishing has recovered." }).click();
@@ -136,7 +136,8 @@ test("a question is asked, reassigned, and closed with what would be needed", as
   const row = page.getByRole("listitem").filter({ hasText: "swapping" });
   const id = await row.getByRole("link").first().innerText();
   await chooseFromMenu(row, `Actions for ${id}`, "Reassign");
-  await dialog(page).getByLabel("Stream").selectOption("Code review");
+  const streams = dialog(page).getByLabel("Stream");
+  await streams.selectOption(await streams.locator("option", { hasText: "Code review (" }).getAttribute("value"));
   await submitDialog(dialog(page), "Reassign");
   await row.getByText("Code review").waitFor();
   await chooseFromMenu(row, `Actions for ${id}`, "Close question");

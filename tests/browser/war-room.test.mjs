@@ -235,10 +235,10 @@ step("each engineer arrives at a brief with their own stream and a first task", 
 });
 
 step("a question reaches only the owner of its stream", async () => {
-  await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { Stream: METRICS }, submit: "Ask" });
+  await add(ada, "Ask a question", { fill: { Question: QUESTION }, select: { Stream: `${METRICS} (Max)` }, submit: "Ask" });
 
   await expectInboxes({ forMax: [["Ada asks you", QUESTION]] });
-  await expectText(region(ada, "Who is doing what"), [`Max Q-1 ${QUESTION}`], ["Lena"]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} Q-1 ${QUESTION}`], ["Lena"]);
 });
 
 step("its answer, a wrong claim, reaches only the coordinator", async () => {
@@ -295,7 +295,7 @@ step("a test says what it would rule out", async () => {
 
 step("its result reaches the others with the verdict first", async () => {
   const card = await queryForQuestion(max, 'sum(rate(kafka_consumergroup_current_offset{consumergroup="notification-service"}[1m]))');
-  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "Yes, it is ruled out" });
+  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "Seen: rules out" });
 
   const ruledOut = [`Ruled out by ${MAX}`, RIVAL, `Reason: ${RIVAL_RESULT} (F-2)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
@@ -327,7 +327,7 @@ step("the coordinator gives H-2 a weak test", async () => {
 
 step("the test rules H-2 out, and no status still calls it leading", async () => {
   const card = await queryForQuestion(max, 'sum by (status) (rate(http_server_requests_seconds_count{uri="/internal/shipments/{number}/recipient"}[1m]))');
-  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "Yes, it is ruled out" });
+  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "Seen: rules out" });
 
   const ruledOut = [`Ruled out by ${MAX}`, TRIGGER, `Reason: ${WEAK_RESULT} (F-4)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
@@ -427,9 +427,9 @@ step("its approval tells everyone who is to do it", async () => {
   });
 
   await expectInboxes({ forMax: [["Approved, for you to do", ACTION]], forLena: [[`Approved, for ${MAX} to do`, ACTION]] });
-  await expectText(strip(lena), [], ["Take", "Mark done"]);
-  await expectText(region(ada, "Who is doing what"), [`Max A-2 ${ACTION}`, "not started"]);
-  await expectText(region(wall, "Who is doing what"), [`Max ${ACTION}`, "not started"]);
+  await expectText(strip(lena), [], ["Take", "Start", "Mark done"]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "not started"]);
+  await expectText(region(wall, "Who is doing what"), [`${MAX} ${ACTION}`, "not started"]);
 });
 
 step("a page with a task in its strip has no barriers", async () => {
@@ -438,9 +438,9 @@ step("a page with a task in its strip has no barriers", async () => {
 });
 
 step("the overview and the wall show that the assignee has taken it", async () => {
-  await act(max, () => press(strip(max), "Take"));
+  await act(max, () => press(strip(max), "Start"));
 
-  await expectText(region(ada, "Who is doing what"), [`Max A-2 ${ACTION}`, "In progress"], ["not started"]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], ["not started"]);
   await expectText(region(wall, "Who is doing what"), ["in progress"], ["not started"]);
   await expectInboxes({ forAda: [[`Approved, and ${MAX} is on it`, ACTION]], forMax: [["Approved, for you to do", ACTION]] });
 });

@@ -74,7 +74,7 @@ export const TUTORIAL = {
     await you.click("Nodejs eventloop delay max");
     await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
-    await you.check("No, it still stands");
+    await you.check("Not seen");
     await you.choose("Meaning", "Effect", you.main);
     await you.takePicture("streams", you.main, you.main.getByRole("article"));
     await recordFinding(you, "F-4");

@@ -44,33 +44,35 @@ pub fn IncidentHeader(page: PageContext, tab: Tab) -> impl IntoView {
     };
     view! {
         {document_title(page, tab.clone(), inbox)}
-        <header class="topbar">
-            {sidebar_toggle()}
-            {move || severity_badge(page)}
-            <p class="topbar-title truncate" title=title>{title}</p>
-            <div class="topbar-facts">
-                {move || status_badge(page)}
-                {private}
-                <span>
-                    <span class="meta">{move || label_duration(&header.read())}</span>
-                    {move || format_duration(&header.read(), clock.get())}
-                </span>
-                <span hidden=move || page.is_alone()>
-                    <span class="meta">"Coordinator "</span>
-                    {move || header.read().coordinator.name.clone()}
-                </span>
-                {call}
-                {move || header.read().update_due.map(|due| update_countdown(due, clock.get()))}
-            </div>
-            <div class="cluster push topbar-actions">
-                <TimeMenu page/>
-                {add}
-                {invite}
-                {render_button(inbox)}
-                {move || menu("Incident actions", incident_items(page))}
-            </div>
-        </header>
-        {render_strip(inbox, tab)}
+        <div class="masthead">
+            <header class="topbar">
+                {sidebar_toggle()}
+                {move || severity_badge(page)}
+                <p class="topbar-title truncate" title=title>{title}</p>
+                <div class="topbar-facts">
+                    {move || status_badge(page)}
+                    {private}
+                    <span>
+                        <span class="meta">{move || label_duration(&header.read())}</span>
+                        {move || format_duration(&header.read(), clock.get())}
+                    </span>
+                    <span hidden=move || page.is_alone()>
+                        <span class="meta">"Coordinator "</span>
+                        {move || header.read().coordinator.name.clone()}
+                    </span>
+                    {call}
+                    {move || header.read().update_due.map(|due| update_countdown(due, clock.get()))}
+                </div>
+                <div class="cluster push topbar-actions">
+                    <TimeMenu page/>
+                    {add}
+                    {invite}
+                    {render_button(inbox)}
+                    {move || menu("Incident actions", incident_items(page))}
+                </div>
+            </header>
+            {render_strip(inbox, tab)}
+        </div>
         <div class="banners"><WatchLine page/> {move || ledger_problems(&header.read())}</div>
     }
 }

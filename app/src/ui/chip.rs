@@ -42,7 +42,7 @@ fn render(slug: Option<&Slug>, id: AnyId, line: Option<u32>, status: ItemStatus)
         None => (format!("{base}{id}"), id.to_string()),
     };
     let label = status_label(status)
-        .map(|label| view! { <span class="sr-only">{format!(" {label}")}</span> });
+        .map(|label| view! { <span class="sr-only">{format!(" ({label})")}</span> });
     let supply = PageCautions::current().find_supply(id);
     let symbol = supply.as_ref().map(|mark| icon(mark.icon()));
     let title = supply.map(|mark| mark.description);

@@ -63,11 +63,11 @@ impl Resolver for PageResolver {
         let (class, label) = match status {
             None if is_ambiguous(id) => return citation.to_string(),
             Some(ItemStatus::Fallen) => (" retracted", Some("retracted")),
-            Some(ItemStatus::Refuted) => (" refuted", Some("refuted")),
+            Some(ItemStatus::Refuted) => (" refuted", Some("ruled out")),
             Some(ItemStatus::CitesFallen) => (" flagged", Some("depends on a retracted claim")),
             _ => ("", None),
         };
-        let label = label.map(|label| format!("<span class=\"sr-only\"> {label}</span>"));
+        let label = label.map(|label| format!("<span class=\"sr-only\"> ({label})</span>"));
         let url = escape_html(&format!("{}{id}", self.base));
         let target = match line {
             Some(line) => format!("data-line=\"{line}\" href=\"{url}#line-{line}\""),

@@ -131,7 +131,7 @@ fn a_retracted_claim_is_struck_through_and_labelled() {
     let html = render(|| view! { <Chip id=FindingId(7) chips=chips("F-7", ItemStatus::Fallen)/> });
     assert!(
         html.contains("chip retracted")
-            && html.contains("<span class=\"sr-only\"> retracted</span>"),
+            && html.contains("<span class=\"sr-only\"> (retracted)</span>"),
         "{html}"
     );
 }

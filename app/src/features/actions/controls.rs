@@ -10,7 +10,7 @@ use ledger::id::ActionId;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 
-/// **Take** and **Mark done**, if the action is approved and is the viewer's or nobody's.
+/// **Take** or **Start**, and **Mark done**, if the action is approved and is the viewer's or nobody's.
 ///
 /// One click records the viewer as the one who did it, now. The action's menu covers other cases.
 pub(crate) fn render_action_controls(id: ActionId) -> AnyView {
@@ -27,7 +27,8 @@ pub(crate) fn render_action_controls(id: ActionId) -> AnyView {
         let mut buttons = Vec::new();
         if !action.is_taken && !page.is_alone() {
             let fields = options(&[("action", &id), ("assignee", &me.0)]);
-            buttons.push(render_command("Take".to_owned(), "button", AssignAction::url(), &fields));
+            let label = if action.assignee.is_some() { "Start" } else { "Take" };
+            buttons.push(render_command(label.to_owned(), "button", AssignAction::url(), &fields));
         }
         let fields = options(&[("action", &id)]);
         buttons.push(render_command(

@@ -137,7 +137,7 @@ fn NewEntry(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
         if is_in_pass.get() {
             items.push(MenuItem::dialog("End pass and summarize", "end-pass", &[]));
         }
-        coordinates.get().then(|| menu("Passes", items))
+        coordinates.get().then(|| menu("Start or end a pass of the investigation", items))
     };
     let buttons =
         view! { {pass_menu} <button type="submit" class="button primary push">"Post"</button> }

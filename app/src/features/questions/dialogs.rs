@@ -4,9 +4,7 @@ use super::row::{render_status, resolution_label};
 use crate::api::hypotheses::{AnnotateItem, LookFor};
 use crate::api::write::{AnswerQuestion, AskQuestion, CloseQuestion, ReassignQuestion};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
-use crate::ui::field::{
-    RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
-};
+use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
 use crate::ui::icon::Icon;
 use crate::ui::numbers::number_hints;
 use crate::ui::picker::ItemPicker;
@@ -32,8 +30,21 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     Some(build(request, request.state.questions.get(&id)?))
 }
 
+/// The streams as options, each with who would get a question: `Metrics (Max)`, `Logs (no owner)`.
+pub(crate) fn list_recipients(request: &DialogRequest<'_>) -> Vec<(String, String)> {
+    let mut choices = Vec::new();
+    for stream in &request.state.streams {
+        let owner = match &stream.owner {
+            Some(id) => request.names.0.get(id).map_or(id.0.as_str(), |known| known.name.as_str()),
+            None => "no owner",
+        };
+        choices.push((stream.key.0.clone(), format!("{} ({owner})", stream.name)));
+    }
+    choices
+}
+
 fn ask(request: &DialogRequest<'_>) -> AnyView {
-    let options = stream_choices(request.page);
+    let options = list_recipients(request);
     if options.is_empty() {
         let add = dialog_button("Add stream", "button", "add-stream", &[]);
         return empty_state(Icon::Ask, "No streams yet", "Questions go to a stream.", Some(add));
@@ -113,10 +124,10 @@ fn render_verdict_with_claim(hypothesis: &Hypothesis) -> AnyView {
 
 /// The result of a question that tests a hypothesis.
 pub(crate) fn render_verdict(hypothesis: HypothesisId) -> AnyView {
-    let label = format!("Does this rule out {hypothesis}?");
+    let label = format!("Result of the test of {hypothesis}");
     let options = options(&[
-        ("yes", "Yes, it is ruled out"),
-        ("no", "No, it still stands"),
+        ("yes", &format!("Seen: rules out {hypothesis}")),
+        ("no", &format!("Not seen: {hypothesis} stands")),
         ("cant_tell", "Inconclusive"),
     ]);
     let rule = format!(
@@ -128,7 +139,7 @@ pub(crate) fn render_verdict(hypothesis: HypothesisId) -> AnyView {
 
 fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {
     let (id, subject) = (question.id, render_subject(question));
-    let mut options = stream_choices(request.page);
+    let mut options = list_recipients(request);
     options.retain(|(key, _)| *key != question.stream.0);
     let action = Submission::to::<ReassignQuestion>();
     let form = view! {

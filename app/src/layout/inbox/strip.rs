@@ -12,6 +12,8 @@ use leptos::prelude::*;
 
 /// More would push the page's own content off a laptop's screen.
 const MAX_ROWS: usize = 3;
+/// Tasks stay until they are done, so they must not take every row from the news.
+const MIN_UNREAD_ROWS: usize = 2;
 
 #[derive(Clone, Default, PartialEq)]
 struct Strip {
@@ -69,7 +71,7 @@ fn identify(message: &Message) -> String {
     format!("{key}{heading}{text}{}{}", details.concat(), stream.is_some())
 }
 
-/// The most urgent task stays until it is done. Unread news follows it, and then unread tasks.
+/// Urgent tasks stay until they are done. Unread news follows them, and then other unread tasks.
 fn choose_rows(inbox: Inbox, tab: &Tab) -> Strip {
     let mut waiting = inbox.waiting.get();
     if inbox.page.is_alone() {
@@ -77,14 +79,15 @@ fn choose_rows(inbox: Inbox, tab: &Tab) -> Strip {
     }
     waiting.retain(|message| !is_on_page(message.kind, tab));
     let mut rows = Vec::new();
-    if waiting.first().is_some_and(|first| first.kind.is_urgent()) {
+    while rows.len() < MAX_ROWS && waiting.first().is_some_and(|first| first.kind.is_urgent()) {
         rows.push(waiting.remove(0));
     }
+    let max_rows = MAX_ROWS.max(rows.len() + MIN_UNREAD_ROWS);
     let mut more = waiting.len();
     for wants_task in [false, true] {
         for message in &waiting {
             let is_next = message.kind.is_task() == wants_task && inbox.is_unread(message);
-            if is_next && rows.len() < MAX_ROWS {
+            if is_next && rows.len() < max_rows {
                 rows.push(message.clone());
                 more -= 1;
             }

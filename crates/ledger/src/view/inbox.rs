@@ -5,8 +5,9 @@
 //! `Approved, for Max to do`. When he reports it done, `Done by Max` replaces both.
 
 use crate::actor::Names;
+use crate::event::IncidentState;
 use crate::id::{ActorId, AnyId, QuestionId, StreamKey};
-use crate::state::{Stamp, State};
+use crate::state::{LifecycleChange, Stamp, State};
 use crate::text::one_line;
 use crate::view::chip::newest_head;
 use crate::view::context::{ViewContext, claim_text};
@@ -31,7 +32,8 @@ pub struct Message {
     /// The event that caused it.
     pub seq: u64,
     pub at: Micros,
-    /// False for what the viewer did, and for what happened before they joined or took stock.
+    /// False for what the viewer did, and for what they have acted on, and for what happened before they
+    /// joined or took stock.
     pub is_new: bool,
     pub item: Option<AnyId>,
     /// What is asked or was decided. Like the other texts, it is plain text.
@@ -193,8 +195,29 @@ impl<'a> Inbox<'a> {
         }
         let member = self.state.members.get(self.me);
         let was_member = member.is_some_and(|member| member.since <= stamp.at);
-        let is_new = was_member && stamp.seq > self.took_stock;
+        let is_new = was_member && stamp.seq > self.took_stock && !self.has_acted_on(kind, stamp);
         Some(Message { is_new, ..self.address(kind, item, stamp, heading) })
+    }
+
+    /// Whether the viewer has since drawn the conclusion that such news leads to: a root cause from
+    /// answers and tests, or a better status from a completed action.
+    fn has_acted_on(&self, kind: Kind, news: &Stamp) -> bool {
+        let is_own_and_later = |act: &Stamp| act.by == *self.me && act.seq > news.seq;
+        match kind {
+            Kind::Answer | Kind::RuledOut | Kind::Reopened | Kind::CauseUnmarked => {
+                let hypotheses = self.state.hypotheses.values();
+                let mut marks = hypotheses.filter_map(|hypothesis| hypothesis.cause.as_ref());
+                marks.any(|(stamp, _)| is_own_and_later(stamp))
+            }
+            Kind::ActionDone => self.state.lifecycle.iter().any(|entry| {
+                let is_recovery = matches!(
+                    entry.change,
+                    LifecycleChange::Status(IncidentState::Mitigated | IncidentState::Resolved)
+                );
+                is_recovery && is_own_and_later(&entry.stamp)
+            }),
+            _ => false,
+        }
     }
 
     /// The whole text of an item, or the start of a note.

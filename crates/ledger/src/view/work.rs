@@ -123,6 +123,11 @@ fn add_task(rows: &mut Vec<Work>, names: &Names, person: Option<ActorId>, task: 
     rows.push(Work { person, name, is_agent, tasks: vec![task] });
 }
 
+/// A guest chose their own name, so it is marked as it is in the inbox.
 fn find_name(names: &Names, id: &ActorId) -> String {
-    names.0.get(id).map_or(&id.0, |known| &known.name).clone()
+    match names.0.get(id) {
+        Some(known) if known.by_link && !known.agent => format!("{} (guest)", known.name),
+        Some(known) => known.name.clone(),
+        None => id.0.clone(),
+    }
 }

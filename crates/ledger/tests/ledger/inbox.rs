@@ -163,6 +163,7 @@ fn a_retracted_cause_no_longer_stands_as_the_cause() {
     let mark = Command::ProposeCause { hypothesis: H1, rival: HypothesisId(2), text };
     fixture.execute(&person("carla"), mark);
     assert_eq!(read(&fixture, "max"), ["Root cause, marked by Carla | The release."]);
+    assert_eq!(read(&fixture, "carla"), NOTHING, "she has acted on both answers");
     retract(&mut fixture, H1.into());
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::CauseUnmarked, Kind::RuledOut]);
     assert_eq!(read(&fixture, "max"), NOTHING);
@@ -246,4 +247,18 @@ fn only_someone_who_may_close_a_question_withdraws_it_and_its_owner_hears() {
     assert_eq!(status.label, "Withdrawn");
     let news = "Withdrawn by Carla | Check whether: Errors began before it. | Reason: A weak test.";
     assert_eq!(read(&fixture, "max"), [news]);
+}
+
+#[test]
+fn a_question_to_a_stream_without_an_owner_goes_to_everyone_who_may_take_it() {
+    let mut fixture = open_room();
+    fixture.execute(&person("carla"), Command::OwnStream { stream: "metrics".into(), owner: None });
+    propose(&mut fixture, "The release.");
+    for investigator in ["max", "lena"] {
+        let tasks = list_tasks(&fixture.state, &names(), &investigator.into());
+        assert_eq!(tasks.len(), 1, "{investigator}");
+        assert_eq!(tasks[0].heading, "Carla asks, and nobody has Metrics");
+        assert_eq!(tasks[0].stream, Some("metrics".into()));
+    }
+    assert_eq!(read(&fixture, "carla"), NOTHING);
 }

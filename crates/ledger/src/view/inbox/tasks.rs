@@ -62,7 +62,8 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
     tasks
 }
 
-/// A question goes to its stream's owner. A dispute also returns to whoever answered.
+/// A question goes to its stream's owner, or without one to everyone who may take the stream. A
+/// dispute also returns to whoever answered.
 fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let state = inbox.state;
     if !state.is_open(question) {
@@ -72,13 +73,17 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     if tested.is_some_and(|(hypothesis, _)| find_dismissal(state, hypothesis).is_some()) {
         return None;
     }
-    let owner = state.stream(&question.stream)?.owner.as_ref();
-    let owns = owner == Some(inbox.me);
+    let stream = state.stream(&question.stream)?;
+    let owns = stream.owner.as_ref() == Some(inbox.me);
+    let may_query = viewer_role(state, inbox.me).asks.contains(&question.stream);
+    let is_taken_by_other = question.taken.as_ref().is_some_and(|taken| taken.by != *inbox.me);
+    let may_take = stream.owner.is_none() && may_query && !is_taken_by_other;
     let item = Some(question.id.into());
     let mut task = match find_status(state, inbox.context.names, question) {
-        None if owns && question.asked.by != *inbox.me => {
+        None if (owns || may_take) && question.asked.by != *inbox.me => {
             let asker = inbox.name(&question.asked.by);
             let heading = match question.refutes {
+                _ if may_take => format!("{asker} asks, and nobody has {}", stream.name),
                 Some(hypothesis) => format!("{asker} asks you to test {hypothesis}"),
                 None => format!("{asker} asks you"),
             };
@@ -102,7 +107,7 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
         let claim = inbox.describe_item(hypothesis.id.into());
         task.details.insert(0, format!("If so, it rules out {}: {claim}", hypothesis.id));
     }
-    if viewer_role(state, inbox.me).asks.contains(&question.stream) {
+    if may_query {
         task.stream = Some(question.stream.clone());
     }
     Some(task)
