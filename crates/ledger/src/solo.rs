@@ -15,10 +15,10 @@
 use crate::actor::{Actor, ActorKind, AuthMethod};
 use crate::command::Command;
 use crate::event::{Attribute, Event, Role};
-use crate::id::{ActorId, AnyId, StreamKey};
+use crate::id::{ActorId, AnyId, EvidenceId, StreamKey};
 use crate::may::{Act, may};
 use crate::rules::can_start_solo;
-use crate::state::{LifecycleChange, Moment, Stamp, State, Stream};
+use crate::state::{EvidenceKind, LifecycleChange, Moment, Stamp, State, Stream};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -26,6 +26,8 @@ use serde_json::json;
 pub const WEBHOOK_LABEL: &str = "alertmanager_group";
 /// The key of the stream in which the webhook keeps each notification.
 const WEBHOOK_STREAM: &str = "alertmanager-alerts";
+/// The title that the webhook gives each notification.
+pub const NOTIFICATION_TITLE: &str = "Alertmanager notification";
 
 /// What a query changes besides the stream's owner.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -168,6 +170,18 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
         .chain(state.passes.iter().map(|pass| &pass.started))
         .chain(evidence.map(|record| &record.recorded))
         .chain(entries.map(|entry| &entry.recorded))
+}
+
+/// Whether the webhook added this evidence. People can add files to its stream too.
+pub(crate) fn is_notification(state: &State, id: EvidenceId) -> bool {
+    let Some(record) = state.evidence.get(&id) else { return false };
+    let EvidenceKind::Material { title, .. } = &record.what else { return false };
+    title == NOTIFICATION_TITLE
+        && record.stream.0 == WEBHOOK_STREAM
+        && state
+            .incident
+            .as_ref()
+            .is_some_and(|incident| incident.labels.contains_key(WEBHOOK_LABEL))
 }
 
 fn cites_notification(state: &State, entry: &Moment) -> bool {

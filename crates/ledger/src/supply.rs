@@ -4,6 +4,7 @@ use crate::actor::{ActorKind, Names};
 use crate::event::{Attribute, Event, Material, Role};
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::rules::evidence_behind;
+use crate::solo::is_notification;
 use crate::state::{Evidence, EvidenceKind, State};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -59,8 +60,17 @@ impl Supply {
         self.delivery == Delivery::Typed && self.supplier != Supplier::Person
     }
 
-    /// A supplier who is not in `names` goes by their role.
+    /// The webhook acts with a person's token, so both are named.
     fn name_supplier(&self, state: &State, names: &Names) -> String {
+        let actor = self.name_actor(state, names);
+        if self.supplier != Supplier::Agent && is_notification(state, self.evidence) {
+            return format!("Alertmanager's webhook, with {actor}'s token");
+        }
+        actor
+    }
+
+    /// An actor who is not in `names` goes by their role.
+    fn name_actor(&self, state: &State, names: &Names) -> String {
         let role = state.members.get(&self.by).map(|member| member.role);
         match (self.supplier, names.0.get(&self.by), role) {
             (Supplier::Agent, Some(known), _) => format!("the agent {}", known.name),

@@ -228,7 +228,7 @@ async fn record_alerts(
         command_id: engine::ids::command(),
         stream: StreamKey(slug_of(STREAM_NAME)),
         name: "alerts.json".to_owned(),
-        title: "Alertmanager notification".to_owned(),
+        title: ledger::solo::NOTIFICATION_TITLE.to_owned(),
         media_type: "application/json".to_owned(),
         is_image: false,
         taken_at: String::new(),

@@ -1,9 +1,9 @@
 //! Who supplied evidence in a ledger that does not record it, and marks on doubtful numbers.
 
-use crate::fixture::{Fixture, names, person, record};
+use crate::fixture::{Fixture, names, open_incident, person, record};
 use evidence::reading::Outcome;
 use ledger::actor::Names;
-use ledger::command::Command;
+use ledger::command::{Command, NewStream};
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, FindingId};
 use ledger::post_mortem::{Doubt, NumberMark, NumberPoints, Place};
@@ -12,7 +12,10 @@ const E1: EvidenceId = EvidenceId(1);
 
 /// The fixture only decides commands, so it records no supplier, like version 0.3.0.
 fn add(material: Material) -> Fixture {
-    let mut fixture = Fixture::open();
+    add_to(Fixture::open(), "metrics", "Heap histogram", material)
+}
+
+fn add_to(mut fixture: Fixture, stream: &str, title: &str, material: Material) -> Fixture {
     let raw = BodyRef {
         body: "histogram".into(),
         digest: "00".repeat(32),
@@ -21,8 +24,8 @@ fn add(material: Material) -> Fixture {
         cut: false,
     };
     let command = Command::AddEvidence {
-        stream: "metrics".into(),
-        title: "Heap histogram".into(),
+        stream: stream.into(),
+        title: title.into(),
         material,
         raw: Some(raw),
         question: None,
@@ -91,4 +94,23 @@ fn only_the_doubtful_occurrence_of_a_number_is_marked() {
 #[test]
 fn a_text_that_changed_after_the_check_is_not_marked() {
     assert_eq!(mark("It took 54 s.", "It took 45 s.", &[(8, "45 s")]), "It took 54 s.");
+}
+
+#[test]
+fn a_notification_is_supplied_by_the_webhook_and_another_file_in_its_stream_by_a_person() {
+    for (title, expected) in [
+        ("Alertmanager notification", "supplied by Alertmanager's webhook, with Max's token"),
+        ("Silences", "supplied by Max"),
+    ] {
+        let stream = NewStream { name: "Alertmanager alerts".into(), source: None, owner: None };
+        let Command::OpenIncident(mut incident) = open_incident(vec![stream], false) else {
+            panic!("not a public incident");
+        };
+        incident.labels.insert("alertmanager_group".into(), "0a1b".into());
+        let mut fixture = Fixture::empty();
+        fixture.execute(&person("max"), Command::OpenIncident(incident));
+        let file = Material::File { name: "alerts.json".into() };
+        let fixture = add_to(fixture, "alertmanager-alerts", title, file);
+        assert_eq!(describe(&fixture, &names()), expected);
+    }
 }
