@@ -96,10 +96,12 @@ fn reason(required: bool, hint: &'static str) -> AnyView {
 
 fn resolve(state: &State) -> Dialog {
     let pending = describe_pending_actions(state).map(|text| notice(Tone::Warning, text));
+    let firing = state.describe_firing_alerts().map(|text| notice(Tone::Warning, text));
     let next_step = state.attribute(None, Attribute::NextStep);
     let cleared =
         next_step.map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
     let fields = view! {
+        {firing}
         {pending}
         <TextAreaField
             name="summary"

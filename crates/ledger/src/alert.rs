@@ -101,6 +101,22 @@ impl State {
         serde_json::from_str(self.attribute(None, Attribute::Alert)?).ok()
     }
 
+    /// A warning that names the alerts whose timeline entries have no end. `None` without any.
+    pub fn describe_firing_alerts(&self) -> Option<String> {
+        let firing: Vec<String> = (self.timeline_entries())
+            .filter(|entry| entry.kind == MomentKind::Alert && entry.occurred.open)
+            .filter(|entry| self.retraction_of(entry.id).is_none())
+            .map(|entry| entry.id.to_string())
+            .collect();
+        let subject = match firing.len() {
+            0 => return None,
+            1 => "An alert".to_owned(),
+            count => format!("{count} alerts"),
+        };
+        let entries = firing.join(", ");
+        Some(format!("{subject} may still be firing: the timeline has no end for {entries}."))
+    }
+
     /// The chart of the alert's expression, unless it is retracted.
     pub fn find_alert_chart(&self) -> Option<EvidenceId> {
         self.alert()?.chart.filter(|chart| !self.fallen.contains_key(&(*chart).into()))

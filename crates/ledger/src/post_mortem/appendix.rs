@@ -94,7 +94,11 @@ impl Appendix {
                         "Contradictions",
                         investigation::list_contradictions(state),
                     ),
-                    section("measures", "Investigation statistics", closing::list_metrics(state)),
+                    section(
+                        "measures",
+                        "Investigation statistics",
+                        closing::list_metrics(state, earlier),
+                    ),
                 ]
             }
             Self::Findings => vec![

@@ -1,10 +1,11 @@
 //! The closing sections: follow-ups, investigation metrics, redactions and versions.
 
+use super::evidence_list::find_cited;
 use super::format::{cite, format_time, single_line};
 use super::sections::{table, truncate};
 use super::{Block, Section, list_row_ids};
 use crate::event::{Attribute, Profile, QuestionEnd, Role};
-use crate::id::{ActorId, AnyId};
+use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::rules::{Absence, absence_of, hit_rate};
 use crate::state::{FollowUp, State};
 use crate::text::{escape_markdown, one_line};
@@ -74,7 +75,8 @@ pub(super) fn list_open_items(
     table(["ID", "Text"], rows.collect())
 }
 
-pub(super) fn list_metrics(state: &State) -> Vec<Block> {
+/// `earlier` is the document so far. Unlisted probes count neither as cited nor as uncited.
+pub(super) fn list_metrics(state: &State, earlier: &[Section]) -> Vec<Block> {
     let absences: Vec<Absence> = (state.evidence.keys())
         .filter(|id| state.is_listed(**id))
         .filter_map(|id| absence_of(state, *id))
@@ -85,18 +87,18 @@ pub(super) fn list_metrics(state: &State) -> Vec<Block> {
     let could_not = state.questions.values().filter(|question| {
         question.closed.as_ref().is_some_and(|(_, how, _)| *how == QuestionEnd::CouldNotLook)
     });
-    let uncited = (state.evidence.keys())
-        .filter(|id| !state.cited_by.contains_key(&AnyId::from(**id)) && state.is_listed(**id))
-        .count();
+    let mut cited = find_cited(state, earlier);
+    cited.extend(state.cited_by.keys().copied());
+    let is_cited = |id: &EvidenceId| cited.contains(&AnyId::from(*id));
+    let listed: Vec<EvidenceId> =
+        state.evidence.keys().copied().filter(|id| state.is_listed(*id) || is_cited(id)).collect();
+    let uncited = listed.iter().filter(|id| !is_cited(id)).count();
     let mut rows = vec![
         [
             "Questions that could not be checked".to_owned(),
             format!("{} of {}", could_not.count(), state.questions.len()),
         ],
-        [
-            "Evidence that was never cited".to_owned(),
-            format!("{uncited} of {}", state.evidence.len()),
-        ],
+        ["Evidence that was never cited".to_owned(), format!("{uncited} of {}", listed.len())],
     ];
     if let Some(median) =
         median(state.retractions.values().map(|retraction| retraction.stood_us).collect())

@@ -5,6 +5,7 @@ use super::proof::Figures;
 use super::sections::{prose, table};
 use super::{Block, Section, ids_in, images_in};
 use crate::event::{Material, format_time_range};
+use crate::id::AnyId;
 use crate::state::{Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::context::describe_result;
@@ -12,15 +13,22 @@ use crate::view::parts::ResultKind;
 use evidence::display::query_title;
 use evidence::query::SCAN;
 use evidence::time::Window;
+use std::collections::BTreeSet;
 
 /// Generated queries can fill a page. The findings file and the bundle have them in full.
 const MAX_QUERY_CHARS: usize = 300;
 
-/// The evidence that `sections` cite or that is pinned, followed by its images and pasted texts.
-pub(super) fn list_cited(state: &State, sections: &[Section]) -> Vec<Block> {
+/// The items that `sections` cite or that are pinned.
+pub(super) fn find_cited(state: &State, sections: &[Section]) -> BTreeSet<AnyId> {
     let mut cited = state.pinned.clone();
     cited.extend(ids_in(sections));
-    cited.extend(state.overview_pins.iter().map(|pin| crate::id::AnyId::from(pin.evidence)));
+    cited.extend(state.overview_pins.iter().map(|pin| AnyId::from(pin.evidence)));
+    cited
+}
+
+/// The evidence of [`find_cited`], followed by its images and pasted texts.
+pub(super) fn list_cited(state: &State, sections: &[Section]) -> Vec<Block> {
+    let cited = find_cited(state, sections);
     let records = || state.evidence.values().filter(|record| cited.contains(&record.id.into()));
     let mut blocks = tabulate(records().map(|record| build_row(state, record)).collect());
     let (shown, figures) = (images_in(sections), Figures::after(state, sections));

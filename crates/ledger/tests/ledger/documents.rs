@@ -6,7 +6,7 @@ use evidence::time::Micros;
 use ledger::command::{
     Command, DocumentCommand, FixCommand, FollowUpCommand, NewMoment, PassEnd, SystemCommand,
 };
-use ledger::event::{Occurred, Part, Precision, Profile};
+use ledger::event::{MomentKind, Occurred, Part, Precision, Profile};
 use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
 use ledger::post_mortem::{
     Block, Charts, Document, ExportOptions, Lint, brief, diff, for_profile, lint, markdown,
@@ -366,4 +366,33 @@ fn the_pass_draft_suggests_contradictions_and_open_questions() {
         pass_draft(&fixture.state).next,
         "- X-1: which is correct? 9 min or 54 s?\n- Q-1 How many wait?"
     );
+}
+
+#[test]
+fn an_alert_without_an_end_is_a_warning_and_is_not_called_ongoing_once_resolved() {
+    let mut fixture = Fixture::open();
+    assert_eq!(fixture.state.describe_firing_alerts(), None);
+    let occurred = Occurred { open: true, ..Occurred::point(fixture.now, Precision::Minute) };
+    let alert = NewMoment { kind: MomentKind::Alert, ..NewMoment::at(occurred, "DiskFull") };
+    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
+    assert_eq!(
+        fixture.state.describe_firing_alerts().as_deref(),
+        Some("An alert may still be firing: the timeline has no end for M-1.")
+    );
+    assert!(text(&document(&fixture)).contains(", ongoing |"));
+    fixture.execute(&person("carla"), Command::Resolve { summary: "Emptied.".into(), at: None });
+    let resolved = text(&document(&fixture));
+    assert!(resolved.contains(", no end recorded |"), "{resolved}");
+    assert!(!resolved.contains(", ongoing |"), "{resolved}");
+}
+
+#[test]
+fn evidence_that_only_the_summary_cites_counts_as_cited() {
+    let mut fixture = Fixture::open();
+    let cited = fixture.run_query(Outcome::Value, "36");
+    fixture.run_query(Outcome::Value, "37");
+    let summary = format!("The disk was full ({cited}).");
+    fixture.execute(&person("carla"), Command::Resolve { summary, at: None });
+    let exported = text(&document(&fixture));
+    assert!(exported.contains("| Evidence that was never cited | 1 of 2 |"), "{exported}");
 }
