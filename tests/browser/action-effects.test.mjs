@@ -134,7 +134,7 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   const readStatuses = async () => (await (await room.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
   assert.deepEqual(await readStatuses(), []);
   await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Accept current status" }).click()]);
-  assert.deepEqual(await readStatuses(), ["Rolled back (M-1, A-1). Improved (metric chosen afterwards)."]);
+  assert.deepEqual(await readStatuses(), ["Done: Rolled back (M-1, A-1). Improved (metric chosen afterwards)."]);
   await page.locator(".sidebar").getByText("More").click();
   assert.ok(await page.getByRole("link", { name: "Thread dumps" }).isVisible());
   await context.close();

@@ -17,9 +17,9 @@ use crate::ui::submission::Submission;
 use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
 use ledger::rules::{HypothesisState, passed_tests, root_causes, state_of, was_tested};
 use ledger::state::{Hypothesis, State};
-use ledger::text::{escape_markdown, one_line};
+use ledger::text::one_line;
+use ledger::view::drafts::draft_root_cause_note;
 use ledger::view::hypothesis_board::hypothesis_summaries;
-use ledger::view::titles::derive_title;
 use leptos::prelude::*;
 
 const TEST_SUGGESTIONS: [&str; 4] = [
@@ -192,9 +192,7 @@ fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
             );
         }
     }
-    let title_of_steps = derive_title(state, hypothesis).map(|title| escape_markdown(&title));
-    let text =
-        format!("Root cause ({id}): {}", title_of_steps.as_ref().unwrap_or(&hypothesis.text));
+    let text = draft_root_cause_note(state, hypothesis);
     let others: Vec<_> = root_causes(state).iter().map(|cause| cause.id.to_string()).collect();
     let others = (!others.is_empty()).then(|| {
         notice(Tone::Info, format!("This adds a root cause besides {}.", others.join(", ")))

@@ -1,6 +1,6 @@
 //! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
-use crate::event::{Attribute, CitationKind, Milestone, Part};
+use crate::event::{Attribute, CitationKind, Cite, Milestone, Part};
 use crate::id::{
     ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
 };
@@ -9,7 +9,7 @@ use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
     missing_milestones, state_of,
 };
-use crate::state::{AuthoredText, State};
+use crate::state::State;
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{citations, code_span, one_line};
 use crate::view::action_list::pending_actions;
@@ -206,7 +206,7 @@ fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
     for (place, written) in
         texts.into_iter().filter_map(|(place, text)| Some((place, text?))).chain(parts)
     {
-        check_section(state, place, written, lints);
+        check_section(state, place, &written.text, &written.cites, lints);
         lints.extend(
             impact.for_citations(state, &written.cites).map(|_| Lint::TextRestsOnFallen(place)),
         );
@@ -214,14 +214,14 @@ fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
 }
 
 /// A passage that is quoted from a cited item, as in a draft, has that item as its source.
-fn check_section(state: &State, place: Place, written: &AuthoredText, lints: &mut Vec<Lint>) {
-    let mut own_words = written.text.clone();
-    for quote in list_quotes(state, &written.cites) {
+fn check_section(state: &State, place: Place, text: &str, cites: &[Cite], lints: &mut Vec<Lint>) {
+    let mut own_words = text.to_owned();
+    for quote in list_quotes(state, cites) {
         own_words = own_words.replace(&quote, "…");
     }
     let mut found = Vec::new();
-    check_text(place, &written.text, &mut found);
-    if own_words != written.text {
+    check_text(place, text, &mut found);
+    if own_words != text {
         let is_about_number = |lint: &Lint| matches!(lint, Lint::UncitedNumber { .. });
         let mut unquoted = Vec::new();
         check_text(place, &own_words, &mut unquoted);
@@ -239,7 +239,13 @@ fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
         for version in
             paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq))
         {
-            check_text(Place::Thing(paragraph.id.into()), &version.text, lints);
+            check_section(
+                state,
+                Place::Thing(paragraph.id.into()),
+                &version.text,
+                &version.cites,
+                lints,
+            );
         }
         lints.extend((paragraph.heads.len() > 1).then_some(Lint::Conflict(paragraph.id)));
         check_dependencies(impact, paragraph.id.into(), lints);

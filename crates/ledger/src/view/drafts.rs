@@ -15,12 +15,13 @@ use crate::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::steps::StepRole;
 use crate::text::{citations, skip_cited_lines};
 use crate::view::action_list::{ActionStatus, action_status, describe_status, pending_actions};
-use crate::view::titles::{Statement, derive_title};
+use crate::view::titles::{Statement, StepText, derive_title};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
 /// A status names the latest ones. The Hypotheses page has the others.
 const MAX_ELIMINATED: usize = 2;
+const ROOT_CAUSE: &str = "Root cause";
 const NO_EXPLANATION: &str = "No hypothesis is leading.";
 
 /// Markdown for each field that is empty, stale, or older than what its draft reports.
@@ -91,6 +92,21 @@ pub fn draft_resolution(state: &State) -> Option<String> {
     Some(draft_status(state, &RetractionImpact::of(state), None)?.text)
 }
 
+/// The note that announces a hypothesis as the root cause, with its whole cause and trigger.
+pub fn draft_root_cause_note(state: &State, hypothesis: &Hypothesis) -> String {
+    let Statement { cause, steps } = Statement::of(state, hypothesis);
+    quote_statement(ROOT_CAUSE, hypothesis.id.into(), &cause, &steps)
+}
+
+fn quote_statement(label: &str, id: AnyId, cause: &str, steps: &[StepText]) -> String {
+    let mut sentences = vec![format!("{label}: {}", cite(cause, id))];
+    for step in steps {
+        let source = step.finding.map_or(id, AnyId::from);
+        sentences.push(format!("{}: {}", step.label, cite(&step.text, source)));
+    }
+    sentences.join(" ")
+}
+
 fn offer(
     draft: Option<Draft>,
     written: Option<&AuthoredText>,
@@ -145,7 +161,7 @@ fn draft_status(
         parts.push(Draft::filler(NO_EXPLANATION));
     }
     parts.extend(find_latest_done(state).map(|(action, done)| Draft {
-        text: format!("{} {}.", quote_action(action), describe_status(state, action)),
+        text: format!("Done: {} {}.", quote_action(action), describe_status(state, action)),
         seq: find_outcome_seq(state, action, done),
     }));
     parts.into_iter().reduce(Draft::join)
@@ -158,8 +174,8 @@ fn describe_explanation(
 ) -> Draft {
     let id = AnyId::from(hypothesis.id);
     let Statement { cause, steps } = Statement::of(state, hypothesis);
-    let label = if hypothesis.cause.is_some() { "Root cause" } else { "Leading hypothesis" };
-    let mut sentences = vec![format!("{label}: {}", cite(&cause, id))];
+    let label = if hypothesis.cause.is_some() { ROOT_CAUSE } else { "Leading hypothesis" };
+    let mut sentences = vec![quote_statement(label, id, &cause, &steps)];
     let mut seq = hypothesis.cause.as_ref().map_or(hypothesis.noted.seq, |(marked, _)| marked.seq);
     // An accepted draft is replaced when another hypothesis takes its place, or when the steps give
     // its own a new cause or trigger.
@@ -172,10 +188,6 @@ fn describe_explanation(
         {
             seq = seq.max(edit.stamp.seq);
         }
-    }
-    for step in steps {
-        let source = step.finding.map_or(id, AnyId::from);
-        sentences.push(format!("{}: {}", step.label, cite(&step.text, source)));
     }
     sentences.extend(retractions.for_item(id).map(|warning| format!("{}.", warning.describe())));
     Draft { text: sentences.join(" "), seq }
@@ -282,17 +294,20 @@ fn quote(text: &str) -> String {
 /// A closing citation shares its parentheses with `id`, as in `Roll back (H-1, A-1).`
 fn cite(text: &str, id: AnyId) -> String {
     match split_closing_citation(text) {
-        (_, Some(cited)) if cited != id => format!("{} ({cited}, {id}).", quote(text)),
+        (_, Some(cited)) if cited.parse::<AnyId>().ok() != Some(id) => {
+            format!("{} ({cited}, {id}).", quote(text))
+        }
         _ => format!("{} ({id}).", quote(text)),
     }
 }
 
-fn split_closing_citation(text: &str) -> (&str, Option<AnyId>) {
+fn split_closing_citation(text: &str) -> (&str, Option<&str>) {
     let unclosed = text.trim_end().trim_end_matches('.').strip_suffix(')');
     if let Some((words, aside)) = unclosed.and_then(|unclosed| unclosed.rsplit_once(" ("))
-        && let Ok(cited) = aside.parse()
+        && !aside.contains(' ')
+        && aside.split(':').next().is_some_and(|id| id.parse::<AnyId>().is_ok())
     {
-        return (words, Some(cited));
+        return (words, Some(aside));
     }
     (text, None)
 }

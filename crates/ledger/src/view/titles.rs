@@ -2,7 +2,8 @@
 //!
 //! What a person wrote names an item: its title, or else its text. But a hypothesis that was made
 //! from a finding has only a copy of that finding as its text. It is named from its steps instead,
-//! without rewording them: the first cause, followed by the first trigger.
+//! without rewording them: the first cause, followed by the first trigger if both fit whole. Two
+//! shortened parts would read as fragments, so a long cause stands alone.
 //!
 //! For example, the finding `Flag retry_all was enabled.` starts a hypothesis as its trigger, and
 //! `The consumer retries each record forever.` is added as its cause. The title is then
@@ -14,8 +15,8 @@ use crate::steps::{Step, StepRole};
 use crate::text::{escape_markdown, headline, skip_cited_lines};
 
 const MAX_TITLE_CHARS: usize = 100;
-/// For each of the two parts of a title, so that both fit in about four lines on a phone.
-const MAX_PART_CHARS: usize = 70;
+/// For a cause with its trigger: about four lines on a phone.
+const MAX_JOINED_CHARS: usize = 160;
 
 /// The words of a step.
 pub(crate) struct StepText {
@@ -89,19 +90,24 @@ pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
     }
     // The cause step has become `cause`, so only a trigger can remain.
     let Statement { cause, steps } = Statement::of(state, hypothesis);
-    let Some(trigger) = steps.first() else {
-        if cause == hypothesis.text {
-            return None;
-        }
-        return Some(headline(&cause, MAX_TITLE_CHARS));
-    };
-    let cause = headline(&cause, MAX_PART_CHARS);
-    let stop = if cause.ends_with(['.', '!', '?', '…']) { "" } else { "." };
-    let label = &trigger.label;
-    Some(format!("{cause}{stop} {label}: {}", headline(&trigger.text, MAX_PART_CHARS)))
+    if let Some(title) = steps.first().and_then(|trigger| join_whole(&cause, trigger)) {
+        return Some(title);
+    }
+    if cause == hypothesis.text {
+        return None;
+    }
+    Some(headline(&cause, MAX_TITLE_CHARS))
 }
 
-/// Plain text. A part that was shortened ends in an ellipsis.
+/// `None` if the two are too long for a title.
+fn join_whole(cause: &str, trigger: &StepText) -> Option<String> {
+    let cause = headline(cause, usize::MAX);
+    let stop = if cause.ends_with(['.', '!', '?', '…']) { "" } else { "." };
+    let title = format!("{cause}{stop} {}: {}", trigger.label, headline(&trigger.text, usize::MAX));
+    if title.chars().count() <= MAX_JOINED_CHARS { Some(title) } else { None }
+}
+
+/// Plain text. A title that was shortened ends in an ellipsis.
 pub fn explanation_title(state: &State, hypothesis: &Hypothesis) -> String {
     short_title(state, hypothesis.id.into(), &hypothesis.text)
 }

@@ -95,6 +95,6 @@ fn a_draft_follows_the_record_until_a_person_writes_something_newer() {
     for command in [Command::Action(done), report] {
         fixture.execute(&person("carla"), command);
     }
-    let status = format!("{cause} Roll back (A-1). No effect (reported, not measured).");
+    let status = format!("{cause} Done: Roll back (A-1). No effect (reported, not measured).");
     assert_eq!(draft_summary(&fixture.state).status, Some(status));
 }

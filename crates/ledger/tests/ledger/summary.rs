@@ -9,7 +9,7 @@ use ledger::post_mortem::{Lint, brief, lint};
 use ledger::stale::{StaleSummary, check_action, check_summary};
 use ledger::steps::{Step, StepRole};
 use ledger::view::chat::chat_copy;
-use ledger::view::drafts::draft_summary;
+use ledger::view::drafts::{draft_root_cause_note, draft_summary};
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use ledger::view::note_feed::list_verdicts;
 
@@ -281,8 +281,33 @@ fn the_numbers_that_a_draft_quotes_are_not_called_uncited_but_added_ones_are() {
 }
 
 #[test]
+fn a_closing_citation_of_a_line_shares_its_parentheses() {
+    let mut fixture = investigated();
+    propose(&mut fixture, "Roll back (E-1:14).");
+    let next_step = draft_summary(&fixture.state).next_step;
+    assert_eq!(next_step.as_deref(), Some("Decide: Roll back (E-1:14, A-1)."));
+}
+
+#[test]
 fn the_note_says_what_a_finding_was_used_for() {
     let mut fixture = investigated();
     rule_out_first(&mut fixture);
     assert_eq!(list_verdicts(&fixture.state, 20), [(FindingId(2), "Rules out H-1".to_owned())]);
+}
+
+#[test]
+fn a_long_cause_is_the_title_alone_and_the_root_cause_note_quotes_both_steps_whole() {
+    let cause = "The mailer still reads optedIn, which the shop no longer sends; it defaults to \
+                 false, so all 3 workers skip every message";
+    let trigger = "Release 4.13.0 includes 1fdc17d9b29d, which renames optedIn to consent";
+    let mut fixture = explain(&[(StepRole::Trigger, trigger), (StepRole::Cause, cause)]);
+    assert_eq!(
+        hypothesis_summaries(&fixture.state)[0].title,
+        "The mailer still reads optedIn, which the shop no longer sends…"
+    );
+    let text = draft_root_cause_note(&fixture.state, &fixture.state.hypotheses[&H1]);
+    assert_eq!(text, format!("Root cause: {cause} (H-1). Trigger: {trigger} (F-1)."));
+    coordinate(&mut fixture, Command::WriteParagraph { text });
+    let lints = lint(&fixture.state);
+    assert!(!lints.iter().any(|point| matches!(point, Lint::UncitedNumber { .. })), "{lints:?}");
 }
