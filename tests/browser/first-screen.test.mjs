@@ -41,8 +41,15 @@ test("it has no sideways scrolling on a phone", async (context) => {
 });
 
 test("one click on a lead shows its result and starts solo mode, which can be undone", async () => {
+  const isQuery = /\/rpc\/run-query$/;
+  const held = new Promise((resolve) => page.route(isQuery, resolve, { times: 1 }));
   await region("Leads").getByRole("listitem").first().getByRole("paragraph").first().getByRole("link").click();
   await page.waitForURL(`**/s/${METRICS}?*`);
+  // Until the query is on record, no earlier result can be taken for its own.
+  const query = await held;
+  await page.getByText("Running the query…").waitFor();
+  assert.equal(await page.getByRole("button", { name: "Record finding" }).count(), 0);
+  await query.continue();
   await page.getByRole("button", { name: "Record finding" }).waitFor();
   await page.getByRole("button", { name: "Undo" }).click();
   await page.getByText("Solo mode is on").waitFor({ state: "detached" });

@@ -125,6 +125,10 @@ impl Search {
         shown.iter().flat_map(|shown| &shown.fields).map(|field| field.name.clone()).collect()
     }
 
+    pub(crate) fn submission(self) -> Submission<RunStarted> {
+        self.run
+    }
+
     /// The evidence that the last search was recorded as.
     pub(crate) fn started(self) -> Option<EvidenceId> {
         let RunStarted::InLine { evidence, .. } = self.run.value.get()?.ok()? else { return None };

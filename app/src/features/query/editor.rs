@@ -8,7 +8,7 @@ use super::options::EditorOptions;
 use super::paste::QueryImport;
 use super::purpose::Purpose;
 use super::refusal::NotSent;
-use super::requested::take_run_request;
+use super::requested::{LinkedRun, take_run_request};
 use super::warnings::EditorWarnings;
 use crate::api::write::RunQuery;
 use crate::glue;
@@ -163,6 +163,7 @@ fn run_if_requested(
     let slug = expect_context::<Slug>();
     let stream = expect_context::<StreamContext>().stream.get_value();
     let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
+    let linked_run = use_context::<LinkedRun>();
     effect(move |_| {
         let fields = draft.fields();
         if take_run_request(&fields.text) {
@@ -176,6 +177,9 @@ fn run_if_requested(
                 ("question", question.as_str()),
             ]);
             run.send(&form);
+            if let Some(linked_run) = linked_run {
+                linked_run.wait_for(run);
+            }
         }
     });
 }

@@ -3,7 +3,12 @@
 //! The click makes the request. If it were in the URL, a reload or a link from another site would
 //! send a query.
 
+use crate::live::Live;
 use crate::ui::dom::closest;
+use crate::ui::reactive::effect;
+use crate::ui::submission::Submission;
+use api::records::RunStarted;
+use leptos::prelude::*;
 use leptos::web_sys::Event;
 use std::cell::Cell;
 
@@ -25,4 +30,44 @@ pub(crate) fn request_linked_run(event: &Event) {
 /// Whether a click asked for the query `text` to be run. Call this only in an effect.
 pub(crate) fn take_run_request(text: &str) -> bool {
     REQUESTED.take().is_some_and(|requested| requested == text)
+}
+
+/// The query that a link has sent, until it is refused or its record has reached this browser.
+/// Meanwhile the stream page hides its earlier result, which could be taken for the new one.
+#[derive(Clone, Copy)]
+pub(crate) struct LinkedRun(RwSignal<Option<Submission<RunStarted>>>);
+
+impl LinkedRun {
+    /// Also provides it as context.
+    pub(crate) fn provide() -> Self {
+        let linked = Self(RwSignal::new(None));
+        let live = use_context::<Live>().unwrap_or_default();
+        effect(move |_| {
+            if linked.0.get().is_some_and(|run| !is_on_its_way(run, live)) {
+                linked.0.set(None);
+            }
+        });
+        provide_context(linked);
+        linked
+    }
+
+    /// Call this once `run` has been sent.
+    pub(crate) fn wait_for(self, run: Submission<RunStarted>) {
+        self.0.set(Some(run));
+    }
+
+    pub(crate) fn is_awaited(self) -> bool {
+        self.0.read().is_some()
+    }
+}
+
+/// The form that sent `run` may be gone by now.
+fn is_on_its_way(run: Submission<RunStarted>, live: Live) -> bool {
+    if run.pending.try_get() == Some(true) {
+        return true;
+    }
+    let Some(Some(Ok(RunStarted::InLine { evidence, .. }))) = run.value.try_get() else {
+        return false;
+    };
+    live.room.with(|room| room.as_ref().is_none_or(|room| !room.state.has(evidence.into())))
 }

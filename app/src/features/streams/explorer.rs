@@ -7,7 +7,7 @@ use crate::features::query::editor::NamedWindows;
 use crate::features::query::examples::Examples;
 use crate::features::query::fields::Fields;
 use crate::features::query::purpose::Purpose;
-use crate::features::query::requested::take_run_request;
+use crate::features::query::requested::{LinkedRun, take_run_request};
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
@@ -38,7 +38,7 @@ pub(super) struct Explorer {
 }
 
 impl Explorer {
-    pub(super) fn new(data: Memo<StreamData>, purpose: Purpose) -> Self {
+    pub(super) fn new(data: Memo<StreamData>, purpose: Purpose, linked_run: LinkedRun) -> Self {
         let expanded = Memo::new(move |_| find_expanded_search(&data.read()));
         let history = data.read_untracked().workspace.history.clone();
         let own =
@@ -62,6 +62,7 @@ impl Explorer {
             if take_run_request(&query.search.text) && untrack(|| stream.asks()) {
                 // When the page opens, the bar has the search already, and a default time range.
                 untrack(|| if has_run.is_some() { search.start(query) } else { search.submit() });
+                linked_run.wait_for(search.submission());
             }
         });
         link_after_search(search);

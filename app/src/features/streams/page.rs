@@ -19,6 +19,7 @@ use crate::features::query::fields::{Draft, Fields};
 use crate::features::query::history::History;
 use crate::features::query::paste::{Pasted, extract_query, fits_source};
 use crate::features::query::purpose::Purpose;
+use crate::features::query::requested::LinkedRun;
 use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
@@ -111,6 +112,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let context = StreamContext::new(page, initial.key.clone(), chips.into());
     let query = use_query_map();
     let (question, purpose) = follow_linked_question(workspace);
+    let linked_run = LinkedRun::provide();
     provide_context(context);
     provide_context(StreamPageLinks(code_links));
     provide_context(Pasted(paste));
@@ -132,7 +134,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     });
     let explorer = source
         .filter(|source| has_explorer(&source.read_untracked(), &examples))
-        .map(|_| Explorer::new(data, purpose));
+        .map(|_| Explorer::new(data, purpose, linked_run));
     let editor = move || match (access.get(), source) {
         (QueryAccess::Runs, Some(source)) if can_write.get() => match explorer {
             Some(explorer) if explorer.is_chosen.get() => {
@@ -143,7 +145,9 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
         },
         (access, _) => (move || render_access(page, &access, &card.read())).into_any(),
     };
-    let expanded = Memo::new(move |_| Some(data.read().expanded.as_ref()?.0.id));
+    let expanded = Memo::new(move |_| {
+        if linked_run.is_awaited() { None } else { Some(data.read().expanded.as_ref()?.0.id) }
+    });
     let shows_lines = Memo::new(move |_| {
         data.read().expanded.as_ref().is_some_and(|(record, _)| lists_lines(record))
     });
@@ -159,6 +163,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
                 <div class="stack">
                     {restriction}
                     {editor}
+                    <p class="meta" hidden=move || !linked_run.is_awaited()>"Running the query…"</p>
                     <For each=move || expanded.get() key=|id| *id let:id>
                         {render_expanded(id, data, selected)}
                     </For>
