@@ -236,3 +236,10 @@ test("a match of grep opens in its file, at its line", async (t) => {
   await page.getByRole("main").getByText("2 matching lines").first().waitFor();
   assert.equal(await page.getByRole("main").getByRole("link", { name: "Open", exact: true }).count(), 2);
 });
+
+test("a file that is shown around a line marks it, and its finding cites it", async (t) => {
+  const page = await open(t, "s/code");
+  const { card, record } = await run(page, "show HEAD:services/notification-service/src/main/java/com/larkpost/notification/StatusListener.java:30");
+  await card.locator("#line-30[aria-current]").waitFor();
+  assert.equal(await card.getByRole("textbox", { name: "Finding" }).inputValue(), `${record.id}:30 `);
+});

@@ -28,10 +28,11 @@ struct Listing {
 }
 
 /// `None` unless the result has lines. Without `cite` there are no Cite buttons, and without
-/// `stream` no links to further queries.
+/// `stream` no links to further queries. `opened_line` is marked unless a citation leads to others.
 pub(crate) fn render_code_result(
     result: &ResultView,
     stream: Option<StreamKey>,
+    opened_line: Option<u32>,
     cite: Option<Callback<String>>,
 ) -> Option<AnyView> {
     let ResultContent::Lines { lines, .. } = &result.holds else { return None };
@@ -47,15 +48,19 @@ pub(crate) fn render_code_result(
         marked: RwSignal::new(None),
         is_log: lines.iter().all(|line| LineKind::of(line) == LineKind::Commit),
     };
-    let (cited, list) = (use_cited_lines(), NodeRef::<html::Div>::new());
+    let cited = use_cited_lines();
+    let list = NodeRef::<html::Div>::new();
     effect(move |_| {
-        listing.marked.set(cited.get());
+        let marked = cited.get().or(opened_line.map(|line| (line, line)));
+        listing.marked.set(marked);
+        // One line is centered. A range starts higher, to leave room for the rest.
+        let divisor = if marked.is_some_and(|(first, last)| first == last) { 2 } else { 3 };
         let find = |(first, _): Span| list.get()?.query_selector(&format!("#line-{first}")).ok()?;
-        if let Some((list, row)) = list.get().zip(cited.get().and_then(find)) {
+        if let Some((list, row)) = list.get().zip(marked.and_then(find)) {
             // Scrolls only the list, so that the notices stay in view.
             let row: HtmlElement = row.unchecked_into();
             request_animation_frame(move || {
-                list.set_scroll_top(row.offset_top() - list.client_height() / 3);
+                list.set_scroll_top(row.offset_top() - list.client_height() / divisor);
             });
         }
     });

@@ -6,9 +6,9 @@ use super::diagnosis::EmptyResult;
 use super::menu::{list_actions, render_pin};
 use super::notices::{render_link, render_notices};
 use super::result::{LoadedResult, has_result, load_result, render_result};
-use super::views::{Renderer, ViewProps, find_view};
+use super::views::{Renderer, ViewProps, find_opened_line, find_view};
 use crate::features::files::view::FileView;
-use crate::features::findings::quick_form::{FindingForm, suggest_question};
+use crate::features::findings::quick_form::{FindingForm, OpenedLine, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
 use crate::features::logs::FileLines;
 use crate::features::query::pending::Pending;
@@ -58,6 +58,7 @@ pub(crate) fn ResultCard(
     let ranks = find_run(&record.read_untracked()).is_none()
         || matches!(renderer, Some(Renderer::Reviewed(_)));
     provide_context(ShownResult(RwSignal::new(None)));
+    provide_context(OpenedLine { evidence: id, line: find_opened_line(&record.read_untracked()) });
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let is_compact = !is_detailed || is_in_drawer();

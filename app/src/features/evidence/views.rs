@@ -1,5 +1,6 @@
 //! The components of result views, by name. A view without one lists its stored rows.
 
+use super::details::find_run;
 use crate::features::analyses::traces;
 use crate::features::code::listing::render_code_result;
 use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_comparison};
@@ -38,7 +39,8 @@ pub(super) fn find_view(record: &EvidencePage, of_file: Option<&str>) -> Option<
     Some(match name {
         CODE => Renderer::Reviewed(|ViewProps { record, result, cite }| {
             let is_query = matches!(record.body, EvidenceBody::Run(_));
-            render_code_result(result?, is_query.then(|| record.stream.key.clone()), cite)
+            let stream = is_query.then(|| record.stream.key.clone());
+            render_code_result(result?, stream, find_opened_line(record), cite)
         }),
         LOGS if lists_lines(record) => {
             Renderer::Card(|evidence, cite| view! { <SearchResult evidence cite/> }.into_any())
@@ -54,4 +56,12 @@ pub(super) fn find_view(record: &EvidencePage, of_file: Option<&str>) -> Option<
         }),
         _ => return None,
     })
+}
+
+/// The line that a query such as `show v1.3.0:src/cart.js:25` shows with those around it.
+pub(super) fn find_opened_line(record: &EvidencePage) -> Option<u32> {
+    let text = find_run(record)?.query.ask.entered_text();
+    let target = text.trim().strip_prefix("show ")?.trim_end_matches(['\'', '"']);
+    let (file, line) = target.rsplit_once(':')?;
+    if file.contains(':') { line.parse().ok() } else { None }
 }

@@ -23,6 +23,14 @@ const MAX_OPTION_CHARS: usize = 70;
 #[derive(Clone, Copy)]
 pub(crate) struct CurrentQuestion(pub(crate) Memo<Option<QuestionId>>);
 
+/// The line that a result was opened at. A finding's text starts with its citation. Provided as
+/// context by the result's card.
+#[derive(Clone, Copy)]
+pub(crate) struct OpenedLine {
+    pub(crate) evidence: EvidenceId,
+    pub(crate) line: Option<u32>,
+}
+
 /// The unanswered question that the evidence was collected for. Another is never a default, because
 /// an unrelated finding would answer it by accident.
 pub(crate) fn suggest_question(record: &EvidencePage) -> Option<QuestionId> {
@@ -64,6 +72,8 @@ pub fn FindingForm(
         let shown = shown.and_then(|shown| shown.0.get()).filter(|(of, _)| *of == evidence);
         hidden("evidence", shown.map_or(evidence, |(_, id)| id))
     };
+    let opened = use_context::<OpenedLine>().filter(|opened| opened.evidence == evidence);
+    let line = opened.and_then(|opened| opened.line);
     let successes = count_successes(record);
     let name = scope_form_name("finding", evidence.into());
     let meaning = render_meaning_fields(false);
@@ -75,6 +85,7 @@ pub fn FindingForm(
                 <input
                     class="input grow"
                     name="text"
+                    value=line.map(|line| format!("{evidence}:{line} "))
                     required
                     autocomplete="off"
                     data-key="f"
