@@ -5,7 +5,8 @@
 //! 1. A counter was reset.
 //! 2. The whole series follows a straight line.
 //! 3. It moved to another level. The running sum of its deviations from the mean turns there.
-//! 4. It spiked far beyond its noise. A spike also outranks a much smaller change of level.
+//! 4. It spiked far beyond its noise. A spike also outranks a much smaller change of level, and a
+//!    smaller one at the very start of the data.
 //!
 //! Of two changes of level the first is reported, unless the second is far larger, or ends far on
 //! the other side of the first level, or the first is only a climb at the very start of the data.
@@ -56,6 +57,8 @@ const MAX_WARM_UP_SHARE: f64 = 0.1;
 /// A series that goes back past its first level by this share of its first change has not merely
 /// recovered. With less, a burst of errors that ends a little below its start would be a fall.
 const MIN_OVERSHOOT: f64 = 0.5;
+/// A later change outranks an earlier one from this many times its size, which noise does not explain.
+const CLEARLY_LARGER: f64 = 2.0;
 /// How often the start of a change and the level before it are estimated from each other.
 const MAX_REFINEMENTS: usize = 4;
 /// A movement this many times as large as a change is the news instead.
@@ -165,7 +168,20 @@ pub(super) fn find_shift(points: &[Point], is_counter: bool) -> Option<Shift<'_>
     {
         return Some(spike);
     }
+    // Few samples precede an opening change, so its first level is the less certain.
+    if is_opening(&samples, &step)
+        && let Some(later) = find_spike(&samples)
+        && !is_opening(&samples, &later)
+        && later.size() > CLEARLY_LARGER * step.size()
+    {
+        return Some(later);
+    }
     Some(step)
+}
+
+fn is_opening(samples: &[Sample<'_>], change: &Shift<'_>) -> bool {
+    let earlier = samples.partition_point(|sample| sample.point.at < change.began);
+    earlier as f64 <= MAX_WARM_UP_SHARE * samples.len() as f64
 }
 
 /// The sample in the middle by value.
@@ -218,7 +234,9 @@ fn find_level_change<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     let exit = test_cut(samples.get(start..)?, end - start);
     let Some(entry) = test_cut(samples.get(..end)?, start) else { return exit };
     let is_the_news = |exit: Shift<'_>| {
-        exit.size() > 2.0 * entry.size() || overshoots(&entry, &exit) || is_warm_up(samples, &entry)
+        exit.size() > CLEARLY_LARGER * entry.size()
+            || overshoots(&entry, &exit)
+            || is_warm_up(samples, &entry)
     };
     if exit.is_some_and(is_the_news) {
         return exit;
@@ -246,7 +264,7 @@ fn is_warm_up(samples: &[Sample<'_>], entry: &Shift<'_>) -> bool {
     let count = samples.partition_point(|sample| sample.point.at < entry.began);
     let Some(earlier @ [first, .., last]) = samples.get(..count) else { return false };
     let (before, after) = entry.values();
-    count as f64 <= MAX_WARM_UP_SHARE * samples.len() as f64
+    is_opening(samples, entry)
         && before < after
         && first.value < last.value
         && earlier.is_sorted_by(|one, next| one.value <= next.value)

@@ -121,6 +121,13 @@ fn a_lasting_change_outranks_a_warm_up_and_an_earlier_rise() {
 }
 
 #[test]
+fn a_late_climb_outranks_a_smaller_fall_at_the_start_of_the_data() {
+    let values = levels(&[(30.0, 5), (1.0, 73), (40.0, 1), (70.0, 1)]);
+    let text = read(vec![series("a", 0, values)]).headline.text;
+    assert!(text.starts_with("rose") && text.ends_with("from 1 to 70"), "{text}");
+}
+
+#[test]
 fn the_last_samples_of_a_series_are_not_a_fall() {
     let describe = |count: usize, tail: &[f64]| {
         let values = noisy(50.0).into_iter().take(count).chain(tail.iter().copied());
