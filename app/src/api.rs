@@ -34,6 +34,7 @@ pub mod redaction;
 pub(crate) mod request;
 pub mod restrictions;
 pub(crate) mod results;
+pub(crate) mod root_cause;
 pub(crate) mod steps;
 pub(crate) mod streams;
 pub(crate) mod team;

@@ -9,3 +9,4 @@ mod rating;
 mod reopening;
 pub(crate) mod summary;
 mod test_results;
+mod trigger;

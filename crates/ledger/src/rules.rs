@@ -54,7 +54,8 @@ pub use meaning::{
 };
 pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
-pub(crate) use relevance::{RelatedEntry, are_alike, incident_start, is_change, related_entries};
+pub use relevance::is_change;
+pub(crate) use relevance::{RelatedEntry, are_alike, incident_start, related_entries};
 pub use ruling::{
     Dismissal, DismissalKind, SupportConflict, find_dismissal, find_reopening,
     find_support_conflict, list_support_conflicts, ruled_out_at,
@@ -144,6 +145,8 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
         HypothesisState::Surviving(u32::try_from(survived).unwrap_or(u32::MAX))
     } else if outcomes.iter().any(|outcome| *outcome != TestOutcome::Fallen) {
         HypothesisState::Inconclusive
+    } else if meaning::repeats_retracted_finding(state, hypothesis) {
+        HypothesisState::Retracted
     } else {
         HypothesisState::Untested
     }

@@ -9,7 +9,7 @@ use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden
 use crate::ui::submission::Submission;
 use ledger::event::{Role, StatedOutcome};
 use ledger::id::{ActorId, HypothesisId};
-use ledger::rules::{is_candidate, root_cause};
+use ledger::rules::{find_retraction_warning, is_candidate, root_cause};
 use ledger::text::one_line;
 use ledger::view::titles::explanation_title;
 use leptos::prelude::*;
@@ -100,7 +100,10 @@ fn render_hypothesis_field(request: &DialogRequest<'_>) -> Option<AnyView> {
     for hypothesis in state.hypotheses.values() {
         if chosen == Some(hypothesis.id) || is_candidate(state, hypothesis) {
             let title = one_line(&explanation_title(state, hypothesis), MAX_OPTION_CHARS);
-            choices.push((hypothesis.id.to_string(), format!("{} {title}", hypothesis.id)));
+            let is_flagged = find_retraction_warning(state, hypothesis.id.into()).is_some();
+            let warning = if is_flagged { " (depends on a retracted claim)" } else { "" };
+            let label = format!("{}{warning} {title}", hypothesis.id);
+            choices.push((hypothesis.id.to_string(), label));
         }
     }
     if choices.is_empty() {

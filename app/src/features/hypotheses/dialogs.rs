@@ -1,11 +1,12 @@
 //! Dialogs for hypotheses, ratings and predictions.
 
-use super::{rating, reopening};
+use super::{rating, reopening, trigger};
 use crate::api::hypotheses::{
-    AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch, ProposeCause,
+    AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch,
     ProposeHypothesis, RateEvidence, RelateHypothesis,
 };
 use crate::api::proofs::{ScorePrediction, SealPrediction};
+use crate::api::root_cause::MarkRootCause;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{
     RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
@@ -43,7 +44,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "rule-out" => rule_out(item?),
         "reopen" => reopening::reopen(request, item?)?,
         "keep-dismissed" => reopening::keep(request, item?)?,
-        "root-cause" => mark_root_cause(state, item?),
+        "root-cause" => mark_root_cause(request, item?),
         "contributing-factor" => mark_contributing(item?.id),
         "supersede" => supersede(state, item?.id),
         "dispute" => dispute(state, request.parse("item")?)?,
@@ -164,7 +165,8 @@ fn rule_out(hypothesis: &Hypothesis) -> Dialog {
     annotate(format!("Rule out {id}"), "Rule out", (id.into(), "ruled_out_by"), fields.into_any())
 }
 
-fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
+fn mark_root_cause(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> Dialog {
+    let state = request.state;
     let id = hypothesis.id;
     let title = format!("Mark {id} as root cause");
     let rivals = list_choices(state, |other| other.id != id && was_tested(state, other));
@@ -203,11 +205,13 @@ fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
             "It fits the evidence, but has not passed a test that could have proved it wrong.",
         )
     });
-    let action = Submission::to::<ProposeCause>();
+    let trigger = trigger::render_field(request, id);
+    let action = Submission::to::<MarkRootCause>();
     let form = view! {
         <DialogForm action name=format!("cause-{id}") submit="Mark as root cause">
             {hidden("hypothesis", id)} {others} {untested}
-            <SelectField name="rival" label="Strongest alternative tested" options=rivals/>
+            {trigger}
+            <SelectField name="rival" label="Next most likely cause that was tested" options=rivals/>
             <TextAreaField name="text" label="Update for the note" value=text required=true/>
         </DialogForm>
     };

@@ -4,6 +4,7 @@ use super::{TestOutcome, absence_of_finding, evaluate_test, underlying_evidence}
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
 use crate::state::{AuthoredText, Finding, Hypothesis, Stamp, State};
+use crate::text::skip_cited_lines;
 
 /// A finding that someone tied to a hypothesis.
 #[derive(Clone, Copy)]
@@ -66,6 +67,24 @@ pub(super) fn list_rulings(
 pub fn backing_findings(state: &State, id: HypothesisId) -> Vec<&Finding> {
     let support = list_links(state, id).filter(|link| !link.rules_out).map(|link| link.finding);
     support.filter(|finding| find_flaw(state, finding).is_none()).collect()
+}
+
+/// Whether the hypothesis has the words of a retracted finding, and nothing of its own: no other
+/// step, no test and no mark as the root cause.
+pub(super) fn repeats_retracted_finding(state: &State, hypothesis: &Hypothesis) -> bool {
+    if !hypothesis.refuters.is_empty() || hypothesis.cause.is_some() {
+        return false;
+    }
+    let mut is_repeated = false;
+    for step in state.steps(hypothesis.id) {
+        match step.finding.and_then(|id| state.findings.get(&id)) {
+            Some(finding) if state.retraction_of(finding.id).is_some() => {
+                is_repeated |= skip_cited_lines(&finding.text) == hypothesis.text;
+            }
+            _ => return false,
+        }
+    }
+    is_repeated
 }
 
 /// Why the hypothesis is ruled out, as Markdown that ends with a citation.

@@ -36,7 +36,8 @@ pub(crate) fn incident_start(state: &State) -> Micros {
     onset.at.or(state.incident.as_ref().map(|incident| incident.opened.at)).unwrap_or(state.at)
 }
 
-pub(crate) fn is_change(state: &State, entry: &Moment) -> bool {
+/// Whether the entry is about a change to the system, such as a deploy.
+pub fn is_change(state: &State, entry: &Moment) -> bool {
     state.entry_type(entry.id).map_or(entry.kind == MomentKind::Change, |chosen| {
         matches!(chosen, EntryType::Change | EntryType::Mitigation)
     })

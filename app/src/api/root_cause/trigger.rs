@@ -1,0 +1,138 @@
+//! Lists the known changes, and records one of them as the Trigger step of a hypothesis.
+//!
+//! A change from the first pass becomes the finding that "What changed" drafts for it. A timeline
+//! entry becomes a step that cites the entry.
+
+use crate::api::load_snapshot;
+use crate::api::request::{invalid, now, request_context, time_context};
+use crate::features::changes::change_lines::find_key;
+use api::batch::Batch;
+use api::changes::{Event, EventKind};
+use api::error::ApiError;
+use api::meaning::Meaning;
+use evidence::time::Micros;
+use ledger::command::Command;
+use ledger::id::{EvidenceId, HypothesisId, MomentId, Slug, StreamKey};
+use ledger::rules::is_change;
+use ledger::state::State;
+use ledger::steps::{Step, StepRole};
+use ledger::text::{escape_markdown, one_line};
+use std::cmp::Reverse;
+
+/// Fits in a menu, and in a step even if every character is escaped.
+const MAX_TITLE_CHARS: usize = 100;
+
+pub(super) struct Choice {
+    key: String,
+    /// Plain text.
+    title: String,
+    at: Micros,
+    origin: Origin,
+}
+
+enum Origin {
+    Scan { stream: StreamKey, evidence: EvidenceId, finding: String },
+    Timeline(MomentId),
+}
+
+impl Choice {
+    pub(super) fn to_option(&self) -> (String, String) {
+        (self.key.clone(), format!("{} ({} UTC)", self.title, self.at.short()))
+    }
+
+    /// `None` for a change that is usually an effect, was dismissed or cannot be cited.
+    fn from_scan(state: &State, change: &Event) -> Option<Self> {
+        use EventKind::{Deploy, JobStart, JobUnfinished, Reload, Rollout, Scaling, Setting};
+        let is_deliberate = matches!(
+            change.kind,
+            Deploy | Rollout | Setting | Reload | Scaling | JobStart | JobUnfinished
+        );
+        let key = find_key(change);
+        let evidence = change.evidence?;
+        let is_retracted = state.retraction_of(evidence).is_some();
+        if !is_deliberate || is_retracted || state.is_lead_dismissed(&key) {
+            return None;
+        }
+        let origin = Origin::Scan {
+            stream: state.evidence.get(&evidence)?.stream.clone(),
+            evidence,
+            finding: format!("{} ({}).", change.draft_clause(), change.cite()?),
+        };
+        Some(Self { key, title: change.title.clone(), at: change.at, origin })
+    }
+}
+
+/// Newest first. A change that is also on the timeline is listed once.
+pub(super) async fn list_choices(slug: &Slug, state: &State) -> Result<Vec<Choice>, ApiError> {
+    let mut choices = Vec::new();
+    let mut listed_entries = Vec::new();
+    for change in load_scanned_changes(slug, state).await? {
+        if let Some(choice) = Choice::from_scan(state, &change) {
+            choices.push(choice);
+            listed_entries.extend(change.entry);
+        }
+    }
+    for entry in state.timeline_entries() {
+        let is_current = state.retraction_of(entry.id).is_none();
+        if is_current && is_change(state, entry) && !listed_entries.contains(&entry.id) {
+            choices.push(Choice {
+                key: entry.id.to_string(),
+                title: one_line(&entry.text, MAX_TITLE_CHARS),
+                at: entry.occurred.at,
+                origin: Origin::Timeline(entry.id),
+            });
+        }
+    }
+    choices.sort_by_key(|choice| Reverse(choice.at));
+    Ok(choices)
+}
+
+async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, ApiError> {
+    if state.alert().is_none() {
+        return Ok(Vec::new());
+    }
+    let (backend, session) = request_context().await?;
+    let report = backend.alerts()?.report_alert(&session, slug, state).await?;
+    let leads = report.and_then(|report| report.leads);
+    Ok(leads.map(|leads| leads.view.events).unwrap_or_default())
+}
+
+/// Saves the choice with this `key` together with `mark`. A blank key adds nothing.
+pub(super) async fn add_trigger(
+    mark: Command,
+    slug: &Slug,
+    hypothesis: HypothesisId,
+    key: &str,
+) -> Result<Batch, ApiError> {
+    if key.is_empty() {
+        return Ok(mark.into());
+    }
+    let state = load_snapshot(slug, None).await?.state;
+    let choices = list_choices(slug, &state).await?;
+    let Some(choice) = choices.into_iter().find(|choice| choice.key == key) else {
+        return Err(invalid("could not record the trigger", "that change is no longer listed"));
+    };
+    match choice.origin {
+        Origin::Timeline(entry) => {
+            let text = format!("{} ({entry})", escape_markdown(&choice.title));
+            let mut steps = state.steps(hypothesis);
+            steps.insert(0, Step::new(StepRole::Trigger, Some(choice.at), None, &text));
+            Ok(vec![Command::write_steps(hypothesis, &steps), mark].into())
+        }
+        Origin::Scan { stream, evidence, finding } => {
+            let record = Command::RecordFinding {
+                stream,
+                text: finding.clone(),
+                evidence: vec![evidence],
+                question: None,
+                severity: None,
+                observed: None,
+            };
+            let name = hypothesis.to_string();
+            let at = choice.at.rfc3339();
+            let times = state.anchor_times(time_context(now()?));
+            let meaning = Meaning::new(StepRole::Trigger.as_str(), &name, &at);
+            meaning.add_to(vec![record, mark].into(), (None, &finding), &state, &times)
+        }
+    }
+}
