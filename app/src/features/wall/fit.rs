@@ -9,8 +9,11 @@ use leptos::ev::resize;
 use leptos::html::Section;
 use leptos::prelude::*;
 use leptos::web_sys::Element;
+use std::time::Duration;
 
 const SIZES: [&str; 5] = ["0", "1", "2", "3", "4"];
+/// A panel can also overflow without a signal, as when a font arrives or no frame was drawn.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Fits the panels again whenever the window, or a signal that `track` reads, has changed.
 pub(super) fn keep_fitted(panels: [NodeRef<Section>; 6], track: impl Fn() + 'static) {
@@ -30,14 +33,31 @@ pub(super) fn keep_fitted(panels: [NodeRef<Section>; 6], track: impl Fn() + 'sta
         let listener = window_event_listener(resize, move |_| fit_all());
         on_cleanup(move || listener.remove());
     });
+    let fit_overflowing = move || {
+        for element in panels.iter().filter_map(|panel| panel.try_get_untracked().flatten()) {
+            // A panel that takes the focus is already at its smallest size.
+            if overflows(&element) && !element.has_attribute("tabindex") {
+                fit(&element);
+            }
+        }
+    };
+    effect(move |_| {
+        if let Ok(timer) = set_interval_with_handle(fit_overflowing, CHECK_INTERVAL) {
+            on_cleanup(move || timer.clear());
+        }
+    });
+}
+
+/// Both heights are rounded, so they may differ by one pixel.
+fn overflows(panel: &Element) -> bool {
+    panel.scroll_height() > panel.client_height() + 1
 }
 
 fn fit(panel: &Element) {
     let _ = panel.remove_attribute("tabindex");
     for size in SIZES {
         let _ = panel.set_attribute("data-fit", size);
-        // Both heights are rounded, so they may differ by one pixel.
-        if panel.scroll_height() <= panel.client_height() + 1 {
+        if !overflows(panel) {
             return;
         }
     }

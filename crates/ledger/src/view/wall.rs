@@ -3,10 +3,12 @@
 //! A text that is too long to read across a room ends in an ellipsis. Actions are never shortened.
 
 use crate::actor::Names;
+use crate::event::IncidentState;
 use crate::id::AnyId;
 use crate::rules::list_support_conflicts;
 use crate::stale::{check_action, check_summary};
-use crate::state::{AuthoredText, State};
+use crate::state::State;
+use crate::steps::StepRole;
 use crate::text::one_line;
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use crate::view::inbox::{Message, find_newest_decision};
@@ -88,10 +90,20 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
     }
     let more_hypotheses = hypotheses.len().saturating_sub(MAX_HYPOTHESES);
     hypotheses.truncate(MAX_HYPOTHESES);
-    let status = state.stand.last().map(|status| quote("Status", status, stale.status));
+    let status = state.stand.last().map(|status| {
+        let text = match &explanation {
+            Some(shown) if stale.status.is_none() => skip_explanation(state, shown, &status.text),
+            _ => status.text.as_str(),
+        };
+        quote("Status", text, status.stamp.at, stale.status)
+    });
+    let is_resolved =
+        state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
+    let heading = if is_resolved { "Impact before it was resolved" } else { "Impact" };
+    let impact = state.impact.last();
     let conflicts = list_support_conflicts(state);
     Wall {
-        impact: state.impact.last().map(|impact| quote("Impact", impact, stale.impact)),
+        impact: impact.map(|impact| quote(heading, &impact.text, impact.stamp.at, stale.impact)),
         status: status.or_else(|| quote_description(state)),
         explanation,
         hypotheses,
@@ -102,9 +114,36 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
     }
 }
 
-fn quote(heading: &str, written: &AuthoredText, stale: Option<String>) -> Statement {
-    let text = one_line(trim_citations(&written.text), MAX_STATEMENT_CHARS);
-    Statement { heading: heading.to_owned(), text, at: Some(written.stamp.at), stale }
+fn quote(heading: &str, text: &str, at: Micros, stale: Option<String>) -> Statement {
+    let text = one_line(trim_citations(text), MAX_STATEMENT_CHARS);
+    Statement { heading: heading.to_owned(), text, at: Some(at), stale }
+}
+
+/// Drops the first sentences of a status if they quote the explanation, which has its own panel.
+/// `Root cause: a leak (H-1). Rolled back.` becomes `Rolled back.` A status that says nothing else
+/// stays whole.
+fn skip_explanation<'a>(state: &State, shown: &Explanation, status: &'a str) -> &'a str {
+    let id = shown.hypothesis.id;
+    let mut quotes = vec![("Root cause", AnyId::from(id))];
+    for step in state.steps(id) {
+        if matches!(step.role, StepRole::Trigger | StepRole::Cause) {
+            quotes.push((step.role.label(), step.finding.map_or(id.into(), AnyId::from)));
+        }
+    }
+    let is_quote = |sentence: &str| {
+        quotes.iter().any(|(label, source)| {
+            sentence.starts_with(&format!("{label}: "))
+                && sentence.trim_end_matches('.').ends_with(&format!("{source})"))
+        })
+    };
+    let mut rest = status;
+    loop {
+        match rest.split_once(". ") {
+            Some((sentence, later)) if is_quote(sentence) => rest = later,
+            None if is_quote(rest) => return status,
+            _ => return rest,
+        }
+    }
 }
 
 /// Drops the IDs that follow the last sentence, since nobody can open them on a wall.

@@ -13,6 +13,7 @@ use ledger::steps::{MAX_STEPS, Step, StepRole};
 use ledger::view::claim_context::ClaimContext;
 use ledger::view::finding_uses::list_uses;
 use ledger::view::inbox::list_messages;
+use ledger::view::wall::build_wall;
 use ledger::view::work::list_work;
 
 const H1: HypothesisId = HypothesisId(1);
@@ -231,4 +232,34 @@ fn an_inconclusive_result_keeps_its_reason() {
     let command = Command::LookFor { question: Q1, observed, evidence: Vec::new(), text };
     fixture.execute(&person("max"), command);
     assert_eq!(fixture.state.questions[&Q1].answers[0].text, "Retention does not reach back.");
+}
+
+#[test]
+fn a_hypothesis_that_only_repeats_a_finding_is_retracted_with_it() {
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), Command::NoteHunch { text: "The new version throws.".into() });
+    add_step(&mut fixture, "max", StepRole::Cause);
+    let retract = Command::RetractClaim {
+        claim: FindingId(1).into(),
+        killed_by: vec![fixture.run_query(Outcome::Value, "0")],
+        why: "The old version throws too.".into(),
+        believed: String::new(),
+    };
+    fixture.execute(&person("max"), retract);
+    assert_eq!(status(&fixture, H1), HypothesisState::Retracted);
+
+    add_step(&mut fixture, "max", StepRole::Cause);
+    assert_eq!(status(&fixture, H1), HypothesisState::Surviving(0));
+}
+
+#[test]
+fn the_status_on_the_wall_does_not_repeat_the_explanation() {
+    let mut fixture = proposed();
+    add_step(&mut fixture, "max", StepRole::Cause);
+    let quote = "Cause: The new version throws (F-1).";
+    for (text, shown) in [(format!("{quote} Rolled back."), "Rolled back."), (quote.into(), quote)]
+    {
+        fixture.execute(&person("carla"), Command::WriteStand { text });
+        assert_eq!(build_wall(&fixture.state, &names()).status.expect("a status").text, shown);
+    }
 }
