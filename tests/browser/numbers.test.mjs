@@ -116,6 +116,16 @@ test("an Impact that is shown without its citation keeps its numbers confirmed, 
   await confirmed.waitFor();
 });
 
+test("a draft that cites nothing says so, instead of missing its numbers in the evidence", async (context) => {
+  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}`);
+  context.after(() => profile.close());
+  await page.getByRole("link", { name: "Edit impact" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("textbox", { name: "Impact" }).fill("35% of calls fail, after 9 s.");
+  await dialog.getByText("This text cites no evidence").waitFor();
+  assert.doesNotMatch(await dialog.innerText(), /not in the cited evidence/);
+});
+
 test("actions and pass summaries are checked", async () => {
   const action = await api.call("/actions", { text: "Raise the pool to 20, because checkout waited 4,012 ms and 9,012 ms (E-2)." });
   assert.deepEqual(statuses(action), ["4,012 ms found", "9,012 ms absent"]);

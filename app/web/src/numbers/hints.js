@@ -25,7 +25,7 @@ export function followDraft(hints, slug, signal) {
     const numbers = await check(slug, claim);
     if (key !== latest) return;
     if (!numbers) latest = "";
-    const content = create("div", {}, ...render(numbers, form));
+    const content = create("div", {}, ...render(numbers, form, claim.cites.length > 0 || hasCitation(claim.text)));
     // A screen reader announces every change.
     if (content.textContent !== hints.textContent) hints.replaceChildren(...content.childNodes);
   };
@@ -39,6 +39,9 @@ export function followDraft(hints, slug, signal) {
   schedule();
 }
 
+/** @param {string} text */
+const hasCitation = (text) => /\b[A-Z]-[1-9]/.test(text);
+
 /** @param {HTMLFormElement} form */
 function readClaim(form) {
   const fields = new FormData(form);
@@ -49,8 +52,9 @@ function readClaim(form) {
 /**
  * @param {CheckedNumber[] | undefined} numbers
  * @param {HTMLFormElement} form
+ * @param {boolean} isCited
  */
-function render(numbers, form) {
+function render(numbers, form, isCited) {
   if (!numbers) return [create("p", { class: "meta" }, "The numbers could not be checked.")];
   const list = /** @type {const} */ ([
     ["found", "Found in the cited evidence: "],
@@ -65,7 +69,9 @@ function render(numbers, form) {
   const offers = numbers.flatMap((number) => (number.status === "not_found" && number.candidates) || []);
   const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
   if (choices.length > 0) list.push(create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, form))));
-  for (const number of listNotFound(numbers, "absent")) list.push(renderStatus("absent", create("b", {}, number.text), ` is not in the cited evidence. ${suggest(number)}`));
+  const absent = listNotFound(numbers, "absent");
+  if (!isCited && absent.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers are not confirmed.")];
+  for (const number of absent) list.push(renderStatus("absent", create("b", {}, number.text), ` is not in the cited evidence. ${suggest(number)}`));
   return list;
 }
 

@@ -37,6 +37,8 @@ export function markClaim(claim, slug, signal) {
     // The page may have replaced the content in the meantime.
     const current = readText(claim);
     if (signal.aborted || isPast() || !numbers?.length || current.text !== text || claim.querySelector(".checked")) return;
+    // Without a citation there is no evidence that could lack a number, so nothing is marked.
+    if (!citesEvidence(claim) && numbers.every((number) => getOutcome(number) === "absent")) return;
     const marks = wrapNumbers(current, numbers);
     observer.takeRecords();
     if (!claim.closest("a, button, summary")) makeInteractive(marks, slug, signal);
@@ -142,14 +144,17 @@ function makeInteractive(marks, slug, signal) {
   });
 }
 
+/** @param {HTMLElement} claim */
+function citesEvidence(claim) {
+  return claim.querySelector(".chip") !== null || /[EFHQ]-/.test(claim.dataset.cites ?? "");
+}
+
 /**
- * A text that cites nothing gets only the marks.
  * @param {HTMLElement} claim
  * @param {CheckedNumber[]} numbers
  */
 function renderNotice(claim, numbers) {
-  const cites = claim.querySelector(".chip") || /[EFHQ]-/.test(claim.dataset.cites ?? "");
-  if (!cites) return [];
+  if (!citesEvidence(claim)) return [];
   return /** @type {const} */ (["absent", "reported"]).flatMap((reason) => {
     const found = listNotFound(numbers, reason);
     if (found.length === 0) return [];
