@@ -8,7 +8,7 @@ use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::features::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::features::changes::map::draw_map;
 use api::alerts::{AlertChart, AlertView, FirstLeads};
-use api::changes::{Event, MetricShift, Sentence, Service, ServiceState, Windows};
+use api::changes::{Event, EventKind, MetricShift, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
@@ -85,8 +85,11 @@ impl Scene<'_> {
         };
         let evidence = chart.evidence.map(|id| id.to_string()).unwrap_or_default();
         let title = draw_link(&format!("/i/{}/{evidence}", self.slug), &escape_html(&chart.title));
+        let is_repeated = self.state.alert().is_some_and(|alert| alert.name == chart.title);
+        let name =
+            if is_repeated { String::new() } else { format!("<span class=\"meta\">{name}</span>") };
         format!(
-            "<div class=\"alert-name\"><h2>{title}</h2> <span class=\"meta\">{name}</span> {runbook}</div>\
+            "<div class=\"alert-name\"><h2>{title}</h2> {name} {runbook}</div>\
              <p><span class=\"figure\">{}</span> <span class=\"dim\">{}</span></p>{onset}",
             escape_html(&chart.figure),
             escape_html(&chart.comparison),
@@ -136,7 +139,15 @@ impl Scene<'_> {
             }
             _ => Window { start, end: start },
         };
-        let incident = Window { start: start.max(baseline.end), end: data.end.max(chart.fired) };
+        // A rollback often comes after the end of the alert's data, and must still be on the axis.
+        let alert_end = data.end.max(chart.fired);
+        let changes = self.leads.iter().flat_map(|leads| &leads.view.events);
+        let deploys = changes.filter(|change| change.kind == EventKind::Deploy);
+        let end = deploys
+            .map(|deploy| deploy.at)
+            .filter(|at| *at <= alert_end.plus_secs(LEAD_IN_SECS))
+            .fold(alert_end, Micros::max);
+        let incident = Window { start: start.max(baseline.end), end };
         Some(Axis { windows: Windows { baseline, incident }, onset })
     }
 
