@@ -288,7 +288,7 @@ step("both engineers hear that the action was declined, and why", async () => {
 });
 
 step("a test says what it would rule out", async () => {
-  await add(ada, "Add hypothesis", { fill: { "Possible cause": RIVAL, "Refuted if": RIVAL_TEST }, select: { "Tested by": METRICS }, submit: "Add hypothesis" });
+  await add(ada, "Add hypothesis", { fill: { "Possible cause": RIVAL, "Refuted if": RIVAL_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add hypothesis" });
 
   await expectInboxes({ forMax: [["Ada asks you to test H-1", `Check whether: ${RIVAL_TEST}`, `If so, it rules out H-1: ${RIVAL}`]] });
 });
@@ -318,7 +318,7 @@ step("the coordinator gives H-2 a weak test", async () => {
   await goTo(ada, "Hypotheses");
   await act(ada, async (page) => {
     await follow(region(ada, "Still to test"), "Add a test");
-    await complete(page, { fill: { "Refuted if": WEAK_TEST }, select: { "Tested by": METRICS }, submit: "Add test" });
+    await complete(page, { fill: { "Refuted if": WEAK_TEST }, select: { "Tested by": `${METRICS} (Max)` }, submit: "Add test" });
   });
   await goTo(ada, "Overview");
 

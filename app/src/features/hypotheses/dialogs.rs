@@ -7,11 +7,11 @@ use crate::api::hypotheses::{
 };
 use crate::api::proofs::{ScorePrediction, SealPrediction};
 use crate::api::root_cause::MarkRootCause;
+use crate::features::questions::dialogs::list_recipients;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{
     RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
 };
-use crate::ui::page::PageContext;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
@@ -60,7 +60,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
     let title = "New hypothesis";
-    let page = request.page;
+    let streams = list_recipients(request);
     let stream = suggest_stream(request);
     if request.state.streams.is_empty() {
         let next = dialog_button("Add a stream", "button", "add-stream", &[]);
@@ -77,7 +77,7 @@ fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
         <DialogForm action name submit="Add hypothesis">
             {hidden("hunch", id)}
             <TextAreaField name="text" label="Possible cause" value=text rows=2 required=true/>
-            <TestFields page stream/>
+            <TestFields streams stream/>
         </DialogForm>
     };
     Dialog::new(title, form)
@@ -92,7 +92,7 @@ fn suggest_stream(request: &DialogRequest<'_>) -> String {
 }
 
 #[component]
-fn TestFields(page: PageContext, stream: String) -> impl IntoView {
+fn TestFields(streams: Vec<(String, String)>, stream: String) -> impl IntoView {
     view! {
         <label class="field">
             <b>"Refuted if (required)"</b>
@@ -107,7 +107,7 @@ fn TestFields(page: PageContext, stream: String) -> impl IntoView {
         <datalist id="test-suggestions">
             {TEST_SUGGESTIONS.map(|text| view! { <option value=text></option> })}
         </datalist>
-        <SelectField name="stream" label="Tested by" options=stream_choices(page) value=stream/>
+        <SelectField name="stream" label="Tested by" options=streams value=stream/>
         <details>
             <summary>"More options"</summary>
             <div class="stack">
@@ -145,12 +145,12 @@ pub(crate) fn edit_text(state: &State, id: AnyId, label: &'static str, text: Str
 }
 
 fn add_test(request: &DialogRequest<'_>, id: HypothesisId) -> Dialog {
-    let page = request.page;
+    let streams = list_recipients(request);
     let stream = suggest_stream(request);
     let action = Submission::to::<AddRefuter>();
     let form = view! {
         <DialogForm action name=format!("test-{id}") submit="Add test">
-            {hidden("hypothesis", id)} <TestFields page stream/>
+            {hidden("hypothesis", id)} <TestFields streams stream/>
         </DialogForm>
     };
     Dialog::new(format!("Add a test for {id}"), form)
