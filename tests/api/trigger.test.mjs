@@ -62,3 +62,19 @@ test("a cited log line dates the trigger", async () => {
   const { at } = await recordTrigger("logs", `The first error came (${line.cite})`);
   assert.equal(Math.floor(at / 1000), Math.floor(Date.parse(line.time) / 1000));
 });
+
+test("a deploy that is chosen while marking the root cause becomes its trigger", async () => {
+  const finding = { stream: "metrics", evidence: [deploy.cite.split(":")[0]] };
+  await call("/findings", { ...finding, text: "Pricing waits.", meaning: "cause", hypothesis: "Pricing waits for a lookup." });
+  await call("/findings", { ...finding, text: "Traffic is steady.", meaning: "rules_out", hypothesis: "Traffic grew." });
+  const { hypotheses } = (await load("overview-page")).view.dashboard.overview;
+  const findId = (start) => hypotheses.find(({ title }) => title.startsWith(start)).id;
+  const hypothesis = findId("Pricing waits for");
+  const mark = { slug, hypothesis, rival: findId("Traffic grew"), text: `${hypothesis} fits.` };
+  await assert.rejects(visitor.send("mark-root-cause", { ...mark, trigger: "unknown" }), /no longer listed/);
+
+  const [trigger] = (await load("trigger-choices")).find(([, label]) => label.startsWith(deploy.title));
+  await visitor.send("mark-root-cause", { ...mark, trigger });
+  const { timeline } = (await load("overview-page")).view.dashboard.overview;
+  assertNearRelease(timeline.find(({ label }) => label.startsWith("Trigger: pricing 3.5.0")).occurred.at / 1000);
+});

@@ -92,6 +92,7 @@ async function answerFirstQuestion({ ada, ben }) {
   const openItems = ada.getByRole("region", { name: "Who is doing what" });
   await openItems.waitFor();
   const card = await runQuery(ben, "sum by (code) (rate(checkout_errors_total[2m]))", "E-1");
+  await card.getByLabel("Question it answers").selectOption("Q-1");
   await recordFinding(card, "Errors rose to 20 per second with release 4.12.");
   await openItems.waitFor({ state: "detached" });
   await recordFinding(card, "The errors look like database timeouts.");
