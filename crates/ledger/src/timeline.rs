@@ -17,7 +17,7 @@ pub(crate) use trigger::find_step_time;
 pub use trigger::{Trigger, list_triggers};
 
 use crate::actor::Names;
-use crate::event::{MomentKind, Occurred, Precision};
+use crate::event::{IncidentState, MomentKind, Occurred, Precision};
 use crate::id::AnyId;
 use crate::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
@@ -152,6 +152,18 @@ impl Item {
             Axis::Recorded => (self.recorded, self.recorded),
         }
     }
+}
+
+/// Once the incident is over, nobody records the end of a span, so it is not called ongoing.
+pub(crate) fn format_occurred(state: &State, occurred: Occurred) -> String {
+    let is_over = state.incident.as_ref().is_some_and(|incident| {
+        incident.state == IncidentState::Resolved || incident.closed.is_some()
+    });
+    if is_over && occurred.open {
+        let start = Occurred { open: false, ..occurred }.short();
+        return format!("from {start}, no end recorded");
+    }
+    occurred.short()
 }
 
 /// Collects all items, sorted along `axis`. [`Axis::Recorded`] includes every version of a

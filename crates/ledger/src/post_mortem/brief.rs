@@ -16,6 +16,7 @@ use crate::rules::{
 use crate::stale::check_summary;
 use crate::state::{Contradiction, Incident, Question, State};
 use crate::text::escape_markdown;
+use crate::timeline::format_occurred;
 use crate::view::action_list::{action_summaries, describe_status};
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
@@ -189,7 +190,8 @@ fn list_key_charts(state: &State) -> Vec<Block> {
 
 fn list_key_entries(state: &State) -> Vec<Block> {
     let rows = timeline_strip(state).into_iter().map(|entry| {
-        [entry.occurred.short(), format!("{}{}", escape_markdown(&entry.label), cite(entry.id))]
+        let time = format_occurred(state, entry.occurred);
+        [time, format!("{}{}", escape_markdown(&entry.label), cite(entry.id))]
     });
     table(["Time", "Event"], rows.collect())
 }

@@ -4,12 +4,14 @@ use super::Block;
 use super::format::{single_line, with_citations};
 use super::sections::{prose, table};
 use crate::actor::Names;
-use crate::event::{IncidentState, Occurred, Precision, format_time_range};
+use crate::event::{Occurred, Precision, format_time_range};
 use crate::id::AnyId;
 use crate::rules::{incident_start, milestone_times};
 use crate::state::{Moment, State};
 use crate::text::{Prose, escape_markdown};
-use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, extent, items, layout, svg_for};
+use crate::timeline::{
+    Axis, Item, Kind, LEGEND, Lanes, Links, extent, format_occurred, items, layout, svg_for,
+};
 use crate::view::timeline_list::step_entries;
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
@@ -41,18 +43,6 @@ pub(super) fn format_moment(at: Micros) -> String {
     Occurred::point(at, Precision::Minute).short()
 }
 
-/// Once the incident is over, nobody records the end of a span, so it is not called ongoing.
-fn format_entry_time(state: &State, entry: &Moment) -> String {
-    let is_over = state.incident.as_ref().is_some_and(|incident| {
-        incident.state == IncidentState::Resolved || incident.closed.is_some()
-    });
-    if is_over && entry.occurred.open {
-        let start = Occurred { open: false, ..entry.occurred }.short();
-        return format!("from {start}, no end recorded");
-    }
-    entry.occurred.short()
-}
-
 fn sort_rows<Row>(mut rows: Vec<(Micros, Row)>) -> Vec<Row> {
     rows.sort_by_key(|(at, _)| *at);
     rows.into_iter().map(|(_, row)| row).collect()
@@ -82,7 +72,7 @@ pub(super) fn list_key_times(state: &State) -> Vec<Block> {
     let highlights = pinned.into_iter().take(MAX_HIGHLIGHTS).map(|entry| {
         let title = state.timeline_title(entry.id.into());
         let text = title.as_deref().map_or_else(|| single_line(&entry.text), escape_markdown);
-        row(entry.occurred.at, format_entry_time(state, entry), text)
+        row(entry.occurred.at, format_occurred(state, entry.occurred), text)
     });
     table(["Event", "Time", "Since impact began"], sort_rows(reached.chain(highlights).collect()))
 }
@@ -95,7 +85,7 @@ pub(super) fn list_public_entries(state: &State) -> Vec<String> {
     let describe = |entry: &Moment| {
         format!(
             "- {}: {} ({})",
-            format_entry_time(state, entry),
+            format_occurred(state, entry.occurred),
             single_line(&entry.text),
             entry.id
         )
@@ -119,7 +109,7 @@ pub(super) fn list_entries(state: &State) -> Vec<Block> {
             entry.occurred.at,
             [
                 entry.id.to_string(),
-                format_entry_time(state, entry),
+                format_occurred(state, entry.occurred),
                 with_citations(&entry.text, &entry.cites),
             ],
         )

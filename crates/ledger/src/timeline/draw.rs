@@ -1,6 +1,6 @@
 //! Renders a timeline layout as SVG for pages and exports.
 
-use super::{Category, Item, Kind, Lane, Layout, Mark, Tick};
+use super::{Category, Item, Kind, Lane, Layout, Mark, Tick, format_occurred};
 use crate::event::{Occurred, Precision};
 use crate::id::AnyId;
 use crate::state::State;
@@ -245,7 +245,7 @@ impl Painter<'_> {
     fn draw_item(&self, out: &mut String, item: &Item, mark: &Mark, place: Place) {
         let category = Category::of(self.state, item.id, item.kind);
         let text = one_line(&item.text, MAX_TEXT_CHARS);
-        let time = format_occurrence(item, mark.window);
+        let time = format_occurrence(self.state, item, mark.window);
         let suffix = if item.fallen { ", retracted" } else { "" };
         let name =
             format!("{time}, {} {}{suffix}: {text}", category.label().to_lowercase(), item.id);
@@ -352,11 +352,11 @@ fn close_link(out: &mut String, is_link: bool) {
 }
 
 /// Formats the item's time at its recorded precision.
-fn format_occurrence(item: &Item, window: Window) -> String {
+fn format_occurrence(state: &State, item: &Item, window: Window) -> String {
     let is_span = window.end > window.start;
     let until = (is_span && !item.open).then_some(window.end);
-    Occurred { at: window.start, until, open: is_span && item.open, precision: item.precision }
-        .short()
+    let open = is_span && item.open;
+    format_occurred(state, Occurred { at: window.start, until, open, precision: item.precision })
 }
 
 fn format_window(window: Window) -> String {

@@ -384,6 +384,8 @@ fn an_alert_without_an_end_is_a_warning_and_is_not_called_ongoing_once_resolved(
     let resolved = text(&document(&fixture));
     assert!(resolved.contains(", no end recorded |"), "{resolved}");
     assert!(!resolved.contains(", ongoing |"), "{resolved}");
+    let handover = text(&brief(&fixture.state).expect("open"));
+    assert!(!handover.contains(", ongoing |"), "{handover}");
 }
 
 #[test]
