@@ -19,6 +19,9 @@ use leptos::prelude::*;
 
 const MAX_OPTION_CHARS: usize = 70;
 
+/// A prefilled citation would satisfy `required`.
+const MORE_THAN_A_CITATION: &str = r"(?!\s*E-\d+:\d+\s*$).*";
+
 /// The question being worked on. Provided as context by the stream page.
 #[derive(Clone, Copy)]
 pub(crate) struct CurrentQuestion(pub(crate) Memo<Option<QuestionId>>);
@@ -87,6 +90,7 @@ pub fn FindingForm(
                     name="text"
                     value=line.map(|line| format!("{evidence}:{line} "))
                     required
+                    pattern=MORE_THAN_A_CITATION
                     autocomplete="off"
                     data-key="f"
                     aria-label="Finding"

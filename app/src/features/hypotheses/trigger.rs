@@ -2,6 +2,7 @@
 
 use crate::api::root_cause::list_trigger_choices;
 use crate::ui::dialog::DialogRequest;
+use crate::ui::error::describe;
 use crate::ui::field::SelectField;
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
@@ -23,7 +24,10 @@ pub(super) fn render_field(request: &DialogRequest<'_>, id: HypothesisId) -> Opt
                 view! { <SelectField name="trigger" label="Trigger (optional)" options/> }
                     .into_any()
             }
-            _ => notice(Tone::Info, "No trigger is recorded. You can add one to the steps later."),
+            Ok(_) => {
+                notice(Tone::Info, "No trigger is recorded. You can add one to the steps later.")
+            }
+            Err(error) => notice(Tone::Warning, describe(&error)),
         })
     };
     Some(view! { <Suspense fallback=|| "Loading…">{content}</Suspense> }.into_any())
