@@ -139,6 +139,8 @@ fn whoever_gets_a_test_back_is_not_also_told_of_the_reopening() {
     set(&mut fixture, "carla", H1.into(), Attribute::Dispute, "Two is normal.");
     assert_eq!(list_kinds(&fixture, "max"), [Kind::DisputedAnswer]);
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::Reopened]);
+    answer(&mut fixture, Q1, Observed::No);
+    assert_eq!(list_kinds(&fixture, "max"), []);
 }
 
 #[test]

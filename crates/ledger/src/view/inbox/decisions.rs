@@ -62,7 +62,11 @@ fn announce_hypothesis(inbox: &Inbox<'_>, hypothesis: &Hypothesis) -> Option<Mes
         Some(reason) => {
             let heading = format!("Reopened by {}", inbox.name(&reason.stamp.by));
             let message = inbox.announce(Kind::Reopened, item, &reason.stamp, heading)?;
-            Some(message.with_detail("Reason", &reason.text))
+            let mut results = hypothesis.refuters.iter().flat_map(|test| &test.looks);
+            let has_retested = results
+                .any(|result| result.stamp.by == *inbox.me && result.stamp.seq > reason.stamp.seq);
+            let is_new = message.is_new && !has_retested;
+            Some(Message { is_new, ..message }.with_detail("Reason", &reason.text))
         }
         None => {
             let stamp = marked?;
