@@ -161,7 +161,7 @@ test("written steps show their proof on the overview, however many charts are pi
   assert.ok(await steps.locator("svg.spark").count());
   for (const selector of [".chain > li:last-child", ".chart-cards .key-figure", "#note-text"]) await assertOnFirstScreen(selector);
   await ada.send("retract-claim", { slug, claim: "F-13", killed_by: "E-16", why: "It was another commit." });
-  await steps.filter({ hasText: "b70c870" }).getByText("Depends on a retracted claim").waitFor();
+  await steps.filter({ hasText: "b70c870" }).locator(".status", { hasText: /^Retracted$/ }).waitFor();
   assert.deepEqual([...(await findBarriers(page)), ...complaints], []);
 });
 

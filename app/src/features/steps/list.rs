@@ -11,7 +11,7 @@ use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_inline;
 use crate::ui::status::{Tone, status};
 use ledger::id::FindingId;
-use ledger::view::chip::{Chips, ItemStatus};
+use ledger::view::chip::Chips;
 use ledger::view::steps::{StepRow, StepsView};
 use leptos::prelude::*;
 
@@ -59,6 +59,7 @@ fn render_step(
         view! { <time class="meta" datetime=time.at.rfc3339() title=time.full()>{day} {format_time(time)}</time> }
     });
     let proof = match (step.is_flagged, is_proven) {
+        _ if step.is_retracted => status(Tone::Danger, Icon::Stop, "Retracted"),
         (true, _) => status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"),
         (false, false) if step.is_inferred => ().into_any(),
         (false, false) => status(Tone::Unknown, Icon::Ask, "No evidence yet"),
@@ -69,10 +70,8 @@ fn render_step(
     };
     let inferred = step.is_inferred.then(|| status(Tone::Unknown, Icon::Ask, "Inferred"));
     let is_unproven = !is_proven || step.is_inferred;
-    let finding_status =
-        step.finding.and_then(|id| Some(chips.read_untracked().get(&id.into())?.standing));
     let mut text = checked_inline(step.text, &cites, chips);
-    if finding_status == Some(ItemStatus::Fallen) {
+    if step.is_retracted {
         text = view! { <s>{text}</s> }.into_any();
     }
     let credit = step.finding.map(credit);

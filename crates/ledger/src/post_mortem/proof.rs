@@ -190,6 +190,7 @@ fn name_cause(state: &State, heading: &str, cause: &Hypothesis, causes: usize) -
 
 fn describe_step(step: &StepRow) -> String {
     let remark = match (step.is_flagged, step.evidence.is_empty()) {
+        _ if step.is_retracted => "**Retracted.**",
         (true, _) => DEPENDENCY_FLAG,
         _ if step.is_inferred => "*Inferred.*",
         (false, true) => "*No evidence yet.*",

@@ -37,6 +37,9 @@ pub struct StepRow {
     pub source: Option<AnyId>,
     /// Whether it depends on a retracted claim.
     pub is_flagged: bool,
+    /// Whether its own finding was retracted. Such a step is also flagged.
+    #[serde(default)]
+    pub is_retracted: bool,
     /// Whether it was concluded rather than observed.
     #[serde(default)]
     pub is_inferred: bool,
@@ -124,6 +127,7 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
             text: Prose(entry.text.clone()),
             finding: finding.map(|finding| finding.id),
             is_flagged: impact.for_item(entry.id.into()).is_some(),
+            is_retracted: false,
             is_inferred: false,
             evidence,
             source: Some(entry.id.into()),
@@ -173,13 +177,14 @@ fn describe_step(
         )),
         None => step.text,
     };
+    let is_retracted = step.finding.is_some_and(|id| state.retraction_of(id).is_some());
     StepRow {
         label: step.role.label().to_owned(),
         occurred: step.at.map(|at| Occurred::point(at, Precision::Minute)),
         text: Prose(text),
         finding: step.finding,
-        is_flagged: step.finding.is_some_and(|id| state.retraction_of(id).is_some())
-            || impact.for_citations(state, &cites).is_some(),
+        is_flagged: is_retracted || impact.for_citations(state, &cites).is_some(),
+        is_retracted,
         is_inferred: step.is_inferred,
         evidence,
         source: step.finding.map(AnyId::from),

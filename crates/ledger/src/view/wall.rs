@@ -56,7 +56,7 @@ pub struct Statement {
 #[non_exhaustive]
 pub struct Explanation {
     pub hypothesis: HypothesisSummary,
-    /// Only written ones.
+    /// Only written ones, without those whose finding was retracted.
     pub steps: Vec<WallStep>,
 }
 
@@ -170,7 +170,8 @@ fn take_explanation(state: &State, hypotheses: &mut Vec<HypothesisSummary>) -> O
         let position = hypotheses.iter().position(|summary| summary.status.is_best())?;
         return Some(Explanation { hypothesis: hypotheses.remove(position), steps: Vec::new() });
     };
-    let steps = list_steps(state, state.hypotheses.get(&id)?).iter().map(describe_step).collect();
+    let rows = list_steps(state, state.hypotheses.get(&id)?);
+    let steps = rows.iter().filter(|step| !step.is_retracted).map(describe_step).collect();
     let position = hypotheses.iter().position(|summary| summary.id == id)?;
     Some(Explanation { hypothesis: hypotheses.remove(position), steps })
 }

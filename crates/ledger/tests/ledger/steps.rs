@@ -16,6 +16,7 @@ use ledger::view::overview::build_overview;
 use ledger::view::steps::steps_view;
 use ledger::view::timeline::TimelineParams;
 use ledger::view::timeline_list::{timeline_strip, timeline_view};
+use ledger::view::wall::build_wall;
 
 const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);
@@ -177,7 +178,10 @@ fn a_retraction_flags_its_step_everywhere() {
     let rows = steps_view(&fixture.state, H1).unwrap().steps;
     assert_eq!((rows[0].is_flagged, rows[1].is_flagged), (true, false));
     assert!(lint(&fixture.state).contains(&Lint::TextRestsOnFallen(Place::Thing(H1.into()))));
-    assert!(export(&fixture, Profile::Management).contains("Depends on a retracted claim"));
+    assert!(export(&fixture, Profile::Management).contains("**Retracted.**"));
+    let on_wall = build_wall(&fixture.state, &names()).explanation.expect("an explanation").steps;
+    let labels: Vec<&str> = on_wall.iter().map(|step| step.label.as_str()).collect();
+    assert_eq!(labels, ["Impact"]);
 }
 
 #[test]
