@@ -10,6 +10,8 @@
 //! | Action, in a next step | Also: it was done, or the decision that the text asks for was made |
 //! | Question, in a next step | It was answered or closed, or the hypothesis that it tests was overtaken |
 //!
+//! A status or impact that calls a hypothesis leading is also stale once a root cause is marked.
+//!
 //! For example, `Leading hypothesis: the disk is full (H-2).` is written at 04:05, and a test rules
 //! H-2 out at 04:12. The warning is `H-2 was ruled out on 10 Sep 04:12 UTC.` The same text written
 //! at 04:15 gets none, and neither does `H-2 is ruled out.` at any time.
@@ -17,7 +19,7 @@
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{find_reopening, ruled_out_at};
+use crate::rules::{find_reopening, root_cause, ruled_out_at};
 use crate::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use serde::{Deserialize, Serialize};
 
@@ -123,7 +125,11 @@ pub(crate) fn list_lapses<'a>(
     purpose: Purpose,
 ) -> Vec<Lapse<'a>> {
     let mut lapses = Vec::new();
-    for lapse in list_cited_lapses(state, &written.cites, &written.text, purpose) {
+    let mut candidates = list_cited_lapses(state, &written.cites, &written.text, purpose);
+    if purpose == Purpose::Report && calls_leading(&written.text) {
+        candidates.extend(find_root_cause_mark(state));
+    }
+    for lapse in candidates {
         if lapse.stamp.seq > written.stamp.seq && !lapses.contains(&lapse) {
             lapses.push(lapse);
         }
@@ -198,6 +204,12 @@ pub(crate) fn find_elimination<'a>(
     Some(Lapse { item, verb: "superseded", stamp: &successor.stamp })
 }
 
+fn find_root_cause_mark(state: &State) -> Option<Lapse<'_>> {
+    let hypothesis = root_cause(state)?;
+    let (stamp, _) = hypothesis.cause.as_ref()?;
+    Some(Lapse { item: hypothesis.id.into(), verb: "marked as the root cause", stamp })
+}
+
 fn check_hypothesis<'a>(
     state: &'a State,
     hypothesis: &'a Hypothesis,
@@ -254,6 +266,21 @@ fn calls_ruled_out(text: &str, item: AnyId) -> bool {
             before().any(|word| HEDGES.contains(&word.as_str()) || word.ends_with("n't"));
         let has_subject = before().any(|word| word.starts_with("h-"));
         !is_hedged && (name < verb || !has_subject)
+    })
+}
+
+/// Whether the text ranks hypotheses, as `Leading hypothesis: …` and `H-2 leads` do. `H-2 leads to
+/// timeouts` does not.
+fn calls_leading(text: &str) -> bool {
+    let owned = split_words(text);
+    let words: Vec<&str> = owned.iter().map(String::as_str).collect();
+    words.windows(2).enumerate().any(|(index, pair)| {
+        let is_ranking = match pair {
+            ["leading", "hypothesis" | "explanation"] | ["is", "leading"] => true,
+            [subject, "leads"] => subject.starts_with("h-"),
+            _ => false,
+        };
+        is_ranking && words.get(index + 2) != Some(&"to")
     })
 }
 

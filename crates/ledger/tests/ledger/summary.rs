@@ -311,3 +311,23 @@ fn a_long_cause_is_the_title_alone_and_the_root_cause_note_quotes_both_steps_who
     let lints = lint(&fixture.state);
     assert!(!lints.iter().any(|point| matches!(point, Lint::UncitedNumber { .. })), "{lints:?}");
 }
+
+#[test]
+fn a_status_that_calls_a_hypothesis_leading_is_stale_once_a_root_cause_is_marked() {
+    let marked = "H-1 was marked as the root cause on 10 Sep 13:00 UTC.";
+    for (text, expected) in [
+        ("Leading hypothesis: The release fills the disk (H-1).", Some(marked)),
+        ("H-2 leads.", Some(marked)),
+        ("H-1 leads to failed uploads.", None),
+        ("The disk is full (F-1).", None),
+    ] {
+        let mut fixture = investigated();
+        write_status(&mut fixture, text);
+        let rival = HypothesisId(2);
+        let mark = Command::ProposeCause { hypothesis: H1, rival, text: "It is H-1.".into() };
+        coordinate(&mut fixture, mark);
+        assert_eq!(check_summary(&fixture.state).status.as_deref(), expected, "{text}");
+        accept_status(&mut fixture);
+        assert_eq!(check_summary(&fixture.state).status, None, "{text}");
+    }
+}
