@@ -18,6 +18,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use ledger::command::CommandResult;
+use ledger::event::IncidentState;
 use ledger::id::AnyId;
 use ledger::text::{Prose as Text, abridge};
 use ledger::view::chip::Chips;
@@ -135,10 +136,14 @@ impl Summary {
 
     fn render_impact(self) -> AnyView {
         let chips = self.chips();
+        let heading = move || {
+            let is_resolved = self.page.header.read().state == IncidentState::Resolved;
+            if is_resolved { "Impact before it was resolved" } else { "Impact" }
+        };
         view! {
             <div>
                 <header class="cluster">
-                    <h2 class="grow">"Impact"</h2>
+                    <h2 class="grow">{heading}</h2>
                     {move || self.drafts.with(|drafts| drafts.next_step.is_none()).then(|| self.offer_all())}
                     {move || self.render_details_link()}
                     {self.render_edit_button("Edit impact", "edit-impact")}

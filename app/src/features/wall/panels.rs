@@ -88,9 +88,10 @@ pub(super) fn render_leads(alert: AlertScreen) -> Option<AnyView> {
 }
 
 pub(super) fn render_decision(decision: Message) -> AnyView {
+    let separator = if decision.text.is_empty() { "" } else { ": " };
     view! {
         <h2>"Latest decision " {short_time(decision.at)}</h2>
-        <p class="wall-text"><b>{decision.heading} ": "</b> {decision.text}</p>
+        <p class="wall-text"><b>{decision.heading} {separator}</b> {decision.text}</p>
     }
     .into_any()
 }

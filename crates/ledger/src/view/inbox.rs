@@ -33,7 +33,7 @@ pub struct Message {
     pub seq: u64,
     pub at: Micros,
     /// False for what the viewer did, and for what they have acted on, and for what happened before they
-    /// joined or took stock.
+    /// joined or took stock, or before the incident was resolved.
     pub is_new: bool,
     pub item: Option<AnyId>,
     /// What is asked or was decided. Like the other texts, it is plain text.
@@ -103,6 +103,13 @@ pub fn list_messages(state: &State, names: &Names, me: &ActorId) -> Vec<Message>
     let mut messages = tasks::list(&inbox);
     let mut news = decisions::list(&inbox);
     news.extend(replies::list(&inbox));
+    let resolved = find_resolution_seq(state).unwrap_or(0);
+    for message in &mut news {
+        // A welcome has no event of its own, so its `seq` does not say when it came.
+        if message.seq < resolved && message.kind != Kind::Welcome {
+            message.is_new = false;
+        }
+    }
     news.extend(decisions::find_solo_notice(&inbox));
     news.retain(|message| !messages.iter().any(|task| repeats(state, message, task)));
     news.sort_by_key(|message| (Reverse(message.seq), message.kind));
@@ -117,11 +124,22 @@ pub fn list_current(state: &State, names: &Names, me: &ActorId) -> Vec<Message> 
     messages
 }
 
-/// The room's latest decision about an item, as someone outside the room would be told.
+/// The room's latest decision about an item or the incident's status, worded for an outsider.
 pub fn find_newest_decision(state: &State, names: &Names) -> Option<Message> {
     let nobody = ActorId(String::new());
     let news = decisions::list(&Inbox::new(state, names, &nobody));
-    news.into_iter().filter(|message| message.item.is_some()).max_by_key(|message| message.seq)
+    news.into_iter()
+        .filter(|message| message.item.is_some() || message.kind == Kind::IncidentStatus)
+        .max_by_key(|message| message.seq)
+}
+
+/// The event that last resolved the incident.
+fn find_resolution_seq(state: &State) -> Option<u64> {
+    let resolution = state
+        .lifecycle
+        .iter()
+        .rfind(|entry| matches!(entry.change, LifecycleChange::Status(IncidentState::Resolved)))?;
+    Some(resolution.stamp.seq)
 }
 
 /// Whether the task already says what the news would.

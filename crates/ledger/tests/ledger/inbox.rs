@@ -7,6 +7,7 @@ use ledger::event::{Attribute, IncidentState, Observed, Role};
 use ledger::id::{ActionId, AnyId, HypothesisId, QuestionId};
 use ledger::view::inbox::{Kind, list_current, list_messages, list_tasks};
 use ledger::view::question_status::{find_status, list_verdicts};
+use ledger::view::wall::build_wall;
 
 const A1: ActionId = ActionId(1);
 const H1: HypothesisId = HypothesisId(1);
@@ -263,4 +264,17 @@ fn a_question_to_a_stream_without_an_owner_goes_to_everyone_who_may_take_it() {
         assert_eq!(tasks[0].stream, Some("metrics".into()));
     }
     assert_eq!(read(&fixture, "carla"), NOTHING);
+}
+
+#[test]
+fn the_resolution_replaces_earlier_news_in_the_inbox_and_on_the_wall() {
+    let mut fixture = open_room();
+    propose_rollback(&mut fixture);
+    decide_rollback(&mut fixture, false, "Too risky.");
+    assert_eq!(list_kinds(&fixture, "lena"), [Kind::ActionDeclined]);
+    let resolve = Command::ChangeState { state: IncidentState::Resolved, why: String::new() };
+    fixture.execute(&person("carla"), resolve);
+    assert_eq!(list_kinds(&fixture, "lena"), [Kind::IncidentStatus]);
+    let decision = build_wall(&fixture.state, &names()).decision.expect("a decision");
+    assert_eq!(decision.heading, "Carla resolved the incident");
 }
