@@ -114,7 +114,9 @@ impl State {
             count => format!("{count} alerts"),
         };
         let entries = firing.join(", ");
-        Some(format!("{subject} may still be firing: the timeline has no end for {entries}."))
+        Some(format!(
+            "{subject} may still be firing: no end time is recorded for {entries} on the timeline."
+        ))
     }
 
     /// The chart of the alert's expression, unless it is retracted.

@@ -377,7 +377,7 @@ fn an_alert_without_an_end_is_a_warning_and_is_not_called_ongoing_once_resolved(
     fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
     assert_eq!(
         fixture.state.describe_firing_alerts().as_deref(),
-        Some("An alert may still be firing: the timeline has no end for M-1.")
+        Some("An alert may still be firing: no end time is recorded for M-1 on the timeline.")
     );
     assert!(text(&document(&fixture)).contains(", ongoing |"));
     fixture.execute(&person("carla"), Command::Resolve { summary: "Emptied.".into(), at: None });
