@@ -5,9 +5,11 @@ use crate::features::actions::controls::render_action_controls;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
+use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, badge};
 use ledger::id::AnyId;
 use ledger::view::inbox::{Kind, Message};
 use leptos::prelude::*;
@@ -23,12 +25,18 @@ pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
             | Kind::CauseMarked
     );
     let warning = message.item.filter(|_| is_actionable).map(render_retraction_flag);
+    // "Done" takes the place of "Approved" in the strip, so it must look different.
+    let heading = if message.kind == Kind::ActionDone {
+        badge(Tone::Success, Icon::Ok, &message.heading)
+    } else {
+        message.heading.clone().into_any()
+    };
     let details = message.details.iter().map(|line| view! { <p class="meta">{line.clone()}</p> });
     view! {
         <div class="inbox-message" class:task=message.kind.is_task()>
             {message.item.map(id_chip)}
             <div class="grow">
-                <p><b>{message.heading.clone()}</b> " " {message.text.clone()} " " {warning}</p>
+                <p><b>{heading}</b> " " {message.text.clone()} " " {warning}</p>
                 {details.collect_view()}
             </div>
             <div class="cluster">{list_controls(page, message)}</div>
