@@ -71,6 +71,54 @@ test("a link gives nothing to a reader, or to the coordinator who tries it", asy
   assert.match(await readBrief(room.ben, slug), /You were invited to Prometheus, but your role/);
 });
 
+test("a guest who follows a second link stays one member, with the streams of both", async () => {
+  const slug = await openWithStreams();
+  const [first, second] = await invite(slug, ["prometheus", "second"]);
+  const cleo = await joinAsGuest(first, "Cleo");
+  const listMembers = async () => Object.keys((await load(slug)).state.members);
+  const members = await listMembers();
+  assert.match(await (await cleo.get(`/join/${second}`)).text(), /Continue as (<!>)?Cleo/);
+  const response = await post(room.address, cleo.cookie, "join", { secret: second });
+  assert.equal(response.headers.get("location"), `/i/${slug}/brief?welcome=1`);
+  assert.deepEqual(response.headers.getSetCookie(), []);
+  assert.deepEqual(await listMembers(), members);
+  assert.deepEqual(await listOwners(slug), ["Cleo", "Cleo"]);
+});
+
+test("a second link does not raise a guest's role", async () => {
+  const slug = await openWithStreams();
+  const [forReaders] = await invite(slug, [], { role: "reader" });
+  const guest = await joinAsGuest(forReaders, "Kim");
+  const [secret] = await invite(slug, ["prometheus"]);
+  await post(room.address, guest.cookie, "join", { secret });
+  assert.deepEqual(await listOwners(slug), [null, null]);
+  assert.match(await readBrief(guest, slug), /You were invited to Prometheus, but your role/);
+  await assert.rejects(guest.send("write-paragraph", { slug, text: "Hello." }), /403/);
+});
+
+test("a revoked second link gives nothing, and a guest's access ends with their first link", async () => {
+  const slug = await openWithStreams();
+  const findNewestLink = async () => (await room.ada.send("list-join-links", { slug }))[0].id;
+  const guest = await joinAsGuest((await invite(slug, []))[0], "Lou");
+  const firstLink = await findNewestLink();
+  const [revoked] = await invite(slug, ["prometheus"]);
+  await room.ada.send("revoke-join-link", { slug, link: await findNewestLink() });
+  await assert.rejects(guest.send("join", { secret: revoked }), /unknown, expired or revoked/);
+  await post(room.address, guest.cookie, "join", { secret: (await invite(slug, ["second"]))[0] });
+  assert.deepEqual(await listOwners(slug), [null, "Lou"]);
+  await room.ada.send("revoke-join-link", { slug, link: firstLink });
+  await assert.rejects(guest.get("/rpc/incidents"), /401/);
+});
+
+test("a guest of another incident joins as a new guest", async () => {
+  const guest = await joinAsGuest((await invite(await openWithStreams(), []))[0], "Mia");
+  const slug = await openWithStreams();
+  const [secret] = await invite(slug, ["prometheus"]);
+  assert.match(await (await guest.get(`/join/${secret}`)).text(), /Join as a guest/);
+  await post(room.address, guest.cookie, "join", { secret, name: "Mia K" });
+  assert.deepEqual(await listOwners(slug), ["Mia K", null]);
+});
+
 test("an unknown stream, or a stream for a reader, creates no link", async () => {
   const slug = await openWithStreams();
   await assert.rejects(invite(slug, ["prometheus", "nowhere"]), /422.*no stream nowhere/);

@@ -275,6 +275,7 @@ const writes = [
   ["end-sessions", { id: "unknown" }, ACCOUNTS],
   ...["create-incident", "start-incident"].map((name) => [name, { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS]),
   ["preview-invitation", { secret: addLink }, everyone(200)],
+  ["joining-name", { secret: addLink }, everyone(200)],
   ["see-question", { question: addQuestion }, OWNER],
   ["take-question", { question: addQuestion }, OWNER],
   ["reassign-question", { question: addQuestion, stream: "people" }, COORDINATOR],

@@ -101,12 +101,27 @@ pub async fn preview_invitation(secret: String) -> Result<Option<InvitationPrevi
     administration.preview_invitation(&session, &secret).await.map(Some)
 }
 
-/// Follows a join link. An account stays signed in; anyone else becomes a guest called `name`.
+/// The name under which the caller would follow a link; `None` if they would become a new guest.
+/// A POST request, to keep the secret out of access logs.
+#[server(prefix = "/rpc", endpoint = "joining-name", output = Text)]
+pub async fn find_joining_name(secret: String) -> Result<Option<String>, ApiError> {
+    let (backend, session) = request_context().await?;
+    if session.account().is_some() || backend.is_returning_guest(&session, &secret).await? {
+        Ok(session.me.map(|me| me.name.name))
+    } else {
+        Ok(None)
+    }
+}
+
+/// Follows a join link. An account or a guest of the link's incident stays signed in; anyone else
+/// becomes a guest called `name`.
 #[server(prefix = "/rpc", endpoint = "join")]
 pub async fn join(secret: String, #[server(default)] name: String) -> Result<(), ApiError> {
     let (backend, session) = request_context().await?;
     let slug = if session.account().is_some() {
         backend.join_with_account(&session, &secret).await?
+    } else if backend.is_returning_guest(&session, &secret).await? {
+        backend.join_as_returning_guest(&session, &secret).await?
     } else {
         let (cookie, slug) = backend.join_as_guest(&secret, &name).await?;
         start_session(&cookie).await?;

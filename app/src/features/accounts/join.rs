@@ -1,7 +1,8 @@
-//! The page behind an invite link. A guest enters a name; an account continues as itself.
+//! The page behind an invite link. A newcomer enters a name; an account or a guest of the incident
+//! continues under their own.
 
 use super::sign_in::{name_field, session_form};
-use crate::api::account::{Join, account_name, preview_invitation};
+use crate::api::account::{Join, find_joining_name, preview_invitation};
 use crate::format::role_word;
 use crate::layout::site::PlainFrame;
 use crate::ui::error::FormError;
@@ -18,13 +19,14 @@ pub fn JoinPage() -> impl IntoView {
     let params = use_params_map();
     let secret = move || params.read().get("secret").unwrap_or_default();
     let invitation = resource(secret, |secret| async move {
-        Ok::<_, ApiError>((preview_invitation(secret).await?, account_name().await?))
+        let preview = preview_invitation(secret.clone()).await?;
+        Ok::<_, ApiError>((preview, find_joining_name(secret).await?))
     });
     let content = move || {
         let secret = secret();
         Suspend::new(async move {
             match invitation.await {
-                Ok((invitation, account)) => join_form(&secret, invitation, account),
+                Ok((invitation, known_name)) => join_form(&secret, invitation, known_name),
                 Err(error) => unusable_link(error),
             }
         })
@@ -41,14 +43,14 @@ pub fn JoinPage() -> impl IntoView {
 fn join_form(
     secret: &str,
     invitation: Option<InvitationPreview>,
-    account: Option<String>,
+    known_name: Option<String>,
 ) -> AnyView {
     let access =
         invitation.as_ref().map(|link| format!("Guests get {} access. ", role_word(link.role)));
     let inviter = invitation.as_ref().map(|link| format!("{} invited you to", link.invited_by));
     let title = invitation.map_or_else(|| "Join the incident".to_owned(), |link| link.title);
     let sign_in = format!("/sign-in?next=/join/{secret}");
-    let controls = match account {
+    let controls = match known_name {
         Some(name) => {
             view! { <button class="button primary" autofocus>"Continue as " {name}</button> }
                 .into_any()

@@ -42,6 +42,23 @@ pub trait JoinLinks {
     ) -> Result<(), ApiError>;
     /// Joins as a guest. Returns the session cookie's value and the incident's slug.
     async fn join_as_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError>;
+    /// Whether the caller is already a guest of the link's incident.
+    async fn is_returning_guest(
+        &self,
+        _session: &Session,
+        _secret: &str,
+    ) -> Result<bool, ApiError> {
+        Ok(false)
+    }
+    /// Gives a returning guest the link's streams, and returns the incident. Their role and their
+    /// session still depend on the link that admitted them.
+    async fn join_as_returning_guest(
+        &self,
+        _session: &Session,
+        _secret: &str,
+    ) -> Result<Slug, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Follows a link without changing the account's rights, and returns the incident. An
     /// invitation to contribute makes the account a member, as its first write would.
     async fn join_with_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError>;

@@ -114,6 +114,29 @@ impl JoinLinks for Engine {
         Ok((guest.cookie, link.slug))
     }
 
+    async fn is_returning_guest(&self, session: &Session, secret: &str) -> Result<bool, ApiError> {
+        if session.only.is_none() || self.token().is_some() {
+            return Ok(false);
+        }
+        let link = self.require_active_link(secret).await?;
+        // A removed guest cannot read the incident, and neither can a guest of another one.
+        self.can_read(session, &link.ledger).await
+    }
+
+    async fn join_as_returning_guest(
+        &self,
+        session: &Session,
+        secret: &str,
+    ) -> Result<Slug, ApiError> {
+        if !self.is_returning_guest(session, secret).await? {
+            return Err(ApiError::SignIn);
+        }
+        let link = self.require_active_link(secret).await?;
+        self.check_admits_guests(&link).await?;
+        self.assign_invited_streams(&link, &signed_in(session)?.actor.id).await?;
+        Ok(link.slug)
+    }
+
     async fn join_with_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError> {
         let actor = &session.account().ok_or(ApiError::SignIn)?.actor;
         let link = self.require_active_link(secret).await?;
