@@ -150,7 +150,7 @@ test("metric names, labels and label values complete with Tab", () =>
   visit({}, async (page, editor) => {
     const accept = async (typed, offered) => {
       await page.keyboard.type(typed);
-      const chosen = page.locator("[role=option][aria-selected=true]", { hasText: offered });
+      const chosen = page.locator("[role=option]:first-child", { hasText: offered });
       await chosen.waitFor();
       // The list ignores the first moment after it opened, so that no key meant for the text is taken for an answer.
       while (await chosen.isVisible()) await page.keyboard.press("Tab");

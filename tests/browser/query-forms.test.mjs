@@ -153,8 +153,16 @@ test("Enter accepts a selected suggestion, and runs one that is typed in full", 
   assert.equal(await page.locator(".cm-content").innerText(), "request_seconds_sum");
 
   await replaceQuery(page, "up");
-  await page.getByRole("option", { name: /^up/, selected: true }).waitFor();
+  await selectSuggestion(page, /^up/);
   assert.equal((await capture(page, () => page.keyboard.press("Enter"))).get("text"), "up");
+});
+
+test("Enter runs the query as typed while no suggestion was selected", async (t) => {
+  const page = await open(t, "s/metrics");
+  await replaceQuery(page, "request_seconds_su");
+  await page.getByRole("option", { name: "request_seconds_sum" }).first().waitFor();
+  assert.equal(await page.getByRole("listbox").getByRole("option", { selected: true }).count(), 0);
+  assert.equal((await capture(page, () => page.keyboard.press("Enter"))).get("text"), "request_seconds_su");
 });
 
 test("in a log search, Enter searches for a word unless a suggestion was selected", async (t) => {

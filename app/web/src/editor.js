@@ -28,9 +28,6 @@ import { completeFields } from "./fields.js";
 import { highlighting, look } from "./look.js";
 import { completeFromList } from "./suggestions.js";
 
-/** Any word is a whole query in these languages, so Enter must not replace it with a suggestion that nobody chose. */
-const SEARCH_LANGUAGES = ["kql", "lucene", "search"];
-
 /**
  * Lays the editor over `textarea`, which names its language in `data-language` (promql, json, kql, lucene, esql, code, search) and
  * the address of the completion routes in `data-help`.
@@ -123,7 +120,8 @@ function common(textarea) {
     highlightSpecialChars(),
     bracketMatching(),
     closeBrackets(),
-    autocompletion({ icons: false, defaultKeymap: false, selectOnOpen: !SEARCH_LANGUAGES.includes(textarea.dataset.language) }),
+    // Nothing is selected until an arrow key is pressed, so that Enter runs the query as it was typed.
+    autocompletion({ icons: false, defaultKeymap: false, selectOnOpen: false }),
     placeholder(textarea.placeholder),
     syntaxHighlighting(highlighting),
     look,
@@ -147,7 +145,7 @@ function languageOf(textarea, report) {
       const promql = new PromQLExtension();
       const address = textarea.dataset.help;
       if (address) promql.setComplete({ remote: completionClient(address, report) });
-      // A closed expression is probably finished, and Enter should run it instead of accepting an operator.
+      // A closed expression is probably finished, so operators are suggested only on request.
       const strategy = promql.getComplete();
       const complete = (context) => (!context.explicit && context.matchBefore(/[)\]}]$/) ? null : strategy.promQL(context));
       promql.setComplete({ completeStrategy: { promQL: complete, destroy: () => strategy.destroy?.() } });
