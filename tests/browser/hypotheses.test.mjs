@@ -83,12 +83,16 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await page.getByRole("link", { name: "E-55" }).first().click();
   const drawer = dialog(page, "E-55");
   await drawer.getByRole("textbox", { name: "Finding" }).fill("The network was idle.");
+  const picked = drawer.getByRole("combobox", { name: "Hypothesis" }).locator(":checked");
+  await drawer.getByLabel("Meaning").selectOption("effect");
+  assert.match(await picked.textContent(), /^H-\d+ \(default\)$/);
   await drawer.getByLabel("Meaning").selectOption("supports");
   await drawer.getByText("not a passed test").waitFor();
   await drawer.getByLabel("Meaning").selectOption("rules_out");
   await drawer.getByRole("textbox", { name: "New hypothesis" }).fill("A saturated link");
+  assert.equal(await picked.textContent(), "Choose a hypothesis");
   await drawer.getByRole("button", { name: "Record finding" }).click();
-  await drawer.getByText(/F-\d+ saved/).waitFor();
+  await drawer.getByText(/F-\d+ saved: Rules out H-\d+/).waitFor();
   await page.keyboard.press("Escape");
   const ruledOut = page.getByRole("region", { name: "Ruled out" }).getByRole("article").filter({ hasText: "A saturated link" });
   assert.match(await ruledOut.innerText(), /A saturated link.*The network was idle\./s);

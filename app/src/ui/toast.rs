@@ -106,13 +106,22 @@ pub(crate) fn render_toasts(is_in_drawer: bool) -> AnyView {
     view! { <div class="toast-region" role="status" node_ref=region>{toast}</div> }.into_any()
 }
 
-/// Includes the time of a timeline entry, so that a misread time is noticed at once.
+/// Includes the time of a timeline entry and the hypothesis of a finding, so that a misread time or
+/// an unwanted default is noticed at once.
 fn describe_saved(id: AnyId) -> AnyView {
-    let time = use_context::<Live>().and_then(|live| {
+    let live = use_context::<Live>();
+    let uses = move || {
+        let AnyId::FindingId(id) = id else { return None };
+        let incident = live?.room.get()?;
+        let uses = (incident.views.finding_uses)(&incident.state, id);
+        if uses.is_empty() { None } else { Some(format!(": {}", uses.join(", "))) }
+    };
+    let time = live.and_then(|live| {
         let AnyId::MomentId(id) = id else { return None };
         let at = live.room.read().as_ref()?.state.moments.get(&id)?.occurred.at;
         Some(format!(" at {} UTC", at.short()))
     });
     let href = use_context::<Slug>().map(|slug| format!("/i/{slug}/{id}"));
-    view! { <a href=href data-item=id.to_string()>{id.to_string()}</a> " saved" {time} }.into_any()
+    view! { <a href=href data-item=id.to_string()>{id.to_string()}</a> " saved" {time} {uses} }
+        .into_any()
 }

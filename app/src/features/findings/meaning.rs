@@ -20,9 +20,16 @@ const STEPS: [(&str, &str); 4] = [
 ];
 const VERDICTS: [(&str, &str); 2] = [("rules_out", "Rules out…"), ("supports", "Supports…")];
 
+/// For a form that answers no test.
+pub(crate) fn render_meaning_fields(required: bool) -> AnyView {
+    render_fields(required, Signal::stored(None))
+}
+
+/// `tested` is the hypothesis whose test the finding answers without ruling it out.
+///
 /// CSS shows only the fields that the chosen meaning needs, and the warning for the chosen
 /// hypothesis, so both work without JavaScript.
-pub(crate) fn render_meaning_fields(required: bool) -> AnyView {
+pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>) -> AnyView {
     let claims = PageClaims::current();
     let choices =
         Memo::new(move |_| claims.read(|claims| claims.hypotheses.clone()).unwrap_or_default());
@@ -30,11 +37,19 @@ pub(crate) fn render_meaning_fields(required: bool) -> AnyView {
     let option = move |id| render_choice(id, choices);
     let placeholder =
         move || if choices.read().is_empty() { "New hypothesis" } else { "Or type a new one" };
+    let kind = RwSignal::new(String::new());
+    // The server makes the same choice when the form names no hypothesis.
+    let step_default = move || tested.get().or(claims.read(|claims| claims.main).flatten());
+    let empty_label = move || match (kind.get().as_str(), tested.get(), step_default()) {
+        ("rules_out", ..) | ("supports", None, _) => "Choose a hypothesis".to_owned(),
+        (.., Some(id)) => format!("{id} (default)"),
+        (.., None) => "A new hypothesis".to_owned(),
+    };
     let default = move || {
-        let main = claims.read(|claims| claims.main).flatten();
+        let id = step_default();
         let choices = choices.read();
-        match choices.iter().find(|choice| Some(choice.id) == main) {
-            Some(main) => format!("Unless you name another, it joins {}", main.label),
+        match choices.iter().find(|choice| Some(choice.id) == id) {
+            Some(choice) => format!("Unless you name another, it joins {}", choice.label),
             None => "Unless you name a hypothesis, it starts a new one.".to_owned(),
         }
     };
@@ -47,7 +62,13 @@ pub(crate) fn render_meaning_fields(required: bool) -> AnyView {
     });
     let warnings = move || dismissals.get().into_iter().map(render_warning).collect_view();
     view! {
-        <select class="input" name="meaning[kind]" aria-label="Meaning" required=required>
+        <select
+            class="input"
+            name="meaning[kind]"
+            aria-label="Meaning"
+            required=required
+            on:change=move |event| kind.set(event_target_value(&event))
+        >
             <option value="">"Meaning (cause, effect…)"</option>
             <optgroup label="A step in the explanation">{render_options(options(&STEPS), "")}</optgroup>
             <optgroup label="A hypothesis">{render_options(options(&VERDICTS), "")}</optgroup>
@@ -59,7 +80,7 @@ pub(crate) fn render_meaning_fields(required: bool) -> AnyView {
                 aria-label="Hypothesis"
                 hidden=move || choices.read().is_empty()
             >
-                <option value="">"Choose a hypothesis"</option>
+                <option value="">{empty_label}</option>
                 <For each=ids key=|id| *id children=option/>
             </select>
             <input

@@ -1,6 +1,6 @@
 //! Turns a result into a finding with one line of text.
 
-use super::meaning::render_meaning_fields;
+use super::meaning::render_fields;
 use crate::api::write::SaveFinding;
 use crate::features::questions::dialogs::render_verdict;
 use crate::ui::field::hidden;
@@ -10,12 +10,13 @@ use crate::ui::numbers::number_hints;
 use crate::ui::reactive::{For, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use ledger::id::{EvidenceId, QuestionId};
+use ledger::id::{EvidenceId, HypothesisId, QuestionId};
 use ledger::text::one_line;
 use ledger::view::evidence::EvidencePage;
 use ledger::view::question::{QuestionRow, QuestionState};
 use leptos::html;
 use leptos::prelude::*;
+use leptos::web_sys::{Event, HtmlElement};
 
 const MAX_OPTION_CHARS: usize = 70;
 
@@ -41,7 +42,7 @@ pub(crate) fn suggest_question(record: &EvidencePage) -> Option<QuestionId> {
     record.open.iter().find(|row| row.id == *id && is_unanswered(row)).map(|row| row.id)
 }
 
-fn is_unanswered(row: &QuestionRow) -> bool {
+pub(crate) fn is_unanswered(row: &QuestionRow) -> bool {
     !matches!(row.state, QuestionState::Answered { .. })
 }
 
@@ -79,12 +80,38 @@ pub fn FindingForm(
     let line = opened.and_then(|opened| opened.line);
     let successes = count_successes(record);
     let name = scope_form_name("finding", evidence.into());
-    let meaning = render_meaning_fields(false);
+    let picked = RwSignal::new(None::<String>);
+    let chosen = Memo::new(move |_| {
+        let is_chosen = |row: &&QuestionRow| match picked.get() {
+            Some(id) => id == row.id.to_string(),
+            None => question.get() == Some(row.id) && is_unanswered(row),
+        };
+        open.read().iter().find(is_chosen).map(|row| (row.id, row.refutes))
+    });
+    let rules_out = RwSignal::new(false);
+    effect(move |_| {
+        successes.track();
+        picked.set(None);
+        rules_out.set(false);
+    });
+    // Another question comes with an empty verdict.
+    effect(move |_| {
+        chosen.track();
+        rules_out.set(false);
+    });
+    let note_verdict = move |event: Event| {
+        let name = event_target::<HtmlElement>(&event).get_attribute("name");
+        if name.as_deref() == Some("observed") {
+            rules_out.set(event_target_value(&event) == "yes");
+        }
+    };
+    let tested = Signal::derive(move || if rules_out.get() { None } else { chosen.get()?.1 });
+    let meaning = render_fields(false, tested);
     view! {
         <CommandForm action=record name>
             {hidden("stream", stream)}
             {source}
-            <div class="cluster finding-form meaning">
+            <div class="cluster finding-form meaning" on:change=note_verdict>
                 <input
                     class="input grow"
                     name="text"
@@ -101,7 +128,7 @@ pub fn FindingForm(
                 {ranks.then(render_severity)}
                 // Keyed, so that each finding starts from the default question.
                 <For each=move || [successes.get()] key=|count| *count let(_)>
-                    <QuestionChoice question open/>
+                    <QuestionChoice open picked chosen/>
                 </For>
                 <button class="button">"Record finding"</button>
             </div>
@@ -127,17 +154,12 @@ fn append_citation(text: &str, citation: &str) -> String {
 /// Requires a verdict if the chosen question tests a hypothesis.
 #[component]
 fn QuestionChoice(
-    question: Signal<Option<QuestionId>>,
     open: Signal<Vec<QuestionRow>>,
+    /// What the user selected, if anything.
+    picked: RwSignal<Option<String>>,
+    /// The question that the finding answers, and the hypothesis that it tests.
+    chosen: Memo<Option<(QuestionId, Option<HypothesisId>)>>,
 ) -> impl IntoView {
-    let picked = RwSignal::new(None::<String>);
-    let chosen = Memo::new(move |_| {
-        let is_chosen = |row: &&QuestionRow| match picked.get() {
-            Some(id) => id == row.id.to_string(),
-            None => question.get() == Some(row.id) && is_unanswered(row),
-        };
-        open.read().iter().find(is_chosen).map(|row| (row.id, row.refutes))
-    });
     let render_option = move |row: QuestionRow| {
         let is_selected = move || chosen.get().is_some_and(|(id, _)| id == row.id);
         let text = format!("Answers {}: {}", row.id, one_line(&row.text.0, MAX_OPTION_CHARS));
