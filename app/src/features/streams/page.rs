@@ -11,7 +11,7 @@ use crate::api::streams::{StreamData, StreamSelection, read_workspace};
 use crate::features::code::links::{CodeLinks, StreamPageLinks};
 use crate::features::evidence::card::ResultCard;
 use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
-use crate::features::findings::quick_form::CurrentQuestion;
+use crate::features::findings::quick_form::{CurrentQuestion, is_unanswered};
 use crate::features::logs::{PreloadedLines, lists_lines};
 use crate::features::query::editor::{NamedWindows, QueryEditor};
 use crate::features::query::examples::{Examples, run_in_editor};
@@ -228,6 +228,13 @@ fn follow_linked_question(workspace: Memo<Workspace>) -> (Memo<Option<QuestionRo
     let purpose = Purpose::new(Memo::new(move |_| Some(question.read().as_ref()?.id)).into());
     effect(move |_| {
         if linked.get().is_some() {
+            purpose.restart();
+        }
+    });
+    // A dispute reopens the question, and its next answer may need a quite different query.
+    let needs_answer = Memo::new(move |_| question.read().as_ref().is_some_and(is_unanswered));
+    effect(move |_| {
+        if needs_answer.get() {
             purpose.restart();
         }
     });
