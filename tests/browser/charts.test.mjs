@@ -76,6 +76,9 @@ test("the server's drawing of every chart of the demo says by its axes what the 
       for (const [spec, small] of charts) {
         const answer = await fetch(spec.replace("chart.json", "chart.svg"));
         if (!answer.ok) continue;
+        const { xAxis, lanes } = await (await fetch(spec)).json();
+        // Lanes have no axis of values to read.
+        if (lanes) continue;
         const drawing = new DOMParser().parseFromString((await answer.text()).replace(/<style>[\s\S]*?<\/style>/, ""), "image/svg+xml").documentElement;
         const element = document.createElement("div");
         element.className = small ? "chart small" : "chart";
@@ -84,7 +87,6 @@ test("the server's drawing of every chart of the demo says by its axes what the 
         document.querySelector("main").append(element);
         const chart = enhance(element);
         while (!element.querySelector(".chart-host svg path, .chart-failed")) await new Promise((drawn) => requestAnimationFrame(drawn));
-        const { xAxis } = await (await fetch(spec)).json();
         const overTime = [xAxis].flat()[0].type === "time";
         compared.push([spec, readDrawing(drawing, overTime), readDrawing(element, overTime)]);
         chart.destroy();

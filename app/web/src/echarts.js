@@ -41,7 +41,7 @@ export function withDefaults(option, fontFamily, width) {
   if (yAxis[0]?.type === "value" && series.every(({ data }) => data.every((point) => !point?.[1]))) yAxis[0].splitNumber = 1;
   // The title of the axis goes above the labels of the markers.
   const [markersHeight, grid] = [measureMarkerRows(option), [option.grid].flat()[0]];
-  const top = markersHeight + (yAxis[0]?.name ? LINE_PX + 10 : 4);
+  const top = markersHeight + (yAxis[0]?.name ? LINE_PX + 10 : 8);
   return {
     animation: false,
     ...option,
