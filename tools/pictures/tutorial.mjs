@@ -74,6 +74,7 @@ export const TUTORIAL = {
     await you.click("Nodejs eventloop delay max");
     await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
+    await you.choose("Question it answers", "Answers Q-1", you.main);
     await you.check("Not seen");
     await you.choose("Meaning", "Effect", you.main);
     await you.takePicture("streams", you.main, you.main.getByRole("article"));
