@@ -75,7 +75,10 @@ impl Past {
     }
 
     pub(super) fn reset(self, at: Option<Micros>) {
-        self.at.set(at);
+        // Setting it redraws every control that asks whether the page shows the past.
+        if at.is_some() || self.at.get_untracked().is_some() {
+            self.at.set(at);
+        }
         self.incident.set(None);
         self.log.set(Log::Asleep);
         self.history.set_value(History::default());

@@ -64,12 +64,14 @@ pub(super) fn InvestigationCards(
 ) -> impl IntoView {
     let rows = Memo::new(move |_| overview.read().hypotheses.clone());
     let hypotheses = move || render_summaries(rows.get(), &remarks.read());
-    let add_action = move || offer_action(page, rows.read().first()?);
+    // The header changes with every event, which must not redraw the steps.
+    let can_write = Memo::new(move |_| page.can_write());
+    let add_action = move || offer_action(rows.read().first()?, can_write.get());
     let chain = move || {
         let view = steps.get()?;
         let href = page.path(&format!("steps/{}", view.hypothesis.id));
         let open = view! { <a class="link" href=href>"Open"</a> };
-        let links = (offer_action(page, &view.hypothesis), open).into_any();
+        let links = (offer_action(&view.hypothesis, can_write.get()), open).into_any();
         Some(render_steps(view, links))
     };
     let chips = Signal::from(Memo::new(move |_| overview.read().chips.clone()));
@@ -130,8 +132,8 @@ fn link_page(page: PageContext, path: &str) -> AnyView {
 }
 
 /// A root cause is followed by its fix.
-fn offer_action(page: PageContext, hypothesis: &HypothesisSummary) -> Option<AnyView> {
-    if hypothesis.status != HypothesisStatus::RootCause || !page.can_write() {
+fn offer_action(hypothesis: &HypothesisSummary, can_write: bool) -> Option<AnyView> {
+    if hypothesis.status != HypothesisStatus::RootCause || !can_write {
         return None;
     }
     Some(dialog_button("Add action", "link", "new-action", &[("item", &hypothesis.id.to_string())]))

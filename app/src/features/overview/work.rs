@@ -44,6 +44,8 @@ pub(super) fn render_work(
         let hidden = if shows_all.get() { Vec::new() } else { folded() };
         list_lines(&work.read(), &hidden)
     };
+    // A question's menu depends on this part of the header, which as a whole changes with every event.
+    let role = Memo::new(move |_| can_add(page).then(|| page.header.read().me.clone()));
     let render_line = move |line: Line| match line {
         Line::Person { name, is_agent, .. } => {
             let symbol = icon(if is_agent { Icon::Agent } else { Icon::Person });
@@ -51,9 +53,11 @@ pub(super) fn render_work(
         }
         Line::Action { id, text, is_taken } => render_action(id, text, is_taken),
         Line::Question(id) => {
+            let row = Memo::new(move |_| questions.read().iter().find(|row| row.id == id).cloned());
             let question = move || {
-                let row = questions.read().iter().find(|row| row.id == id)?.clone();
-                Some(render_question(Some(page), row, chips, false))
+                role.with(|_| ());
+                let row = row.get()?;
+                Some(untrack(|| render_question(Some(page), row, chips, false)))
             };
             question.into_any()
         }
