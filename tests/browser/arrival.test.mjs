@@ -49,7 +49,7 @@ test("whoever follows a join link types a name and is in", async () => {
   const { context, page, complaints } = await open(await makeLink("investigator"));
   await page.getByLabel("Your name").fill("Cleo");
   await page.keyboard.press("Enter");
-  await page.waitForURL(new RegExp(`/i/${room.slug}$`));
+  await page.waitForURL(new RegExp(`/i/${room.slug}/brief`));
   await hydrated(page);
   await page.locator(".nav-footer").getByText("Cleo").first().waitFor();
   await context.close();
@@ -60,7 +60,8 @@ test("a name that came by a link is marked so for the others", async () => {
   const { context, page } = await open(await makeLink("investigator"));
   await page.getByLabel("Your name").fill("Dana");
   await page.keyboard.press("Enter");
-  await page.waitForURL(new RegExp(`/i/${room.slug}$`));
+  await page.waitForURL(new RegExp(`/i/${room.slug}/brief`));
+  await page.goto(`${room.address}/i/${room.slug}`);
   await hydrated(page);
   await page.keyboard.press("n");
   await page.keyboard.type("Written by a guest.");
