@@ -32,7 +32,7 @@ fn others_see_who_owns_the_stream() {
 #[test]
 fn a_free_stream_can_be_queried() {
     let html = page("ben", "/i/lock-convoy/s/logs");
-    assert!(html.contains("/rpc/run-query"));
+    assert!(html.contains("action=\"/rpc/explore\""));
 }
 
 #[test]

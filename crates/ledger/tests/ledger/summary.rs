@@ -303,7 +303,7 @@ fn a_long_cause_is_the_title_alone_and_the_root_cause_note_quotes_both_steps_who
     let mut fixture = explain(&[(StepRole::Trigger, trigger), (StepRole::Cause, cause)]);
     assert_eq!(
         hypothesis_summaries(&fixture.state)[0].title,
-        "The mailer still reads optedIn, which the shop no longer sends…"
+        "The mailer still reads optedIn, which the shop no longer sends; it defaults to false…"
     );
     let text = draft_root_cause_note(&fixture.state, &fixture.state.hypotheses[&H1]);
     assert_eq!(text, format!("Root cause: {cause} (H-1). Trigger: {trigger} (F-1)."));
