@@ -59,7 +59,7 @@ test("the coordinator approves and assigns at once, and the assignee takes the a
     return [status, assignee, taken];
   };
   assert.deepEqual(await read(), ["approved", "Ben", false]);
-  assert.match(readActions(await readPage(ben, "?tab=actions")), /TakeMark done/);
+  assert.match(readActions(await readPage(ben, "?tab=actions")), /StartMark done/);
   assert.doesNotMatch(readActions(await readPage(ada, "?tab=actions")), /Take/);
   assert.match(toText(await readPage(ada, "?tab=activity")), /Ada assigned an action to Ben/);
 
