@@ -111,7 +111,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
     await row.getByRole("link", { name: "Record result" }).waitFor();
     await follow(page, "Record result");
     await inDialog(page, async () => {
-      await tabTo(page, "Yes");
+      await tabTo(page, "Seen");
       await page.keyboard.press(index === 0 ? "Space" : "ArrowDown");
       await into(page, "Evidence", "E-1");
       await page.keyboard.press("Enter");
