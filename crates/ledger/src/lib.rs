@@ -18,6 +18,7 @@ pub mod invitations;
 pub mod linked_runs;
 pub mod may;
 pub mod post_mortem;
+pub mod proof;
 pub mod ratings;
 pub mod record;
 pub mod refusal;

@@ -31,6 +31,7 @@ mod number_marks;
 mod profile;
 mod proof;
 mod references;
+pub mod report;
 mod sections;
 mod summary;
 mod timeline;

@@ -1,0 +1,192 @@
+//! The post-mortem for one audience, as the preview and every export show it.
+//!
+//! Its texts cite items by ID. Once it is built, the only IDs before its appendices are those of
+//! its [`Report::references`], which are printed as numbers such as `[5]`.
+
+use super::{Block, Lint};
+use crate::event::Profile;
+use crate::id::{AnyId, EvidenceId};
+use crate::proof::ProofRequest;
+use crate::text::Prose;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Report {
+    pub profile: Profile,
+    pub title: String,
+    /// The day of the incident, such as "29 December 2026".
+    pub date: String,
+    /// Name and value pairs, such as the version, the severity and the status.
+    pub facts: Vec<(String, String)>,
+    /// Non-empty sections only.
+    pub sections: Vec<ReportSection>,
+    /// The cited and shown evidence in reading order, numbered from 1. Empty unless the report lists
+    /// its evidence.
+    pub references: Vec<Reference>,
+    /// Open points that the ledger finds by itself.
+    pub lint: Vec<Lint>,
+    /// The text of all open points that the last appendix lists.
+    pub open_points: Vec<String>,
+    /// Retracted items that the appendices mention.
+    pub retracted: Vec<AnyId>,
+    /// Sequence number of the last event included.
+    pub seq: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReportSection {
+    /// URL fragment, such as `timeline`.
+    pub anchor: String,
+    pub heading: String,
+    pub placement: Placement,
+    pub content: Vec<Content>,
+}
+
+/// Each of these starts on a new page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Placement {
+    PageOne,
+    Account,
+    Appendix,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Content {
+    /// A heading, text, table or drawing. Charts and quotes are [`Content::Proof`].
+    Block(Block),
+    Summary(Vec<SummaryRow>),
+    KeyFigures(Vec<KeyFigure>),
+    Proof(PlacedProof),
+    Steps(Vec<ReportStep>),
+    /// Tests, or causes that were ruled out.
+    Verdicts {
+        columns: [String; 2],
+        rows: Vec<VerdictRow>,
+    },
+    Retracted(RetractedClaim),
+    Timeline(Vec<TimelineRow>),
+    /// The table of [`Report::references`].
+    References,
+}
+
+/// A short label, such as "Passed" or "Trigger".
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Tag {
+    pub text: String,
+    pub tone: TagTone,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TagTone {
+    Neutral,
+    Good,
+    Doubtful,
+    Bad,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SummaryRow {
+    /// URL fragment, such as `impact`.
+    pub anchor: String,
+    pub label: String,
+    pub statements: Vec<Statement>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Statement {
+    /// What a person wrote can have several paragraphs, lists and images.
+    pub text: Prose,
+    pub tag: Option<Tag>,
+    /// Plain text beneath it, such as "Explained in 6 steps." May be empty.
+    pub remark: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyFigure {
+    pub label: Prose,
+    pub value: Prose,
+}
+
+/// A proof with what the report says about all its candidates.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PlacedProof {
+    pub request: ProofRequest,
+    /// Shown if the proof turns out to be of that evidence.
+    pub cautions: Vec<EvidenceCaution>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EvidenceCaution {
+    pub evidence: EvidenceId,
+    /// Such as "Reported, not verified" or "Partial result".
+    pub tag: Tag,
+    /// Plain text, such as "Pasted by the coordinator at 03:41". May be empty.
+    pub detail: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReportStep {
+    /// Such as "Trigger" or "Effect".
+    pub role: String,
+    /// May be empty.
+    pub time: String,
+    /// It ends with citations of all its evidence. Renderers leave out the one that the proof shows.
+    pub text: Prose,
+    pub tags: Vec<Tag>,
+    pub proof: Option<PlacedProof>,
+    /// The claims that this step refuted.
+    pub retracted: Vec<RetractedClaim>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RetractedClaim {
+    pub text: Prose,
+    /// Plain text: who retracted it, by role, and when.
+    pub origin: String,
+    pub reason: Prose,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct VerdictRow {
+    pub subject: Prose,
+    pub tag: Option<Tag>,
+    pub reason: Prose,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TimelineRow {
+    pub time: String,
+    pub text: Prose,
+    pub tags: Vec<Tag>,
+    /// Shown in a lighter colour, as a change that was ruled out is.
+    pub is_minor: bool,
+    /// The measured effect of an action.
+    pub proof: Option<PlacedProof>,
+}
+
+/// A row of the evidence appendix. All its text is plain, and any of it but the title may be empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reference {
+    pub evidence: EvidenceId,
+    pub title: String,
+    /// The source and the window, or who supplied it.
+    pub origin: String,
+    pub query: String,
+    /// The start of the response's SHA-256, in hexadecimal.
+    pub hash: String,
+    pub tags: Vec<Tag>,
+}

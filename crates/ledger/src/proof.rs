@@ -1,0 +1,178 @@
+//! The part of the evidence that is shown beneath a claim, in the post-mortem and on the Hypotheses
+//! page.
+//!
+//! Responses are stored outside the ledger. So a page or report holds a [`ProofRequest`], the engine
+//! answers it with a [`Proof`], and this module renders that as HTML or Markdown.
+
+mod html;
+mod markdown;
+
+use crate::id::{ActionId, EvidenceId, FindingId};
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The answered requests of a report. One that has nothing to show is missing.
+pub type Proofs = BTreeMap<ProofRequest, Proof>;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ProofRequest {
+    /// The one part of its evidence that shows a claim best.
+    Claim(Claim),
+    /// A chart of the incident's course, with the trigger, the alert, the fix and the impact marked.
+    KeyChart(EvidenceId),
+    /// The metric of a measured action, before and after it.
+    Effect(ActionId),
+}
+
+/// A statement, and the evidence that it cites.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Claim {
+    /// Its numbers and words choose the lines of a result that is cited whole. Empty for evidence
+    /// that is shown for its own sake, such as a pinned chart.
+    pub text: String,
+    /// The finding that it comes from, which may have been drafted by an analysis.
+    pub finding: Option<FindingId>,
+    /// Not retracted, and the most specific first.
+    pub evidence: Vec<CitedEvidence>,
+    /// When it happened.
+    pub at: Option<Micros>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct CitedEvidence {
+    pub id: EvidenceId,
+    /// Empty if the whole result is cited.
+    pub lines: Vec<u32>,
+}
+
+/// All its text is plain, and is escaped when it is rendered.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Proof {
+    pub evidence: EvidenceId,
+    /// In words: no query, ID or hash.
+    pub title: String,
+    /// Says which part this is, such as "First of 35 like it, until 03:29:31". May be empty.
+    pub detail: String,
+    pub content: ProofContent,
+}
+
+impl Proof {
+    pub fn new(evidence: EvidenceId, title: String, detail: String, content: ProofContent) -> Self {
+        Self { evidence, title, detail, content }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ProofContent {
+    Chart(ChartProof),
+    /// Lines of a diff, a source file or another text.
+    Code(Vec<CodeLine>),
+    Log(Vec<LogEntry>),
+    /// The critical path of a trace.
+    Trace(Vec<SpanRow>),
+    Table(TableProof),
+    /// Text that a person or an agent pasted.
+    Reported(Vec<String>),
+    /// An uploaded image.
+    Picture,
+    /// The result is a single value, a zero or empty, and the detail says so.
+    Outcome,
+    /// No line holds the claim's numbers or words. The detail gives the size of the result.
+    NoMatchingLines,
+    /// The stored response could not be read.
+    Unreadable,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChartProof {
+    /// Markup with all user text escaped. It needs the charts' style sheet, and no script.
+    pub html: String,
+    /// The same chart as an SVG file that stands alone. Empty unless an archive needs it.
+    pub svg: String,
+    /// What the chart shows, with its values, for Markdown and for screen readers.
+    pub description: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CodeLine {
+    /// Its number in the file.
+    pub number: Option<u32>,
+    pub kind: CodeLineKind,
+    pub text: String,
+    pub is_cited: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CodeLineKind {
+    Unchanged,
+    Added,
+    Removed,
+    /// Stands for lines that are left out. Its text is empty.
+    Gap,
+    /// The name of the file that the following lines are from, if there are several.
+    FileName,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogEntry {
+    pub at: Option<Micros>,
+    pub level: Option<String>,
+    /// One line, followed by those fields that the claim quotes.
+    pub message: String,
+    pub exception: Option<RootException>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RootException {
+    /// Its type, without the package.
+    pub name: String,
+    pub message: String,
+    /// The first frame that is not in a library, such as `Tariffs.baseCents(Tariffs.java:25)`.
+    pub frame: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SpanRow {
+    /// Zero for the first row.
+    pub depth: usize,
+    pub service: String,
+    pub operation: String,
+    pub interval: Interval,
+    pub marks: Vec<SpanMark>,
+}
+
+/// In microseconds since the start of the trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Interval {
+    pub start: i64,
+    pub end: i64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SpanMark {
+    pub interval: Interval,
+    /// Such as "Waiting 5.3 s" or "Failed here".
+    pub label: String,
+    pub is_failure: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TableProof {
+    pub columns: Vec<String>,
+    pub rows: Vec<TableRow>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TableRow {
+    pub cells: Vec<String>,
+    /// Unset for a row that is shown for comparison.
+    pub is_cited: bool,
+}
