@@ -12,6 +12,7 @@ pub mod command;
 mod compat;
 pub mod decide;
 pub mod event;
+pub mod evidence_title;
 pub mod history;
 pub mod id;
 pub mod invitations;
