@@ -136,23 +136,11 @@ pub struct Section {
 
 impl Section {
     fn texts(&self) -> impl Iterator<Item = &Prose> {
-        self.blocks.iter().flat_map(|block| match block {
-            Block::Heading(_) => Vec::new(),
-            Block::Prose(text)
-            | Block::Drawing { caption: text, .. }
-            | Block::Chart { caption: text, .. } => vec![text],
-            Block::Table { rows, .. } => rows.iter().flatten().collect(),
-        })
+        self.blocks.iter().flat_map(Block::texts)
     }
 
     fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
-        self.blocks.iter_mut().flat_map(|block| match block {
-            Block::Heading(_) => Vec::new(),
-            Block::Prose(text)
-            | Block::Drawing { caption: text, .. }
-            | Block::Chart { caption: text, .. } => vec![text],
-            Block::Table { rows, .. } => rows.iter_mut().flatten().collect(),
-        })
+        self.blocks.iter_mut().flat_map(Block::texts_mut)
     }
 }
 
@@ -183,6 +171,28 @@ pub enum Block {
         of: AnyId,
         caption: Prose,
     },
+}
+
+impl Block {
+    fn texts(&self) -> Vec<&Prose> {
+        match self {
+            Self::Heading(_) => Vec::new(),
+            Self::Prose(text)
+            | Self::Drawing { caption: text, .. }
+            | Self::Chart { caption: text, .. } => vec![text],
+            Self::Table { rows, .. } => rows.iter().flatten().collect(),
+        }
+    }
+
+    fn texts_mut(&mut self) -> Vec<&mut Prose> {
+        match self {
+            Self::Heading(_) => Vec::new(),
+            Self::Prose(text)
+            | Self::Drawing { caption: text, .. }
+            | Self::Chart { caption: text, .. } => vec![text],
+            Self::Table { rows, .. } => rows.iter_mut().flatten().collect(),
+        }
+    }
 }
 
 /// Rendered SVG charts, keyed by the item they plot.

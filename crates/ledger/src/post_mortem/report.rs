@@ -3,7 +3,11 @@
 //! Its texts cite items by ID. Once it is built, the only IDs before its appendices are those of
 //! its [`Report::references`], which are printed as numbers such as `[5]`.
 
-use super::{Block, Lint};
+mod contents;
+
+pub(crate) use contents::Piece;
+
+use super::{Block, Lint, Section};
 use crate::event::Profile;
 use crate::id::{AnyId, EvidenceId};
 use crate::proof::ProofRequest;
@@ -44,6 +48,23 @@ pub struct ReportSection {
     pub content: Vec<Content>,
 }
 
+impl ReportSection {
+    pub(crate) fn new(
+        anchor: &str,
+        heading: &str,
+        placement: Placement,
+        content: Vec<Content>,
+    ) -> Self {
+        Self { anchor: anchor.to_owned(), heading: heading.to_owned(), placement, content }
+    }
+
+    /// A section that the handover brief or a findings file could have too.
+    pub(crate) fn from_blocks(section: Section, placement: Placement) -> Self {
+        let content = section.blocks.into_iter().map(Content::Block).collect();
+        Self { anchor: section.anchor, heading: section.heading, placement, content }
+    }
+}
+
 /// Each of these starts on a new page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -79,6 +100,12 @@ pub enum Content {
 pub struct Tag {
     pub text: String,
     pub tone: TagTone,
+}
+
+impl Tag {
+    pub fn new(text: impl Into<String>, tone: TagTone) -> Self {
+        Self { text: text.into(), tone }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
