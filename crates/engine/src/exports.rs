@@ -2,11 +2,12 @@
 
 pub(crate) mod charts;
 pub(crate) mod downloads;
-
+pub(crate) mod proofs;
 pub(crate) mod quotes;
 pub(crate) mod render;
 mod steps;
 
+pub use proofs::ProofOptions;
 pub use render::{ExportContent, ExportFormat};
 
 use crate::backend::signed_in;

@@ -4,7 +4,7 @@ use super::charts::title_of;
 use super::quotes::{describe_unreadable, load_quote};
 use crate::Engine;
 use crate::parsing::{check_reads, track_reads};
-use api::charts::{ProofSize, chart_revision};
+use api::charts::ProofSize;
 use ledger::id::{HypothesisId, LedgerId};
 use ledger::post_mortem::{Quote, render_excerpt};
 use ledger::state::State;
@@ -13,9 +13,6 @@ use ledger::view::describe_result;
 use ledger::view::steps::{StepsView, steps_view};
 
 const MAX_PROOFS: usize = 2;
-
-/// Identifies the markup of a proof, given the ledger and [`chart_revision`].
-pub(crate) type ProofKey = (Quote, ProofSize);
 
 #[derive(Clone, Default)]
 pub(crate) struct Proof {
@@ -43,15 +40,14 @@ impl Engine {
         id: HypothesisId,
         size: ProofSize,
     ) -> Option<StepsView> {
-        let (mut view, revision) = (steps_view(state, id)?, chart_revision(state));
+        let mut view = steps_view(state, id)?;
         for step in &mut view.steps {
             let mut proofs = Vec::new();
             for (evidence, lines) in std::mem::take(&mut step.evidence).into_iter().take(MAX_PROOFS)
             {
                 let quote = Quote::new(evidence, lines, step.occurred.map(|occurred| occurred.at));
-                let key = (ledger.clone(), revision, (quote.clone(), size));
                 let drawing = Box::pin(self.draw_proof(ledger, state, quote, size));
-                proofs.push((evidence, self.0.cards.proofs.get_or_draw(key, drawing).await));
+                proofs.push((evidence, drawing.await));
             }
             if size == ProofSize::Line {
                 proofs.sort_by_key(|(_, proof)| !proof.has_content);

@@ -3,7 +3,7 @@
 
 use super::cache::DrawingCache;
 use super::title_of;
-use crate::exports::steps::{Proof, ProofKey};
+use crate::exports::proofs::ProofKey;
 use crate::parsing::{check_reads, hold_memory};
 use crate::{Engine, is_redacted, raw_of};
 use analysis::registry::{Context, Registry};
@@ -15,6 +15,7 @@ use evidence::reading::Outcome;
 use evidence::time::Window;
 use ledger::event::{Material, Pin};
 use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId, Slug};
+use ledger::proof::Proof;
 use ledger::rules::{
     Verdict, absence_of, current_verdict, other_results, supporting_results, symptom_results,
 };
@@ -35,7 +36,7 @@ const CACHED_PROOFS: u64 = 256;
 /// Cards and the proofs of steps, by ledger and [`chart_revision`].
 pub(crate) struct CardCache {
     overviews: DrawingCache<(LedgerId, u64), ChartCards>,
-    pub proofs: DrawingCache<(LedgerId, u64, ProofKey), Proof>,
+    pub proofs: DrawingCache<(LedgerId, u64, ProofKey), Option<Proof>>,
 }
 
 impl CardCache {

@@ -1,0 +1,88 @@
+//! Answers the [`ProofRequest`]s of a report or a page from stored evidence.
+
+mod analyses;
+mod charts;
+
+use crate::Engine;
+use crate::analyses::StoredEvidence;
+use crate::parsing::track_reads;
+use api::charts::chart_revision;
+use ledger::event::Profile;
+use ledger::id::LedgerId;
+use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
+use ledger::state::State;
+
+/// Who the proofs are for, and where they are shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct ProofOptions {
+    /// Whether chart markers may use the responders' own words.
+    pub is_internal: bool,
+    /// Whether charts are also needed as SVG files.
+    pub needs_svg: bool,
+}
+
+impl ProofOptions {
+    /// For a page, or an export that is a single file.
+    pub fn new(profile: Profile) -> Self {
+        Self { is_internal: profile == Profile::Internal, needs_svg: false }
+    }
+}
+
+/// Identifies a proof, given the ledger and [`chart_revision`].
+pub(crate) type ProofKey = (ProofRequest, ProofOptions);
+
+#[derive(Clone, Copy)]
+pub(crate) struct ProofContext<'a> {
+    pub engine: &'a Engine,
+    pub stored: StoredEvidence<'a>,
+    pub options: ProofOptions,
+}
+
+impl Engine {
+    /// The caller must have checked that the reader may see the incident.
+    pub(crate) async fn load_proofs(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        requests: &[ProofRequest],
+        options: ProofOptions,
+    ) -> Proofs {
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let context = ProofContext { engine: self, stored, options };
+        let revision = chart_revision(state);
+        let load_all = async {
+            let mut proofs = Proofs::new();
+            for request in requests {
+                let key = (ledger.clone(), revision, (request.clone(), options));
+                let proving = Box::pin(answer(context, request));
+                if let Some(proof) = self.0.cards.proofs.get_or_draw(key, proving).await {
+                    proofs.insert(request.clone(), proof);
+                }
+            }
+            proofs
+        };
+        // Tracked as a whole, so that all proofs together wait for a failing store only once.
+        track_reads(load_all).await.0
+    }
+}
+
+async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
+    match request {
+        ProofRequest::Claim(claim) => prove_claim(context, claim).await,
+        ProofRequest::KeyChart(id) => charts::draw_key_chart(context, *id).await,
+        ProofRequest::Effect(id) => charts::draw_effect(context, *id).await,
+        _ => None,
+    }
+}
+
+async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
+    if let Some(proof) = analyses::prove_with_analysis(context, claim).await {
+        return Some(proof);
+    }
+    let cited = claim.evidence.first()?;
+    match analyses::prove_with_view(context, claim, cited).await {
+        Some(proof) => Some(proof),
+        None => charts::prove_with_chart(context, claim, cited).await,
+    }
+}
