@@ -14,11 +14,12 @@
 
 use crate::actor::{Actor, ActorKind, AuthMethod};
 use crate::command::Command;
-use crate::event::{Attribute, Event, Role};
+use crate::event::{Attribute, Event, MomentKind, Role};
 use crate::id::{ActorId, AnyId, EvidenceId, StreamKey};
 use crate::may::{Act, may};
 use crate::rules::can_start_solo;
 use crate::state::{EvidenceKind, LifecycleChange, Moment, Stamp, State, Stream};
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -145,6 +146,31 @@ pub fn is_idle_opener(state: &State, account: &ActorId) -> bool {
         && !state.assigned_roles.contains_key(account)
         && state.streams.iter().all(|stream| stream.owner.as_ref() != Some(account))
         && !list_manual_writes(state).any(|stamp| stamp.by == *account)
+}
+
+/// When a person or an agent first wrote something. Every page asks, so it reads only the first item
+/// of each kind.
+pub(crate) fn find_first_manual_write(state: &State) -> Option<Micros> {
+    let change = state.lifecycle.iter().find(|entry| !is_automatic(&entry.change));
+    let evidence = state.evidence.values().find(|record| {
+        let is_from_webhook = record.run().is_none() && record.stream.0 == WEBHOOK_STREAM;
+        !is_from_webhook && !state.is_from_first_pass(record.id)
+    });
+    let entry = (state.moments.values())
+        .find(|entry| entry.kind != MomentKind::Alert && !cites_notification(state, entry));
+    let stamps = [
+        change.map(|entry| &entry.stamp),
+        evidence.map(|record| &record.recorded),
+        entry.map(|entry| &entry.recorded),
+        state.impact.first().map(|text| &text.stamp),
+        state.stand.first().map(|text| &text.stamp),
+        state.questions.values().next().map(|question| &question.asked),
+        state.findings.values().next().map(|finding| &finding.recorded),
+        state.hypotheses.values().next().map(|hypothesis| &hypothesis.noted),
+        state.actions.values().next().map(|action| &action.proposed),
+        state.paragraphs.values().next().map(|paragraph| &paragraph.written),
+    ];
+    stamps.into_iter().flatten().map(|stamp| stamp.at).min()
 }
 
 fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {

@@ -2,6 +2,7 @@
 
 use crate::event::{IncidentState, Milestone, MomentKind};
 use crate::id::MomentId;
+use crate::solo::{WEBHOOK_LABEL, find_first_manual_write};
 use crate::state::{LifecycleChange, State};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -44,10 +45,11 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
         state.moments.get(id)
     };
     let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
-    let time_of = |milestone| {
-        assigned(milestone)
-            .map(|moment| moment.occurred.at)
-            .or_else(|| automatic_time(state, milestone, onset))
+    let first_response = find_first_response(state, onset);
+    let time_of = |milestone| match assigned(milestone) {
+        Some(moment) => Some(moment.occurred.at),
+        None if milestone == Milestone::Responding => first_response,
+        None => automatic_time(state, milestone, onset),
     };
     Milestone::ALL.map(|milestone| {
         let moment = assigned(milestone);
@@ -74,28 +76,36 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     })
 }
 
-/// When the incident reached a milestone, unless its status has since gone back. The response began
-/// with the opening, or with an earlier action. It was detected by its first alert since the onset.
+/// When the incident reached a milestone, unless its status has since gone back. It was detected by
+/// its first alert since the onset.
 fn automatic_time(state: &State, milestone: Milestone, onset: Option<Micros>) -> Option<Micros> {
     if milestone == Milestone::Detected {
         let alerts = state.moments.values().filter(|entry| {
             entry.kind == MomentKind::Alert && !state.fallen.contains_key(&entry.id.into())
         });
-        let times = alerts.map(|entry| entry.occurred.at).chain(state.alert().map(|it| it.started));
+        let times =
+            alerts.map(|entry| entry.occurred.at).chain(state.alert().map(|alert| alert.started));
         return times.filter(|at| onset.is_some_and(|onset| onset <= *at)).min();
     }
-    let reached =
-        state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {
-            _ if entry.milestone() == Some(milestone) => reached.or(Some(entry.at)),
-            (LifecycleChange::Status(IncidentState::Investigating), Milestone::Mitigated)
-            | (LifecycleChange::Status(_), Milestone::Resolved) => None,
-            _ => reached,
-        });
-    if milestone != Milestone::Responding {
-        return reached;
-    }
+    state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {
+        _ if entry.milestone() == Some(milestone) => reached.or(Some(entry.at)),
+        (LifecycleChange::Status(IncidentState::Investigating), Milestone::Mitigated)
+        | (LifecycleChange::Status(_), Milestone::Resolved) => None,
+        _ => reached,
+    })
+}
+
+/// The response began when somebody opened the incident, first worked on one that a webhook opened,
+/// or did something about it before that.
+fn find_first_response(state: &State, onset: Option<Micros>) -> Option<Micros> {
+    let incident = state.incident.as_ref()?;
+    let first_write = if incident.labels.contains_key(WEBHOOK_LABEL) {
+        find_first_manual_write(state)
+    } else {
+        Some(incident.opened.at)
+    };
     let actions = state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
-    actions.filter(|at| Some(*at) > onset).chain(reached).min()
+    actions.filter(|at| Some(*at) > onset).chain(first_write).min()
 }
 
 /// Lists the milestones that the incident has passed but that have no time.
