@@ -19,6 +19,7 @@ mod effect;
 mod effect_windows;
 mod feed;
 mod kafka;
+mod key_times;
 mod leading;
 mod meaning;
 mod milestone;
@@ -44,6 +45,7 @@ pub use effect_windows::{
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
 pub use kafka::{shows_kafka_views, uses_kafka};
+pub use key_times::{KeyTimes, find_key_times, list_fixes};
 pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,

@@ -1,4 +1,12 @@
-//! The timeline and the milestones.
+//! The timeline appendix, with its drawings. The modules give the report its own timeline and durations.
+
+mod durations;
+mod rows;
+mod times;
+
+pub(super) use durations::list_durations;
+pub(super) use rows::{describe_trigger, list_rows};
+pub(super) use times::TimeFormat;
 
 use super::Block;
 use super::format::{single_line, with_citations};
@@ -8,17 +16,14 @@ use crate::event::{Occurred, Precision, format_time_range};
 use crate::id::AnyId;
 use crate::rules::{incident_start, milestone_times};
 use crate::state::{Moment, State};
-use crate::text::{Prose, escape_markdown};
+use crate::text::Prose;
 use crate::timeline::{
     Axis, Item, Kind, LEGEND, Lanes, Links, extent, format_occurred, items, layout, svg_for,
 };
 use crate::view::timeline_list::step_entries;
-use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Timeline entries listed between the milestones.
-const MAX_HIGHLIGHTS: usize = 6;
 /// In pixels, chosen to fit an A4 page.
 const LANE_WIDTH: f64 = 640.0;
 const DAY_SECS: i64 = 86_400;
@@ -34,10 +39,6 @@ fn is_pinned(state: &State, entry: &Moment) -> bool {
     state.pinned.contains(&entry.id.into())
 }
 
-fn is_milestone(state: &State, entry: &Moment) -> bool {
-    state.milestones.values().any(|id| *id == entry.id)
-}
-
 /// A time without a stated precision.
 pub(super) fn format_moment(at: Micros) -> String {
     Occurred::point(at, Precision::Minute).short()
@@ -46,56 +47,6 @@ pub(super) fn format_moment(at: Micros) -> String {
 fn sort_rows<Row>(mut rows: Vec<(Micros, Row)>) -> Vec<Row> {
     rows.sort_by_key(|(at, _)| *at);
     rows.into_iter().map(|(_, row)| row).collect()
-}
-
-/// The milestones and a few pinned entries, with the time since the onset.
-pub(super) fn list_key_times(state: &State) -> Vec<Block> {
-    let milestones @ [onset, ..] = milestone_times(state);
-    let row = |at: Micros, time: String, event: String| {
-        let elapsed = onset
-            .at
-            .filter(|onset| *onset < at)
-            .map(|onset| format_duration(at.0.saturating_sub(onset.0)));
-        (at, [event, time, elapsed.unwrap_or_default()])
-    };
-    let reached = milestones.iter().filter_map(|time| {
-        let entry = time.moment.and_then(|id| state.moments.get(&id));
-        let text = entry.map_or(format_moment(time.at?), |entry| {
-            Occurred { open: false, ..entry.occurred }.short()
-        });
-        Some(row(time.at?, text, format!("**{}**", time.milestone.label())))
-    });
-    let mut pinned: Vec<_> = active_entries(state)
-        .filter(|entry| is_pinned(state, entry) && !is_milestone(state, entry))
-        .collect();
-    pinned.sort_by_key(|entry| state.title(entry.id).is_none());
-    let highlights = pinned.into_iter().take(MAX_HIGHLIGHTS).map(|entry| {
-        let title = state.timeline_title(entry.id.into());
-        let text = title.as_deref().map_or_else(|| single_line(&entry.text), escape_markdown);
-        row(entry.occurred.at, format_occurred(state, entry.occurred), text)
-    });
-    table(["Event", "Time", "Since impact began"], sort_rows(reached.chain(highlights).collect()))
-}
-
-/// Pinned entries and milestones only, because the full timeline includes imported chat messages
-/// and log lines.
-pub(super) fn list_public_entries(state: &State) -> Vec<String> {
-    let chosen =
-        active_entries(state).filter(|entry| is_pinned(state, entry) || is_milestone(state, entry));
-    let describe = |entry: &Moment| {
-        format!(
-            "- {}: {} ({})",
-            format_occurred(state, entry.occurred),
-            single_line(&entry.text),
-            entry.id
-        )
-    };
-    let mut rows: Vec<_> = chosen.map(|entry| (entry.occurred.at, describe(entry))).collect();
-    for time in milestone_times(state).iter().filter(|time| time.moment.is_none()) {
-        let label = time.milestone.label();
-        rows.extend(time.at.map(|at| (at, format!("- {}: {label}", format_moment(at)))));
-    }
-    sort_rows(rows)
 }
 
 /// The pinned entries, or all entries if none is pinned, with the onset, the timed steps, status

@@ -1,5 +1,6 @@
 //! Timeline entries, corrections, milestones, gaps and windows.
 
+mod report;
 mod trigger;
 
 use crate::fixture::{Fixture, ask_query, names, person};

@@ -1,0 +1,97 @@
+//! The durations on page one.
+//!
+//! Each is the time between two [key times](find_key_times), and is left out if either is unknown.
+//! Without an end of the impact, the time until the incident was mitigated or resolved stands in,
+//! under that name. A duration is rounded if one of its ends is an estimate.
+//!
+//! For example, a deploy at 10:00:00 and errors from 10:04:02 give "Trigger to impact: 4 min 2 s".
+//! If the errors were entered as "about 10:04", it is "about 4 min".
+
+use crate::event::Precision;
+use crate::post_mortem::format::capitalize;
+use crate::post_mortem::report::KeyFigure;
+use crate::rules::{find_key_times, milestone_times};
+use crate::state::{Moment, State};
+use crate::text::Prose;
+use evidence::display::format_duration;
+use evidence::time::Micros;
+
+const SECS_PER_MINUTE: i64 = 60;
+/// Seconds are noise in a longer duration.
+const MAX_SECS_WITH_SECONDS: i64 = 15 * SECS_PER_MINUTE;
+
+/// The most important first.
+pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
+    let times = find_key_times(state);
+    let [_, detected, _, mitigated, resolved] = milestone_times(state);
+    let detection = match times.alert {
+        Some(alert) if detected.at.is_none_or(|noticed| alert <= noticed) => {
+            Point::new("alert", Some(alert))
+        }
+        _ => Point::new("detection", detected.at),
+    };
+    let trigger = Point::new("trigger", times.trigger);
+    let impact = Point::new("impact", times.impact_began);
+    let fix = Point::new("fix", times.fix);
+    let end = match mitigated.at {
+        Some(at) if resolved.at != Some(at) => Point::new("mitigation", Some(at)),
+        _ => Point::new("resolution", resolved.at),
+    };
+    let start = if impact.at.is_some() { impact } else { detection };
+
+    let lasted = measure(state, times.impact_began, times.impact_ended);
+    let lasted = lasted.map(|value| KeyFigure { label: "Impact lasted".into(), value });
+    let between = |from: Point, to: Point| {
+        let label = format!("{} to {}", capitalize(from.name), to.name);
+        Some(KeyFigure { label: Prose(label), value: measure(state, from.at, to.at)? })
+    };
+    let figures = [
+        lasted.or_else(|| between(start, end)),
+        between(trigger, start),
+        between(impact, detection),
+        between(if detection.at.is_some() { detection } else { impact }, fix),
+    ];
+    figures.into_iter().flatten().collect()
+}
+
+#[derive(Clone, Copy)]
+struct Point {
+    name: &'static str,
+    at: Option<Micros>,
+}
+
+impl Point {
+    fn new(name: &'static str, at: Option<Micros>) -> Self {
+        Self { name, at }
+    }
+}
+
+/// `None` unless `from` is at least a second before `to`. Like the timeline, it ignores fractions.
+fn measure(state: &State, from: Option<Micros>, to: Option<Micros>) -> Option<Prose> {
+    let (from, to) = from.zip(to)?;
+    let secs = to.secs() - from.secs();
+    if secs < 1 {
+        return None;
+    }
+    let is_exact = is_exact(state, from) && is_exact(state, to);
+    let format_secs = |secs: i64| format_duration(secs.saturating_mul(1_000_000));
+    let seconds = secs % SECS_PER_MINUTE;
+    let text = if secs < SECS_PER_MINUTE {
+        format_secs(secs)
+    } else if is_exact && seconds > 0 && secs < MAX_SECS_WITH_SECONDS {
+        format!("{} {}", format_secs(secs), format_secs(seconds))
+    } else {
+        format_secs(secs + SECS_PER_MINUTE / 2)
+    };
+    Some(Prose(if is_exact { text } else { format!("about {text}") }))
+}
+
+fn is_exact(state: &State, at: Micros) -> bool {
+    let [onset, ..] = milestone_times(state);
+    let is_estimated_onset = onset.at == Some(at) && state.qualify_onset().is_some();
+    let is_vague = |entry: &Moment| {
+        let is_precise = matches!(entry.occurred.precision, Precision::Second | Precision::Minute);
+        entry.occurred.at == at && !is_precise
+    };
+    !is_estimated_onset && !state.timeline_entries().any(is_vague)
+}

@@ -1,0 +1,267 @@
+//! The post-mortem's timeline: changes, alerts, milestones and actions.
+//!
+//! Every milestone, trigger, pinned entry and completed action has a row. Other entries fill what
+//! room is left: changes before alerts before the rest, and each nearest to the onset first. Findings
+//! have no row, because when one was recorded says nothing about the incident.
+
+use super::times::TimeFormat;
+use crate::actor::Names;
+use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Profile};
+use crate::id::{AnyId, MomentId};
+use crate::post_mortem::format::{single_line, with_citations};
+use crate::post_mortem::references::place_proof;
+use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
+use crate::post_mortem::summary::tag_action;
+use crate::proof::ProofRequest;
+use crate::rules::{
+    are_alike, explanations, find_key_times, incident_start, is_change, list_fixes,
+    milestone_times, root_causes, ruled_out_at,
+};
+use crate::solo::is_notification;
+use crate::state::{Action, LifecycleChange, Moment, State};
+use crate::steps::StepRole;
+use crate::text::{Prose, escape_markdown};
+use crate::timeline::{Trigger, list_triggers};
+use crate::view::titles::StepText;
+use evidence::time::Micros;
+
+/// With the automatic rows, this many entries fill about half a page.
+const MAX_ENTRIES: usize = 12;
+
+struct Row {
+    occurred: Occurred,
+    text: String,
+    tags: Vec<Tag>,
+    is_minor: bool,
+    effect: Option<ProofRequest>,
+}
+
+impl Row {
+    fn new(at: Micros, text: String) -> Self {
+        let occurred = TimeFormat::to_occurred(at);
+        Self { occurred, text, tags: Vec::new(), is_minor: false, effect: None }
+    }
+}
+
+/// Oldest first. A last row without a time counts the entries that are left out.
+pub(in crate::post_mortem) fn list_rows(
+    state: &State,
+    names: &Names,
+    profile: Profile,
+) -> Vec<TimelineRow> {
+    let triggers = list_triggers(state);
+    let Selection { entries, omitted } = select_entries(state, &triggers);
+    let mut rows: Vec<Row> =
+        entries.into_iter().map(|entry| describe_entry(state, &triggers, entry)).collect();
+    let unlisted = triggers.iter().filter(|trigger| trigger.entry.is_none());
+    rows.extend(unlisted.filter_map(|trigger| describe_unlisted_trigger(state, trigger)));
+    rows.extend(list_actions(state));
+    rows.extend(list_automatic_rows(state));
+    rows.sort_by_key(|row| row.occurred.at);
+
+    let format = TimeFormat::choose(state, rows.iter().map(|row| row.occurred));
+    let to_timeline_row = |row: Row| TimelineRow {
+        time: format.format(row.occurred),
+        text: Prose(row.text),
+        tags: row.tags,
+        is_minor: row.is_minor,
+        proof: row.effect.map(|request| place_proof(state, names, profile, request)),
+    };
+    rows.into_iter().map(to_timeline_row).chain(count_omitted(omitted)).collect()
+}
+
+/// The text of the timeline entry that is the first trigger, as Markdown.
+pub(in crate::post_mortem) fn describe_trigger(state: &State) -> Option<String> {
+    let entry = state.moments.get(&list_triggers(state).first()?.entry?)?;
+    Some(with_citations(&entry.text, &entry.cites))
+}
+
+struct Selection<'a> {
+    entries: Vec<&'a Moment>,
+    omitted: usize,
+}
+
+fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
+    let is_required = |entry: &&Moment| {
+        state.pinned.contains(&entry.id.into())
+            || !list_milestones(state, entry.id).is_empty()
+            || triggers.iter().any(|trigger| trigger.entry == Some(entry.id))
+            || state.entry_type(entry.id) == Some(EntryType::Recovery)
+    };
+    let current = state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none());
+    let distinct = current.filter(|entry| !repeats_an_action(state, entry));
+    let (mut entries, mut others): (Vec<&Moment>, Vec<&Moment>) = distinct.partition(is_required);
+    let total = entries.len() + others.len();
+
+    // Imported chat messages and log lines are not events until someone pins or types them.
+    others.retain(|entry| {
+        entry.told.is_empty()
+            || entry.kind != MomentKind::Moment
+            || state.entry_type(entry.id).is_some()
+    });
+    let start = incident_start(state);
+    others.sort_by_key(|entry| {
+        let distance = entry.occurred.at.0.abs_diff(start.0);
+        (!is_change(state, entry), entry.kind != MomentKind::Alert, distance)
+    });
+    others.truncate(MAX_ENTRIES.saturating_sub(entries.len()));
+    entries.extend(others);
+    Selection { omitted: total - entries.len(), entries }
+}
+
+/// A milestone's entry keeps its row, so that the milestone has one.
+fn repeats_an_action(state: &State, entry: &Moment) -> bool {
+    let is_same = |action: &&Action| {
+        action.done.as_ref().is_some_and(|done| done.at.secs() == entry.occurred.at.secs())
+            && are_alike(&action.text, &entry.text)
+    };
+    list_milestones(state, entry.id).is_empty() && list_done(state).any(|action| is_same(&action))
+}
+
+fn list_milestones(state: &State, entry: MomentId) -> Vec<Milestone> {
+    let assigned = state.milestones.iter().filter(|(_, id)| **id == entry);
+    assigned.map(|(milestone, _)| *milestone).collect()
+}
+
+fn describe_entry(state: &State, triggers: &[Trigger], entry: &Moment) -> Row {
+    let mut tags = Vec::new();
+    let is_trigger = triggers.iter().any(|trigger| trigger.entry == Some(entry.id));
+    if is_trigger {
+        tags.push(tag_trigger(state));
+    }
+    let is_ruled_out = !is_trigger && is_ruled_out(state, entry);
+    if is_ruled_out {
+        tags.push(Tag::new("Ruled out", TagTone::Neutral));
+    }
+    for milestone in list_milestones(state, entry.id) {
+        tags.push(Tag::new(milestone.label(), TagTone::Neutral));
+    }
+    if state.entry_type(entry.id) == Some(EntryType::Recovery) {
+        tags.push(Tag::new("Recovery", TagTone::Good));
+    }
+    // "Ongoing" would be out of date by the time the report is read.
+    let occurred = Occurred { open: false, ..entry.occurred };
+    Row { occurred, text: word_entry(state, entry), tags, is_minor: is_ruled_out, effect: None }
+}
+
+/// The webhook's entries end with the alert's labels, which its summary makes redundant.
+fn word_entry(state: &State, entry: &Moment) -> String {
+    let is_from_webhook = entry
+        .cites
+        .iter()
+        .any(|cite| matches!(cite.id, AnyId::EvidenceId(id) if is_notification(state, id)));
+    if !is_from_webhook || entry.corrected.is_some() {
+        return with_citations(&entry.text, &entry.cites);
+    }
+    match entry.text.rsplit_once(" (") {
+        Some((summary, _)) if summary.contains(": ") && entry.text.ends_with(')') => {
+            single_line(summary)
+        }
+        _ => single_line(&entry.text),
+    }
+}
+
+/// Whether it is a change, and all the hypotheses that cite it were ruled out.
+fn is_ruled_out(state: &State, entry: &Moment) -> bool {
+    let id = AnyId::from(entry.id);
+    let mut citing = (state.hypotheses.values())
+        .filter(|hypothesis| hypothesis.cites.iter().any(|cite| cite.id == id))
+        .peekable();
+    is_change(state, entry)
+        && citing.peek().is_some()
+        && citing.all(|hypothesis| ruled_out_at(state, hypothesis).is_some())
+}
+
+fn tag_trigger(state: &State) -> Tag {
+    if root_causes(state).is_empty() {
+        Tag::new("Suspected trigger", TagTone::Doubtful)
+    } else {
+        Tag::new("Trigger", TagTone::Bad)
+    }
+}
+
+fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
+    let mut steps = explanations(state).into_iter().flat_map(|cause| state.steps(cause.id));
+    let step = steps.find(|step| {
+        let is_same_finding = step.finding.is_none_or(|id| AnyId::from(id) == trigger.id);
+        step.role == StepRole::Trigger
+            && is_same_finding
+            && step.at.is_none_or(|at| at == trigger.at)
+    })?;
+    let text = single_line(&StepText::of(state, &step)?.text);
+    Some(Row { tags: vec![tag_trigger(state)], ..Row::new(trigger.at, text) })
+}
+
+fn list_done(state: &State) -> impl Iterator<Item = &Action> {
+    let actions = state.actions.values().map(AsRef::as_ref);
+    actions.filter(|action: &&Action| {
+        action.done.is_some() && state.retraction_of(action.id).is_none()
+    })
+}
+
+fn list_actions(state: &State) -> Vec<Row> {
+    let fixes = list_fixes(state);
+    let describe = |action: &Action| {
+        let text = format!("{} ({})", single_line(&action.text), action.id);
+        let mut row = Row::new(action.done.as_ref()?.at, text);
+        if fixes.iter().any(|fix| fix.id == action.id) {
+            row.tags.push(Tag::new("Fix", TagTone::Good));
+        }
+        row.tags.push(tag_action(state, action));
+        if action.measured.is_some() {
+            row.effect = Some(ProofRequest::Effect(action.id));
+        }
+        Some(row)
+    };
+    list_done(state).filter_map(describe).collect()
+}
+
+/// The key times that have no entry, and the decisions that changed the incident's status.
+fn list_automatic_rows(state: &State) -> Vec<Row> {
+    let mut rows = Vec::new();
+    let [onset, ..] = milestone_times(state);
+    if let Some(at) = find_key_times(state).impact_began
+        && onset.moment.is_none()
+    {
+        let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
+        rows.push(Row::new(at, format!("**Impact began**{basis}")));
+    }
+    if let Some(alert) = state.alert()
+        && !state.timeline_entries().any(|entry| entry.occurred.at.secs() == alert.started.secs())
+    {
+        rows.push(Row::new(alert.started, format!("Alert {}", escape_markdown(&alert.name))));
+    }
+    let marks = root_causes(state).into_iter().filter_map(|cause| Some(cause.cause.as_ref()?.0.at));
+    rows.extend(marks.min().map(|at| Row::new(at, "Root cause marked".to_owned())));
+    for entry in &state.lifecycle {
+        let text = match entry.change {
+            LifecycleChange::Status(IncidentState::Investigating)
+            | LifecycleChange::Severity(_) => entry.describe(&Names::default()),
+            // An entry that marks the milestone says when it really happened.
+            LifecycleChange::Status(_) => match entry.milestone() {
+                Some(milestone) if !state.milestones.contains_key(&milestone) => {
+                    format!("**Marked as {}**", milestone.as_str())
+                }
+                _ => continue,
+            },
+            _ => continue,
+        };
+        rows.push(Row::new(entry.at, text));
+    }
+    rows
+}
+
+fn count_omitted(count: usize) -> Option<TimelineRow> {
+    let text = match count {
+        0 => return None,
+        1 => "1 more entry is on record.".to_owned(),
+        _ => format!("{count} more entries are on record."),
+    };
+    Some(TimelineRow {
+        time: String::new(),
+        text: Prose(text),
+        tags: Vec::new(),
+        is_minor: true,
+        proof: None,
+    })
+}

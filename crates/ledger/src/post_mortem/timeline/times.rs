@@ -1,0 +1,40 @@
+//! Writes the times of a list in one style.
+
+use crate::event::{Occurred, Precision};
+use crate::rules::incident_start;
+use crate::state::State;
+use evidence::time::Micros;
+
+/// Leaves out the day if the whole list is on the day that the report's header gives.
+pub(in crate::post_mortem) struct TimeFormat {
+    /// Such as `29 Dec `. Empty if the days differ.
+    common_day: String,
+}
+
+impl TimeFormat {
+    pub fn choose(state: &State, list: impl Iterator<Item = Occurred>) -> Self {
+        let start = incident_start(state);
+        let mut times = list.flat_map(|occurred| occurred.until.into_iter().chain([occurred.at]));
+        let is_one_day = times.all(|at| at.day() == start.day());
+        let common_day = match start.short().rsplit_once(' ') {
+            Some((day, _)) if is_one_day => format!("{day} "),
+            _ => String::new(),
+        };
+        Self { common_day }
+    }
+
+    pub fn format(&self, occurred: Occurred) -> String {
+        let text = occurred.short();
+        if self.common_day.is_empty() || occurred.precision == Precision::Day {
+            return text;
+        }
+        text.replace(&self.common_day, "")
+    }
+
+    /// A time without a stated precision has seconds, unless it is a whole minute and so was
+    /// probably typed without them.
+    pub fn to_occurred(at: Micros) -> Occurred {
+        let is_whole_minute = at.0.rem_euclid(60_000_000) == 0;
+        Occurred::point(at, if is_whole_minute { Precision::Minute } else { Precision::Second })
+    }
+}

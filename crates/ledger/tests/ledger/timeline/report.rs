@@ -1,0 +1,173 @@
+//! The post-mortem's durations and timeline.
+
+use crate::fixture::{Fixture, START, names, open_incident, person};
+use crate::steps::investigated;
+use evidence::time::Micros;
+use ledger::command::{ActionCommand, Command, NewMoment};
+use ledger::event::{
+    Attribute, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile,
+};
+use ledger::id::{HypothesisId, MomentId};
+use ledger::post_mortem::report::Content;
+use ledger::post_mortem::{NumberPoints, build_report};
+use ledger::rules::{find_key_times, list_fixes, milestone_times};
+use ledger::solo::WEBHOOK_LABEL;
+use ledger::steps::{Step, StepRole};
+
+/// The trigger, ten minutes before the incident is opened.
+fn after_trigger(secs: i64) -> Micros {
+    START.plus_secs(secs - 600)
+}
+
+fn add_entry(fixture: &mut Fixture, entry: NewMoment) -> MomentId {
+    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] });
+    *fixture.state.moments.last_key_value().expect("an entry was added").0
+}
+
+fn entry_at(secs: i64, text: &str) -> NewMoment {
+    NewMoment::at(Occurred::point(after_trigger(secs), Precision::Second), text)
+}
+
+fn log_action(fixture: &mut Fixture, secs: i64, text: &str) {
+    let done = ActionCommand::Done {
+        action: None,
+        text: text.to_owned(),
+        by: String::new(),
+        at: after_trigger(secs),
+        how: String::new(),
+    };
+    fixture.execute(&person("carla"), Command::Action(done));
+}
+
+fn set_status(fixture: &mut Fixture, state: IncidentState) {
+    fixture.execute(&person("carla"), Command::ChangeState { state, why: String::new() });
+}
+
+/// A release, errors 242 s later, an alert 128 s after that, and a rollback 65 s after the alert.
+fn rolled_back(onset_precision: Precision) -> Fixture {
+    let mut fixture = investigated();
+    let finding = fixture.record_finding("Release 4.2 went out");
+    let step = Step::new(StepRole::Trigger, Some(after_trigger(0)), Some(finding), "");
+    fixture.execute(&person("max"), Command::add_step(HypothesisId(1), step));
+    let onset = NewMoment::at(Occurred::point(after_trigger(242), onset_precision), "Errors begin");
+    add_entry(&mut fixture, NewMoment { milestone: Some(Milestone::Onset), ..onset });
+    add_entry(&mut fixture, NewMoment { kind: MomentKind::Alert, ..entry_at(370, "HighErrors") });
+    log_action(&mut fixture, 435, "Roll back to 4.1");
+    fixture.now = after_trigger(1_442);
+    set_status(&mut fixture, IncidentState::Resolved);
+    fixture
+}
+
+fn list_content(fixture: &Fixture) -> Vec<Content> {
+    let numbers = NumberPoints::default();
+    let report = build_report(&fixture.state, &names(), Profile::Internal, &[], &numbers);
+    let sections = report.expect("a report").sections;
+    sections.into_iter().flat_map(|section| section.content).collect()
+}
+
+fn list_durations(fixture: &Fixture) -> Vec<String> {
+    let mut durations = Vec::new();
+    for content in list_content(fixture) {
+        if let Content::KeyFigures(figures) = content {
+            let describe =
+                figures.iter().map(|figure| format!("{}: {}", figure.label.0, figure.value.0));
+            durations.extend(describe);
+        }
+    }
+    durations
+}
+
+fn list_rows(fixture: &Fixture) -> Vec<String> {
+    let mut texts = Vec::new();
+    for content in list_content(fixture) {
+        if let Content::Timeline(rows) = content {
+            texts.extend(rows.into_iter().map(|row| row.text.0));
+        }
+    }
+    texts
+}
+
+#[test]
+fn resolving_does_not_say_how_long_the_impact_lasted() {
+    let mut fixture = rolled_back(Precision::Second);
+    assert_eq!(
+        list_durations(&fixture),
+        [
+            "Impact to resolution: 20 min",
+            "Trigger to impact: 4 min 2 s",
+            "Impact to alert: 2 min 8 s",
+            "Alert to fix: 1 min 5 s"
+        ]
+    );
+
+    let recovery = add_entry(&mut fixture, entry_at(455, "Errors stop"));
+    let set_type = Command::set_attribute(Some(recovery.into()), Attribute::EntryType, "recovery");
+    fixture.execute(&person("carla"), set_type);
+    assert_eq!(list_durations(&fixture)[0], "Impact lasted: 3 min 33 s");
+}
+
+#[test]
+fn a_duration_from_a_vague_time_is_rounded() {
+    let durations = list_durations(&rolled_back(Precision::About));
+    assert_eq!(durations[1..3], ["Trigger to impact: about 4 min", "Impact to alert: about 2 min"]);
+    assert_eq!(durations[3], "Alert to fix: 1 min 5 s");
+}
+
+#[test]
+fn the_timeline_has_changes_alerts_milestones_and_actions_in_order() {
+    assert_eq!(
+        list_rows(&rolled_back(Precision::Second)),
+        [
+            "Release 4.2 went out",
+            "Errors begin",
+            "HighErrors",
+            "Roll back to 4.1",
+            "**Marked as resolved**"
+        ]
+    );
+}
+
+#[test]
+fn entries_that_do_not_fit_are_counted_and_changes_come_first() {
+    let mut fixture = Fixture::open();
+    for index in 0..20 {
+        let alert = entry_at(600 + index, &format!("Alert number {index}"));
+        add_entry(&mut fixture, NewMoment { kind: MomentKind::Alert, ..alert });
+    }
+    add_entry(&mut fixture, NewMoment { kind: MomentKind::Change, ..entry_at(0, "Deploy") });
+    let rows = list_rows(&fixture);
+    assert_eq!(rows.len(), 13);
+    assert_eq!([&rows[0], &rows[12]], ["Deploy", "9 more entries are on record."]);
+}
+
+#[test]
+fn an_unmeasured_action_is_the_fix_only_once_the_incident_is_over() {
+    let mut fixture = Fixture::open();
+    log_action(&mut fixture, 100, "Restart the gateway");
+    log_action(&mut fixture, 200, "Roll back to 4.1");
+    assert_eq!(find_key_times(&fixture.state).fix, None);
+
+    set_status(&mut fixture, IncidentState::Mitigated);
+    fixture.advance_secs(600);
+    log_action(&mut fixture, 900, "Clear the old queue");
+    let fixes = list_fixes(&fixture.state);
+    assert_eq!(Vec::from_iter(fixes.iter().map(|fix| &fix.text)), ["Roll back to 4.1"]);
+}
+
+#[test]
+fn a_webhook_is_no_first_response() {
+    let first_response = |fixture: &Fixture| milestone_times(&fixture.state)[2].at;
+    assert_eq!(first_response(&Fixture::open()), Some(START));
+
+    let Command::OpenIncident(mut incident) = open_incident(Vec::new(), false) else {
+        panic!("not a command that opens an incident");
+    };
+    incident.labels.insert(WEBHOOK_LABEL.to_owned(), "5f1c".to_owned());
+    let mut fixture = Fixture::empty();
+    fixture.execute(&person("carla"), Command::OpenIncident(incident));
+    assert_eq!(first_response(&fixture), None);
+
+    fixture.advance_secs(420);
+    add_entry(&mut fixture, entry_at(0, "Deploy"));
+    assert_eq!(first_response(&fixture), Some(START.plus_secs(420)));
+}
