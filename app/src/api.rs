@@ -14,6 +14,7 @@ pub(crate) mod changes;
 pub mod charts;
 pub mod codec;
 pub mod consumer_groups;
+pub(crate) mod detected_changes;
 pub mod document;
 pub(crate) mod explore;
 pub mod files;

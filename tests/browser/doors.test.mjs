@@ -366,6 +366,7 @@ const queries = [
   ["result", "evidence=E-2", MEMBERS],
   ["histogram", "evidence=E-2", MEMBERS],
   ["changes", "", MEMBERS],
+  ["detected-changes", "", MEMBERS],
   ["metrics", "stream=prometheus", OWNER],
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
   ...["overview-page", "overview-steps", "overview-alert", "overview-first-screen", "wall", "trigger-choices", "ticket-template"].map((name) => [name, "", MEMBERS]),

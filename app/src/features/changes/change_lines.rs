@@ -3,8 +3,8 @@
 
 use super::axis::Axis;
 use crate::ui::icon::Icon;
-use api::changes::{Event, EventKind};
-use ledger::text::escape_html;
+use api::changes::{Event, EventKind, quote_name};
+use ledger::text::{escape_html, escape_markdown};
 
 /// More would push the leads off the first screen.
 const MAX_LINES: usize = 5;
@@ -104,8 +104,20 @@ pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
     )
 }
 
+/// For a timeline entry or an action, which the scan recognizes by the title at its start.
+pub(crate) fn name_event(change: &Event) -> String {
+    let title = escape_markdown(&change.title);
+    let has_version = names_its_version(change);
+    match change.find_versions() {
+        Some((old, _)) if has_version => format!("{title}, replacing {}", quote_name(old)),
+        None if has_version || change.after.is_empty() => title,
+        Some((old, new)) => format!("{title} from {} to {}", quote_name(old), quote_name(new)),
+        None => format!("{title}: {}", quote_name(&change.after)),
+    }
+}
+
 /// The title of a deploy that an earlier release found lacks the version.
-pub(super) fn names_its_version(event: &Event) -> bool {
+fn names_its_version(event: &Event) -> bool {
     event.kind == EventKind::Deploy && event.title.contains(&event.after)
 }
 

@@ -1,22 +1,21 @@
 //! The changes beneath the large chart, each with a menu of what can be done with it.
 
-use super::actions::{Link, name_form, render_dismiss, render_record, render_undo};
+use super::actions::{Link, render_dismiss, render_record, render_undo};
 use super::axis::Axis;
-use super::change_lines::{ChangeLines, Placement, draw_change, find_key, place_change};
+use super::change_lines::{
+    ChangeLines, Placement, draw_change, find_key, name_event, place_change,
+};
 use super::commits::CommitQuery;
+use super::detected::render_entry_form;
 use super::page::Leads;
 use super::toggle::Toggle;
-use crate::api::timeline::SaveEntry;
+use crate::api::detected_changes::DetectedChange;
 use crate::features::code::links::CodeLinks;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
-use crate::ui::field::hidden;
-use crate::ui::form::CommandForm;
 use crate::ui::reactive::{For, Show};
-use crate::ui::submission::Submission;
-use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target, quote_name};
+use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target};
 use ledger::event::EntryType;
-use ledger::text::escape_markdown;
 use leptos::prelude::*;
 
 pub(super) fn render_changes(leads: Leads) -> AnyView {
@@ -134,18 +133,6 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
     Some(link.render("menu-item", "Open query".to_owned()))
 }
 
-/// For a timeline entry or an action, which the scan recognizes by the title at its start.
-fn name_event(change: &Event) -> String {
-    let title = escape_markdown(&change.title);
-    let has_version = super::change_lines::names_its_version(change);
-    match change.find_versions() {
-        Some((old, _)) if has_version => format!("{title}, replacing {}", quote_name(old)),
-        None if has_version || change.after.is_empty() => title,
-        Some((old, new)) => format!("{title} from {} to {}", quote_name(old), quote_name(new)),
-        None => format!("{title}: {}", quote_name(&change.after)),
-    }
-}
-
 /// A release during the impact is a rollback or a fix.
 fn render_measure_link(axis: Axis, change: &Event, scan: &Scan) -> Option<AnyView> {
     let is_response = matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
@@ -167,18 +154,6 @@ fn render_timeline_button(change: &Event, scan: &Scan) -> Option<AnyView> {
     }
     let entry_type =
         if change.kind == EventKind::Alert { EntryType::Alert } else { EntryType::Change };
-    let fields = vec![
-        hidden("text", name_event(change)),
-        hidden("at", change.at.rfc3339()),
-        hidden("precision", "second"),
-        hidden("entry_type", entry_type.as_str()),
-        hidden("stream", &scan.stream),
-        hidden("evidence", change.evidence?),
-    ];
-    let action = Submission::to::<SaveEntry>();
-    let name = name_form("add", &find_key(change));
-    let form = view! {
-        <CommandForm action name>{fields} <button class="menu-item">"Add to timeline"</button></CommandForm>
-    };
-    Some(form.into_any())
+    let button = view! { <button class="menu-item">"Add to timeline"</button> };
+    Some(render_entry_form(&DetectedChange::new(change, scan)?, entry_type, button.into_any()))
 }

@@ -5,6 +5,7 @@ use super::rail::{Feeds, Gaps, render_milestone_times};
 use super::rows::{PinForms, QuickEntry, render_entries};
 use super::toolbar::{axis_switch, file_menu, lanes_menu, range_menu, stream_menu};
 use crate::api::timeline::read_timeline_view;
+use crate::features::changes::detected::render_detected_changes;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, RoomState, live_view};
@@ -207,6 +208,7 @@ fn EntriesAndRail(context: PageContext, model: Model) -> impl IntoView {
                 </Show>
             </section>
             <div class="stack">
+                {render_detected_changes(context)}
                 {move || render_milestone_times(&page.read().turns, can_write.get())}
                 <Gaps slug=StoredValue::new(context.slug()) page ask=settled desk=viewer/>
                 <Feeds feeds=Memo::new(move |_| page.read().feeds.clone()) desk=viewer/>

@@ -1,0 +1,98 @@
+//! Lists the deploys that the scans found inside the incident, and that the timeline lacks.
+
+use super::codec::Text;
+use crate::features::changes::change_lines::{find_key, name_event};
+use api::changes::{Event, Scan};
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::id::{EvidenceId, Slug, StreamKey};
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use {
+    super::codec::from_json,
+    super::request::request_context,
+    api::analyses::Params,
+    api::changes::{ChangesView, EventKind, NAME, ScanKind, ScanStatus, ServicesView},
+    ledger::rules::{find_key_times, milestone_times},
+    ledger::state::State,
+};
+
+/// A large system deploys all the time, and What changed has the whole list.
+#[cfg(feature = "ssr")]
+const MAX_OFFERED: usize = 8;
+
+/// A change as a timeline entry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DetectedChange {
+    pub key: String,
+    /// Plain text.
+    pub title: String,
+    /// Markdown.
+    pub text: String,
+    pub at: Micros,
+    pub stream: StreamKey,
+    pub evidence: EvidenceId,
+}
+
+impl DetectedChange {
+    /// `None` for a change that cites no evidence.
+    pub(crate) fn new(change: &Event, scan: &Scan) -> Option<Self> {
+        Some(Self {
+            key: find_key(change),
+            title: change.title.clone(),
+            text: name_event(change),
+            at: change.at,
+            stream: scan.stream.clone(),
+            evidence: change.evidence?,
+        })
+    }
+}
+
+/// Oldest first.
+#[server(prefix = "/rpc", endpoint = "detected-changes", input = GetUrl, output = Text)]
+pub async fn list_detected_changes(slug: Slug) -> Result<Vec<DetectedChange>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let params = Params::default();
+    let result = backend.analyses()?.analyze(&session, &slug, &state, NAME, &params).await?;
+    let unreadable = |detail| ApiError::Unreached { detail };
+    let view: ChangesView = from_json(&result.details).map_err(unreadable)?;
+    let rows: ServicesView = from_json(&result.details).map_err(unreadable)?;
+
+    let mut changes = Vec::new();
+    for change in rows.services.iter().flat_map(|service| &service.events).chain(&rows.events) {
+        let scan = change.evidence.and_then(|id| view.find_scan(id, ScanKind::Metrics));
+        if let Some(scan) = scan
+            && scan.status == ScanStatus::Complete
+            && is_offered(&state, change, scan)
+        {
+            changes.extend(DetectedChange::new(change, scan));
+        }
+    }
+    // The services are in order of relevance, so the cut comes before the sort.
+    changes.truncate(MAX_OFFERED);
+    changes.sort_by_key(|change| change.at);
+    Ok(changes)
+}
+
+/// Whether it is a release between the trigger, or else the onset, and the resolution.
+#[cfg(feature = "ssr")]
+fn is_offered(state: &State, change: &Event, scan: &Scan) -> bool {
+    let [onset, .., resolved] = milestone_times(state);
+    let began = onset.at.unwrap_or(scan.windows.incident.start);
+    let is_inside = match find_key_times(state).trigger {
+        // The trigger has its own row.
+        Some(trigger) if trigger < began => trigger.secs() + 1 < change.at.secs(),
+        _ => began <= change.at,
+    };
+    matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
+        && is_inside
+        && resolved.at.is_none_or(|end| change.at <= end)
+        && change.entry.is_none()
+        && change.action.is_none()
+        && !state.is_lead_dismissed(&find_key(change))
+}

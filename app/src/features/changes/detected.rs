@@ -1,0 +1,111 @@
+//! Offers the deploys that a scan found inside the incident for the timeline.
+
+use super::actions::name_form;
+use crate::api::detected_changes::{DetectedChange, list_detected_changes};
+use crate::api::timeline::SaveEntry;
+use crate::live::live_view;
+use crate::ui::field::hidden;
+use crate::ui::form::CommandForm;
+use crate::ui::page::PageContext;
+use crate::ui::reactive::{For, Show, effect, spawn_local};
+use crate::ui::submission::Submission;
+use crate::ui::time::short_time;
+use ledger::event::{Attribute, EntryType};
+use ledger::state::{Progress, State};
+use leptos::prelude::*;
+
+/// A card with a button for each change. Empty if there is none, or if the viewer cannot write.
+pub(crate) fn render_detected_changes(context: PageContext) -> AnyView {
+    let changes = RwSignal::new(Vec::<DetectedChange>::new());
+    let inputs = live_view(Inputs::default(), |incident| Some(Inputs::of(&incident.state)));
+    effect(move |_| {
+        inputs.track();
+        if !context.can_write() {
+            changes.set(Vec::new());
+            return;
+        }
+        let request = list_detected_changes(context.slug());
+        spawn_local(async move {
+            // What changed reports why a scan cannot be read. This offer then stays as it was.
+            if let Ok(found) = request.await {
+                changes.try_set(found);
+            }
+        });
+    });
+    view! {
+        <Show when=move || !changes.read().is_empty()>
+            <section class="card" aria-label="Detected, but not on the timeline">
+                <header class="card-header"><h2>"Detected, but not on the timeline"</h2></header>
+                <ul>
+                    <For
+                        each=move || changes.get()
+                        key=|change| (change.key.clone(), change.evidence)
+                        children=|change| render_change(&change)
+                    />
+                </ul>
+            </section>
+        </Show>
+    }
+    .into_any()
+}
+
+/// Changes when the offer may have.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Inputs {
+    finished_analysis_queries: usize,
+    entries: usize,
+    completed_actions: usize,
+    retractions: usize,
+}
+
+impl Inputs {
+    fn of(state: &State) -> Self {
+        let finished = state.evidence.values().filter(|record| {
+            record.run().is_some_and(|run| run.progress != Progress::Pending)
+                && state.attribute(Some(record.id.into()), Attribute::AnalysisRun).is_some()
+        });
+        Self {
+            finished_analysis_queries: finished.count(),
+            entries: state.moments.len(),
+            completed_actions: state
+                .actions
+                .values()
+                .filter(|action| action.done.is_some())
+                .count(),
+            retractions: state.retractions.len(),
+        }
+    }
+}
+
+fn render_change(change: &DetectedChange) -> AnyView {
+    let label = format!("Add to timeline: {}", change.title);
+    let button = view! { <button class="button" aria-label=label>"Add"</button> };
+    view! {
+        <li class="row multiline">
+            <div class="grow">
+                <p>{change.title.clone()}</p> <p class="meta">{short_time(change.at)}</p>
+            </div>
+            {render_entry_form(change, EntryType::Change, button.into_any())}
+        </li>
+    }
+    .into_any()
+}
+
+/// Adds the change to the timeline when `button` is pressed.
+pub(super) fn render_entry_form(
+    change: &DetectedChange,
+    entry_type: EntryType,
+    button: AnyView,
+) -> AnyView {
+    let fields = vec![
+        hidden("text", &change.text),
+        hidden("at", change.at.rfc3339()),
+        hidden("precision", "second"),
+        hidden("entry_type", entry_type.as_str()),
+        hidden("stream", &change.stream),
+        hidden("evidence", change.evidence),
+    ];
+    let action = Submission::to::<SaveEntry>();
+    let name = name_form("add", &change.key);
+    view! { <CommandForm action name>{fields} {button}</CommandForm> }.into_any()
+}
