@@ -1,0 +1,34 @@
+// The deploys that a scan finds inside an incident are offered for its timeline. The times are those of tests/samples/parcels/TRUTH.md.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+
+let prometheus, room, browser;
+before(async () => {
+  [prometheus, browser] = await Promise.all([serveMetrics("parcels"), launchBrowser()]);
+  const [incident] = await listIncidents("parcels");
+  room = await openFromAlert(incident, describeMetrics(prometheus));
+});
+after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
+
+test("a rollback during the impact reaches the post-mortem with one click", async () => {
+  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/timeline`);
+  const offer = page.getByRole("region", { name: "Detected, but not on the timeline" });
+  await offer.getByText(/notification-service 2\.2\.0/).waitFor();
+  assert.deepEqual(await findBarriers(page), []);
+
+  await page.getByRole("link", { name: "Post-mortem" }).first().click();
+  await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();
+  await offer.getByText(/notification-service 2\.2\.0/).waitFor();
+  // The release that began the incident came before the impact, and nobody has named it as the trigger.
+  assert.equal(await offer.getByRole("listitem").count(), 1);
+  const report = page.getByRole("article");
+  assert.doesNotMatch(await report.innerText(), /2\.2\.0|First response/);
+
+  await offer.getByRole("button", { name: /^Add to timeline/ }).click();
+  await offer.waitFor({ state: "detached" });
+  await report.getByRole("row", { name: /03:16:4\d.*notification-service 2\.2\.0/ }).waitFor();
+  assert.deepEqual(complaints, []);
+});
