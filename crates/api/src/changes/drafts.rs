@@ -1,6 +1,6 @@
 //! The findings that the page offers for its leads. The check of numbers knows the same sentences.
 
-use super::{Event, FieldLead, MetricShift, PatternLead, Signal};
+use super::{Event, EventKind, FieldLead, MetricShift, PatternLead, Signal};
 use evidence::display::{format_share, shorten};
 use evidence::stack_trace;
 
@@ -83,11 +83,17 @@ impl Event {
     /// Without a full stop, because a finding may join several.
     pub fn draft_clause(&self) -> String {
         let versions = match self.find_versions() {
+            Some((old, new)) if self.kind == EventKind::Deploy && self.title.contains(new) => {
+                format!(", replacing {}", quote_text(old))
+            }
             Some((old, new)) => format!(", from {} to {}", quote_text(old), quote_text(new)),
             None => String::new(),
         };
         let preposition = if self.uncertainty_secs > 0 { "by" } else { "at" };
-        format!("{} {preposition} {} UTC{versions}", quote_text(&self.title), self.at.short())
+        // Closes a clause of the title, such as ", on api-2 only".
+        let comma = if self.title.contains(", ") { "," } else { "" };
+        let title = quote_text(&self.title);
+        format!("{title}{comma} {preposition} {} UTC{versions}", self.at.short())
     }
 }
 
