@@ -1,7 +1,8 @@
 //! The post-mortem, generated from the ledger at any time. It names streams and roles. People
-//! are named only as the authors of notes and the suppliers of evidence, in the internal version.
+//! are named only as the authors of notes, in an appendix of the internal version.
 //!
-//! The web page, the Markdown export and the HTML export all render the same [`Document`].
+//! [`build_report`] makes the [`report::Report`] that the web page and every export render. The
+//! handover brief, the note and findings files are a plainer [`Document`].
 
 use crate::event::{Material, Profile};
 use crate::id::{AnyId, EvidenceId};
@@ -11,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+mod account;
 mod aliases;
 mod appendix;
 mod brief;
@@ -28,19 +30,23 @@ mod lint;
 mod markdown;
 mod note;
 mod number_marks;
+mod output;
+mod output;
 mod profile;
-mod proof;
+pub mod published;
+mod quotes;
 mod references;
 pub mod report;
 mod sections;
 mod summary;
 mod timeline;
 mod unmatched;
+mod verdicts;
+mod wording;
 
 pub use appendix::Appendix;
 pub use brief::{PassDraft, brief_with_names, pass_draft};
-pub(crate) use customer::DEFAULT_TITLE;
-pub use customer::draft_for_customers;
+pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};
 pub use excerpt::{CELL_SEPARATOR, render_excerpt};
 pub use findings::{findings_file, findings_file_with_names};
@@ -49,8 +55,10 @@ pub use html::{Article, html, html_with_attachments};
 pub use lint::{Lint, Place, lint};
 pub use markdown::{chart_file, markdown, markdown_with_attachments};
 pub use note::{running_note, running_note_with_names};
-pub use profile::{build, build_with_number_points, for_profile};
-pub use proof::Quote;
+pub use output::{ImageUrls, ReportExport, ReportMedia};
+pub use output::{ImageUrls, ReportExport, ReportMedia};
+pub use profile::{build, build_report, build_with_number_points, for_profile};
+pub use quotes::Quote;
 pub use sections::heading;
 pub use summary::{attribute_for, section_text};
 pub use unmatched::{Doubt, NumberMark, NumberPoints, UnmatchedNumbers};
@@ -58,7 +66,7 @@ pub use unmatched::{Doubt, NumberMark, NumberPoints, UnmatchedNumbers};
 #[doc(hidden)]
 pub use crate::compat::post_mortem::*;
 
-/// A post-mortem or a handover brief.
+/// A handover brief, a note, a findings file, or a report without its layout.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document {
     pub title: String,
@@ -90,9 +98,7 @@ impl Document {
 
     /// The image evidence that is embedded in the text.
     pub fn list_images(&self, state: &State) -> Vec<EvidenceId> {
-        let is_image =
-            |id: &EvidenceId| matches!(material_of(state, *id), Some(Material::Picture { .. }));
-        images_in(&self.sections).into_iter().filter(is_image).collect()
+        images_in(&self.sections).into_iter().filter(|id| is_image(state, *id)).collect()
     }
 
     /// The evidence that is quoted in place of a chart.
@@ -106,9 +112,7 @@ impl Document {
 
     /// Replaces the draft mark.
     pub fn mark_published(&mut self, version: &Published) {
-        let fact = (format!("Version {}", version.version), version.stamp.at.day());
-        self.facts.retain(|other| (other.0.as_str(), other.1.as_str()) != DRAFT && *other != fact);
-        self.facts.push(fact);
+        mark_published(&mut self.facts, version);
     }
 
     /// The IDs to flag as retracted in `section`.
@@ -119,6 +123,12 @@ impl Document {
 
 /// The fact that marks an unpublished post-mortem.
 const DRAFT: (&str, &str) = ("Version", "Draft");
+
+fn mark_published(facts: &mut Vec<(String, String)>, version: &Published) {
+    let fact = (format!("Version {}", version.version), version.stamp.at.day());
+    facts.retain(|other| (other.0.as_str(), other.1.as_str()) != DRAFT && *other != fact);
+    facts.push(fact);
+}
 
 // Anchors of the sections that are rendered specially.
 const KEY_FIGURES: &str = "key-figures";
@@ -293,6 +303,10 @@ fn list_row_ids(sections: &[Section]) -> BTreeSet<AnyId> {
     let tables = blocks
         .filter_map(|block| if let Block::Table { rows, .. } = block { Some(rows) } else { None });
     tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
+}
+
+fn is_image(state: &State, id: EvidenceId) -> bool {
+    matches!(material_of(state, id), Some(Material::Picture { .. }))
 }
 
 fn material_of(state: &State, id: EvidenceId) -> Option<&Material> {

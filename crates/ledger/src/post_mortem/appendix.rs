@@ -1,14 +1,19 @@
 //! The optional parts of the internal post-mortem.
 
-use super::proof::Figures;
-use super::sections::{part_section, prose_blocks, section};
-use super::{
-    RETRACTIONS, Section, closing, evidence_list, figures, findings, investigation, note, timeline,
-};
+use super::format::{format_time, single_line};
+use super::report::{Content, Placement, ReportSection};
+use super::sections::{prose, prose_blocks, section};
+use super::wording::Wording;
+use super::{Block, RETRACTIONS, Section, closing, figures, findings};
+use super::{investigation, material_of, note, references, timeline};
 use crate::actor::Names;
-use crate::event::{Attribute, Part};
+use crate::event::{Attribute, Material, Part, Profile};
+use crate::id::{AnyId, EvidenceId};
+use crate::proof::{CitedEvidence, Claim, ProofRequest};
 use crate::state::State;
+use crate::text::{citations, escape_markdown, images};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::str::FromStr;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,8 +42,14 @@ impl Appendix {
         Self::OpenPoints,
     ];
 
+    /// For an export that names none. Scripts expect it to have every finding.
     pub fn defaults() -> Vec<Self> {
-        Self::ALL.into_iter().filter(|appendix| *appendix != Self::UncitedEvidence).collect()
+        vec![Self::Findings, Self::Evidence, Self::OpenPoints]
+    }
+
+    /// Those that the post-mortem's page starts with.
+    pub fn preselected() -> Vec<Self> {
+        vec![Self::Evidence, Self::OpenPoints]
     }
 
     /// The name in URLs and on the command line.
@@ -68,71 +79,164 @@ impl Appendix {
         }
     }
 
-    /// `earlier` is the document so far, which determines what counts as cited.
-    pub(super) fn build(self, state: &State, names: &Names, earlier: &[Section]) -> Vec<Section> {
-        // These texts are on page one unless a root cause or resolution has replaced them there.
-        let introduction = |part: Part, replacement: Attribute| {
-            prose_blocks(
-                state.parts.get(&part).filter(|_| state.attribute(None, replacement).is_some()),
-            )
+    /// `earlier` is the report so far, which is not repeated. The lists of uncited evidence and of
+    /// open points are not built here, because they depend on the finished report.
+    pub(super) fn build(
+        self,
+        state: &State,
+        names: &Names,
+        earlier: &[ReportSection],
+    ) -> Vec<ReportSection> {
+        let sections = match self {
+            Self::Timeline => {
+                vec![section("full-timeline", "full timeline", timeline::list_entries(state))]
+            }
+            Self::Hypotheses => build_hypotheses(state, earlier),
+            Self::Findings => build_findings(state, earlier),
+            Self::Actions => return build_actions(state, names, earlier),
+            Self::Note => build_note(state, names, earlier),
+            Self::Evidence => return build_evidence(state, names, earlier),
+            Self::UncitedEvidence | Self::OpenPoints => Vec::new(),
         };
-        match self {
-            Self::Timeline => vec![section("timeline", "Timeline", timeline::list_entries(state))],
-            Self::Hypotheses => {
-                let mut blocks = introduction(Part::Hypotheses, Attribute::RootCause);
-                blocks.extend(investigation::list_hypotheses(state));
-                vec![
-                    section("hypotheses", "Hypotheses and tests", blocks),
-                    section(
-                        RETRACTIONS,
-                        "Retracted claims",
-                        investigation::list_retractions(state),
-                    ),
-                    section("predictions", "Predictions", investigation::list_predictions(state)),
-                    section(
-                        "contradictions",
-                        "Contradictions",
-                        investigation::list_contradictions(state),
-                    ),
-                    section(
-                        "measures",
-                        "Investigation statistics",
-                        closing::list_metrics(state, earlier),
-                    ),
-                ]
-            }
-            Self::Findings => vec![
-                part_section(state, Part::Findings, findings::list_findings(state, earlier)),
-                part_section(state, Part::NotKnown, findings::list_unknowns(state)),
-            ],
-            Self::Actions => {
-                let mut blocks = introduction(Part::Actions, Attribute::Resolution);
-                blocks.extend(investigation::list_actions(state));
-                let (mut charts, shown) =
-                    (figures::list_charts(state), Figures::after(state, earlier));
-                charts.retain(|chart| !shown.repeats(chart));
-                vec![
-                    section("actions", "Actions and their effects", blocks),
-                    section("charts", "Charts", charts),
-                ]
-            }
-            Self::Note => {
-                // Links to "What happened" lead to the note until that section is written.
-                let is_replaced = state.parts.contains_key(&Part::WhatHappened);
-                let anchor = if is_replaced { "note" } else { Part::WhatHappened.anchor() };
-                vec![section(anchor, self.label(), note::list_paragraphs(state, names))]
-            }
-            Self::Evidence => {
-                vec![section("evidence", "Evidence", evidence_list::list_cited(state, earlier))]
-            }
-            Self::UncitedEvidence => vec![section(
-                self.as_str(),
-                self.label(),
-                evidence_list::list_uncited(state, earlier),
-            )],
-            Self::OpenPoints => Vec::new(),
+        sections.into_iter().map(to_appendix).collect()
+    }
+}
+
+/// The anchor of the table of references.
+pub(super) const EVIDENCE: &str = "evidence";
+
+/// The heading of `section` continues "Appendix: ".
+pub(super) fn to_appendix(section: Section) -> ReportSection {
+    let heading = format!("Appendix: {}", section.heading);
+    ReportSection::from_blocks(Section { heading, ..section }, Placement::Appendix)
+}
+
+/// Links to a part lead to its appendix until somebody writes that part.
+fn choose_anchor(state: &State, part: Part, own: &'static str) -> &'static str {
+    if state.parts.contains_key(&part) { own } else { part.anchor() }
+}
+
+/// The text of a part is on page one, unless a root cause or resolution has replaced it there.
+fn find_replaced_text(state: &State, part: Part, replacement: Attribute) -> Vec<Block> {
+    match state.attribute(None, replacement) {
+        Some(_) => prose_blocks(state.parts.get(&part)),
+        None => Vec::new(),
+    }
+}
+
+fn build_hypotheses(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
+    let mut hypotheses = find_replaced_text(state, Part::Hypotheses, Attribute::RootCause);
+    hypotheses.extend(investigation::list_hypotheses(state));
+    let statistics = closing::list_metrics(state, &list_cited(earlier));
+    vec![
+        section("hypotheses", "hypotheses and tests", hypotheses),
+        section(RETRACTIONS, "retracted claims", investigation::list_retractions(state)),
+        section("predictions", "predictions", investigation::list_predictions(state)),
+        section("contradictions", "contradictions", investigation::list_contradictions(state)),
+        section("measures", "investigation statistics", statistics),
+    ]
+}
+
+fn build_findings(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
+    let others = findings::list_findings(state, &Wording::of_sections(earlier));
+    let unknowns = findings::list_unknowns(state);
+    vec![
+        section(choose_anchor(state, Part::Findings, "other-findings"), "other findings", others),
+        section(
+            choose_anchor(state, Part::NotKnown, "unanswered"),
+            "what could not be checked",
+            unknowns,
+        ),
+    ]
+}
+
+fn build_actions(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<ReportSection> {
+    let mut actions = find_replaced_text(state, Part::Actions, Attribute::Resolution);
+    actions.extend(investigation::list_actions(state));
+    let charts = show_evidence(state, names, figures::list_pinned(state), earlier);
+    vec![
+        to_appendix(section("actions", "actions and their effects", actions)),
+        ReportSection::new("charts", "Appendix: charts", Placement::Appendix, charts),
+    ]
+}
+
+/// Around the note stand the first and the last description of the incident, unless page one has
+/// them.
+fn build_note(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<Section> {
+    let stated = Wording::of_sections(earlier);
+    let mut initial = Vec::new();
+    if let Some(incident) = &state.incident {
+        if !stated.includes(&incident.description) {
+            initial.push(prose(&incident.description));
+        }
+        // The group is a hash by which later notifications find the incident.
+        let labels = incident.labels.iter().filter(|(name, _)| *name != "alertmanager_group");
+        let labels: Vec<String> =
+            labels.map(|(name, value)| escape_markdown(&format!("{name}: {value}"))).collect();
+        if !labels.is_empty() {
+            initial.push(prose(format!("- {}", labels.join("\n- "))));
         }
     }
+    let status = state.stand.last().filter(|status| !stated.includes(&status.text));
+    let status = status.map(|status| {
+        prose(format!("**{}:** {}", format_time(status.stamp.at), single_line(&status.text)))
+    });
+    let anchor = choose_anchor(state, Part::WhatHappened, "note");
+    vec![
+        section("description", "initial report", initial),
+        section(anchor, "running note", note::list_paragraphs(state, names)),
+        section("last-status", "last status update", Vec::from_iter(status)),
+    ]
+}
+
+/// The references, then what a number cannot stand for: evidence that somebody added to the
+/// post-mortem, and cited images and pasted texts.
+fn build_evidence(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<ReportSection> {
+    let cited = list_cited(earlier);
+    let is_attachment = |id: EvidenceId| {
+        cited.contains(&id.into())
+            && matches!(material_of(state, id), Some(Material::Picture { .. } | Material::Paste))
+    };
+    let ids = state.evidence.keys().copied();
+    let wanted = ids.filter(|id| state.pinned.contains(&(*id).into()) || is_attachment(*id));
+    let shown = show_evidence(state, names, wanted.collect(), earlier);
+    let references = vec![Content::References];
+    vec![
+        ReportSection::new(EVIDENCE, "Appendix: evidence", Placement::Appendix, references),
+        ReportSection::new("attachments", "Appendix: attachments", Placement::Appendix, shown),
+    ]
+}
+
+fn list_cited(sections: &[ReportSection]) -> BTreeSet<AnyId> {
+    let texts = sections.iter().flat_map(ReportSection::texts);
+    texts.flat_map(|text| citations(&text.0)).map(|(id, _)| id).collect()
+}
+
+/// A proof for each piece of unretracted evidence that the `earlier` sections are not sure to show.
+fn show_evidence(
+    state: &State,
+    names: &Names,
+    ids: Vec<EvidenceId>,
+    earlier: &[ReportSection],
+) -> Vec<Content> {
+    let texts = earlier.iter().flat_map(ReportSection::texts);
+    let mut shown: BTreeSet<EvidenceId> = texts.flat_map(|text| images(&text.0)).collect();
+    for proof in earlier.iter().flat_map(ReportSection::proofs) {
+        match &proof.request {
+            ProofRequest::KeyChart(id) => shown.extend([*id]),
+            ProofRequest::Claim(Claim { evidence, .. }) if evidence.len() == 1 => {
+                shown.extend(evidence.iter().map(|cited| cited.id));
+            }
+            ProofRequest::Claim(_) | ProofRequest::Effect(_) => {}
+        }
+    }
+    let new = ids.into_iter().filter(|id| state.retraction_of(*id).is_none() && shown.insert(*id));
+    let show = |id| {
+        let evidence = vec![CitedEvidence { id, lines: Vec::new() }];
+        let request = ProofRequest::Claim(Claim { evidence, ..Claim::default() });
+        Content::Proof(references::place_proof(state, names, Profile::Internal, request))
+    };
+    new.map(show).collect()
 }
 
 impl FromStr for Appendix {

@@ -1,14 +1,15 @@
 //! The handover brief for the next coordinator, and the summary that ends a pass.
 
 use super::format::{
-    cite, describe_question, describe_retraction, format_time, join_ids, single_line, stream_name,
+    DEPENDENCY_FLAG, cite, describe_question, describe_retraction, format_time, join_ids,
+    single_line, stream_name,
 };
 use super::references::add_cautions;
 use super::sections::{prose, prose_blocks, section, table, truncate};
-use super::{Block, Document, figures, findings, proof, summary};
+use super::{Block, Document, figures, findings, summary};
 use crate::actor::Names;
 use crate::event::Attribute;
-use crate::id::{ActorId, FindingId};
+use crate::id::{ActorId, AnyId, FindingId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     HypothesisState, explanations, state_of, supporting_findings, supporting_results,
@@ -19,8 +20,8 @@ use crate::text::escape_markdown;
 use crate::timeline::format_occurred;
 use crate::view::action_list::{action_summaries, describe_status};
 use crate::view::context::claim_text;
-use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
-use crate::view::steps::explanation_with_steps;
+use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
+use crate::view::steps::{StepRow, explanation_with_steps, list_steps};
 use crate::view::timeline_list::timeline_strip;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -160,8 +161,40 @@ fn list_hypotheses(state: &State) -> Vec<Block> {
         Some([summary.id.to_string(), format!("**{}**", summary.status.label()), text, tests])
     });
     let mut blocks = table(["ID", "Status", "Hypothesis", "Tests passed"], rows.collect());
-    blocks.extend(proof::list_all_steps(state, false));
+    blocks.extend(list_written_steps(state));
     blocks
+}
+
+/// A table for each explanation that has written steps.
+fn list_written_steps(state: &State) -> Vec<Block> {
+    let causes = explanations(state);
+    let mut blocks = Vec::new();
+    for cause in causes.iter().filter(|cause| !state.steps(cause.id).is_empty()) {
+        blocks.push(Block::Heading(match causes.len() {
+            1 => "How it happened".to_owned(),
+            _ => format!("How it happened: {}", short_title(state, cause.id.into(), &cause.text)),
+        }));
+        let steps = list_steps(state, cause);
+        let rows = steps.iter().zip(1..).map(|(step, number): (_, usize)| {
+            let time = step.occurred.map(|occurred| occurred.short()).unwrap_or_default();
+            [format!("**{number}\\. {}**", step.label), time, describe_step(step)]
+        });
+        blocks.extend(table(["Step", "Time", "What happened"], rows.collect()));
+    }
+    blocks
+}
+
+fn describe_step(step: &StepRow) -> String {
+    let remark = match (step.is_flagged, step.evidence.is_empty()) {
+        _ if step.is_retracted => "**Retracted.**",
+        (true, _) => DEPENDENCY_FLAG,
+        _ if step.is_inferred => "*Inferred.*",
+        (false, true) => "*No evidence yet.*",
+        (false, false) => "",
+    };
+    let source = step.finding.map(AnyId::from);
+    let source = source.or(step.evidence.first().map(|(id, _)| (*id).into()));
+    format!("{}{} {remark}", single_line(&step.text.0), cite(source)).trim_end().to_owned()
 }
 
 /// What supports the explanation, then the most severe and most cited of the other findings.

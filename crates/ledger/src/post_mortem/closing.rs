@@ -1,25 +1,19 @@
 //! The closing sections: follow-ups, investigation metrics, redactions and versions.
 
-use super::evidence_list::find_cited;
+use super::Block;
 use super::format::{cite, format_time, single_line};
-use super::sections::{table, truncate};
-use super::{Block, Section, list_row_ids};
+use super::sections::table;
 use crate::event::{Attribute, Profile, QuestionEnd, Role};
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::rules::{Absence, absence_of, hit_rate};
 use crate::state::{FollowUp, State};
-use crate::text::{escape_markdown, one_line};
-use crate::view::context::claim_text;
+use crate::text::escape_markdown;
 use crate::view::war_room::median;
 use evidence::display::format_duration;
 use std::collections::BTreeSet;
 
-const MAX_MANAGEMENT_FOLLOW_UPS: usize = 8;
-const MAX_EXCERPT_CHARS: usize = 110;
-
 /// Lists open follow-ups first, by priority and due date.
-pub(super) fn list_follow_ups(state: &State, profile: Profile) -> Vec<Block> {
-    let is_internal = profile == Profile::Internal;
+pub(super) fn list_follow_ups(state: &State) -> Vec<Block> {
     let priority = |task: &FollowUp| state.attribute(Some(task.id.into()), Attribute::Priority);
     let mut tasks: Vec<_> = state.follow_ups.values().collect();
     tasks.sort_by_key(|task| {
@@ -31,15 +25,14 @@ pub(super) fn list_follow_ups(state: &State, profile: Profile) -> Vec<Block> {
             task.due,
         )
     });
-    let omitted =
-        truncate(&mut tasks, if is_internal { usize::MAX } else { MAX_MANAGEMENT_FOLLOW_UPS });
     let rows = tasks.into_iter().map(|task| {
-        let mut text = format!("{}{}", single_line(&task.text), cite(task.answers));
+        // The claim that it addresses matters to a reader only once it is retracted.
+        let retracted = task.answers.filter(|id| state.fallen.contains_key(id));
+        let mut text = format!("{}{}", single_line(&task.text), cite(retracted));
         if !task.ticket.is_empty() {
             text.push_str(&format!(" · [Ticket](<{}>)", task.ticket));
         }
         [
-            if is_internal { task.id.to_string() } else { String::new() },
             text,
             escape_markdown(priority(task).unwrap_or_default()),
             escape_markdown(&task.owner),
@@ -51,47 +44,28 @@ pub(super) fn list_follow_ups(state: &State, profile: Profile) -> Vec<Block> {
             },
         ]
     });
-    let mut blocks = table(["ID", "Action", "Priority", "Owner", "Due", "Status"], rows.collect());
-    blocks.extend(omitted);
-    blocks
+    table(["Action", "Priority", "Owner", "Due", "Status"], rows.collect())
 }
 
-/// Identifies the items that open points refer to, unless `sections` list them already.
-pub(super) fn list_open_items(
-    state: &State,
-    targets: &BTreeSet<AnyId>,
-    sections: &[Section],
-) -> Vec<Block> {
-    let rows = (targets - &list_row_ids(sections)).into_iter().filter_map(|id| {
-        let text = match id {
-            AnyId::QuestionId(id) => state.questions.get(&id)?.text.clone(),
-            AnyId::ParagraphId(id) => state.paragraphs.get(&id)?.versions.last()?.text.clone(),
-            AnyId::ActionId(id) => state.actions.get(&id)?.text.clone(),
-            AnyId::ContradictionId(id) => state.contradictions.get(&id)?.text.clone(),
-            _ => claim_text(state, id)?.0,
-        };
-        Some([id.to_string(), escape_markdown(&one_line(&text, MAX_EXCERPT_CHARS))])
-    });
-    table(["ID", "Text"], rows.collect())
-}
-
-/// `earlier` is the document so far. Unlisted probes count neither as cited nor as uncited.
-pub(super) fn list_metrics(state: &State, earlier: &[Section]) -> Vec<Block> {
+/// `in_report` holds what the report cites. Probes and the queries of the first pass count
+/// only if they are cited, because no person asked for them.
+pub(super) fn list_metrics(state: &State, in_report: &BTreeSet<AnyId>) -> Vec<Block> {
+    let mut cited = in_report | &state.pinned;
+    cited.extend(state.overview_pins.iter().map(|pin| AnyId::from(pin.evidence)));
+    cited.extend(state.cited_by.keys().copied());
+    let is_cited = |id: &EvidenceId| cited.contains(&AnyId::from(*id));
+    let is_counted =
+        |id: &EvidenceId| is_cited(id) || (state.is_listed(*id) && !state.is_from_first_pass(*id));
     let absences: Vec<Absence> = (state.evidence.keys())
-        .filter(|id| state.is_listed(**id))
+        .filter(|id| is_counted(id))
         .filter_map(|id| absence_of(state, *id))
         .collect();
-    let proven =
-        absences.iter().filter(|absence| matches!(absence, Absence::Proven { .. })).count();
+    let proven = absences.iter().filter(|absence| has_control_query(state, **absence)).count();
     let rate = hit_rate(state, state.predictions.values().map(AsRef::as_ref));
     let could_not = state.questions.values().filter(|question| {
         question.closed.as_ref().is_some_and(|(_, how, _)| *how == QuestionEnd::CouldNotLook)
     });
-    let mut cited = find_cited(state, earlier);
-    cited.extend(state.cited_by.keys().copied());
-    let is_cited = |id: &EvidenceId| cited.contains(&AnyId::from(*id));
-    let listed: Vec<EvidenceId> =
-        state.evidence.keys().copied().filter(|id| state.is_listed(*id) || is_cited(id)).collect();
+    let listed: Vec<EvidenceId> = state.evidence.keys().copied().filter(is_counted).collect();
     let uncited = listed.iter().filter(|id| !is_cited(id)).count();
     let mut rows = vec![
         [
@@ -107,7 +81,7 @@ pub(super) fn list_metrics(state: &State, earlier: &[Section]) -> Vec<Block> {
     }
     if !absences.is_empty() {
         rows.push([
-            "Zero or empty results that were verified".to_owned(),
+            "Zero or empty results that were verified with a control query".to_owned(),
             format!("{proven} of {}", absences.len()),
         ]);
     }
@@ -119,6 +93,14 @@ pub(super) fn list_metrics(state: &State, earlier: &[Section]) -> Vec<Block> {
     }
     rows.retain(|[_, value]| value != "0 of 0");
     table(["Measure", "Value"], rows)
+}
+
+/// Any run of the same query that found data proves an absence, but the statistics count only
+/// those that somebody ran for that purpose.
+fn has_control_query(state: &State, absence: Absence) -> bool {
+    let Absence::Proven { control } = absence else { return false };
+    let run = state.evidence.get(&control).and_then(|record| record.run());
+    run.is_some_and(|run| run.control_of.is_some())
 }
 
 /// Lists redactions, attributed to roles rather than people.

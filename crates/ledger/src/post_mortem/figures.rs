@@ -1,27 +1,74 @@
 //! Selects and captions the charts.
 
 use super::Block;
-use super::evidence_list::{attachment, describe_outcome, format_window, title_of};
+use super::evidence_list::{describe_outcome, format_window, title_of};
 use super::format::single_line;
 use super::sections::prose;
 use crate::event::Material;
 use crate::id::{AnyId, EvidenceId};
-use crate::rules::{supporting_results, symptom_results};
+use crate::proof::ProofRequest;
+use crate::rules::{incident_start, supporting_results, symptom_results};
 use crate::state::{Action, Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::action_list::{ActionStatus, action_status, describe_status};
 use crate::view::context::describe_result;
-use evidence::reading::{Headline, Summary};
+use evidence::reading::Summary;
 
-/// The chart on page one: a pinned chart, or else an action that helped, or else the symptom.
-pub(super) fn lead_chart(state: &State) -> Option<Block> {
+/// The chart on page one, which should show the impact over time: the alert's chart, or else a
+/// pinned one, or else the effect of an action that helped, or else the symptom or the cause.
+pub(super) fn choose_key_chart(state: &State) -> Option<ProofRequest> {
+    let first_over_time = |ids: Vec<EvidenceId>| {
+        ids.into_iter().find(|id| is_over_time(state, *id)).map(ProofRequest::KeyChart)
+    };
+    let alert_chart = state.find_alert_chart().map(|id| find_fullest_run(state, id));
+    first_over_time(alert_chart.into_iter().chain(list_pinned(state)).collect())
+        .or_else(|| Some(ProofRequest::Effect(find_measured_fix(state)?.id)))
+        .or_else(|| first_over_time(symptom_results(state)))
+        .or_else(|| first_over_time(supporting_results(state)))
+}
+
+fn is_over_time(state: &State, id: EvidenceId) -> bool {
+    let summary = state.evidence.get(&id).and_then(|record| record.summary());
+    state.retraction_of(id).is_none()
+        && summary.is_some_and(|summary| summary.series > 0 && summary.items > summary.series)
+}
+
+/// The alert's chart ends when the incident was opened. A later run of its query that still starts
+/// before the impact shows the recovery too.
+fn find_fullest_run(state: &State, id: EvidenceId) -> EvidenceId {
+    let Some(run) = state.evidence.get(&id).and_then(|record| record.run()) else { return id };
+    let began = incident_start(state);
+    let mut fullest = id;
+    let mut end = run.query.window.end;
+    for &peer in state.shapes.get(&run.shape_key()).into_iter().flatten() {
+        let Some(other) = state.evidence.get(&peer).and_then(|record| record.run()) else {
+            continue;
+        };
+        let window = other.query.window;
+        if window.start < began && window.end > end && is_over_time(state, peer) {
+            fullest = peer;
+            end = window.end;
+        }
+    }
+    fullest
+}
+
+/// The evidence that is pinned to the post-mortem, then to the overview. It may repeat.
+pub(super) fn list_pinned(state: &State) -> Vec<EvidenceId> {
     let is_added = |id: &EvidenceId| state.pinned.contains(&(*id).into());
     let on_overview = || state.overview_pins.iter().rev().map(|pin| pin.evidence);
-    let helped = |action: &&Action| action_status(state, action).0 == ActionStatus::Improved;
-    let pinned = on_overview().filter(is_added);
-    let pinned = pinned.chain(state.evidence.keys().copied().filter(is_added)).chain(on_overview());
-    first_chart(state, pinned.collect())
-        .or_else(|| Some(plot_action(state, measured_actions(state).rfind(helped)?)))
+    let on_both = on_overview().filter(is_added);
+    on_both.chain(state.evidence.keys().copied().filter(is_added)).chain(on_overview()).collect()
+}
+
+fn find_measured_fix(state: &State) -> Option<&Action> {
+    measured_actions(state).rfind(|action| action_status(state, action).0 == ActionStatus::Improved)
+}
+
+/// The handover brief's chart: a pinned one, or else an action that helped, or else the symptom.
+pub(super) fn lead_chart(state: &State) -> Option<Block> {
+    first_chart(state, list_pinned(state))
+        .or_else(|| Some(plot_action(state, find_measured_fix(state)?)))
         .or_else(|| first_chart(state, symptom_results(state)))
         .or_else(|| first_chart(state, supporting_results(state)))
 }
@@ -32,14 +79,6 @@ pub(super) fn first_chart(state: &State, ids: Vec<EvidenceId>) -> Option<Block> 
         let summary = record.summary()?;
         (summary.series > 0 && has_several_values(summary)).then(|| plot_evidence(state, record))
     })
-}
-
-/// The measured actions, and the evidence that is pinned to the post-mortem or the overview.
-pub(super) fn list_charts(state: &State) -> Vec<Block> {
-    let pinned = state.evidence.values().filter(|record| is_pinned(state, record.id));
-    let pinned = pinned.filter(|record| attachment(state, record).is_none());
-    let actions = measured_actions(state).map(|action| plot_action(state, action));
-    actions.chain(pinned.map(|record| plot_evidence(state, record))).collect()
 }
 
 fn is_pinned(state: &State, id: EvidenceId) -> bool {
@@ -106,19 +145,6 @@ fn plot_action(state: &State, action: &Action) -> Block {
             action.id
         ),
     )
-}
-
-/// The metric of an action and its medians, as a sentence. `None` if it has several series.
-pub(super) fn describe_medians(state: &State, action: &Action) -> Option<String> {
-    let (_, before, after) = action.measured.as_ref()?;
-    let record = state.evidence.get(&after.evidence)?;
-    let unit = describe_result(state, record).headline.unit;
-    let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
-    let is_known =
-        before.series.len() <= 1 && !before.median.is_empty() && !after.median.is_empty();
-    let (title, from, to) =
-        (title_of(state, record), format(&before.median), format(&after.median));
-    is_known.then(|| format!(" {title}: a median of {from} before, and {to} after."))
 }
 
 fn chart(of: impl Into<AnyId>, caption: String) -> Block {

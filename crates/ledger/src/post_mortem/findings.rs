@@ -3,21 +3,19 @@
 use super::evidence_list::{describe_origin, describe_outcome, title_of};
 use super::format::{
     DEPENDENCY_FLAG, absence_label, describe_question, describe_retraction, format_time, join_ids,
-    single_line, with_citations,
+    single_line, stream_name, with_citations,
 };
-use super::proof::Figures;
 use super::references::add_cautions;
 use super::sections::{prose, section, table};
-use super::{Block, Document, Section, ids_in};
+use super::wording::Wording;
+use super::{Block, Document, ids_in};
 use crate::actor::Names;
 use crate::event::QuestionEnd;
 use crate::id::StreamKey;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{absence_of_finding, corroboration_of};
 use crate::state::{Evidence, EvidenceKind, Finding, Fix, Question, State};
-use crate::text::code_block;
-
-const COLUMNS: [&str; 3] = ["ID", "Finding", "Recorded"];
+use crate::text::{code_block, escape_markdown};
 
 /// A stream's findings, retracted ones included, with the exact queries behind them. `None` if
 /// there is no such stream.
@@ -102,35 +100,27 @@ pub(super) fn active_findings(state: &State) -> impl Iterator<Item = &Finding> {
         .filter(|finding| state.retraction_of(finding.id).is_none())
 }
 
-/// Unretracted findings, grouped by stream, most severe first. Each is followed by its lines and
-/// charts, unless the `earlier` sections show them.
-pub(super) fn list_findings(state: &State, earlier: &[Section]) -> Vec<Block> {
+/// The unretracted findings that the report has not `stated`, most severe first. One with a recorded
+/// fix is listed in any case, because nothing else tells of that fix.
+pub(super) fn list_findings(state: &State, stated: &Wording) -> Vec<Block> {
     let impact = RetractionImpact::of(state);
-    let (mut blocks, mut figures) = (Vec::new(), Figures::after(state, earlier));
-    for stream in &state.streams {
-        let mut own: Vec<_> =
-            active_findings(state).filter(|finding| finding.stream == stream.key).collect();
-        own.sort_by_key(|finding| (finding.severity.unwrap_or(u8::MAX), finding.recorded.seq));
-        blocks.extend((!own.is_empty()).then(|| Block::Heading(stream.name.clone())));
-        let mut rows = Vec::new();
-        for finding in own {
-            let [id, text, time] = build_row(state, &impact, finding);
-            let own = single_line(&finding.text);
-            let mut texts = earlier.iter().flat_map(Section::texts);
-            let is_quoted =
-                texts.any(|it| it.0.contains(&own) && it.0.contains(&format!("({id})")));
-            let text = if is_quoted { text.replacen(&own, "Quoted above.", 1) } else { text };
-            rows.push([id, text, time]);
-            let mut proof = figures.for_finding(finding);
-            proof.retain(|block| earlier.iter().all(|section| !section.blocks.contains(block)));
-            if !proof.is_empty() {
-                blocks.extend(table(COLUMNS, std::mem::take(&mut rows)));
-                blocks.extend(proof);
-            }
-        }
-        blocks.extend(table(COLUMNS, rows));
-    }
-    blocks
+    let mut findings: Vec<&Finding> = active_findings(state).collect();
+    findings.retain(|finding| finding.mended.is_some() || !stated.includes(&finding.text));
+    findings.sort_by_key(|finding| (finding.severity.unwrap_or(u8::MAX), finding.recorded.seq));
+    let has_several_streams = findings.windows(2).any(|pair| match pair {
+        [one, other] => one.stream != other.stream,
+        _ => false,
+    });
+    let rows = findings.into_iter().map(|finding| {
+        let [id, text, time] = build_row(state, &impact, finding);
+        let stream = if has_several_streams {
+            escape_markdown(&stream_name(state, &finding.stream))
+        } else {
+            String::new()
+        };
+        [id, text, stream, time]
+    });
+    table(["ID", "Finding", "Stream", "Recorded"], rows.collect())
 }
 
 pub(super) fn build_row(

@@ -1,28 +1,81 @@
 //! Assembles the post-mortem for an audience.
 
-use super::sections::{part_section, prose, section};
+use super::appendix::{EVIDENCE, to_appendix};
+use super::format::{SEVERITY, STATUS, format_severity, status_label};
+use super::report::{Content, Report, ReportSection};
+use super::sections::section;
 use super::{
-    APPENDIX, Appendix, Block, DRAFT, Document, Lint, NumberPoints, Section, UnmatchedNumbers,
-    aliases, closing, customer, lint, proof, references, summary, timeline,
+    Appendix, Block, DRAFT, Document, NumberPoints, account, aliases, closing, customer,
+    evidence_list, lint, references, summary,
 };
 use crate::actor::Names;
-use crate::event::{Attribute, Part, Profile};
-use crate::rules::{explanations, passed_tests};
+use crate::event::{Attribute, Profile};
+use crate::rules::incident_start;
 use crate::state::{Incident, Published, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
-use std::sync::Arc;
 
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has
-/// appendices.
-pub fn build(state: &State, profile: Profile, appendices: &[Appendix]) -> Option<Document> {
-    let (names, numbers) = (Names::default(), NumberPoints::default());
-    Some(build_with_number_points(state, &names, profile, appendices, &numbers)?.0)
+/// appendices. `numbers` are marked in the text, and listed among the open points.
+pub fn build_report(
+    state: &State,
+    names: &Names,
+    profile: Profile,
+    appendices: &[Appendix],
+    numbers: &NumberPoints,
+) -> Option<Report> {
+    build_report_with(state, names, profile, appendices, numbers, |_| Vec::new())
 }
 
-/// Like [`build`], and also returns the open points that its export lists, including `numbers`,
-/// which are marked in the text too. The author of a note and the supplier of evidence are named if
-/// they are in `names`.
+/// Like [`build_report`], with `extra` sections at the end. They are built from the state in which
+/// the numbers are marked.
+pub(super) fn build_report_with(
+    state: &State,
+    names: &Names,
+    profile: Profile,
+    appendices: &[Appendix],
+    numbers: &NumberPoints,
+    extra: impl FnOnce(&State) -> Vec<ReportSection>,
+) -> Option<Report> {
+    let incident = state.incident.as_ref()?;
+    let appendices = if profile == Profile::Internal { appendices } else { &[] };
+    let mut report = start_report(state, incident, profile);
+    if appendices.contains(&Appendix::OpenPoints) {
+        report.lint = lint(state);
+        report.open_points = lint::list_open_points(state, &report.lint, numbers);
+    }
+    let marked = numbers.mark(state);
+    let state = marked.as_ref();
+    report.sections = build_sections(state, names, incident, profile, appendices);
+    report.sections.extend(extra(state));
+    // Aliases cannot be applied inside charts and images.
+    if profile == Profile::Customer || (profile == Profile::Management && !state.aliases.is_empty())
+    {
+        report.sections.iter_mut().for_each(remove_graphics);
+    }
+    references::resolve(&mut report, state, names, appendices.contains(&Appendix::Evidence));
+    if report.references.is_empty() {
+        report.sections.retain(|section| section.anchor != EVIDENCE);
+    }
+    if appendices.contains(&Appendix::UncitedEvidence) {
+        let uncited = evidence_list::list_uncited(state, &report);
+        let anchor = Appendix::UncitedEvidence.as_str();
+        report.sections.push(to_appendix(section(anchor, "uncited evidence", uncited)));
+    }
+    report.sections.retain(|section| !section.content.is_empty());
+    if profile != Profile::Internal {
+        aliases::apply(&mut report, state);
+    }
+    Some(report)
+}
+
+/// [`build_report`] as a [`Document`].
+pub fn build(state: &State, profile: Profile, appendices: &[Appendix]) -> Option<Document> {
+    let numbers = NumberPoints::default();
+    Some(build_report(state, &Names::default(), profile, appendices, &numbers)?.to_document(state))
+}
+
+/// [`build_report`] as a [`Document`], with the open points that its export lists.
 pub fn build_with_number_points(
     state: &State,
     names: &Names,
@@ -30,43 +83,8 @@ pub fn build_with_number_points(
     appendices: &[Appendix],
     numbers: &NumberPoints,
 ) -> Option<(Document, Vec<String>)> {
-    let incident = state.incident.as_ref()?;
-    let is_internal = profile == Profile::Internal;
-    let lists_points = is_internal && appendices.contains(&Appendix::OpenPoints);
-    let marked = numbers.mark(state);
-    let (points, numbers): (_, NumberPoints) =
-        if lists_points { (lint(state), numbers.clone()) } else { Default::default() };
-    let state = marked.as_ref();
-    let messages = points.iter().map(Lint::message);
-    let messages = messages.chain(numbers.list().map(|(_, message)| message)).collect();
-    let mut sections = match profile {
-        Profile::Internal => build_internal(state, names, incident, appendices, &points, &numbers),
-        Profile::Management => build_management(state, incident),
-        Profile::Customer => customer::build_sections(state),
-    };
-    // Aliases cannot be applied inside charts and images.
-    if profile == Profile::Customer || (!is_internal && !state.aliases.is_empty()) {
-        sections.iter_mut().for_each(remove_graphics);
-    }
-    let facts = list_facts(state, incident, profile);
-    let title = match profile {
-        Profile::Customer => customer::find_title(state),
-        Profile::Internal | Profile::Management => &incident.title,
-    };
-    let mut document =
-        Document { lint: points, ..Document::new(state, title.to_owned(), facts, sections) };
-    // Nothing has changed if a version is followed only by its signatures.
-    let is_current = |version: &&Arc<Published>| {
-        version.profile == profile && version.stamp.seq + version.signed.len() as u64 == state.seq
-    };
-    if let Some(version) = state.published.last().filter(is_current) {
-        document.mark_published(version);
-    }
-    references::remove_unlisted(&mut document, state, names, profile);
-    if !is_internal {
-        aliases::apply(&mut document, state);
-    }
-    Some((document, messages))
+    let report = build_report(state, names, profile, appendices, numbers)?;
+    Some((report.to_document(state), report.open_points))
 }
 
 /// Returns the version of an internal `document` for another audience. `state` is the state that
@@ -79,88 +97,84 @@ pub fn for_profile(document: Document, profile: Profile, state: &State) -> Docum
         .unwrap_or_else(|| Document::new(state, document.title, Vec::new(), Vec::new()))
 }
 
-fn list_facts(state: &State, incident: &Incident, profile: Profile) -> Vec<(String, String)> {
-    let mut facts = summary::list_facts(state, incident);
-    facts.insert(0, (DRAFT.0.to_owned(), DRAFT.1.to_owned()));
-    if profile != Profile::Customer {
+/// The title and the facts, without sections.
+fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report {
+    let mut facts = vec![(DRAFT.0.to_owned(), DRAFT.1.to_owned())];
+    let title = if profile == Profile::Customer {
+        facts.extend(customer::list_facts(state, incident));
+        customer::find_title(state).to_owned()
+    } else {
+        facts.push((SEVERITY.to_owned(), format_severity(incident.severity)));
+        facts.push((STATUS.to_owned(), status_label(incident).to_owned()));
         let owner = state.attribute(None, Attribute::PostMortemOwner);
         facts.extend(owner.map(|owner| ("Owner".to_owned(), owner.to_owned())));
+        incident.title.clone()
+    };
+    let mut report = Report {
+        profile,
+        title,
+        date: incident_start(state).day(),
+        facts,
+        sections: Vec::new(),
+        references: Vec::new(),
+        lint: Vec::new(),
+        open_points: Vec::new(),
+        retracted: Vec::new(),
+        seq: state.seq,
+    };
+    if let Some(version) = find_current_version(state, profile) {
+        report.mark_published(version);
     }
-    if profile == Profile::Internal {
-        facts.extend(incident.labels.clone());
-        // A hash by which later notifications find the incident.
-        facts.retain(|(name, _)| name != "alertmanager_group");
-    }
-    facts
+    report
 }
 
-/// The part that the internal and management versions share.
-fn build_report(state: &State, incident: &Incident, profile: Profile) -> Vec<Section> {
-    let mut sections = summary::first_page(state, incident, profile);
-    sections.extend([
-        part_section(state, Part::WhatHappened, Vec::new()),
-        section("key-times", "Key times", timeline::list_key_times(state)),
-        section("ruled-out", "Causes that were ruled out", summary::list_ruled_out(state, profile)),
-        part_section(state, Part::FollowUps, closing::list_follow_ups(state, profile)),
-    ]);
-    sections
+/// Nothing has changed if a version is followed only by its signatures.
+fn find_current_version(state: &State, profile: Profile) -> Option<&Published> {
+    state.published.last().map(AsRef::as_ref).filter(|version: &&Published| {
+        version.profile == profile && version.stamp.seq + version.signed.len() as u64 == state.seq
+    })
 }
 
-fn build_management(state: &State, incident: &Incident) -> Vec<Section> {
-    let mut sections = build_report(state, incident, Profile::Management);
-    sections.push(part_section(state, Part::NotKnown, Vec::new()));
-    sections
-}
-
-fn build_internal(
+fn build_sections(
     state: &State,
     names: &Names,
     incident: &Incident,
+    profile: Profile,
     appendices: &[Appendix],
-    points: &[Lint],
-    numbers: &NumberPoints,
-) -> Vec<Section> {
-    let mut sections = build_report(state, incident, Profile::Internal);
-    let description = vec![prose(&incident.description)];
-    if !incident.description.is_empty()
-        && sections.iter().all(|section| section.blocks != description)
-    {
-        sections.push(section("description", "Initial report", description));
+) -> Vec<ReportSection> {
+    if profile == Profile::Customer {
+        return customer::build_sections(state);
     }
-    let proof = proof::prove_explanations(state, &sections);
-    let is_tested = explanations(state).into_iter().all(|cause| passed_tests(state, cause) > 0);
-    let heading = if is_tested { "Proof of the cause" } else { "Evidence for the cause" };
-    sections.push(section("proof", heading, proof));
-    if !appendices.is_empty() {
-        let introduction = introduce_appendix(points.len() + numbers.list().count());
-        sections.push(section(APPENDIX, "Appendix", vec![introduction]));
+    let mut sections = summary::build_page_one(state, names, incident, profile);
+    if profile == Profile::Management {
+        sections.extend(account::build_management(state));
+        return sections;
     }
+    sections.extend(account::build_internal(state, names, &sections));
     for appendix in Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix)) {
         sections.extend(appendix.build(state, names, &sections));
     }
-    let targets = points.iter().filter_map(Lint::target);
-    let doubtful = numbers.unmatched.iter().chain(&numbers.reported);
-    let targets = targets.chain(doubtful.filter_map(UnmatchedNumbers::target)).collect();
-    let open_items = closing::list_open_items(state, &targets, &sections);
     sections.extend([
-        section("redactions", "Redactions", closing::list_redactions(state)),
-        section("versions", "Versions", closing::list_versions(state)),
-        section("open-items", "Items named in the open points", open_items),
+        to_appendix(section("redactions", "redactions", closing::list_redactions(state))),
+        to_appendix(section("versions", "versions", closing::list_versions(state))),
     ]);
     sections
 }
 
-fn introduce_appendix(open_points: usize) -> Block {
-    let remark = match open_points {
-        0 => String::new(),
-        1 => " One point is still open; it is listed at the end.".to_owned(),
-        count => format!(" {count} points are still open; they are listed at the end."),
-    };
-    prose(format!("The record of the investigation.{remark}"))
-}
-
-fn remove_graphics(section: &mut Section) {
-    section.blocks.retain(|block| !matches!(block, Block::Drawing { .. } | Block::Chart { .. }));
+fn remove_graphics(section: &mut ReportSection) {
+    section.content.retain(|content| {
+        !matches!(
+            content,
+            Content::Proof(_) | Content::Block(Block::Drawing { .. } | Block::Chart { .. })
+        )
+    });
+    for content in &mut section.content {
+        match content {
+            Content::Steps(steps) => steps.iter_mut().for_each(|step| step.proof = None),
+            Content::Timeline(rows) => rows.iter_mut().for_each(|row| row.proof = None),
+            _ => {}
+        }
+    }
     for Prose(text) in section.texts_mut().filter(|text| !images(&text.0).is_empty()) {
         let mut tokens = tokenize(text);
         tokens.retain(|token| !matches!(token, Token::Image { .. }));

@@ -4,22 +4,25 @@
 //! its [`Report::references`], which are printed as numbers such as `[5]`.
 
 mod contents;
+mod document;
 
 pub(crate) use contents::Piece;
 
-use super::{Block, Lint, Section};
+use super::{Block, Lint, Section, is_image, mark_published};
 use crate::event::Profile;
 use crate::id::{AnyId, EvidenceId};
 use crate::proof::ProofRequest;
-use crate::text::Prose;
+use crate::state::{Published, State};
+use crate::text::{Prose, images};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Report {
     pub profile: Profile,
     pub title: String,
-    /// The day of the incident, such as "29 December 2026".
+    /// The day of the incident, such as "29 Dec 2026".
     pub date: String,
     /// Name and value pairs, such as the version, the severity and the status.
     pub facts: Vec<(String, String)>,
@@ -36,6 +39,20 @@ pub struct Report {
     pub retracted: Vec<AnyId>,
     /// Sequence number of the last event included.
     pub seq: u64,
+}
+
+impl Report {
+    /// Replaces the draft mark.
+    pub fn mark_published(&mut self, version: &Published) {
+        mark_published(&mut self.facts, version);
+    }
+
+    /// The image evidence that is embedded in the text.
+    pub fn list_images(&self, state: &State) -> Vec<EvidenceId> {
+        let embedded: BTreeSet<EvidenceId> =
+            self.texts().flat_map(|text| images(&text.0)).collect();
+        embedded.into_iter().filter(|id| is_image(state, *id)).collect()
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use super::{Block, Section};
 use crate::event::Part;
-use crate::state::{AuthoredText, State};
+use crate::state::AuthoredText;
 use crate::text::Prose;
 use std::sync::Arc;
 
@@ -13,17 +13,10 @@ pub fn heading(part: Part) -> &'static str {
         Part::WhatHappened => "What happened",
         Part::Findings => "Findings",
         Part::Hypotheses => "Root cause",
-        Part::Actions => "Resolution",
+        Part::Actions => "Fix",
         Part::NotKnown => "What could not be checked",
         Part::FollowUps => "Follow-ups",
     }
-}
-
-/// Builds a section from its manual text followed by the generated blocks.
-pub(super) fn part_section(state: &State, part: Part, generated: Vec<Block>) -> Section {
-    let mut blocks = prose_blocks(state.parts.get(&part));
-    blocks.extend(generated);
-    section(part.anchor(), heading(part), blocks)
 }
 
 pub(super) fn section(anchor: &str, heading: &str, blocks: Vec<Block>) -> Section {
@@ -53,12 +46,6 @@ pub(super) fn prose(text: impl Into<String>) -> Block {
 
 pub(super) fn prose_blocks(written: Option<&Arc<AuthoredText>>) -> Vec<Block> {
     written.map(|written| prose(&written.text)).into_iter().collect()
-}
-
-pub(super) fn bullets(mut items: Vec<String>, limit: usize) -> Vec<Block> {
-    let omitted = truncate(&mut items, limit);
-    let list = (!items.is_empty()).then(|| prose(format!("- {}", items.join("\n- "))));
-    list.into_iter().chain(omitted).collect()
 }
 
 /// Returns a sentence that counts the removed items, if there are any.

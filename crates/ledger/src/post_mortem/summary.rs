@@ -1,70 +1,50 @@
-//! Page one: what happened, for how long, why, and what fixed it.
+//! Page one: the impact, why it happened, and what fixed it, as labelled rows.
+//!
+//! What a person wrote for a row wins. Otherwise the row quotes the record, and an empty one is left
+//! out. Only the root cause is always there, if only to say that it is unknown.
 
-use super::format::{SEVERITY, STATUS, format_severity, format_time, single_line, status_label};
-use super::sections::{bullets, heading, prose, section, table};
-use super::timeline::format_moment;
-use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures, proof};
+mod actions;
+mod causes;
+
+pub(super) use actions::tag_action;
+pub(super) use causes::{is_still_open, state_hypothesis};
+
+use super::format::{SEVERITY, STATUS, format_severity, status_label};
+use super::report::{Content, KeyFigure, Placement, ReportSection, Statement, SummaryRow};
+use super::sections::{heading, prose, prose_blocks};
+use super::timeline::TimeFormat;
+use super::wording::Wording;
+use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
+use crate::actor::Names;
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use crate::rules::{
-    contributing_factors, explain_ruling_out, milestone_times, passed_tests, root_causes,
-    state_since,
-};
-use crate::state::{Action, Hypothesis, Incident, State};
+use crate::rules::{explanations, list_fixes, milestone_times};
+use crate::stale::check_summary;
+use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
-use crate::text::{escape_markdown, skip_cited_lines};
-use crate::view::action_list::{ActionStatus, action_status, describe_status, pending_actions};
-use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
-use evidence::display::format_duration;
-use std::cmp::Reverse;
+use crate::text::{Prose, escape_markdown};
+use crate::view::drafts::draft_resolution;
+use evidence::time::Micros;
 
-const MAX_KEY_FIGURES: usize = 4;
-/// Limits generated lists, so that the management version stays short.
-const MAX_LISTED: usize = 4;
-
-pub(super) fn first_page(state: &State, incident: &Incident, profile: Profile) -> Vec<Section> {
-    let mut summary = Vec::from_iter(summarize(state, incident).into_iter().map(prose));
-    if summary.is_empty() && !incident.description.is_empty() {
-        summary.push(prose(&incident.description));
-    }
-    let written = |part| section_text(state, part).map(|text| vec![prose(text)]);
-    let mut cause = written(Part::Hypotheses).unwrap_or_else(|| describe_cause(state));
-    // An author's own account of the cause needs no stand-in.
-    let may_derive = profile == Profile::Internal && written(Part::Hypotheses).is_none();
-    cause.extend(proof::list_all_steps(state, may_derive));
-    for untested in root_causes(state).into_iter().filter(|it| passed_tests(state, it) == 0) {
-        cause.push(prose(format!(
-            "The root cause ({}) fits the evidence, but **has not passed a test** that could have \
-             proved it wrong.",
-            untested.id
-        )));
-    }
-    let done = completed_actions(state);
-    let list_done = |is_wanted: fn(ActionStatus) -> bool| {
-        let wanted = done.iter().filter(|action| is_wanted(action_status(state, action).0));
-        list_actions(state, wanted.copied())
+pub(super) fn build_page_one(
+    state: &State,
+    names: &Names,
+    incident: &Incident,
+    profile: Profile,
+) -> Vec<ReportSection> {
+    let section = |anchor: &str, heading: &str, content: Vec<Content>| {
+        ReportSection::new(anchor, heading, Placement::PageOne, content)
     };
-    let mut resolution = written(Part::Actions)
-        .unwrap_or_else(|| list_done(|status| status == ActionStatus::Improved));
-    if resolution.is_empty() {
-        resolution.push(prose("No action is known to have helped."));
-    }
-    let mut sections = vec![
-        section("summary", heading(Part::Summary), summary),
-        key_figures(state, &state.key_figures()),
-        section("impact", heading(Part::Impact), written(Part::Impact).unwrap_or_default()),
-        section("root-cause", heading(Part::Hypotheses), cause),
-        section("resolution", heading(Part::Actions), resolution),
-    ];
-    sections.extend(
-        figures::lead_chart(state).map(|chart| section(LEAD_CHART, "Key chart", vec![chart])),
-    );
-    let unclear = list_done(|status| status != ActionStatus::Improved && !is_in_vain(status));
-    sections.extend([
-        section("no-help", "What did not help", list_done(is_in_vain)),
-        section("unclear", "Actions without a clear effect", unclear),
-        section("pending", "Not done yet", list_actions(state, pending_actions(state))),
-    ]);
-    sections
+    let key_chart = figures::choose_key_chart(state)
+        .map(|request| Content::Proof(references::place_proof(state, names, profile, request)));
+    let mut follow_ups = prose_blocks(state.parts.get(&Part::FollowUps));
+    follow_ups.extend(closing::list_follow_ups(state));
+    let follow_ups = follow_ups.into_iter().map(Content::Block).collect();
+    vec![
+        section(Part::Summary.anchor(), "", summarize(state, incident, profile)),
+        section(KEY_FIGURES, "", list_key_figures(state)),
+        section(LEAD_CHART, "", Vec::from_iter(key_chart)),
+        section(Part::FollowUps.anchor(), heading(Part::FollowUps), follow_ups),
+    ]
 }
 
 /// The attribute that holds the root cause or the resolution. Text written for the part itself
@@ -88,7 +68,7 @@ pub fn section_text(state: &State, part: Part) -> Option<&str> {
     attribute.or_else(|| Some(state.parts.get(&part).or(fallback)?.text.as_str()))
 }
 
-/// Severity, status and onset, which every audience may see.
+/// Severity, status and onset, for the handover brief.
 pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, String)> {
     let [onset, ..] = milestone_times(state);
     let (label, at) = onset.at.map_or(("Opened", incident.opened.at), |at| ("Impact began", at));
@@ -100,114 +80,126 @@ pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, Str
     ]
 }
 
-/// A status update from before the resolution is dated, so that it does not read as current.
-pub(super) fn summarize(state: &State, incident: &Incident) -> Vec<String> {
-    let written = state.parts.get(&Part::Summary).map(|written| written.text.clone());
-    let (None, Some(update)) = (&written, state.stand.last()) else {
-        return Vec::from_iter(written);
-    };
-    let is_outdated =
-        incident.state == IncidentState::Resolved && update.stamp.at < incident.state_since;
-    let introduction = state_since(state).filter(|_| is_outdated).map(|resolved| {
-        let [resolved, updated] = [resolved, update.stamp.at].map(format_time);
-        format!(
-            "The incident was resolved on {resolved}. The last status update, on {updated}, said:"
-        )
-    });
-    introduction.into_iter().chain([update.text.clone()]).collect()
+/// With the day, unless that is the report's date.
+pub(super) fn format_minute(state: &State, at: Micros) -> String {
+    let occurred = Occurred::point(at, Precision::Minute);
+    TimeFormat::choose(state, [occurred].into_iter()).format(occurred)
 }
 
-/// Durations, followed by the `authored` values and labels.
-pub(super) fn key_figures(state: &State, authored: &[(&str, &str)]) -> Section {
-    let times = milestone_times(state);
-    let time_of = |wanted| times.iter().find(|time| time.milestone == wanted)?.at;
-    let duration = |(milestone, verb): (Milestone, &str)| {
-        let (start, basis) = match time_of(Milestone::Onset) {
-            Some(onset) => (onset, ""),
-            None => (state.incident.as_ref()?.opened.at, " after opening"),
-        };
-        // An onset that was taken from the alert says nothing about the time to detect.
-        let least = if milestone == Milestone::Detected { 1_000_000 } else { 0 };
-        let micros = time_of(milestone)?.0.checked_sub(start.0).filter(|it| *it >= least)?;
-        Some([format!("Time to {verb}{basis}"), format_duration(micros)])
-    };
-    let wanted = [
-        (Milestone::Mitigated, "mitigate"),
-        (Milestone::Resolved, "resolve"),
-        (Milestone::Detected, "detect"),
-    ];
-    let free_slots = MAX_KEY_FIGURES.saturating_sub(authored.len()).max(1);
-    // An incident that was resolved in one step has no separate mitigation.
-    let skipped = usize::from(time_of(Milestone::Mitigated) == time_of(Milestone::Resolved));
-    let mut rows: Vec<_> =
-        wanted.into_iter().skip(skipped).filter_map(duration).take(free_slots).collect();
-    rows.extend(authored.iter().map(|(value, label)| [*label, *value].map(escape_markdown)));
-    section(KEY_FIGURES, "Key figures", table(["Measure", "Value"], rows))
-}
-
-fn select_hypotheses(state: &State, wanted: HypothesisStatus) -> impl Iterator<Item = &Hypothesis> {
-    let matching = hypothesis_summaries(state).into_iter().filter(move |it| it.status == wanted);
-    matching.filter_map(move |summary| state.hypotheses.get(&summary.id).map(|found| &**found))
-}
-
-fn name_hypothesis(hypothesis: &Hypothesis) -> String {
-    format!("{} ({}).", single_line(&hypothesis.text).trim_end_matches('.'), hypothesis.id)
-}
-
-fn describe_cause(state: &State) -> Vec<Block> {
-    let list = |status| select_hypotheses(state, status).map(name_hypothesis);
-    // The steps that follow already say a cause that is named after one of them.
-    let is_a_step = |cause: &Hypothesis| {
-        let mut steps = state.steps(cause.id);
-        steps.retain(|step| step.role == StepRole::Cause && step.text.is_empty());
-        let mut findings = steps.iter().filter_map(|step| state.findings.get(&step.finding?));
-        findings.any(|it| state.title(it.id).is_none() && skip_cited_lines(&it.text) == cause.text)
-    };
-    let (mentioned, unmentioned): (Vec<&Hypothesis>, Vec<&Hypothesis>) =
-        select_hypotheses(state, HypothesisStatus::RootCause).partition(|cause| is_a_step(cause));
-    let mut causes: Vec<String> = unmentioned.into_iter().map(name_hypothesis).collect();
-    let leading = list(HypothesisStatus::Leading);
-    causes.extend(leading.map(|text| format!("**Not confirmed.** The leading hypothesis: {text}")));
-    if causes.is_empty() && mentioned.is_empty() {
-        causes.push("The root cause has not been identified.".to_owned());
+impl Statement {
+    fn new(text: impl Into<String>) -> Self {
+        Self { text: Prose(text.into()), ..Self::default() }
     }
-    let factors = contributing_factors(state).into_iter().take(MAX_LISTED).map(|factor| {
-        format!("**Contributing factor:** {} ({})", single_line(&factor.text), factor.id)
+}
+
+impl SummaryRow {
+    fn new(anchor: &str, label: &str, statements: Vec<Statement>) -> Self {
+        Self { anchor: anchor.to_owned(), label: label.to_owned(), statements }
+    }
+}
+
+fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Content> {
+    let impact = describe_impact(state, incident);
+    let has_impact = !impact.is_empty();
+    let mut rows = vec![SummaryRow::new(Part::Impact.anchor(), heading(Part::Impact), impact)];
+    rows.extend(causes::list_rows(state, profile));
+    rows.extend(actions::list_rows(state, profile));
+    let mut content = Vec::new();
+    if let Some(summary) = find_written_summary(state, incident) {
+        if !only_repeats(state, &summary.text, &rows) {
+            content.push(Content::Block(prose(&summary.text)));
+        }
+    } else if let Some(status) = describe_current_status(state, incident, &rows) {
+        rows.push(SummaryRow::new("status", "Status", vec![status]));
+    }
+    if !has_impact && content.is_empty() && !incident.description.is_empty() {
+        let description = vec![Statement::new(&incident.description)];
+        rows.insert(0, SummaryRow::new("first-report", "First report", description));
+    }
+    rows.retain(|row| !row.statements.is_empty());
+    content.push(Content::Summary(rows));
+    content
+}
+
+fn is_finished(incident: &Incident) -> bool {
+    incident.state != IncidentState::Investigating || incident.closed.is_some()
+}
+
+/// Resolving writes the summary and then the same status. That summary ends when the incident is
+/// reopened.
+fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a AuthoredText> {
+    let summary = state.parts.get(&Part::Summary)?;
+    let is_from_resolving = state.stand.iter().any(|status| {
+        status.stamp.seq == summary.stamp.seq + 1 && status.stamp.at == summary.stamp.at
     });
-    let mut blocks: Vec<Block> = causes.into_iter().chain(factors).map(prose).collect();
-    let triggers = list(HypothesisStatus::TriggerOnly).take(MAX_LISTED);
-    blocks.extend(triggers.map(|text| prose(format!("**A trigger, but not the cause:** {text}"))));
-    blocks
+    if is_from_resolving && incident.state != IncidentState::Resolved {
+        return None;
+    }
+    Some(summary)
 }
 
-pub(super) fn list_ruled_out(state: &State, profile: Profile) -> Vec<Block> {
-    let items = select_hypotheses(state, HypothesisStatus::RuledOut).map(|hypothesis| {
-        let reason = explain_ruling_out(state, hypothesis);
-        let reason = reason.map(|reason| format!(" **Why not:** {}", single_line(&reason)));
-        name_hypothesis(hypothesis) + &reason.unwrap_or_default()
-    });
-    bullets(items.collect(), if profile == Profile::Internal { usize::MAX } else { MAX_LISTED })
+/// Whether each sentence of `text` is in a row, or in the draft for resolving the incident, which
+/// quotes the same causes and actions as the rows.
+fn only_repeats(state: &State, text: &str, rows: &[SummaryRow]) -> bool {
+    let mut stated = Wording::of(&draft_resolution(state).unwrap_or_default());
+    for row in rows {
+        for statement in &row.statements {
+            stated.add(&format!("{}: {}", row.label, statement.text.0));
+        }
+    }
+    !text.contains("![") && text.split(". ").all(|sentence| stated.includes(sentence))
 }
 
-/// Latest first, because that one is the most likely to have ended the incident.
-fn completed_actions(state: &State) -> Vec<&Action> {
-    let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
-    done.retain(|action| action.done.is_some() && state.retraction_of(action.id).is_none());
-    done.sort_by_key(|action| Reverse(action.done.as_ref().map(|done| done.at)));
-    done
+/// The latest status update, unless the incident has moved on, or it quotes the cause.
+fn describe_current_status(
+    state: &State,
+    incident: &Incident,
+    rows: &[SummaryRow],
+) -> Option<Statement> {
+    let status = state.stand.last()?;
+    let is_outdated = (is_finished(incident) && status.stamp.at < incident.state_since)
+        || (incident.closed.is_some() && incident.state == IncidentState::Investigating)
+        || check_summary(state).status.is_some();
+    let wording = Wording::of(&status.text);
+    let mut causes = explanations(state).into_iter();
+    let quotes_cause = causes.any(|cause| wording.includes(&state_hypothesis(state, cause)));
+    if is_outdated || quotes_cause || only_repeats(state, &status.text, rows) {
+        return None;
+    }
+    let remark = format!("As of {}.", format_minute(state, status.stamp.at));
+    Some(Statement { remark, ..Statement::new(&status.text) })
 }
 
-fn is_in_vain(status: ActionStatus) -> bool {
-    matches!(status, ActionStatus::NoEffect | ActionStatus::Worse)
+fn describe_impact(state: &State, incident: &Incident) -> Vec<Statement> {
+    if let Some(written) = state.parts.get(&Part::Impact) {
+        return vec![Statement::new(&written.text)];
+    }
+    let Some(latest) = state.impact.last() else {
+        return causes::quote_steps(state, StepRole::Impact);
+    };
+    let mut statement = Statement::new(&latest.text);
+    // Its tense and its numbers may be those of an incident that was still growing.
+    if is_finished(incident) && find_recovery(state).is_some_and(|end| latest.stamp.at < end) {
+        let time = format_minute(state, latest.stamp.at);
+        statement.remark = format!("As stated at {time}, during the incident.");
+    }
+    vec![statement]
 }
 
-fn list_actions<'a>(state: &State, actions: impl Iterator<Item = &'a Action>) -> Vec<Block> {
-    let items = actions.map(|action| {
-        let time = action.done.as_ref().map(|done| format!("**{}:** ", format_moment(done.at)));
-        let (text, outcome) = (single_line(&action.text), describe_status(state, action));
-        let text = text.trim_end_matches('.');
-        let medians = figures::describe_medians(state, action).unwrap_or_default();
-        format!("{}{text} ({}). {outcome}.{medians}", time.unwrap_or_default(), action.id)
-    });
-    bullets(items.collect(), MAX_LISTED)
+/// The first fix, mitigation or resolution.
+fn find_recovery(state: &State) -> Option<Micros> {
+    let fixes = list_fixes(state).into_iter().filter_map(|fix| Some(fix.done.as_ref()?.at));
+    let milestones = milestone_times(state).into_iter();
+    let endings = milestones.filter(|time| time.milestone >= Milestone::Mitigated);
+    fixes.chain(endings.filter_map(|time| time.at)).min()
+}
+
+/// Durations, followed by the figures that people entered.
+fn list_key_figures(state: &State) -> Vec<Content> {
+    let mut figures = timeline::list_durations(state);
+    figures.extend(state.key_figures().into_iter().map(|(value, label)| KeyFigure {
+        label: Prose(escape_markdown(label)),
+        value: Prose(escape_markdown(value)),
+    }));
+    if figures.is_empty() { Vec::new() } else { vec![Content::KeyFigures(figures)] }
 }

@@ -2,12 +2,13 @@
 
 use crate::event::{Attribute, Cite, MomentKind, Occurred, Precision};
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
+use crate::proof::{CitedEvidence, Claim};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     RelatedEntry, evidence_behind, explanations, findings_of, incident_start, is_candidate,
     is_change, passed_tests, related_entries, supporting_findings,
 };
-use crate::state::{Hypothesis, State};
+use crate::state::{Finding, Hypothesis, State};
 use crate::steps::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
 use crate::text::{Prose, citations, cited_lines, escape_markdown, headline, skip_cited_lines};
 use crate::view::chip::{Chips, chip_of};
@@ -51,6 +52,43 @@ pub struct StepRow {
     /// The evidence that `proof` shows. The caller adds it.
     #[serde(default)]
     pub proof_evidence: Vec<EvidenceId>,
+    /// The whole of what the step and its finding say. `text` may be only the start of it.
+    #[serde(skip)]
+    statement: String,
+}
+
+impl StepRow {
+    /// What its proof must show. `None` without evidence, or if its finding was retracted.
+    pub fn claim(&self) -> Option<Claim> {
+        if self.evidence.is_empty() || self.is_retracted {
+            return None;
+        }
+        Some(Claim {
+            text: self.statement.clone(),
+            // A timeline entry only shares evidence with its finding.
+            finding: self.finding.filter(|id| self.source == Some((*id).into())),
+            evidence: to_cited_evidence(self.evidence.clone()),
+            at: self.occurred.map(|occurred| occurred.at),
+        })
+    }
+}
+
+pub fn claim_of_finding(state: &State, finding: &Finding) -> Claim {
+    Claim { finding: Some(finding.id), ..claim_of_text(state, &finding.text, &finding.cites) }
+}
+
+pub(crate) fn claim_of_text(state: &State, text: &str, cites: &[Cite]) -> Claim {
+    let evidence = to_cited_evidence(list_evidence(state, text, cites));
+    Claim { text: text.to_owned(), finding: None, evidence, at: None }
+}
+
+fn to_cited_evidence(evidence: Vec<(EvidenceId, Vec<u32>)>) -> Vec<CitedEvidence> {
+    let convert = |(id, mut lines): (EvidenceId, Vec<u32>)| {
+        lines.sort_unstable();
+        lines.dedup();
+        CitedEvidence { id, lines }
+    };
+    evidence.into_iter().map(convert).collect()
 }
 
 /// The first explanation that has written steps.
@@ -133,6 +171,7 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
             source: Some(entry.id.into()),
             proof: String::new(),
             proof_evidence: Vec::new(),
+            statement: entry.text.clone(),
         }
     };
     select_entries(state, hypothesis).into_iter().map(describe).collect()
@@ -170,6 +209,8 @@ fn describe_step(
     };
     let cites: Vec<Cite> = cited.into_iter().filter_map(find).copied().collect();
     let evidence = list_evidence(state, &step.text, &cites);
+    let finding_text = finding.map_or("", |finding| finding.text.as_str());
+    let statement = format!("{}\n{finding_text}", step.text).trim().to_owned();
     let text = match finding.filter(|_| step.text.is_empty()) {
         Some(finding) => escape_markdown(&headline(
             state.title(finding.id).unwrap_or(skip_cited_lines(&finding.text)),
@@ -190,6 +231,7 @@ fn describe_step(
         source: step.finding.map(AnyId::from),
         proof: String::new(),
         proof_evidence: Vec::new(),
+        statement,
     }
 }
 

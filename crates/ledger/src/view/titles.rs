@@ -75,7 +75,7 @@ impl Statement {
 }
 
 /// Whether nobody has typed the text of the hypothesis. The finding may have been amended since.
-fn is_copy_of_finding(state: &State, hypothesis: &Hypothesis) -> bool {
+pub(crate) fn is_copy_of_finding(state: &State, hypothesis: &Hypothesis) -> bool {
     state.findings.values().any(|finding| {
         let earlier = finding.amended.iter().map(|(.., text)| text);
         earlier.chain([&finding.text]).any(|text| skip_cited_lines(text) == hypothesis.text)

@@ -9,8 +9,8 @@ use ledger::command::{
 use ledger::event::{MomentKind, Occurred, Part, Precision, Profile};
 use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
 use ledger::post_mortem::{
-    Block, Charts, Document, ExportOptions, Lint, brief, diff, for_profile, lint, markdown,
-    pass_draft, post_mortem,
+    Appendix, Block, Charts, Document, ExportOptions, Lint, brief, build, diff, for_profile, lint,
+    markdown, pass_draft,
 };
 use ledger::view::note::note;
 
@@ -18,7 +18,7 @@ const F1: FindingId = FindingId(1);
 const U1: FollowUpId = FollowUpId(1);
 
 fn document(fixture: &Fixture) -> Document {
-    post_mortem(&fixture.state).expect("open")
+    build(&fixture.state, Profile::Internal, &Appendix::ALL).expect("open")
 }
 
 fn text(document: &Document) -> String {
@@ -94,8 +94,11 @@ fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
         Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }),
     );
     let document = document(&fixture);
-    let timeline =
-        document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
+    let timeline = document
+        .sections
+        .iter()
+        .find(|section| section.anchor == "full-timeline")
+        .expect("a timeline");
     let Some(Block::Table { rows, .. }) = timeline.blocks.first() else { panic!("a table") };
     let events: Vec<&str> = rows.iter().map(|row| row[2].0.as_str()).collect();
     assert_eq!(events, ["broker-1 stalls (E-1)", "Incident opened"]);
@@ -107,8 +110,11 @@ fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
 #[test]
 fn the_timeline_drawing_has_a_date_zone_and_legend() {
     let document = document(&fixture());
-    let timeline =
-        document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
+    let timeline = document
+        .sections
+        .iter()
+        .find(|section| section.anchor == "full-timeline")
+        .expect("a timeline");
     let Some(Block::Drawing { svg, caption }) = timeline.blocks.first() else {
         panic!("a drawing")
     };
@@ -121,13 +127,13 @@ fn the_timeline_drawing_has_a_date_zone_and_legend() {
 }
 
 #[test]
-fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
+fn the_key_chart_is_over_time_and_other_pinned_evidence_is_in_the_appendix() {
     let mut fixture = fixture();
     let single = fixture.run_query(Outcome::Value, "864");
     let many = fixture.submit_query();
     let mut several = answer(many, Outcome::Value, "77 to 864", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut several {
-        (summary.series, summary.items) = (8, 8);
+        (summary.series, summary.items) = (8, 80);
         summary.missing =
             vec!["not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces".into()];
     }
@@ -147,18 +153,13 @@ fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
             .expect("a section")
             .blocks[..]
     };
-    let ([Block::Prose(caption)], [Block::Chart { of, caption: of_chart }]) =
+    let ([Block::Chart { of: other, .. }], [Block::Chart { of, caption }]) =
         (blocks("charts"), blocks("key-chart"))
     else {
         panic!("{document:?}")
     };
-    assert!(caption.0.ends_with(&format!("({single}): `864`")), "{}", caption.0);
-    assert_eq!(*of, AnyId::from(many));
-    assert!(
-        of_chart.0.ends_with("`77 to 864, partial: not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces`"),
-        "{}",
-        of_chart.0
-    );
+    assert_eq!([*other, *of], [AnyId::from(single), AnyId::from(many)]);
+    assert!(caption.0.contains("Partial"), "{}", caption.0);
 }
 
 #[test]
@@ -220,11 +221,9 @@ fn the_diff_lists_changed_rows() {
     let run = fixture.run_query(Outcome::Value, "9 min");
     fixture.execute(&person("max"), record("The client waits 9 min.", vec![run]));
     let differences = diff(&before, &document(&fixture));
-    let new = differences.iter().find(|one| one.section == "Findings").expect("a new finding");
-    assert!(
-        new.was.is_none()
-            && new.now.as_ref().is_some_and(|now| now.0.contains("The client waits 9 min."))
-    );
+    let is_finding = |now: &ledger::text::Prose| now.0.contains("The client waits 9 min.");
+    let new = differences.iter().find(|one| one.now.as_ref().is_some_and(is_finding));
+    assert!(new.expect("a new finding").was.is_none());
     assert!(differences.iter().all(|one| one.was != one.now));
 }
 

@@ -178,7 +178,7 @@ fn a_retraction_flags_its_step_everywhere() {
     let rows = steps_view(&fixture.state, H1).unwrap().steps;
     assert_eq!((rows[0].is_flagged, rows[1].is_flagged), (true, false));
     assert!(lint(&fixture.state).contains(&Lint::TextRestsOnFallen(Place::Thing(H1.into()))));
-    assert!(export(&fixture, Profile::Management).contains("**Retracted.**"));
+    assert!(export(&fixture, Profile::Internal).contains("**Retracted.**"));
     let on_wall = build_wall(&fixture.state, &names()).explanation.expect("an explanation").steps;
     let labels: Vec<&str> = on_wall.iter().map(|step| step.label.as_str()).collect();
     assert_eq!(labels, ["Impact"]);
@@ -190,14 +190,12 @@ fn each_audience_gets_its_part_of_the_steps() {
     write(&mut fixture, &two_steps()).unwrap();
     let [internal, management, customer] =
         [Profile::Internal, Profile::Management, Profile::Customer].map(|to| export(&fixture, to));
-    assert!(internal.contains("### Step 1: Cause\n"), "{internal}");
-    for said in
-        ["The disk is full", "Uploads fail", "saturates the network. **Why not:** We looked."]
-    {
+    assert!(internal.contains("### Step 1: Cause, 12:59:11\n"), "{internal}");
+    for said in ["The disk is full", "saturates the network. | We looked.", "No evidence"] {
         assert_eq!(internal.matches(said).count(), 1, "{said}: {internal}");
     }
     assert!(
-        management.contains("No evidence yet") && !management.contains("Proof"),
+        management.contains("Uploads fail") && !management.contains("The disk is full"),
         "{management}"
     );
     assert!(!customer.contains("Uploads fail"), "{customer}");
@@ -275,14 +273,8 @@ fn only_an_action_that_helped_is_the_resolution() {
             .execute(&person("carla"), Command::set_attribute(item, Attribute::Outcome, outcome));
     }
     let text = export(&fixture, Profile::Management);
-    let order = [
-        "## Resolution",
-        "Rolled back",
-        "## What did not help",
-        "Restarted it",
-        "## Actions without a clear effect",
-        "Scaled up",
-    ];
+    let order =
+        ["## Fix", "Rolled back", "## Also done", "Scaled up", "## Did not help", "Restarted it"];
     assert!(order.map(|part| text.find(part).expect(part)).is_sorted(), "{text}");
 }
 

@@ -18,7 +18,11 @@ impl Report {
     pub fn list_proof_requests(&self) -> Vec<ProofRequest> {
         let mut seen = BTreeSet::new();
         let proofs = self.sections.iter().flat_map(ReportSection::proofs);
-        proofs.map(|proof| &proof.request).filter(|request| seen.insert(*request)).cloned().collect()
+        proofs
+            .map(|proof| &proof.request)
+            .filter(|request| seen.insert(*request))
+            .cloned()
+            .collect()
     }
 
     /// All Markdown.

@@ -1,0 +1,138 @@
+//! What follows page one: how it happened, how that was tested, what was ruled out, and when.
+
+mod retractions;
+mod steps;
+
+pub(super) use steps::quote_step;
+
+use super::report::{Content, Placement, ReportSection};
+use super::sections::{heading, prose, prose_blocks};
+use super::summary::{section_text, state_hypothesis};
+use super::wording::Wording;
+use super::{Block, timeline, verdicts};
+use crate::actor::Names;
+use crate::event::{Part, Profile};
+use crate::rules::{explanations, root_causes};
+use crate::state::{Hypothesis, State};
+use crate::view::titles::short_title;
+use retractions::Retractions;
+use steps::StepWriter;
+
+const RULED_OUT: &str = "ruled-out";
+const RULED_OUT_HEADING: &str = "Ruled out";
+
+/// The sections of the internal version that follow `page_one`.
+pub(super) fn build_internal(
+    state: &State,
+    names: &Names,
+    page_one: &[ReportSection],
+) -> Vec<ReportSection> {
+    let section = |anchor: &str, heading: &str, content: Vec<Content>| {
+        ReportSection::new(anchor, heading, Placement::Account, content)
+    };
+    let written = |part| build_written(state, part, Placement::Account);
+    let causes = explanations(state);
+    let mut writer = StepWriter::new(state, names, Retractions::of(state, names));
+    let explanation = explain(state, &causes, &mut writer, page_one);
+    let mut sections = vec![
+        written(Part::WhatHappened),
+        section("proof", name_explanation(state, &causes), explanation),
+        written(Part::Findings),
+    ];
+    let tests = list_tests(state, &causes, &Wording::of_sections(&sections));
+    let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state));
+    ruled_out.extend(writer.into_unplaced_retractions().into_iter().map(Content::Retracted));
+    let undecided = Vec::from_iter(verdicts::list_undecided(state));
+    sections.extend([
+        section("tests", &name_tests(state, &causes), tests),
+        section(RULED_OUT, RULED_OUT_HEADING, ruled_out),
+        section("undecided", "Not ruled out", undecided),
+        written(Part::NotKnown),
+    ]);
+    let rows = timeline::list_rows(state, names, Profile::Internal);
+    if !rows.is_empty() {
+        sections.push(section("timeline", "Timeline", vec![Content::Timeline(rows)]));
+    }
+    sections
+}
+
+/// The sections of the management version that continue page one.
+pub(super) fn build_management(state: &State) -> Vec<ReportSection> {
+    let placement = Placement::PageOne;
+    let ruled_out = Vec::from_iter(verdicts::list_ruled_out(state));
+    vec![
+        build_written(state, Part::WhatHappened, placement),
+        ReportSection::new(RULED_OUT, RULED_OUT_HEADING, placement, ruled_out),
+        build_written(state, Part::NotKnown, placement),
+    ]
+}
+
+fn build_written(state: &State, part: Part, placement: Placement) -> ReportSection {
+    let content = prose_blocks(state.parts.get(&part)).into_iter().map(Content::Block).collect();
+    ReportSection::new(part.anchor(), heading(part), placement, content)
+}
+
+/// Only steps that a person wrote for a root cause are called "How it happened".
+fn name_explanation(state: &State, causes: &[&Hypothesis]) -> &'static str {
+    let has_steps = causes.iter().any(|cause| !state.steps(cause.id).is_empty());
+    let is_marked = !root_causes(state).is_empty();
+    match (has_steps, is_marked) {
+        _ if causes.is_empty() => "What is known",
+        (true, true) => "How it happened",
+        (true, false) => "How it may have happened",
+        (false, true) => "Evidence for the root cause",
+        (false, false) => "Evidence for the leading hypothesis",
+    }
+}
+
+fn name_tests(state: &State, causes: &[&Hypothesis]) -> String {
+    let count: usize = causes.iter().map(|cause| cause.refuters.len()).sum();
+    let subject = match root_causes(state).len() {
+        0 => "leading hypothesis",
+        1 => "root cause",
+        _ => "root causes",
+    };
+    format!("{} of the {subject}", if count == 1 { "Test" } else { "Tests" })
+}
+
+fn explain(
+    state: &State,
+    causes: &[&Hypothesis],
+    writer: &mut StepWriter<'_>,
+    page_one: &[ReportSection],
+) -> Vec<Content> {
+    let stated = Wording::of_sections(page_one);
+    if causes.is_empty() {
+        return writer.list_known_facts(&stated);
+    }
+    let is_replaced = section_text(state, Part::Hypotheses).is_some();
+    let mut content = Vec::new();
+    for cause in causes {
+        let hypothesis = state_hypothesis(state, cause);
+        let steps = writer.explain(cause);
+        // The steps and tests are about the hypothesis, so a reader needs its own words once.
+        if is_replaced && !stated.includes(&hypothesis) {
+            content.push(Content::Block(prose(format!("**Hypothesis:** {hypothesis}"))));
+        } else if causes.len() > 1 && !steps.is_empty() {
+            content.push(name_cause(state, cause));
+        }
+        content.extend(steps);
+    }
+    content
+}
+
+fn list_tests(state: &State, causes: &[&Hypothesis], stated: &Wording) -> Vec<Content> {
+    let mut content = Vec::new();
+    for cause in causes {
+        let Some(tests) = verdicts::list_tests(state, cause, stated) else { continue };
+        if causes.len() > 1 {
+            content.push(name_cause(state, cause));
+        }
+        content.push(tests);
+    }
+    content
+}
+
+fn name_cause(state: &State, cause: &Hypothesis) -> Content {
+    Content::Block(Block::Heading(short_title(state, cause.id.into(), &cause.text)))
+}

@@ -1,0 +1,61 @@
+//! Places each retracted claim once: under the step that refuted it, or else under "Ruled out".
+
+use crate::actor::Names;
+use crate::id::{AnyId, EvidenceId, FindingId};
+use crate::post_mortem::format::{capitalize, name_role, single_line};
+use crate::post_mortem::report::RetractedClaim;
+use crate::post_mortem::summary::format_minute;
+use crate::post_mortem::wording::{cite_remaining, to_sentence};
+use crate::state::{Retraction, State};
+use crate::text::{Prose, citations};
+use crate::view::context::claim_text;
+
+/// The retracted claims that have no place yet, oldest first.
+pub(super) struct Retractions<'a>(Vec<(&'a Retraction, RetractedClaim)>);
+
+impl<'a> Retractions<'a> {
+    /// Retracted evidence claims nothing, so it is only flagged where it is cited.
+    pub fn of(state: &'a State, names: &Names) -> Self {
+        let describe = |retraction: &'a Retraction| {
+            if matches!(retraction.claim, AnyId::EvidenceId(_)) {
+                return None;
+            }
+            let (text, _) = claim_text(state, retraction.claim)?;
+            let role = capitalize(&name_role(state, names, &retraction.stamp.by));
+            let refuting = retraction.killed_by.iter().copied();
+            let claim = RetractedClaim {
+                text: Prose(to_sentence(&text)),
+                origin: format!("{role}, {}", format_minute(state, retraction.stamp.at)),
+                reason: Prose(cite_remaining(state, &single_line(&retraction.why), refuting)),
+            };
+            Some((retraction, claim))
+        };
+        Self(state.retractions.values().map(AsRef::as_ref).filter_map(describe).collect())
+    }
+
+    /// Removes the retraction of a finding.
+    pub fn take_of(&mut self, finding: FindingId) -> Option<RetractedClaim> {
+        let is_own = |(retraction, _): &(&Retraction, _)| retraction.claim == AnyId::from(finding);
+        let position = self.0.iter().position(is_own)?;
+        Some(self.0.remove(position).1)
+    }
+
+    /// Removes the claims whose retraction cites this finding or any of this evidence.
+    pub fn take_refuted_by(
+        &mut self,
+        finding: Option<FindingId>,
+        evidence: &[EvidenceId],
+    ) -> Vec<RetractedClaim> {
+        let is_refuted = |retraction: &Retraction| {
+            let mut cited = citations(&retraction.why).into_iter().map(|(id, _)| id);
+            cited.any(|id| Some(id) == finding.map(AnyId::from))
+                || retraction.killed_by.iter().any(|id| evidence.contains(id))
+        };
+        let refuted = self.0.extract_if(.., |(retraction, _)| is_refuted(retraction));
+        refuted.map(|(_, claim)| claim).collect()
+    }
+
+    pub fn into_remaining(self) -> Vec<RetractedClaim> {
+        self.0.into_iter().map(|(_, claim)| claim).collect()
+    }
+}

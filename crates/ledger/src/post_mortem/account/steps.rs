@@ -1,0 +1,278 @@
+//! The steps of an explanation, each with one proof.
+//!
+//! Written steps are shown as they are. Without any, the account is the findings that somebody tied
+//! to the cause, in order of time and without roles, or else the timeline entries that relate to it.
+//! Without a cause, it is the findings that matter most.
+//!
+//! For example, a hypothesis without steps cites a diff, and the answer to its passed test cites the
+//! finding F-6. Its account is the diff, followed by F-6 with its proof.
+
+use super::retractions::Retractions;
+use crate::actor::Names;
+use crate::event::{Occurred, Profile};
+use crate::id::{AnyId, EvidenceId, FindingId};
+use crate::post_mortem::findings::active_findings;
+use crate::post_mortem::format::{cite, single_line};
+use crate::post_mortem::references::place_proof;
+use crate::post_mortem::report::{Content, PlacedProof, ReportStep, RetractedClaim, Tag, TagTone};
+use crate::post_mortem::sections::prose;
+use crate::post_mortem::timeline::TimeFormat;
+use crate::post_mortem::wording::{Wording, cite_remaining, count_of, to_sentence};
+use crate::proof::{Claim, ProofRequest};
+use crate::retraction_impact::RetractionImpact;
+use crate::rules::{
+    TestResult, evidence_behind, linked_findings, supporting_findings, test_result,
+};
+use crate::state::{Finding, Hypothesis, State};
+use crate::steps::Step;
+use crate::text::{Prose, citations, escape_markdown};
+use crate::timeline::find_step_time;
+use crate::view::steps::{StepRow, claim_of_finding, claim_of_text, list_steps};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// The findings that stand in for steps. So many proofs fill a page.
+const MAX_FINDINGS: usize = 5;
+
+/// The whole text of a written step, with citations of all its evidence. If it has no text, its
+/// finding's title or text stands in.
+pub(in crate::post_mortem) fn quote_step(state: &State, step: &Step, row: &StepRow) -> String {
+    let text = match step.finding.and_then(|id| state.findings.get(&id)) {
+        Some(finding) if step.text.is_empty() => {
+            state.title(finding.id).map_or_else(|| to_sentence(&finding.text), escape_markdown)
+        }
+        _ => single_line(&step.text),
+    };
+    cite_remaining(state, &text, row.evidence.iter().map(|(id, _)| *id))
+}
+
+pub(super) struct StepWriter<'a> {
+    state: &'a State,
+    names: &'a Names,
+    impact: RetractionImpact,
+    retractions: Retractions<'a>,
+    /// The findings that stand in for the steps of an earlier cause.
+    used: BTreeSet<FindingId>,
+}
+
+impl<'a> StepWriter<'a> {
+    pub fn new(state: &'a State, names: &'a Names, retractions: Retractions<'a>) -> Self {
+        let impact = RetractionImpact::of(state);
+        Self { state, names, impact, retractions, used: BTreeSet::new() }
+    }
+
+    pub fn into_unplaced_retractions(self) -> Vec<RetractedClaim> {
+        self.retractions.into_remaining()
+    }
+
+    pub fn explain(&mut self, cause: &Hypothesis) -> Vec<Content> {
+        let state = self.state;
+        if !state.steps(cause.id).is_empty() {
+            return vec![Content::Steps(self.list_written_steps(cause))];
+        }
+        let mut findings = list_support(state, cause);
+        findings.retain(|finding| self.used.insert(finding.id));
+        let mut content = Vec::from_iter(self.prove_hypothesis(cause, &findings));
+        if findings.is_empty() {
+            content.extend(self.list_related_entries(cause));
+        } else {
+            content.extend(self.list_findings(findings));
+        }
+        content
+    }
+
+    /// The findings that were added to the post-mortem, then the most severe and the most cited.
+    /// Those that rule a cause out are told there.
+    pub fn list_known_facts(&mut self, stated: &Wording) -> Vec<Content> {
+        let state = self.state;
+        let links = state.hypotheses.keys().flat_map(|id| linked_findings(state, *id));
+        let rulings: BTreeSet<FindingId> =
+            links.filter(|(_, rules_out)| *rules_out).map(|(finding, _)| finding.id).collect();
+        let mut findings: Vec<&Finding> = active_findings(state).collect();
+        findings.retain(|found| !rulings.contains(&found.id) && !stated.includes(&found.text));
+        findings.sort_by_key(|finding| {
+            let id = AnyId::from(finding.id);
+            let citing = state.cited_by.get(&id).map_or(0, BTreeSet::len);
+            (!state.pinned.contains(&id), finding.severity.unwrap_or(u8::MAX), Reverse(citing))
+        });
+        self.list_findings(findings)
+    }
+
+    fn list_written_steps(&mut self, cause: &Hypothesis) -> Vec<ReportStep> {
+        let state = self.state;
+        let written = state.steps(cause.id);
+        let rows = list_steps(state, cause);
+        // A retracted step takes its own retraction before another step can.
+        let mut own_retractions = Vec::new();
+        for step in &written {
+            let finding = step.finding.filter(|_| step.text.is_empty());
+            own_retractions.push(finding.and_then(|id| self.retractions.take_of(id)));
+        }
+        let time_of = |step: &Step| find_step_time(state, step).map(TimeFormat::to_occurred);
+        let format = TimeFormat::choose(state, written.iter().filter_map(time_of));
+        let mut steps = Vec::new();
+        for ((step, row), retraction) in written.iter().zip(&rows).zip(own_retractions) {
+            let mut described = match retraction {
+                Some(retraction) => strike_out(&retraction),
+                None => self.describe(quote_step(state, step, row), row.claim(), list_doubts(row)),
+            };
+            described.role.clone_from(&row.label);
+            described.time = time_of(step).map(|time| format.format(time)).unwrap_or_default();
+            steps.push(described);
+        }
+        steps
+    }
+
+    /// The evidence that the hypothesis cites itself, unless one of its `findings` cites that too.
+    fn prove_hypothesis(&self, cause: &Hypothesis, findings: &[&Finding]) -> Option<Content> {
+        let shown = findings.iter().take(MAX_FINDINGS);
+        let covered: Vec<EvidenceId> =
+            shown.flat_map(|finding| evidence_behind(self.state, &finding.cites)).collect();
+        let mut claim = claim_of_text(self.state, &cause.text, &cause.cites);
+        claim.evidence.retain(|cited| !covered.contains(&cited.id));
+        self.place(claim).map(Content::Proof)
+    }
+
+    /// The first of the `findings` in order of time, and a count of the others.
+    fn list_findings(&mut self, mut findings: Vec<&Finding>) -> Vec<Content> {
+        let state = self.state;
+        let others = findings.split_off(findings.len().min(MAX_FINDINGS));
+        if findings.is_empty() {
+            return Vec::new();
+        }
+        findings.sort_by_cached_key(|finding| {
+            find_occurrence(state, finding).map_or(finding.recorded.at, |occurred| occurred.at)
+        });
+        let times = findings.iter().filter_map(|finding| find_occurrence(state, finding));
+        let format = TimeFormat::choose(state, times);
+        let steps = findings.into_iter().map(|finding| self.describe_finding(finding, &format));
+        let mut content = vec![Content::Steps(steps.collect())];
+        if !others.is_empty() {
+            let count = count_of(others.len(), "more finding is", "more findings are");
+            content.push(Content::Block(prose(format!("{count} on record."))));
+        }
+        content
+    }
+
+    fn describe_finding(&mut self, finding: &Finding, format: &TimeFormat) -> ReportStep {
+        let state = self.state;
+        let occurred = find_occurrence(state, finding);
+        let at = occurred.map(|occurred| occurred.at);
+        let claim = Claim { at, ..claim_of_finding(state, finding) };
+        let evidence = claim.evidence.iter().map(|cited| cited.id);
+        let text = cite_remaining(state, &to_sentence(&finding.text), evidence);
+        let doubt = self.impact.for_item(finding.id.into()).map(|_| tag_dependency());
+        let time = occurred.map(|occurred| format.format(occurred)).unwrap_or_default();
+        ReportStep { time, ..self.describe(text, Some(claim), Vec::from_iter(doubt)) }
+    }
+
+    /// Nobody chose these entries, so they are introduced as what they are.
+    fn list_related_entries(&self, cause: &Hypothesis) -> Vec<Content> {
+        let rows = list_steps(self.state, cause);
+        let format = TimeFormat::choose(self.state, rows.iter().filter_map(|row| row.occurred));
+        let describe = |row: StepRow| ReportStep {
+            role: String::new(),
+            time: row
+                .occurred
+                .map(|time| format.format(Occurred { open: false, ..time }))
+                .unwrap_or_default(),
+            text: Prose(single_line(&row.text.0) + &cite(row.source)),
+            tags: Vec::new(),
+            proof: row.claim().and_then(|claim| self.place(claim)),
+            retracted: Vec::new(),
+        };
+        let steps: Vec<_> = rows.into_iter().map(describe).collect();
+        if steps.is_empty() {
+            return Vec::new();
+        }
+        let introduction = prose("These timeline entries relate to the hypothesis.");
+        vec![Content::Block(introduction), Content::Steps(steps)]
+    }
+
+    /// A step without a role or time.
+    fn describe(&mut self, text: String, claim: Option<Claim>, tags: Vec<Tag>) -> ReportStep {
+        let retracted = claim.as_ref().map(|claim| {
+            let evidence: Vec<EvidenceId> = claim.evidence.iter().map(|cited| cited.id).collect();
+            self.retractions.take_refuted_by(claim.finding, &evidence)
+        });
+        ReportStep {
+            role: String::new(),
+            time: String::new(),
+            text: Prose(text),
+            tags,
+            proof: claim.and_then(|claim| self.place(claim)),
+            retracted: retracted.unwrap_or_default(),
+        }
+    }
+
+    fn place(&self, claim: Claim) -> Option<PlacedProof> {
+        if claim.evidence.is_empty() {
+            return None;
+        }
+        Some(place_proof(self.state, self.names, Profile::Internal, ProofRequest::Claim(claim)))
+    }
+}
+
+/// A retracted step keeps its place, so that the gap in the explanation shows.
+fn strike_out(retraction: &RetractedClaim) -> ReportStep {
+    ReportStep {
+        role: String::new(),
+        time: String::new(),
+        text: Prose(format!("~~{}~~\n**Why:** {}", retraction.text.0, retraction.reason.0)),
+        tags: vec![Tag::new("Retracted", TagTone::Bad)],
+        proof: None,
+        retracted: Vec::new(),
+    }
+}
+
+fn tag_dependency() -> Tag {
+    Tag::new("Depends on a retracted claim", TagTone::Bad)
+}
+
+fn list_doubts(row: &StepRow) -> Vec<Tag> {
+    let mut tags = Vec::new();
+    if row.is_flagged {
+        tags.push(tag_dependency());
+    }
+    if row.is_inferred {
+        tags.push(Tag::new("Inferred", TagTone::Doubtful));
+    } else if row.evidence.is_empty() && !row.is_flagged {
+        tags.push(Tag::new("No evidence", TagTone::Doubtful));
+    }
+    tags
+}
+
+/// The findings that are tied to the cause, then those that the answers to its survived tests cite.
+fn list_support<'a>(state: &'a State, cause: &Hypothesis) -> Vec<&'a Finding> {
+    let mut findings = supporting_findings(state, cause);
+    for test in &cause.refuters {
+        let is_survived = test.looks.last().is_some_and(|result| {
+            matches!(test_result(state, cause, result), TestResult::Passed | TestResult::Consistent)
+        });
+        let answer = state.questions.get(&test.question).and_then(|asked| asked.answers.last());
+        let Some(answer) = answer.filter(|_| is_survived) else { continue };
+        for (id, _) in citations(&answer.text) {
+            if let AnyId::FindingId(id) = id
+                && state.retraction_of(id).is_none()
+                && findings.iter().all(|other| other.id != id)
+            {
+                findings.extend(state.findings.get(&id).map(AsRef::as_ref));
+            }
+        }
+    }
+    findings
+}
+
+/// The time of the one timeline entry that cites the finding, or the same line of evidence. When a
+/// finding was recorded says nothing about when it happened.
+fn find_occurrence(state: &State, finding: &Finding) -> Option<Occurred> {
+    let mut entries = state.timeline_entries().filter(|entry| {
+        let is_about_finding = entry.cites.iter().any(|cite| {
+            cite.id == AnyId::from(finding.id)
+                || (cite.line.is_some() && finding.cites.contains(cite))
+        });
+        is_about_finding && state.retraction_of(entry.id).is_none()
+    });
+    let first = entries.next()?;
+    if entries.next().is_some() { None } else { Some(Occurred { open: false, ..first.occurred }) }
+}

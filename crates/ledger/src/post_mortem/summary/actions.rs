@@ -1,0 +1,114 @@
+//! The row "Fix", and the rows of the actions that are not known to be one.
+
+use super::{format_minute, section_text};
+use crate::event::{Attribute, Part, Profile};
+use crate::evidence_title::title_evidence;
+use crate::post_mortem::format::{capitalize, cite, single_line};
+use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
+use crate::post_mortem::sections::heading;
+use crate::post_mortem::wording::join_sentences;
+use crate::rules::list_fixes;
+use crate::state::{Action, State};
+use crate::view::action_list::{
+    ActionStatus, OutcomeCaveat, action_status, describe_status, list_doubts, pending_actions,
+};
+use crate::view::context::describe_result;
+use evidence::reading::Headline;
+
+pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
+    let describe = |actions: Vec<&Action>| -> Vec<Statement> {
+        actions.into_iter().map(|action| describe_action(state, action, profile)).collect()
+    };
+    let in_vain =
+        list_done(state, |status| matches!(status, ActionStatus::NoEffect | ActionStatus::Worse));
+    let mut unclear = list_done(state, |status| {
+        !matches!(status, ActionStatus::Improved | ActionStatus::NoEffect | ActionStatus::Worse)
+    });
+    let fixes = if let Some(written) = section_text(state, Part::Actions) {
+        vec![Statement::new(written)]
+    } else {
+        let fixes = list_fixes(state);
+        unclear.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
+        describe(fixes)
+    };
+    let unclear_label = if fixes.is_empty() { "Actions taken" } else { "Also done" };
+    [
+        SummaryRow::new("resolution", heading(Part::Actions), fixes),
+        SummaryRow::new("unclear", unclear_label, describe(unclear)),
+        SummaryRow::new("no-help", "Did not help", describe(in_vain)),
+        SummaryRow::new("pending", "Not done yet", describe(pending_actions(state).collect())),
+    ]
+}
+
+/// Earliest first.
+fn list_done(state: &State, is_wanted: fn(ActionStatus) -> bool) -> Vec<&Action> {
+    let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
+    done.retain(|action| {
+        action.done.is_some()
+            && state.retraction_of(action.id).is_none()
+            && is_wanted(action_status(state, action).0)
+    });
+    done.sort_by_key(|action| action.done.as_ref().map(|done| done.at));
+    done
+}
+
+/// Its outcome, and whether that was measured or only reported.
+pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag {
+    let (status, caveat) = action_status(state, action);
+    let outcome = status.label().to_lowercase();
+    let tone = match status {
+        ActionStatus::Proposed | ActionStatus::Approved | ActionStatus::Declined => {
+            return Tag::new(status.label(), TagTone::Neutral);
+        }
+        ActionStatus::NotMeasured => return Tag::new("Not measured", TagTone::Doubtful),
+        ActionStatus::Inconclusive => {
+            return Tag::new(describe_status(state, action), TagTone::Doubtful);
+        }
+        _ if caveat == Some(OutcomeCaveat::Reported) => {
+            return Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful);
+        }
+        ActionStatus::Improved => TagTone::Good,
+        ActionStatus::Mixed => TagTone::Doubtful,
+        ActionStatus::NoEffect | ActionStatus::Worse => TagTone::Bad,
+    };
+    Tag::new(format!("Measured: {outcome}"), tone)
+}
+
+/// The management version has no timeline, so its rows tell the time and the medians.
+fn describe_action(state: &State, action: &Action, profile: Profile) -> Statement {
+    let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
+    let text = join_sentences([action.text.as_str(), note.unwrap_or_default()].map(single_line));
+    let mut remarks = Vec::new();
+    if profile == Profile::Management {
+        let time = action.done.as_ref().map(|done| format_minute(state, done.at));
+        remarks.extend(time.map(|time| format!("Done at {time}.")));
+        remarks.extend(describe_medians(state, action));
+    }
+    if let (_, Some(caveat @ OutcomeCaveat::MetricChosenAfterwards)) = action_status(state, action)
+    {
+        remarks.push(format!("{}.", capitalize(caveat.label())));
+    }
+    remarks.extend(list_doubts(state, action).iter().map(|doubt| capitalize(doubt) + "."));
+    Statement {
+        tag: Some(tag_action(state, action)),
+        remark: join_sentences(remarks),
+        ..Statement::new(text + &cite([action.id]))
+    }
+}
+
+/// The metric of an action and its medians. `None` if it has several series.
+fn describe_medians(state: &State, action: &Action) -> Option<String> {
+    let (_, before, after) = action.measured.as_ref()?;
+    if before.series.len() > 1 || before.median.is_empty() || after.median.is_empty() {
+        return None;
+    }
+    let record = state.evidence.get(&after.evidence)?;
+    let unit = describe_result(state, record).headline.unit;
+    let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
+    Some(format!(
+        "{}: a median of {} before, and {} after.",
+        title_evidence(state, record),
+        format(&before.median),
+        format(&after.median)
+    ))
+}

@@ -1,0 +1,199 @@
+//! The rows "Trigger", "Root cause" and "Contributing".
+
+use super::section_text;
+use crate::event::{Attribute, Part, Profile};
+use crate::post_mortem::account::quote_step;
+use crate::post_mortem::format::{cite, single_line};
+use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
+use crate::post_mortem::sections::heading;
+use crate::post_mortem::timeline;
+use crate::post_mortem::wording::{Wording, count_of, join_sentences};
+use crate::rules::{
+    HypothesisState, contributing_factors, count_tests, explanations, is_candidate, root_causes,
+    state_of,
+};
+use crate::state::{Hypothesis, State};
+use crate::steps::StepRole;
+use crate::view::steps::list_steps;
+use crate::view::titles::{self, is_copy_of_finding};
+
+const UNKNOWN_CAUSE: &str = "The root cause has not been identified.";
+
+pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 3] {
+    let causes = describe_causes(state, profile);
+    let mut stated = Wording::default();
+    for cause in &causes {
+        stated.add(&cause.text.0);
+    }
+    let mut keep_new = |mut statements: Vec<Statement>| {
+        statements.retain(|statement| {
+            let is_new = !stated.includes(&statement.text.0);
+            stated.add(&statement.text.0);
+            is_new
+        });
+        statements
+    };
+    let triggers = keep_new(describe_triggers(state));
+    let factors = keep_new(describe_factors(state));
+    [
+        SummaryRow::new("trigger", "Trigger", triggers),
+        SummaryRow::new("root-cause", heading(Part::Hypotheses), causes),
+        SummaryRow::new("contributing", "Contributing", factors),
+    ]
+}
+
+/// What a hypothesis claims, whole and on one line. One that began as a finding is worded by its
+/// title or its cause step.
+pub(in crate::post_mortem) fn state_hypothesis(state: &State, hypothesis: &Hypothesis) -> String {
+    if is_copy_of_finding(state, hypothesis) {
+        single_line(&titles::Statement::of(state, hypothesis).cause)
+    } else {
+        single_line(&hypothesis.text)
+    }
+}
+
+/// Whether it may still be a cause, without being the report's explanation.
+pub(in crate::post_mortem) fn is_still_open(state: &State, hypothesis: &Hypothesis) -> bool {
+    is_candidate(state, hypothesis)
+        && explanations(state).iter().all(|cause| cause.id != hypothesis.id)
+}
+
+/// The written steps of the explanations that have this role and rest on nothing retracted.
+pub(super) fn quote_steps(state: &State, role: StepRole) -> Vec<Statement> {
+    let mut statements: Vec<Statement> = Vec::new();
+    for cause in explanations(state) {
+        for (step, row) in state.steps(cause.id).iter().zip(list_steps(state, cause)) {
+            if step.role != role || row.is_flagged {
+                continue;
+            }
+            let mut statement = Statement::new(quote_step(state, step, &row));
+            if step.is_inferred {
+                statement.tag = Some(Tag::new("Inferred", TagTone::Doubtful));
+            }
+            if !statements.contains(&statement) {
+                statements.push(statement);
+            }
+        }
+    }
+    statements
+}
+
+fn tag_unconfirmed() -> Tag {
+    Tag::new("Not confirmed", TagTone::Doubtful)
+}
+
+/// A trigger or factor is no surer than the explanation that it belongs to.
+fn mark_if_unconfirmed(state: &State, statements: &mut [Statement]) {
+    if root_causes(state).is_empty() {
+        for statement in statements {
+            statement.tag.get_or_insert_with(tag_unconfirmed);
+        }
+    }
+}
+
+fn describe_triggers(state: &State) -> Vec<Statement> {
+    let mut statements = quote_steps(state, StepRole::Trigger);
+    // One change cannot stand for several steps.
+    if let Some(change) = timeline::describe_trigger(state)
+        && statements.len() <= 1
+    {
+        let tag = statements.pop().and_then(|step| step.tag);
+        statements.push(Statement { tag, ..Statement::new(change) });
+    }
+    mark_if_unconfirmed(state, &mut statements);
+    for hypothesis in state.hypotheses.values() {
+        if let Some((_, why)) = &hypothesis.demoted
+            && state_of(state, hypothesis) == HypothesisState::Demoted
+        {
+            let tag = Some(Tag::new("A trigger, but not the cause", TagTone::Neutral));
+            statements.push(Statement { tag, ..explain(state, hypothesis, why) });
+        }
+    }
+    statements
+}
+
+fn describe_factors(state: &State) -> Vec<Statement> {
+    let describe = |factor: &Hypothesis| {
+        let how = state.attribute(Some(factor.id.into()), Attribute::ContributingFactor);
+        explain(state, factor, how.unwrap_or_default())
+    };
+    let mut steps = quote_steps(state, StepRole::ContributingFactor);
+    mark_if_unconfirmed(state, &mut steps);
+    contributing_factors(state).into_iter().map(describe).chain(steps).collect()
+}
+
+/// A hypothesis, followed by the reason that somebody gave for its role.
+fn explain(state: &State, hypothesis: &Hypothesis, reason: &str) -> Statement {
+    let mut texts = vec![state_hypothesis(state, hypothesis)];
+    if !Wording::of(&hypothesis.text).includes(reason) {
+        texts.push(single_line(reason));
+    }
+    Statement::new(join_sentences(texts) + &cite([hypothesis.id]))
+}
+
+fn describe_causes(state: &State, profile: Profile) -> Vec<Statement> {
+    let causes = explanations(state);
+    let mut statements: Vec<Statement> =
+        causes.iter().map(|cause| describe_cause(state, cause, profile)).collect();
+    if let Some(written) = section_text(state, Part::Hypotheses) {
+        // The counts are those of a hypothesis, which a written text need not be about unless
+        // it is the one that was marked.
+        let statement = match (statements.pop(), root_causes(state).len()) {
+            (Some(marked), 1) => Statement { text: written.into(), ..marked },
+            _ => Statement::new(written),
+        };
+        statements = vec![statement];
+    } else if statements.is_empty() {
+        statements.push(Statement::new(UNKNOWN_CAUSE));
+    }
+    if let Some(last) = statements.last_mut() {
+        let remarks = [last.remark.clone(), count_alternatives(state, !causes.is_empty())];
+        last.remark = join_sentences(remarks);
+    }
+    statements
+}
+
+fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statement {
+    let mut remarks = Vec::new();
+    let is_marked = cause.cause.is_some();
+    if !is_marked {
+        remarks.push("The leading hypothesis.".to_owned());
+    }
+    let steps = state.steps(cause.id).len();
+    if steps > 1 && profile == Profile::Internal {
+        remarks.push(format!("Explained in {steps} steps."));
+    }
+    let tests = count_tests(state, cause);
+    remarks.push(match tests.passed {
+        0 => "It has not passed a test that could have proved it wrong.".to_owned(),
+        passed if passed == tests.total => format!("Passed {}.", count_of(passed, "test", "tests")),
+        passed => format!("Passed {passed} of {} tests.", tests.total),
+    });
+    let tag = if state_of(state, cause) == HypothesisState::Contradicted {
+        Some(Tag::new("Contradicted", TagTone::Bad))
+    } else if is_marked {
+        None
+    } else {
+        Some(tag_unconfirmed())
+    };
+    let text = state_hypothesis(state, cause) + &cite([cause.id]);
+    Statement { tag, remark: join_sentences(remarks), ..Statement::new(text) }
+}
+
+/// For example, `3 other causes were ruled out; 1 is still open.`
+fn count_alternatives(state: &State, has_explanation: bool) -> String {
+    let hypotheses = || state.hypotheses.values();
+    let is_refuted = |other: &Hypothesis| state_of(state, other) == HypothesisState::Refuted;
+    let ruled_out = hypotheses().filter(|other| is_refuted(other)).count();
+    let open = hypotheses().filter(|other| is_still_open(state, other)).count();
+    let kind = if has_explanation { "other" } else { "possible" };
+    let count_causes = |count| count_of(count, &format!("{kind} cause"), &format!("{kind} causes"));
+    let was = if ruled_out == 1 { "was" } else { "were" };
+    let is = if open == 1 { "is" } else { "are" };
+    match (ruled_out, open) {
+        (0, 0) => String::new(),
+        (_, 0) => format!("{} {was} ruled out.", count_causes(ruled_out)),
+        (0, _) => format!("{} {is} still open.", count_causes(open)),
+        _ => format!("{} {was} ruled out; {open} {is} still open.", count_causes(ruled_out)),
+    }
+}

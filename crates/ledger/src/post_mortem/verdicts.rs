@@ -1,0 +1,169 @@
+//! The tests of the root cause, and the causes that were ruled out or remain open. Each is a row
+//! with its reason as it was typed, and citations of all its evidence.
+
+use super::format::{cite, single_line};
+use super::report::{Content, Tag, TagTone, VerdictRow};
+use super::summary::{is_still_open, state_hypothesis};
+use super::wording::{Wording, cite_remaining, join_sentences, to_sentence};
+use crate::id::EvidenceId;
+use crate::rules::{
+    CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
+    ruling_findings, state_of, test_result,
+};
+use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
+use crate::text::Prose;
+use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+
+/// What somebody observed.
+#[derive(Default)]
+struct Observation {
+    /// One line of Markdown. May be empty.
+    text: String,
+    evidence: Vec<EvidenceId>,
+}
+
+impl Observation {
+    fn of_finding(state: &State, finding: &Finding) -> Self {
+        Self { text: to_sentence(&finding.text), evidence: evidence_behind(state, &finding.cites) }
+    }
+
+    /// The answer that came with a result. A finding that was retracted since says nothing.
+    fn of_result(state: &State, test: &Refuter, result: &RefuterTest) -> Self {
+        let question = state.questions.get(&test.question);
+        let mut answers = question.into_iter().flat_map(|question| &question.answers);
+        let mut observation = Self::default();
+        if let Some(answer) = answers.rfind(|answer| answer.stamp.seq < result.stamp.seq) {
+            match answer.finding.and_then(|id| state.findings.get(&id)) {
+                Some(finding) if state.retraction_of(finding.id).is_some() => {}
+                Some(finding) => observation = Self::of_finding(state, finding),
+                None => observation.text = single_line(&answer.text),
+            }
+        }
+        observation.evidence.extend(&result.evidence);
+        observation
+    }
+
+    fn to_markdown(&self, state: &State) -> String {
+        cite_remaining(state, &self.text, self.evidence.iter().copied())
+    }
+}
+
+fn to_table(columns: [&str; 2], rows: Vec<VerdictRow>) -> Option<Content> {
+    if rows.is_empty() {
+        return None;
+    }
+    Some(Content::Verdicts { columns: columns.map(str::to_owned), rows })
+}
+
+/// An answer that the steps have `stated` is only cited.
+pub(super) fn list_tests(state: &State, cause: &Hypothesis, stated: &Wording) -> Option<Content> {
+    let rows = cause.refuters.iter().filter_map(|test| describe_test(state, cause, test, stated));
+    to_table(["It would be wrong if", "Result"], rows.collect())
+}
+
+fn describe_test(
+    state: &State,
+    cause: &Hypothesis,
+    test: &Refuter,
+    stated: &Wording,
+) -> Option<VerdictRow> {
+    let question = state.questions.get(&test.question)?;
+    let mut subject = single_line(&question.text);
+    if subject.ends_with('?') {
+        subject.insert_str(0, "The answer is yes: ");
+    }
+    let subject = Prose(subject);
+    let Some(result) = choose_result(state, cause, test) else {
+        let why = question.closed.as_ref().map(|(.., why)| single_line(why));
+        let tag = Some(Tag::new("Not tested", TagTone::Doubtful));
+        return Some(VerdictRow { subject, tag, reason: Prose(why.unwrap_or_default()) });
+    };
+    let mut observation = Observation::of_result(state, test, result);
+    if stated.includes(&observation.text) {
+        observation.text.clear();
+    }
+    let outcome = test_result(state, cause, result);
+    if let (TestResult::Disputed, Some(dispute)) = (outcome, state.dispute(test.question)) {
+        let why = format!("**Disputed because:** {}", single_line(&dispute.text));
+        observation.text = join_sentences([observation.text, why]);
+    }
+    let tag = match outcome {
+        TestResult::Passed => Tag::new("Passed", TagTone::Good),
+        TestResult::Consistent => Tag::new(outcome.label(), TagTone::Neutral),
+        _ => Tag::new(outcome.label(), TagTone::Doubtful),
+    };
+    Some(VerdictRow { subject, tag: Some(tag), reason: Prose(observation.to_markdown(state)) })
+}
+
+/// A repeated test counts with its best result, as in the count on page one, or else its latest.
+fn choose_result<'a>(
+    state: &State,
+    cause: &Hypothesis,
+    test: &'a Refuter,
+) -> Option<&'a RefuterTest> {
+    let find =
+        |wanted| test.looks.iter().rfind(|result| test_result(state, cause, result) == wanted);
+    find(TestResult::Passed).or_else(|| find(TestResult::Consistent)).or(test.looks.last())
+}
+
+pub(super) fn list_ruled_out(state: &State) -> Option<Content> {
+    let hypotheses = state.hypotheses.values();
+    let refuted = hypotheses.filter(|other| state_of(state, other) == HypothesisState::Refuted);
+    let rows = refuted.map(|hypothesis| VerdictRow {
+        subject: Prose(state_hypothesis(state, hypothesis)),
+        tag: None,
+        reason: Prose(explain_why_not(state, hypothesis)),
+    });
+    to_table(["Suspected cause", "Why not"], rows.collect())
+}
+
+/// Every finding and failed test that rules the hypothesis out.
+fn explain_why_not(state: &State, hypothesis: &Hypothesis) -> String {
+    let findings = ruling_findings(state, hypothesis.id).into_iter();
+    let mut observations: Vec<Observation> =
+        findings.map(|finding| Observation::of_finding(state, finding)).collect();
+    for test in &hypothesis.refuters {
+        let mut results = test.looks.iter();
+        let failure =
+            results.rfind(|result| test_result(state, hypothesis, result) == TestResult::Failed);
+        let (Some(failure), Some(question)) = (failure, state.questions.get(&test.question)) else {
+            continue;
+        };
+        let mut observation = Observation::of_result(state, test, failure);
+        if observation.text.is_empty() {
+            let answer = if question.text.ends_with('?') { " Yes." } else { "" };
+            observation.text = single_line(&question.text) + answer;
+        }
+        observations.push(observation);
+    }
+    let mut all = Observation::default();
+    for observation in observations {
+        if !Wording::of(&all.text).includes(&observation.text) {
+            all.text = join_sentences([all.text, observation.text]);
+        }
+        all.evidence.extend(observation.evidence);
+    }
+    all.to_markdown(state)
+}
+
+/// The hypotheses that were neither accepted nor ruled out. Hunches matter only while nothing
+/// explains the incident.
+pub(super) fn list_undecided(state: &State) -> Option<Content> {
+    let has_explanation = !explanations(state).is_empty();
+    let rows = hypothesis_summaries(state).into_iter().filter_map(|summary| {
+        let hypothesis = state.hypotheses.get(&summary.id)?;
+        let label = match (summary.status, causal_role(state, summary.id)) {
+            (_, Some(role @ CausalRole::SupersededBy(_))) => role.label(),
+            (HypothesisStatus::Hunch, _) if !has_explanation => "Not investigated",
+            _ if !is_still_open(state, hypothesis) => return None,
+            (HypothesisStatus::Active, _) => "Fits the evidence",
+            (status, _) => status.label(),
+        };
+        Some(VerdictRow {
+            subject: Prose(state_hypothesis(state, hypothesis) + &cite([hypothesis.id])),
+            tag: Some(Tag::new(label, TagTone::Neutral)),
+            reason: Prose(String::new()),
+        })
+    });
+    to_table(["Hypothesis", "Status"], rows.collect())
+}

@@ -1,0 +1,313 @@
+//! The report's first page, steps, tests and ruled-out causes, on tidy and untidy records.
+
+use crate::fixture::{Fixture, START, names, person, record};
+use crate::steps::investigated;
+use evidence::reading::Outcome;
+use ledger::command::{ActionCommand, Command, DocumentCommand, NewRefuter};
+use ledger::event::{Attribute, Observed, Part, Profile};
+use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
+use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
+use ledger::post_mortem::{Appendix, NumberPoints, build_report};
+use ledger::proof::ProofRequest;
+use ledger::steps::{Step, StepRole};
+use ledger::view::drafts::draft_resolution;
+
+const H1: HypothesisId = HypothesisId(1);
+const F1: FindingId = FindingId(1);
+
+fn build(fixture: &Fixture, profile: Profile, appendices: &[Appendix]) -> Report {
+    build_report(&fixture.state, &names(), profile, appendices, &NumberPoints::default())
+        .expect("the incident is open")
+}
+
+fn build_internal(fixture: &Fixture) -> Report {
+    build(fixture, Profile::Internal, &[Appendix::Evidence])
+}
+
+fn coordinate(fixture: &mut Fixture, command: Command) {
+    fixture.execute(&person("carla"), command);
+}
+
+fn mark_root_cause(fixture: &mut Fixture) {
+    let text = "It is H-1.".into();
+    coordinate(fixture, Command::ProposeCause { hypothesis: H1, rival: HypothesisId(2), text });
+}
+
+fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
+    let (by, how) = Default::default();
+    let done = ActionCommand::Done { action: None, text: text.into(), by, at: START, how };
+    coordinate(fixture, Command::Action(done));
+    let id: ActionId = *fixture.state.actions.keys().last().expect("an action");
+    coordinate(fixture, Command::set_attribute(Some(id.into()), Attribute::Outcome, outcome));
+}
+
+fn retract(fixture: &mut Fixture, claim: FindingId, killed_by: EvidenceId) {
+    let retract = Command::RetractClaim {
+        claim: claim.into(),
+        killed_by: vec![killed_by],
+        why: "It was another host.".into(),
+        believed: String::new(),
+    };
+    fixture.execute(&person("max"), retract);
+}
+
+fn list_content<'a>(report: &'a Report, anchor: &'a str) -> impl Iterator<Item = &'a Content> {
+    let sections = report.sections.iter().filter(move |section| section.anchor == anchor);
+    sections.flat_map(|section| &section.content)
+}
+
+/// Each statement of page one, as `Label: text [tag]`.
+fn list_rows(report: &Report) -> Vec<String> {
+    let mut lines = Vec::new();
+    for content in list_content(report, "summary") {
+        let Content::Summary(rows) = content else { continue };
+        for row in rows {
+            for statement in &row.statements {
+                let tag = statement.tag.as_ref().map(|tag| format!(" [{}]", tag.text));
+                lines.push(format!(
+                    "{}: {}{}",
+                    row.label,
+                    statement.text.0,
+                    tag.unwrap_or_default()
+                ));
+            }
+        }
+    }
+    lines
+}
+
+fn list_steps(report: &Report) -> Vec<&ReportStep> {
+    let lists = list_content(report, "proof").filter_map(|content| match content {
+        Content::Steps(steps) => Some(steps),
+        _ => None,
+    });
+    lists.flatten().collect()
+}
+
+fn list_verdicts<'a>(report: &'a Report, anchor: &'a str) -> &'a [VerdictRow] {
+    match list_content(report, anchor).next() {
+        Some(Content::Verdicts { rows, .. }) => rows,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn count_mentions(report: &Report, words: &str) -> usize {
+    report.texts().map(|text| text.0.matches(words).count()).sum()
+}
+
+#[test]
+fn page_one_has_a_row_for_what_is_known_and_says_when_the_cause_is_not() {
+    assert_eq!(
+        list_rows(&build_internal(&Fixture::open())),
+        ["Root cause: The root cause has not been identified."]
+    );
+
+    let mut fixture = investigated();
+    let cause = "Root cause: Release 4.2 of the indexer fills the disk.";
+    assert_eq!(list_rows(&build_internal(&fixture)), [format!("{cause} [Not confirmed]")]);
+
+    let steps = [
+        Step::new(StepRole::Trigger, None, None, "The release went out."),
+        Step::new(StepRole::ContributingFactor, None, None, "Nothing alerts on the disk."),
+        Step::new(StepRole::Impact, None, None, "Uploads failed."),
+    ];
+    coordinate(&mut fixture, Command::write_steps(H1, &steps));
+    mark_root_cause(&mut fixture);
+    record_action(&mut fixture, "Roll back.", "improved");
+    assert_eq!(
+        list_rows(&build_internal(&fixture)),
+        [
+            "Impact: Uploads failed.",
+            "Trigger: The release went out.",
+            cause,
+            "Contributing: Nothing alerts on the disk.",
+            "Fix: Roll back. [Reported, not measured: improved]",
+        ]
+    );
+}
+
+#[test]
+fn what_people_wrote_replaces_a_row_and_the_hypothesis_is_still_stated_once() {
+    let mut fixture = investigated();
+    mark_root_cause(&mut fixture);
+    record_action(&mut fixture, "Roll back.", "improved");
+    record_action(&mut fixture, "Restart.", "no_effect");
+    for (attribute, text) in
+        [(Attribute::RootCause, "Old segments piled up."), (Attribute::Resolution, "We went back.")]
+    {
+        coordinate(&mut fixture, Command::set_attribute(None, attribute, text));
+    }
+    let report = build_internal(&fixture);
+    assert_eq!(
+        list_rows(&report),
+        [
+            "Root cause: Old segments piled up.",
+            "Fix: We went back.",
+            "Did not help: Restart. [Reported, not measured: no effect]",
+        ]
+    );
+    assert_eq!(count_mentions(&report, "indexer fills the disk"), 1);
+}
+
+#[test]
+fn an_unmeasured_action_says_so_and_a_proposed_one_is_never_the_fix() {
+    let mut fixture = Fixture::open();
+    let propose =
+        ActionCommand::Propose { text: "Add disks.".into(), how: String::new(), effect: None };
+    fixture.execute(&person("max"), Command::Action(propose));
+    record_action(&mut fixture, "Roll back.", "");
+    let pending = "Not done yet: Add disks. [Awaiting approval]";
+    let rows = list_rows(&build_internal(&fixture));
+    assert_eq!(rows[1..], ["Actions taken: Roll back. [Not measured]", pending]);
+    fixture.advance_secs(60);
+    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
+    let rows = list_rows(&build_internal(&fixture));
+    assert_eq!(rows[1..], ["Fix: Roll back. [Not measured]", pending]);
+}
+
+#[test]
+fn no_list_on_page_one_is_cut() {
+    let mut fixture = Fixture::open();
+    for number in 1..=6 {
+        record_action(&mut fixture, &format!("Restart host {number}."), "no_effect");
+    }
+    let rows = list_rows(&build(&fixture, Profile::Management, &[]));
+    assert_eq!(rows.iter().filter(|row| row.starts_with("Did not help")).count(), 6);
+}
+
+#[test]
+fn a_status_is_shown_only_while_it_is_current() {
+    let mut fixture = Fixture::open();
+    coordinate(&mut fixture, Command::WriteStand { text: "Uploads are failing.".into() });
+    assert_eq!(list_rows(&build_internal(&fixture))[1], "Status: Uploads are failing.");
+    fixture.advance_secs(60);
+    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
+    let report = build_internal(&fixture);
+    assert_eq!(count_mentions(&report, "Uploads are failing"), 0);
+    assert_eq!(count_mentions(&report, "It is over"), 1);
+}
+
+#[test]
+fn a_summary_that_only_repeats_the_rows_is_left_out_but_an_edited_one_is_whole() {
+    let mut fixture = investigated();
+    mark_root_cause(&mut fixture);
+    let summary = draft_resolution(&fixture.state).expect("a draft");
+    coordinate(&mut fixture, Command::Resolve { summary: summary.clone(), at: None });
+    assert_eq!(count_mentions(&build_internal(&fixture), "indexer fills the disk"), 1);
+    let text = format!("{summary} No data was lost.");
+    coordinate(
+        &mut fixture,
+        Command::Document(DocumentCommand::Write { part: Part::Summary, text }),
+    );
+    assert_eq!(count_mentions(&build_internal(&fixture), "No data was lost."), 1);
+}
+
+#[test]
+fn a_step_has_its_whole_finding_its_second_and_one_claim() {
+    let mut fixture = investigated();
+    let text = format!("The disk is full. {}It never shrinks.", "Segments pile up. ".repeat(30));
+    let evidence: Vec<EvidenceId> =
+        (0..5).map(|_| fixture.run_query(Outcome::Value, "1")).collect();
+    fixture.execute(&person("max"), record(&text, evidence.clone()));
+    let at = evidence::time::Micros(START.0 - 48_750_000);
+    let step = Step::new(StepRole::Cause, Some(at), Some(FindingId(2)), "");
+    coordinate(&mut fixture, Command::write_steps(H1, &[step]));
+    let report = build_internal(&fixture);
+    let [step] = list_steps(&report)[..] else { panic!("{report:?}") };
+    assert!(step.text.0.starts_with(&text), "{}", step.text.0);
+    assert_eq!(step.time, "12:59:11");
+    let Some(ProofRequest::Claim(claim)) = step.proof.as_ref().map(|proof| &proof.request) else {
+        panic!("{step:?}")
+    };
+    assert_eq!(claim.evidence.iter().map(|cited| cited.id).collect::<Vec<_>>(), evidence);
+}
+
+#[test]
+fn without_steps_only_linked_findings_give_the_account_and_have_no_role() {
+    let mut fixture = investigated();
+    fixture.record_finding("The wiki is slow.");
+    coordinate(&mut fixture, Command::set_attribute(Some(H1.into()), Attribute::SupportedBy, F1));
+    let report = build_internal(&fixture);
+    let [step] = list_steps(&report)[..] else { panic!("{report:?}") };
+    assert!(step.text.0.starts_with("The disk is full") && step.role.is_empty(), "{step:?}");
+    assert_eq!(count_mentions(&report, "The wiki is slow"), 0);
+}
+
+#[test]
+fn without_a_cause_some_findings_are_shown_and_the_default_export_has_each_once() {
+    let mut fixture = Fixture::open();
+    let texts: Vec<String> = (1..=8).map(|number| format!("Host {number} is slow.")).collect();
+    for text in &texts {
+        fixture.record_finding(text);
+    }
+    let report = build(&fixture, Profile::Internal, &Appendix::defaults());
+    assert_eq!(list_steps(&report).len(), 5);
+    assert_eq!(count_mentions(&report, "3 more findings are on record."), 1);
+    for text in &texts {
+        assert_eq!(count_mentions(&report, text.trim_end_matches('.')), 1, "{text}");
+    }
+}
+
+#[test]
+fn a_retracted_claim_stands_under_the_step_that_refuted_it_or_else_under_ruled_out() {
+    let mut fixture = investigated();
+    coordinate(
+        &mut fixture,
+        Command::write_steps(H1, &[Step::new(StepRole::Cause, None, Some(F1), "")]),
+    );
+    let refuted_by_step = fixture.record_finding("The disk is empty.");
+    retract(&mut fixture, refuted_by_step, EvidenceId(1));
+    let unrelated = fixture.record_finding("The mailer is down.");
+    retract(&mut fixture, unrelated, EvidenceId(2));
+    let report = build_internal(&fixture);
+    let under_step = &list_steps(&report)[0].retracted;
+    assert!(matches!(&under_step[..], [claim] if claim.text.0 == "The disk is empty."));
+    let last = list_content(&report, "ruled-out").last();
+    assert!(
+        matches!(last, Some(Content::Retracted(claim)) if claim.text.0 == "The mailer is down.")
+    );
+}
+
+#[test]
+fn why_not_cites_all_its_evidence() {
+    let mut fixture = investigated();
+    let test = NewRefuter::Ask {
+        observation: "The cache is warm.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    };
+    let text = "The cache is cold.".into();
+    coordinate(
+        &mut fixture,
+        Command::ProposeHypothesis { hunch: None, text, refuters: vec![test] },
+    );
+    let evidence: Vec<EvidenceId> =
+        (0..3).map(|_| fixture.run_query(Outcome::Value, "1")).collect();
+    let answer = Command::LookFor {
+        question: QuestionId(3),
+        observed: Observed::Yes,
+        evidence: evidence.clone(),
+        text: "Every lookup hits.".into(),
+    };
+    fixture.execute(&person("max"), answer);
+    let report = build_internal(&fixture);
+    let reason = &list_verdicts(&report, "ruled-out")[1].reason.0;
+    let cited: Vec<AnyId> = ledger::text::citations(reason).into_iter().map(|(id, _)| id).collect();
+    assert!(reason.starts_with("Every lookup hits."), "{reason}");
+    assert_eq!(cited, evidence.into_iter().map(AnyId::from).collect::<Vec<_>>());
+}
+
+#[test]
+fn management_gets_page_one_and_the_ruled_out_causes() {
+    let mut fixture = investigated();
+    coordinate(
+        &mut fixture,
+        Command::write_steps(H1, &[Step::new(StepRole::Cause, None, Some(F1), "")]),
+    );
+    let report = build(&fixture, Profile::Management, &Appendix::ALL);
+    let anchors: Vec<&str> =
+        report.sections.iter().map(|section| section.anchor.as_str()).collect();
+    assert_eq!(anchors, ["summary", "ruled-out"]);
+    assert_eq!(list_verdicts(&report, "ruled-out")[0].reason.0, "We looked.");
+}
