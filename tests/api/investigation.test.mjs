@@ -85,8 +85,8 @@ test("an alert leads to a tested cause, and the post-mortem shows what was retra
   const postMortem = await exportPostMortem();
   assert.match(findSection(postMortem, "Root cause"), /A broker was stopped/);
   assert.doesNotMatch(findSection(postMortem, "Root cause"), /Not confirmed/);
-  assert.match(findSection(postMortem, "Causes that were ruled out"), /The network is slow.*broker-2 does not answer/);
-  const retracted = findSection(postMortem, "Retracted claims");
-  assert.ok(retracted.includes("Every broker is running.") && retracted.includes(reason), retracted);
+  assert.match(findSection(postMortem, "Ruled out"), /The network is slow.*broker-2 does not answer/);
+  const [retracted] = /\*\*Retracted:\*\* ~~.*\n.*/.exec(postMortem) ?? assert.fail(postMortem);
+  assert.ok(retracted.includes("~~Every broker is running.~~") && retracted.includes(reason), retracted);
   assert.ok(!postMortem.replace(retracted, "").includes("Every broker is running."), "the retracted claim appears nowhere else");
 });

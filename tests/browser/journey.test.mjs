@@ -129,7 +129,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
   const [file] = await Promise.all([page.waitForEvent("download"), page.keyboard.press("Enter")]);
   const text = await readFile(await file.path(), "utf8");
   await context.close();
-  for (const told of ["Requests stall on one broker", "Every target answers throughout", "The network drops packets", "slow disks hold the lock."]) {
+  for (const told of ["Requests stall on one broker", "The disks are slow", "A stall with idle disks", "The network drops packets"]) {
     assert.ok(text.includes(told), `the file tells: ${told}`);
   }
   assert.deepEqual(complaints, []);

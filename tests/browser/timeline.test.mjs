@@ -275,8 +275,8 @@ test("forty pasted lines across midnight are added together, or not at all", asy
   await entry(page, "Cluster upgraded").waitFor();
 });
 
-test("the internal post-mortem contains the timeline chart", async () => {
-  assert.match(await get("/i/lock-convoy/post-mortem.html"), /<svg[^>]* class="tl"/);
+test("the post-mortem's timeline appendix contains the chart", async () => {
+  assert.match(await get("/i/lock-convoy/post-mortem.html?appendices=timeline"), /<svg[^>]* class="tl"/);
 });
 
 test("signing out clears the time zone", async () => {

@@ -11,7 +11,7 @@ import { sample, startRoom } from "../../browser/stub.mjs";
 import { launchBrowser } from "../../browser/support.mjs";
 import { dialog, failWithPage, replaceQuery } from "../../browser/ui.mjs";
 
-const [MAX_ACTIONS, MAX_PAGES] = [50, 4];
+const [MAX_ACTIONS, MAX_PAGES] = [50, 3];
 const [METRICS, LOGS, CODE] = ["prometheus-main", "tickets-logs", "tickets-code"];
 const [, truth] = JSON.parse(await sample("tickets/truth.json")).incidents;
 const alert = truth.alerts.find(({ name }) => name === "Ingress5xxRatioHigh");
@@ -131,7 +131,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
 
   const file = await page.context().newPage();
   await file.setContent(html);
-  await file.locator("#appendix, #appendix ~ *, footer").evaluateAll((appendix) => appendix.forEach((part) => part.remove()));
+  await file.locator(".appendix, .appendix ~ *, footer").evaluateAll((appendix) => appendix.forEach((part) => part.remove()));
   const folder = process.env.INQUEST_TEST_OUTPUT;
   const pdf = await file.pdf({ preferCSSPageSize: true, path: folder && `${folder}/tickets.pdf` });
   const pages = pdf.toString("latin1").match(/\/Type \/Page\b/g).length;
@@ -140,18 +140,20 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
 
   const read = (selector) => file.locator(selector).innerText();
   const body = await read("main");
-  for (const text of [CAUSE, ...Object.values(STEPS), "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
-  assert.doesNotMatch(body, /Not confirmed|No evidence yet/);
+  for (const text of [CAUSE, STEPS.cause, STEPS.effect, "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
+  for (const text of Object.values(STEPS)) assert.ok((await read("#proof")).includes(text), text);
+  assert.ok((await read("#trigger")).includes(STEPS.trigger));
+  assert.doesNotMatch(body, /Not confirmed|No evidence/);
   assert.match(await read("#root-cause"), /has not passed a test/);
-  assert.equal(await file.locator("#root-cause tbody tr").count(), 4);
-  for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}.*${reason}`));
-  assert.match(await read("#key-times"), new RegExp(`Detected\\s+26 Dec ${alert.time.slice(11, 19)}\\s`));
+  assert.equal(await file.locator("#proof .report-steps > li").count(), 4);
+  for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}[^]*${reason}`));
+  assert.match(await read("#timeline"), new RegExp(`${alert.time.slice(11, 19)}\\s.*${alert.name}`));
 
   assert.match(await read("#proof"), /stop reading voucher codes in clear text.*\nservices\/pricing\/main\.js\n/);
   assert.match(await read("#proof ins:last-of-type"), /^25: \+ {2}return rows\.find/);
   assert.match(await read("#proof"), /× .*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
-  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Improved.*a median of [\d.]+% before/);
+  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: improved/);
 });
 
 test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {
