@@ -33,6 +33,8 @@ mod members;
 mod overview;
 mod permits;
 mod predictions;
+mod rendering;
+mod report;
 mod retractions;
 mod revisions;
 mod roles;
