@@ -5,13 +5,11 @@
 #[cfg(feature = "readers")]
 mod esql;
 mod promql;
-#[cfg(feature = "readers")]
 mod search;
 
 #[cfg(feature = "readers")]
 pub use esql::esql;
 pub use promql::promql;
-#[cfg(feature = "readers")]
 pub use search::{kql, lucene, unquote};
 
 use std::ops::Range;
