@@ -10,6 +10,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maps each active claim to its unacknowledged retracted dependencies.
+#[derive(Default)]
 pub(crate) struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
 
 impl RetractionImpact {

@@ -1,11 +1,11 @@
 //! Replaces internal names in documents that leave the team.
 
-use super::{Block, Document};
+use super::report::Report;
 use crate::state::State;
 use crate::text::{Prose, escape_markdown};
 
 /// Applies the incident's aliases to all text, including code and URLs.
-pub(super) fn apply(document: &mut Document, state: &State) {
+pub(super) fn apply(report: &mut Report, state: &State) {
     // In Markdown, a name can also appear with its punctuation escaped.
     let escaped: Vec<_> =
         state.aliases.iter().map(|(name, alias)| (escape_markdown(name), alias)).collect();
@@ -16,17 +16,8 @@ pub(super) fn apply(document: &mut Document, state: &State) {
     // Longest first, because one name may contain another.
     aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
     let replace = |text: &mut String| *text = replace_names(text, &aliases);
-    replace(&mut document.title);
-    document.facts.iter_mut().flat_map(|(name, value)| [name, value]).for_each(replace);
-    for section in &mut document.sections {
-        replace(&mut section.heading);
-        section.texts_mut().for_each(|Prose(text)| replace(text));
-        for block in &mut section.blocks {
-            if let Block::Heading(text) = block {
-                replace(text);
-            }
-        }
-    }
+    report.plain_texts_mut().into_iter().for_each(replace);
+    report.texts_mut().for_each(|Prose(text)| replace(text));
 }
 
 /// Replaces whole names from left to right, without rescanning replacements.

@@ -1,104 +1,58 @@
 //! Lists evidence with what is needed to reproduce it.
 
+use super::Block;
 use super::format::format_time;
-use super::proof::Figures;
-use super::sections::{prose, table};
-use super::{Block, Section, ids_in, images_in};
+use super::references::build_reference;
+use super::report::{Reference, Report};
+use super::sections::table;
+use crate::actor::Names;
 use crate::event::{Material, format_time_range};
-use crate::id::AnyId;
+use crate::evidence_title::title_evidence;
+use crate::id::EvidenceId;
 use crate::state::{Evidence, EvidenceKind, State};
-use crate::text::{Prose, code_span, escape_markdown};
+use crate::text::{code_span, escape_markdown};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
-use evidence::display::query_title;
-use evidence::query::SCAN;
 use evidence::time::Window;
-use std::collections::BTreeSet;
 
-/// Generated queries can fill a page. The findings file and the bundle have them in full.
-const MAX_QUERY_CHARS: usize = 300;
-
-/// The items that `sections` cite or that are pinned.
-pub(super) fn find_cited(state: &State, sections: &[Section]) -> BTreeSet<AnyId> {
-    let mut cited = state.pinned.clone();
-    cited.extend(ids_in(sections));
-    cited.extend(state.overview_pins.iter().map(|pin| AnyId::from(pin.evidence)));
-    cited
-}
-
-/// The evidence of [`find_cited`], followed by its images and pasted texts.
-pub(super) fn list_cited(state: &State, sections: &[Section]) -> Vec<Block> {
-    let cited = find_cited(state, sections);
-    let records = || state.evidence.values().filter(|record| cited.contains(&record.id.into()));
-    let mut blocks = tabulate(records().map(|record| build_row(state, record)).collect());
-    let (shown, figures) = (images_in(sections), Figures::after(state, sections));
-    blocks.extend(
-        records()
-            .filter(|record| !shown.contains(&record.id))
-            .filter_map(|record| attachment(state, record))
-            .filter(|block| !figures.repeats(block)),
-    );
-    blocks
-}
-
-pub(super) fn list_uncited(state: &State, sections: &[Section]) -> Vec<Block> {
-    let cited = ids_in(sections);
-    let records = (state.evidence.values())
-        .filter(|record| !cited.contains(&record.id.into()) && state.is_listed(record.id));
-    tabulate(records.map(|record| build_row(state, record)).collect())
-}
-
-fn tabulate(rows: Vec<[String; 3]>) -> Vec<Block> {
-    table(["ID", "Query or source", "Result"], rows)
-}
-
-fn build_row(state: &State, record: &Evidence) -> [String; 3] {
-    let content = match &record.what {
-        // The explorer's own request says less than its title.
-        EvidenceKind::Run(run)
-            if run.query.ask.exploration().is_some()
-                && run.query.ask.entered_text().starts_with('{') =>
-        {
-            title_of(state, record)
-        }
-        EvidenceKind::Run(run) => {
-            let mut query =
-                run.query.ask.entered_text().split_whitespace().collect::<Vec<_>>().join(" ");
-            if let Some((end, _)) = query.char_indices().nth(MAX_QUERY_CHARS) {
-                query.replace_range(end.., "…");
-            }
-            code_span(&query)
-        }
-        EvidenceKind::Material { .. } => title_of(state, record),
+/// The evidence that has no number in `report`. If that lists none, this is the evidence that
+/// nothing in the incident cites.
+pub(super) fn list_uncited(state: &State, report: &Report) -> Vec<Block> {
+    let is_cited = |id: EvidenceId| match report.references.as_slice() {
+        [] => state.cited_by.contains_key(&id.into()),
+        references => references.iter().any(|reference| reference.evidence == id),
     };
-    [
-        record.id.to_string(),
-        format!("{content}\n{}", describe_origin(record)),
-        describe_outcome(state, record),
-    ]
+    let records =
+        state.evidence.values().filter(|record| !is_cited(record.id) && state.is_listed(record.id));
+    let rows = records.map(|record| {
+        let reference = build_reference(state, &Names::default(), record);
+        [record.id.to_string(), describe_reference(&reference), describe_outcome(state, record)]
+    });
+    table(["ID", "Title, source and query", "Result"], rows.collect())
 }
 
-/// Shows an image, or the start of a pasted text.
-pub(super) fn attachment(state: &State, record: &Evidence) -> Option<Block> {
-    let EvidenceKind::Material { material, raw: Some(_), .. } = &record.what else { return None };
-    let (id, title) = (record.id, title_of(state, record));
-    match material {
-        Material::Picture { .. } => Some(prose(format!("**{title}** ![{title}]({id})"))),
-        Material::Paste => {
-            Some(Block::Chart { of: id.into(), caption: Prose(format!("**{title}** ({id})")) })
-        }
-        _ => None,
-    }
+/// The evidence appendix of a [`Document`](super::Document), whose texts cite by ID.
+pub(super) fn tabulate_references(references: &[Reference]) -> Vec<Block> {
+    let rows = references.iter().map(|reference| {
+        [reference.evidence.to_string(), describe_reference(reference), code_span(&reference.hash)]
+    });
+    table(["ID", "Title, source and query", "SHA-256"], rows.collect())
+}
+
+fn describe_reference(reference: &Reference) -> String {
+    let tags = reference.tags.iter().map(|tag| tag.text.as_str());
+    let origin: Vec<&str> = std::iter::once(reference.origin.as_str()).chain(tags).collect();
+    let lines = [
+        format!("**{}**", escape_markdown(&reference.title)),
+        escape_markdown(&origin.join(" · ")),
+        code_span(&reference.query),
+    ];
+    lines.join("\n").trim_end().to_owned()
 }
 
 /// Returns Markdown.
 pub(super) fn title_of(state: &State, record: &Evidence) -> String {
-    match (state.title(record.id), &record.what) {
-        (Some(title), _) => escape_markdown(title),
-        (None, _) if record.view_name() == Some(SCAN) => "What changed".to_owned(),
-        (None, EvidenceKind::Run(run)) => escape_markdown(&query_title(&run.query.ask)),
-        (None, EvidenceKind::Material { title, .. }) => escape_markdown(title),
-    }
+    escape_markdown(&title_evidence(state, record))
 }
 
 pub(super) fn format_window(window: Window) -> String {

@@ -1,12 +1,15 @@
 //! Phrases that several documents share.
 
-use crate::event::{Cite, IncidentState};
-use crate::id::StreamKey;
+use crate::actor::Names;
+use crate::event::{Cite, IncidentState, Role};
+use crate::id::{ActorId, StreamKey};
 use crate::rules::Absence;
 use crate::state::{Incident, Question, Retraction, State};
 use crate::text::tokens::{is_plain, tokenize_line};
 use crate::text::{citations, to_source};
 use evidence::time::Micros;
+
+pub(super) use crate::evidence_title::capitalize;
 
 pub(super) const DEPENDENCY_FLAG: &str = "**Depends on a retracted claim.**";
 
@@ -67,6 +70,19 @@ pub(crate) fn status_label(incident: &Incident) -> &'static str {
 
 pub(super) fn stream_name(state: &State, key: &StreamKey) -> String {
     state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone())
+}
+
+/// Such as "the coordinator". The post-mortem does not name people.
+pub(super) fn name_role(state: &State, names: &Names, actor: &ActorId) -> String {
+    let is_agent = names.0.get(actor).is_some_and(|name| name.agent);
+    let role = match state.members.get(actor).map(|member| member.role) {
+        _ if is_agent => "an agent",
+        Some(Role::Coordinator) => "the coordinator",
+        Some(Role::Investigator) => "an investigator",
+        Some(Role::Responder) => "a responder",
+        Some(Role::Reader) | None => "a participant",
+    };
+    role.to_owned()
 }
 
 pub(super) fn format_time(at: Micros) -> String {

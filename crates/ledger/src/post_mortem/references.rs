@@ -1,22 +1,40 @@
-//! Removes the IDs that the reader of a document cannot look up in it, and puts cautions beside
-//! citations.
+//! Rewrites citations for the reader of a document, and puts cautions beside them.
+//!
+//! A reader can look up only what the document lists. So a cited finding is replaced by its
+//! evidence, any other ID is dropped if it is an aside, and one that is part of a sentence becomes
+//! words. The rest of the text stays as it was typed.
+//!
+//! For example, if F-3 rests on E-4 and E-7, `H-1 is wrong (E-4:26, F-3)` becomes
+//! `“The disk is full” is wrong (E-4:26, E-7)`, which is printed with `[1, 2]`.
 
 mod cautions;
+mod numbering;
+mod provenance;
 
-use super::format::DEPENDENCY_FLAG;
-use super::{Block, Document, RETRACTIONS, ids_in, list_row_ids};
+pub(super) use numbering::resolve;
+pub(super) use provenance::{build_reference, place_proof};
+
+use super::format::{DEPENDENCY_FLAG, capitalize, join_ids};
+use super::{Block, Document, RETRACTIONS, ids_in};
 use crate::actor::Names;
-use crate::event::Profile;
+use crate::event::{CitationKind, Cite, Profile};
+use crate::evidence_title::title_evidence;
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
+use crate::rules::evidence_behind;
 use crate::state::State;
 use crate::text::tokens::{Token, tokenize};
-use crate::text::{Cited, Prose, citations, one_line, to_source};
+use crate::text::{
+    Cited, Prose, citations, escape_markdown, one_line, skip_cited_lines, to_source,
+};
 use crate::view::context::claim_text;
+use crate::view::titles::derive_title;
 use cautions::Scope;
 use std::collections::{BTreeSet, VecDeque};
 
 const SEPARATORS: [&str; 6] = ["", ",", ";", "and", ", and", "to"];
+/// What lies between the two asides in `(E-4) (F-3)`.
+const ASIDE_BORDER: &str = ") (";
 /// After these words, a citation is part of the sentence.
 const PREPOSITIONS: [&str; 13] =
     ["and", "at", "by", "for", "from", "in", "is", "of", "on", "per", "see", "to", "with"];
@@ -37,63 +55,76 @@ const KINDS: [&str; 12] = [
 ];
 const MAX_QUOTE_CHARS: usize = 120;
 
-/// Drops a citation that is an aside, and describes one that is part of a sentence. Its cautions
-/// remain.
-pub(super) fn remove_unlisted(
-    document: &mut Document,
-    state: &State,
-    names: &Names,
-    profile: Profile,
-) {
-    let (listed, impact) = (Some(list_row_ids(&document.sections)), RetractionImpact::of(state));
-    Rewriter { state, names, profile, listed, impact }.rewrite_document(document);
-}
-
 /// For a document that is read beside the incident, and so keeps all its IDs.
 pub(super) fn add_cautions(mut document: Document, state: &State, names: &Names) -> Document {
-    let (profile, impact) = (Profile::Internal, RetractionImpact::of(state));
-    Rewriter { state, names, profile, listed: None, impact }.rewrite_document(&mut document);
+    let impact = RetractionImpact::of(state);
+    let rewriter =
+        Rewriter { state, names, profile: Profile::Internal, listed: None, impact: &impact };
+    for section in &mut document.sections {
+        let scope = Scope { lists_retractions: section.anchor == RETRACTIONS, ..Scope::default() };
+        section.blocks.iter_mut().for_each(|block| rewriter.rewrite_block(block, scope));
+    }
+    // A caution can name a retracted claim that the document did not mention before.
+    let mentioned = ids_in(&document.sections).into_iter();
+    document.fallen = mentioned.filter(|id| state.fallen.contains_key(id)).collect();
     document
 }
 
+/// The start of a text, without its markup and its citations.
+fn quote_without_ids(state: &State, text: &str, max_chars: usize) -> String {
+    // Customers get no quotes, so this cannot come back here for a text that cites itself.
+    let rewriter = Rewriter {
+        state,
+        names: &Names::default(),
+        profile: Profile::Customer,
+        listed: Some(&BTreeSet::new()),
+        impact: &RetractionImpact::default(),
+    };
+    let mut text = Prose::from(text);
+    rewriter.rewrite_text(&mut text, Scope { lists_retractions: true, ..Scope::default() });
+    one_line(&text.0, max_chars)
+}
+
+#[derive(Clone, Copy)]
 struct Rewriter<'a> {
     state: &'a State,
     names: &'a Names,
     profile: Profile,
-    /// The IDs to keep; `None` for all.
-    listed: Option<BTreeSet<AnyId>>,
-    impact: RetractionImpact,
+    /// The IDs to keep. `None` keeps all, in a document that is not a post-mortem.
+    listed: Option<&'a BTreeSet<AnyId>>,
+    impact: &'a RetractionImpact,
+}
+
+/// Adjacent citations, with the text on either side.
+struct Passage<'a> {
+    before: &'a str,
+    group: &'a [Cited],
+    after: &'a str,
+    /// What the text has cited so far.
+    earlier: &'a BTreeSet<AnyId>,
 }
 
 impl Rewriter<'_> {
     /// Text that only looks like an ID is kept too.
     fn keeps(&self, id: AnyId) -> bool {
-        self.listed.as_ref().is_none_or(|listed| listed.contains(&id)) || !self.state.has(id)
+        self.listed.is_none_or(|listed| listed.contains(&id)) || !self.state.has(id)
     }
 
-    fn rewrite_document(&self, document: &mut Document) {
-        for section in &mut document.sections {
-            let scope =
-                Scope { lists_retractions: section.anchor == RETRACTIONS, is_flagged: false };
-            for block in &mut section.blocks {
-                match block {
-                    Block::Heading(_) => {}
-                    Block::Prose(text)
-                    | Block::Drawing { caption: text, .. }
-                    | Block::Chart { caption: text, .. } => self.rewrite_text(text, scope),
-                    Block::Table { rows, .. } => {
-                        rows.iter_mut().for_each(|row| self.rewrite_row(row, scope));
-                    }
-                }
+    fn rewrite_block(&self, block: &mut Block, scope: Scope) {
+        match block {
+            Block::Heading(_) => {}
+            Block::Prose(text)
+            | Block::Drawing { caption: text, .. }
+            | Block::Chart { caption: text, .. } => self.rewrite_text(text, scope),
+            Block::Table { rows, .. } => {
+                rows.iter_mut().for_each(|row| self.rewrite_row(row, scope))
             }
         }
-        // A caution can name a retracted claim that the document did not mention before.
-        let mentioned = ids_in(&document.sections).into_iter();
-        document.fallen = mentioned.filter(|id| self.state.fallen.contains_key(id)).collect();
     }
 
     fn rewrite_row(&self, row: &mut [Prose], scope: Scope) {
         let id = row.first().and_then(|cell| cell.0.parse::<AnyId>().ok());
+        let id = id.filter(|id| self.keeps(*id));
         let cells = row.get_mut(usize::from(id.is_some())..).unwrap_or_default();
         cells.iter_mut().for_each(|cell| self.rewrite_text(cell, scope));
         if let Some(id) = id {
@@ -102,15 +133,22 @@ impl Rewriter<'_> {
     }
 
     fn rewrite_text(&self, Prose(text): &mut Prose, scope: Scope) {
-        let scope = Scope { is_flagged: text.contains(DEPENDENCY_FLAG), ..scope };
-        if citations(text).iter().any(|(id, _)| !self.keeps(*id) || self.needs_caution(*id, scope))
-        {
+        let scope =
+            Scope { is_flagged: scope.is_flagged || text.contains(DEPENDENCY_FLAG), ..scope };
+        // In a post-mortem, even citations that stay may repeat each other.
+        let may_change = |id: AnyId| match self.listed {
+            Some(_) => self.state.has(id),
+            None => self.needs_caution(id, scope),
+        };
+        if citations(text).iter().any(|(id, _)| may_change(*id)) {
             *text = to_source(&self.rewrite(tokenize(text).into(), scope));
         }
     }
 
     fn rewrite(&self, mut rest: VecDeque<Token>, section_scope: Scope) -> Vec<Token> {
-        let (mut out, mut scope) = (Vec::new(), section_scope);
+        let mut out = Vec::new();
+        let mut scope = section_scope;
+        let mut earlier = BTreeSet::new();
         while let Some(token) = rest.pop_front() {
             let first = match token {
                 Token::Citation(first) => first,
@@ -125,18 +163,22 @@ impl Rewriter<'_> {
                     continue;
                 }
             };
-            let (group, original) = take_group(first, &mut rest);
-            let (before, after) =
-                (text_of(out.last()).to_owned(), text_of(rest.front()).to_owned());
+            let before = text_of(out.last()).to_owned();
+            let joins_asides = self.listed.is_some() && before.ends_with('(');
+            let (group, original) = take_group(first, &mut rest, joins_asides);
+            let after = text_of(rest.front()).to_owned();
             // In "Restart it (F-1) (A-1)", one warning is enough.
             let warns_for_next = group.iter().any(|cited| self.is_affected(cited.id))
                 && !after.contains(char::is_alphanumeric)
                 && matches!(rest.get(1), Some(Token::Citation(_)));
-            if group.iter().all(|cited| self.keeps(cited.id)) {
+            let is_aside = before.ends_with('(') && after.starts_with(')');
+            let is_own_aside = is_aside
+                && self.listed.is_some()
+                && group.iter().all(|cited| self.state.has(cited.id));
+            if group.iter().all(|cited| self.keeps(cited.id)) && !is_own_aside {
                 let cautions = self.list_cautions(&list_ids(&group), true, scope).join("; ");
                 out.extend(original);
                 if !cautions.is_empty() {
-                    let is_aside = before.ends_with('(') && after.starts_with(')');
                     let text =
                         if is_aside { format!("; {cautions}") } else { format!(" ({cautions})") };
                     out.push(Token::Text(text));
@@ -144,38 +186,62 @@ impl Rewriter<'_> {
             } else {
                 out.truncate(out.len() - usize::from(!before.is_empty()));
                 rest.drain(..usize::from(!after.is_empty()));
-                out.push(Token::Text(self.replace(&before, &group, &after, scope)));
+                let passage =
+                    Passage { before: &before, group: &group, after: &after, earlier: &earlier };
+                out.push(Token::Text(self.replace(&passage, scope)));
             }
+            earlier.extend(self.list_kept(&group).iter().map(|cited| cited.id));
             scope.is_flagged = section_scope.is_flagged || warns_for_next;
         }
         out
     }
 
+    /// The citations that stay, and the listed evidence of those that do not. Each item appears once.
+    fn list_kept(&self, group: &[Cited]) -> Vec<Cited> {
+        let mut kept = Vec::new();
+        for &cited in group {
+            if self.keeps(cited.id) {
+                kept.push(cited);
+            } else {
+                let cite = Cite { id: cited.id, line: None, how: CitationKind::RestsOn };
+                let evidence = evidence_behind(self.state, &[cite]).into_iter().map(AnyId::from);
+                let listed = evidence.filter(|id| self.keeps(*id));
+                kept.extend(listed.map(|id| Cited { id, line: None, last: None }));
+            }
+        }
+        let mut seen = BTreeSet::new();
+        kept.retain(|cited| seen.insert(cited.id));
+        kept
+    }
+
     /// Rewrites adjacent citations together with the text around them.
-    fn replace(&self, before: &str, group: &[Cited], after: &str, scope: Scope) -> String {
-        let kept = group.iter().filter(|cited| self.keeps(cited.id));
-        let kept: Vec<String> = kept.map(ToString::to_string).collect();
-        let remark = trim_remark(before, after).filter(|_| kept.is_empty());
-        let aside = remark.or_else(|| trim_aside(before, group, after));
-        let ids = list_ids(group);
-        let mut asides = self.list_cautions(&ids, aside.is_none(), scope);
+    fn replace(&self, passage: &Passage, scope: Scope) -> String {
+        let &Passage { before, group, after, earlier } = passage;
+        let aside = trim_remark(before, after).or_else(|| trim_aside(before, group, after));
+        let mut ids = list_ids(group);
+        let mut kept = self.list_kept(group);
         let (start, end) = match aside {
-            Some((before, after)) => {
-                if !kept.is_empty() {
-                    asides.insert(0, kept.join(", "));
+            Some((start, end)) => {
+                // Citations after the last sentence need not repeat those within it.
+                let is_closing = ends_sentence(start) || start.ends_with(')');
+                if is_closing && !end.contains(char::is_alphanumeric) {
+                    kept.retain(|cited| !earlier.contains(&cited.id));
+                    ids.retain(|id| !earlier.contains(id));
                 }
-                (before.to_owned(), after)
+                (start.to_owned(), end)
+            }
+            None if points_to_source(before) && !kept.is_empty() && group.iter().all(is_source) => {
+                (format!("{before}{}", join_ids(kept.drain(..))), after)
             }
             None => {
-                let before = if kept.is_empty() { trim_kind(before) } else { before };
-                let mut names =
-                    self.name_if_retracted(&ids, scope).unwrap_or_else(|| self.describe_all(group));
-                if let Some(first) = names.get_mut(..1).filter(|_| ends_sentence(before)) {
-                    first.make_ascii_uppercase();
-                }
-                (format!("{before}{names}"), after)
+                kept.retain(|cited| !ids.contains(&cited.id));
+                (self.continue_sentence(before, group, scope), after)
             }
         };
+        let mut asides = self.list_cautions(&ids, aside.is_none(), scope);
+        if !kept.is_empty() {
+            asides.insert(0, join_ids(kept));
+        }
         let asides = asides.join("; ");
         if asides.is_empty() {
             format!("{start}{end}")
@@ -186,6 +252,15 @@ impl Rewriter<'_> {
         } else {
             format!("{start} ({asides}){end}")
         }
+    }
+
+    /// Appends words for citations that are part of the sentence.
+    fn continue_sentence(&self, before: &str, group: &[Cited], scope: Scope) -> String {
+        let keeps_any = group.iter().any(|cited| self.keeps(cited.id));
+        let before = if keeps_any { before } else { trim_kind(before) };
+        let retracted = self.name_if_retracted(&list_ids(group), scope);
+        let words = retracted.unwrap_or_else(|| self.describe_all(group));
+        format!("{before}{}", if ends_sentence(before) { capitalize(&words) } else { words })
     }
 
     /// Several items of one kind get a plural, so that the verb still agrees.
@@ -215,24 +290,44 @@ impl Rewriter<'_> {
             AnyId::FindingId(_) | AnyId::MomentId(_) => self.profile == Profile::Internal,
             _ => false,
         };
-        let text = match (self.state.title(id), id) {
-            (Some(title), _) => Some(title.to_owned()),
-            (None, AnyId::ActionId(id)) => {
-                self.state.actions.get(&id).map(|action| action.text.clone())
-            }
-            (None, _) => claim_text(self.state, id).map(|(text, _)| text),
-        };
-        let text = text.filter(|text| may_quote && citations(text).is_empty())?;
-        Some(format!("“{}”", self.shorten(&text).trim_end_matches('.')))
-    }
-
-    /// A quote with an aliased name stays whole, because a cut name would not match its alias.
-    fn shorten(&self, text: &str) -> String {
-        let whole = one_line(text, usize::MAX);
+        if !may_quote {
+            return None;
+        }
+        let whole = summarize_item(self.state, id, usize::MAX)?;
+        // A quote with an aliased name stays whole, because a cut name would not match its alias.
         let has_alias = self.profile != Profile::Internal
             && self.state.aliases.keys().any(|name| whole.contains(name.as_str()));
-        if has_alias { whole } else { one_line(text, MAX_QUOTE_CHARS) }
+        let quote =
+            if has_alias { whole } else { summarize_item(self.state, id, MAX_QUOTE_CHARS)? };
+        // A finding that stands is named better by its evidence than by a fragment.
+        let is_standing_finding = matches!(id, AnyId::FindingId(_)) && !self.is_retracted(id);
+        if is_standing_finding && quote.ends_with('…') {
+            return None;
+        }
+        Some(format!("“{}”", quote.trim_end_matches('.')))
     }
+}
+
+/// The title of an item or the start of its text, as plain text without IDs.
+pub(super) fn summarize_item(state: &State, id: AnyId, max_chars: usize) -> Option<String> {
+    let text = match (state.title(id), id) {
+        (Some(title), _) => escape_markdown(title),
+        (None, AnyId::HypothesisId(id)) => {
+            let hypothesis = state.hypotheses.get(&id)?;
+            let title = derive_title(state, hypothesis);
+            title.map_or_else(|| hypothesis.text.clone(), |title| escape_markdown(&title))
+        }
+        (None, AnyId::EvidenceId(id)) => {
+            escape_markdown(&title_evidence(state, state.evidence.get(&id)?))
+        }
+        (None, AnyId::ActionId(id)) => state.actions.get(&id)?.text.clone(),
+        (None, AnyId::QuestionId(id)) => state.questions.get(&id)?.text.clone(),
+        (None, AnyId::ContradictionId(id)) => state.contradictions.get(&id)?.text.clone(),
+        (None, AnyId::FollowUpId(id)) => state.follow_ups.get(&id)?.text.clone(),
+        (None, AnyId::ParagraphId(id)) => state.paragraphs.get(&id)?.versions.last()?.text.clone(),
+        (None, _) => claim_text(state, id)?.0,
+    };
+    Some(quote_without_ids(state, skip_cited_lines(&text), max_chars))
 }
 
 /// An item that is cited with several lines appears once.
@@ -245,17 +340,33 @@ fn text_of(token: Option<&Token>) -> &str {
     if let Some(Token::Text(text)) = token { text } else { "" }
 }
 
-/// Consumes the rest of a list such as `E-1, E-2 and F-3`. Returns its citations and its tokens.
-fn take_group(first: Cited, rest: &mut VecDeque<Token>) -> (Vec<Cited>, Vec<Token>) {
-    let (mut group, mut tokens) = (vec![first], vec![Token::Citation(first)]);
+/// Consumes the rest of a list such as `E-1, E-2 and F-3`, and with `joins_asides` also the aside
+/// that follows it directly. Returns its citations and its tokens.
+fn take_group(
+    first: Cited,
+    rest: &mut VecDeque<Token>,
+    joins_asides: bool,
+) -> (Vec<Cited>, Vec<Token>) {
+    let mut group = vec![first];
+    let mut tokens = vec![Token::Citation(first)];
     while let (Some(Token::Text(between)), Some(Token::Citation(next))) =
         (rest.front(), rest.get(1))
-        && SEPARATORS.contains(&between.trim())
+        && (SEPARATORS.contains(&between.trim()) || (joins_asides && between == ASIDE_BORDER))
     {
         group.push(*next);
         tokens.extend(rest.drain(..2));
     }
     (group, tokens)
+}
+
+fn is_source(cited: &Cited) -> bool {
+    matches!(cited.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
+}
+
+/// After "see", the numbers of the evidence read better than words.
+fn points_to_source(before: &str) -> bool {
+    let before = before.trim_end().trim_end_matches(" also");
+    before.rsplit([' ', '(']).next().is_some_and(|word| word.eq_ignore_ascii_case("see"))
 }
 
 fn ends_sentence(text: &str) -> bool {
@@ -279,10 +390,8 @@ fn trim_aside<'a>(before: &'a str, group: &[Cited], after: &'a str) -> Option<(&
         return is_alone.then(|| (start, after.trim_start_matches('.')));
     }
     let last_word = start.rsplit(' ').next().unwrap_or_default().to_lowercase();
-    let is_source =
-        group.iter().all(|cited| matches!(cited.id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
     let ends_clause = next.is_empty() || next.starts_with(['.', ',', ';', ')']);
-    (is_source && ends_clause && !PREPOSITIONS.contains(&last_word.as_str()))
+    (group.iter().all(is_source) && ends_clause && !PREPOSITIONS.contains(&last_word.as_str()))
         .then(|| (start.trim_end_matches([':', ',', ';']), after))
 }
 

@@ -49,7 +49,7 @@ pub enum Doubt {
 }
 
 impl Doubt {
-    pub(super) fn label(self) -> &'static str {
+    pub(crate) fn label(self) -> &'static str {
         match self {
             Self::Absent => "not in the cited evidence",
             Self::Reported => "reported, not confirmed",

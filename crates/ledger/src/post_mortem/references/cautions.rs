@@ -6,15 +6,18 @@ use crate::actor::Names;
 use crate::event::Profile;
 use crate::id::AnyId;
 use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids};
+use crate::supply::{Delivery, Supplier, Supply};
 use crate::text::{Prose, citations, escape_markdown};
 
 /// Which cautions a text may have.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Scope {
     /// The list of retracted claims needs no warnings, and names no people.
     pub lists_retractions: bool,
     /// Whether the text already says that it depends on a retracted claim.
     pub is_flagged: bool,
+    /// Whether the proof beneath the text says who supplied its evidence.
+    pub shows_supplier: bool,
 }
 
 impl Rewriter<'_> {
@@ -70,7 +73,7 @@ impl Rewriter<'_> {
         !self.list_cautions(&[id], false, scope).is_empty()
     }
 
-    fn is_retracted(&self, id: AnyId) -> bool {
+    pub(super) fn is_retracted(&self, id: AnyId) -> bool {
         self.state.fallen.contains_key(&id)
     }
 
@@ -119,24 +122,24 @@ impl Rewriter<'_> {
         format!("{kind}{} that was later retracted", quote.unwrap_or_default())
     }
 
-    /// Customers get only the words that were accepted for them, and management gets roles.
+    /// Customers get only the words that were accepted for them, and a post-mortem has roles.
     pub(super) fn describe_supplies(
         &self,
         ids: &[AnyId],
         is_in_sentence: bool,
         scope: Scope,
     ) -> Vec<String> {
-        if self.profile == Profile::Customer {
+        if self.profile == Profile::Customer || scope.shows_supplier {
             return Vec::new();
         }
         let anonymous = Names::default();
         let mut groups: Vec<(String, Vec<AnyId>)> = Vec::new();
-        for &id in ids {
+        for &id in ids.iter().filter(|id| !self.is_listed_upload(**id)) {
             let Some(mut sourcing) = self.state.find_notable_sourcing(id, self.names) else {
                 continue;
             };
             sourcing.is_direct &= is_in_sentence || self.keeps(id);
-            let may_name = self.profile == Profile::Internal
+            let may_name = self.listed.is_none()
                 && !scope.lists_retractions
                 && !self.is_retracted(id);
             let text =
@@ -149,12 +152,25 @@ impl Rewriter<'_> {
         let describe = |(text, members): (String, Vec<AnyId>)| {
             if members.len() == ids.len() {
                 text
-            } else if members.iter().all(|id| self.keeps(*id)) {
+            } else if self.listed.is_none() {
                 format!("{} {text}", join_ids(members))
             } else {
                 format!("in part {text}")
             }
         };
         groups.into_iter().map(describe).collect()
+    }
+
+    /// Whether a person uploaded the evidence, and its row in the appendix says so. Such a file is
+    /// the output of a program, unlike text that was typed or pasted.
+    fn is_listed_upload(&self, id: AnyId) -> bool {
+        let AnyId::EvidenceId(evidence) = id else { return false };
+        let is_upload = |supply: &Supply| {
+            supply.evidence == evidence
+                && supply.delivery == Delivery::Uploaded
+                && supply.supplier != Supplier::Agent
+        };
+        self.listed.is_some_and(|listed| listed.contains(&id))
+            && self.state.list_supplies(evidence, self.names).iter().any(is_upload)
     }
 }

@@ -1,0 +1,117 @@
+//! Resolves the citations of a report, and numbers its evidence.
+
+use super::cautions::Scope;
+use super::{Rewriter, build_reference};
+use crate::actor::Names;
+use crate::id::{AnyId, EvidenceId};
+use crate::post_mortem::format::DEPENDENCY_FLAG;
+use crate::post_mortem::report::{
+    Content, Piece, Placement, Report, ReportSection, ReportStep, RetractedClaim,
+};
+use crate::post_mortem::{Block, RETRACTIONS};
+use crate::proof::ProofRequest;
+use crate::retraction_impact::RetractionImpact;
+use crate::state::State;
+use crate::text::citations;
+use std::collections::BTreeSet;
+
+/// Leaves only the IDs that a reader can look up, and fills in [`Report::references`] and
+/// [`Report::retracted`]. Call it once, when the report has all its sections.
+pub(in crate::post_mortem) fn resolve(
+    report: &mut Report,
+    state: &State,
+    names: &Names,
+    lists_evidence: bool,
+) {
+    // A number would present retracted evidence like any other, so it is named in words.
+    let evidence = state.evidence.keys().map(|id| AnyId::from(*id));
+    let numbered: BTreeSet<AnyId> =
+        evidence.filter(|id| lists_evidence && !state.fallen.contains_key(id)).collect();
+    let listed_in_appendices = &numbered | &list_row_ids(report);
+    let impact = RetractionImpact::of(state);
+    for section in &mut report.sections {
+        let is_appendix = section.placement == Placement::Appendix;
+        let listed = Some(if is_appendix { &listed_in_appendices } else { &numbered });
+        Rewriter { state, names, profile: report.profile, listed, impact: &impact }
+            .rewrite_section(section);
+    }
+    let mentioned = list_mentions(report, state);
+    if lists_evidence {
+        let records = mentioned.iter().filter_map(|id| match id {
+            AnyId::EvidenceId(id) => state.evidence.get(id),
+            _ => None,
+        });
+        report.references = records.map(|record| build_reference(state, names, record)).collect();
+    }
+    report.retracted = mentioned.into_iter().filter(|id| state.fallen.contains_key(id)).collect();
+}
+
+/// The evidence that the answer to a request can be of.
+pub(super) fn list_candidates(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
+    match request {
+        ProofRequest::Claim(claim) => claim.evidence.iter().map(|cited| cited.id).collect(),
+        ProofRequest::KeyChart(id) => vec![*id],
+        ProofRequest::Effect(id) => {
+            let measured = state.actions.get(id).and_then(|action| action.measured.as_ref());
+            measured.into_iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]).collect()
+        }
+    }
+}
+
+/// The items that start a row of an appendix.
+fn list_row_ids(report: &Report) -> BTreeSet<AnyId> {
+    let appendices = report.sections.iter().filter(|section| section.placement == Placement::Appendix);
+    let tables = appendices.flat_map(|section| &section.content).filter_map(|content| match content {
+        Content::Block(Block::Table { rows, .. }) => Some(rows),
+        _ => None,
+    });
+    tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
+}
+
+/// What the report cites or may show, in reading order and each once.
+fn list_mentions(report: &Report, state: &State) -> Vec<AnyId> {
+    let mut mentions = Vec::new();
+    for piece in report.sections.iter().flat_map(ReportSection::pieces) {
+        match piece {
+            Piece::Text(text) => mentions.extend(citations(&text.0).into_iter().map(|(id, _)| id)),
+            Piece::Proof(proof) => {
+                mentions.extend(list_candidates(state, &proof.request).into_iter().map(AnyId::from));
+            }
+        }
+    }
+    let mut seen = BTreeSet::new();
+    mentions.retain(|id| seen.insert(*id));
+    mentions
+}
+
+impl Rewriter<'_> {
+    fn rewrite_section(&self, section: &mut ReportSection) {
+        let scope = Scope { lists_retractions: section.anchor == RETRACTIONS, ..Scope::default() };
+        for content in &mut section.content {
+            match content {
+                Content::Block(block) => self.rewrite_block(block, scope),
+                Content::Steps(steps) => steps.iter_mut().for_each(|step| self.rewrite_step(step)),
+                Content::Retracted(claim) => self.rewrite_retracted(claim),
+                _ => content.texts_mut().into_iter().for_each(|text| self.rewrite_text(text, scope)),
+            }
+        }
+    }
+
+    fn rewrite_step(&self, step: &mut ReportStep) {
+        // With one candidate, it is certain which evidence the proof shows.
+        let proof = step.proof.iter();
+        let shown: Vec<EvidenceId> =
+            proof.flat_map(|proof| list_candidates(self.state, &proof.request)).collect();
+        let is_flagged = step.tags.iter().any(|tag| DEPENDENCY_FLAG.contains(&tag.text));
+        let scope = Scope { is_flagged, shows_supplier: shown.len() == 1, ..Scope::default() };
+        self.rewrite_text(&mut step.text, scope);
+        step.retracted.iter_mut().for_each(|claim| self.rewrite_retracted(claim));
+    }
+
+    /// The claim is struck through, so its text needs no warning.
+    fn rewrite_retracted(&self, claim: &mut RetractedClaim) {
+        let scope = Scope { lists_retractions: true, ..Scope::default() };
+        self.rewrite_text(&mut claim.text, scope);
+        self.rewrite_text(&mut claim.reason, scope);
+    }
+}
