@@ -1,5 +1,9 @@
 //! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
+mod summary;
+
+pub(super) use summary::list_open_points;
+
 use crate::event::{Attribute, CitationKind, Cite, Milestone, Part};
 use crate::id::{
     ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
