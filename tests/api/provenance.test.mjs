@@ -103,12 +103,12 @@ test("only linked findings are proof of the cause, and the others are in the app
 });
 
 test("an absent number is marked where it stands, in every format and in the preview", async () => {
-  const marked = /has 911 (\*\*|<b>)?\(not in the cited evidence\)/;
+  const marked = /has (911 (\*\*|<b>)?\(not in the cited evidence\)|<u>911<\/u> <span[^>]*>Not in the cited evidence)/;
   const texts = [exportAs("internal"), exportAs("internal", "format=html"), exportAs("management")];
   texts.push(person.call(`/exports/findings/${stream}`), readPage("/post-mortem"), readPage("/post-mortem?for=management"), readPage("/brief"));
   for (const text of await Promise.all(texts)) {
     assert.match(text, marked);
-    assert.doesNotMatch(text, /154 (\*\*|<b>)?\((not in|reported)/);
+    assert.doesNotMatch(text, /154 (\*\*|<b>)?\((not in|reported)|<u>154/);
   }
 });
 
