@@ -119,7 +119,7 @@ describe("an unknown duration is not zero", () => {
     const { id } = await openSample("unfinished-span");
     assert.match(await readPage(`/analyses/trace?evidence=${id}&row=2`), /No recorded end Duration Unknown/);
     await script.call("/findings", { stream, text: `The bank hung (${id}:2).`, evidence: [id] });
-    assert.match(JSON.stringify(await script.call("/exports/post-mortem")), /charge card: no recorded end/);
+    assert.match(JSON.stringify(await script.call("/exports/post-mortem")), /charge card: No end/);
   });
 
   test("a consumer that never ended is not outdone by its producer", async () => {

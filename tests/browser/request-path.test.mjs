@@ -167,6 +167,6 @@ test("a new incident leads through leadership and the queue map to a finding in 
   assert.ok(!leadership.includes(`<option value="${reading}"`));
 
   const exported = await (await server.ada.get(`/i/${slug}/post-mortem.html`)).text();
-  for (const text of [headline, "Produce request queue time p75", "of about 19 in the incident window"]) assert.ok(exported.includes(text), text);
+  for (const text of [headline, "Produce request queue time p75", "of about 19 in the incident window", `Time of Produce requests on ${broker(24)}, by stage`, "During p75"]) assert.ok(exported.includes(text), text);
   assert.deepEqual(complaints, []);
 });

@@ -48,7 +48,7 @@ test("a trace is cited, checked, calculated on and drawn", async () => {
   const [citation] = coverage.match(/E-\d+:\d+/);
   const { numbers } = await script.call("/findings", { stream, text: `The page took 4,024 ms (${citation}).`, evidence: [single] });
   assert.deepEqual(numbers.map(({ status }) => status), ["found"]);
-  assert.match(JSON.stringify(await script.call("/exports/post-mortem")), /█+·+ +4\.0 s storefront GET \/api\/events\/:id, failed/);
+  assert.match(JSON.stringify(await script.call("/exports/post-mortem")), /Failed\..*storefront GET \/api\/events\/:id: 4\.0 s/);
   const { data } = await script.call("/calculations", { stream, sql: `SELECT count(*), sum(failed) FROM ${single.replace("-", "_")}` });
   assert.deepEqual(data.table.rows, [[10, 3]]);
 });
@@ -69,5 +69,5 @@ test("the keyboard leads from a row of the comparison to a span", async () => {
 test("a redaction reaches the spans", async () => {
   await room.ada.send("redact", { slug: room.slug, evidence: single, why: "Personal data." });
   assert.equal((await script.send(`/analyses/trace?evidence=${single}&row=1`)).status, 404);
-  assert.doesNotMatch(JSON.stringify(await script.call("/exports/post-mortem")), /█/);
+  assert.doesNotMatch(JSON.stringify(await script.call("/exports/post-mortem")), /storefront GET \/api\/events\/:id: 4\.0 s/);
 });

@@ -21,6 +21,7 @@ mod logs;
 mod naming;
 mod onset;
 mod promql;
+mod proof;
 mod query;
 mod reading;
 mod report;
@@ -55,7 +56,8 @@ use api::changes::{NAME, ScanStatus};
 use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
-use ledger::state::Evidence;
+use ledger::proof::Claim;
+use ledger::state::{Evidence, State};
 
 pub(crate) struct ChangesAnalysis;
 
@@ -138,5 +140,10 @@ impl Analysis for ChangesAnalysis {
 
     fn is_input(&self, evidence: &Evidence) -> bool {
         evidence.run().is_some_and(|run| ScanRequest::from_query(&run.query).is_some())
+    }
+
+    /// Each scan has a view, which shows its own rows.
+    fn is_source_of(&self, _: &State, _: &Claim) -> bool {
+        false
     }
 }

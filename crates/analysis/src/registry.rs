@@ -6,14 +6,16 @@ mod source;
 pub use context::{Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work};
 pub use source::{Lookup, Source};
 
+use crate::proofs;
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
 use ledger::event::Pin;
+use ledger::proof::{Claim, Proof};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::Evidence;
+use ledger::state::{Evidence, State};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -52,6 +54,19 @@ pub trait Analysis: Send + Sync {
     /// Whether the evidence makes sense only in this analysis, and not as a chart of its own.
     fn is_input(&self, _: &Evidence) -> bool {
         false
+    }
+
+    /// Whether a claim may have been made from this analysis, so that [`prove`](Self::prove) is asked.
+    /// By default: its page drafted the finding, or it queued a query that the claim cites.
+    fn is_source_of(&self, state: &State, claim: &Claim) -> bool {
+        proofs::is_linked(state, claim, &self.describe().name)
+    }
+
+    /// The row, table or chart that is shown beneath a claim. `context` lacks the evidence that was
+    /// recorded after the finding. By default: the rows of its tables that hold the claim's numbers
+    /// or words, with the parameters of the page that drafted the finding.
+    async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
+        proofs::prove_with_tables(self, context, claim).await
     }
 }
 

@@ -17,10 +17,12 @@ mod explanation;
 mod headline;
 mod hosts;
 mod links;
+mod outline;
 mod overview;
 mod parts;
 mod path;
 mod peers;
+mod proof;
 mod rows;
 mod scan;
 mod scatter;
@@ -40,6 +42,7 @@ pub(crate) use timeline::is_unfinished;
 pub(crate) use view::TracesView;
 
 use crate::changes::ScanRequest;
+use crate::proofs::{Wording, find_settings};
 use crate::registry::{Analysis, Context, Source, refuse, with_details};
 use crate::selection::{format_label, invalid_parameter, parse_evidence_id};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
@@ -56,7 +59,8 @@ use evidence::time::Window;
 use evidence::traces::{BASELINE_SETTING, MAX_SPANS, Search, Trace};
 use explanation::Explanation;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, Progress};
+use ledger::proof::{Claim, Proof};
+use ledger::state::{Evidence, Progress, State};
 use overview::Selection;
 use serde::Serialize;
 use waterfall::{Focus, Layout};
@@ -155,6 +159,35 @@ impl Analysis for TracesAnalysis {
     fn is_input(&self, evidence: &Evidence) -> bool {
         is_search(evidence)
     }
+
+    /// Without settings, the view of the cited evidence shows the same comparison.
+    fn is_source_of(&self, state: &State, claim: &Claim) -> bool {
+        find_settings(state, claim, NAME).is_some()
+    }
+
+    async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
+        let store = context.evidence();
+        let params = find_settings(store.state(), claim, NAME)?;
+        let baseline: Option<EvidenceId> = params.get("healthy").parse().ok();
+        let mut cited = claim.evidence.iter().map(|cited| cited.id);
+        let id = match params.get("evidence").parse() {
+            Ok(chosen) => cited.find(|id| *id == chosen)?,
+            Err(_) => cited.find(|id| Some(*id) != baseline)?,
+        };
+        let dataset = Dataset::load(store, id).await.ok()?;
+        let healthy = match baseline {
+            Some(other) if other != id => Some(Dataset::load(store, other).await.ok()?),
+            _ => None,
+        };
+        let selection =
+            Selection::resolve(&dataset, healthy.as_ref(), &params, context.times()).ok()?;
+        let wording = Wording::of(store.state(), claim);
+        let compare = move || {
+            let comparison = selection.compare(&dataset, healthy.as_ref());
+            proof::prove_with_comparison(id, &comparison, &wording)
+        };
+        store.compute(compare).await.ok()?
+    }
 }
 
 #[async_trait]
@@ -231,6 +264,11 @@ impl Analysis for TraceAnalysis {
                 report_absence(&TracesPage::default(), "No span of this evidence has that row.")
             }
         }
+    }
+
+    /// The view of the cited evidence shows the trace.
+    fn is_source_of(&self, _: &State, _: &Claim) -> bool {
+        false
     }
 }
 

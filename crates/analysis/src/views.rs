@@ -17,6 +17,7 @@ use async_trait::async_trait;
 use evidence::query::SCAN;
 use evidence::reading::{Line, Table};
 use ledger::id::EvidenceId;
+use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::result_views::{CODE, LOGS};
 use ledger::state::{Evidence, State};
 use serde::Serialize;
@@ -75,6 +76,17 @@ pub trait ResultView: Send + 'static {
         let mut rows = self.list_rows();
         rows.retain(|row| cited.is_empty() || cited.binary_search(&row.index).is_ok());
         rows
+    }
+
+    /// What is shown beneath a claim that cites the result, if that is more than the lines of
+    /// [`quote`](Self::quote).
+    async fn prove(
+        self: Box<Self>,
+        _store: &dyn EvidenceStore,
+        _claim: &Claim,
+        _cited: &CitedEvidence,
+    ) -> Option<Proof> {
+        None
     }
 
     /// The table for calculations. A column named `line` holds the number of each row.

@@ -207,6 +207,26 @@ async fn its_page_runs_the_queries_and_shows_the_result() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_finding_on_its_query_is_proved_by_its_table() {
+    let fixture = Fixture::new().await;
+    let token = fixture.create_token(TokenScope::Personal).await;
+    let base = format!("/api/v1/incidents/{}", fixture.slug);
+    let post = |path: &str, body: Value| {
+        fixture.post(&format!("{base}/{path}"), "application/json", body).bearer_auth(&token)
+    };
+    let run = json!({ "analysis": "targets_down", "stream": "metrics", "from": FROM, "to": TO });
+    read_json(post("analyses/queries", run.clone()), StatusCode::OK).await;
+    let finding = json!({ "stream": "metrics", "text": HEADLINE, "evidence": ["E-1"] });
+    assert!(post("findings", finding).send().await.unwrap().status().is_success());
+    // The analysis reads the newest result, which must not replace the cited one.
+    read_json(post("analyses/queries", run), StatusCode::OK).await;
+
+    let export = fixture.get(&format!("{base}/exports/post-mortem?format=markdown"));
+    let document = read_text(export.bearer_auth(&token), StatusCode::OK).await;
+    assert_contains(&document, &["**Down** · Targets down", "| web-2 |"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn rest_runs_it_and_documents_it() {
     let fixture = Fixture::new().await;
     let token = fixture.create_token(TokenScope::Personal).await;

@@ -1,6 +1,7 @@
 //! The outcome of a scan of metrics, which is the first line of its stored body.
 
 use super::ScanRequest;
+use crate::proofs::Wording;
 use crate::registry::EvidenceStore;
 use crate::views::{ResultView, to_line};
 use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
@@ -12,6 +13,7 @@ use evidence::query::Query;
 use evidence::reading::{Cell, Headline, Line, Reading, Reason, Remark};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
+use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::state::Evidence;
 use serde::{Deserialize, Serialize};
 
@@ -63,7 +65,7 @@ impl Report {
     }
 
     /// Each lead, followed by the similar ones.
-    fn list_leads(&self) -> impl Iterator<Item = &MetricShift> {
+    pub(super) fn list_leads(&self) -> impl Iterator<Item = &MetricShift> {
         self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar))
     }
 
@@ -145,6 +147,17 @@ impl ResultView for Report {
 
     fn is_stored(_: &Evidence) -> bool {
         false
+    }
+
+    async fn prove(
+        self: Box<Self>,
+        store: &dyn EvidenceStore,
+        claim: &Claim,
+        cited: &CitedEvidence,
+    ) -> Option<Proof> {
+        let wording = Wording::of(store.state(), claim);
+        let cited = cited.clone();
+        store.compute(move || super::proof::prove(&self, &wording, &cited)).await.ok()?
     }
 
     /// Those of the table, in words. A scan of 0.2.0 has only its table.

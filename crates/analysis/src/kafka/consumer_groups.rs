@@ -2,6 +2,7 @@
 
 mod exporter;
 mod present;
+mod proof;
 mod queries;
 mod stalls;
 
@@ -22,6 +23,7 @@ use evidence::display::format_value;
 use evidence::time::Micros;
 use ledger::event::Pin;
 use ledger::id::{AnyId, EvidenceId};
+use ledger::proof::{Claim, Proof};
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::view::chip::chip;
 use std::cmp::Reverse;
@@ -80,6 +82,14 @@ impl Analysis for ConsumerGroupsAnalysis {
         let record = record.filter(|_| pin.view.starts_with(GROUPS_VIEW))?;
         let reading = read_groups(context, record).await.ok()?;
         reading.charts().into_iter().find(|card| card.links.pin == *pin)
+    }
+
+    fn is_source_of(&self, state: &State, claim: &Claim) -> bool {
+        proof::find_snapshot(state, claim).is_some()
+    }
+
+    async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
+        proof::prove(context, claim).await
     }
 }
 

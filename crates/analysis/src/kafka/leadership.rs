@@ -12,6 +12,7 @@ mod history;
 mod kinds;
 mod lanes;
 mod marks;
+mod proof;
 mod queries;
 mod ranked;
 mod reading;
@@ -57,6 +58,7 @@ use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::event::Pin;
 use ledger::id::{AnyId, EvidenceId};
+use ledger::proof::{Claim, Proof};
 use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -101,20 +103,7 @@ impl Analysis for LeadershipAnalysis {
         context: &dyn Context,
         params: &Params,
     ) -> Result<AnalysisResult, ApiError> {
-        let params = LeadershipParams {
-            of: params.get("of"),
-            // In a URL, `at` selects an earlier state of the whole incident.
-            at: params.get("minute"),
-            topics: params.get("topics"),
-            signal: params.get("signal"),
-            beside: params.get("beside"),
-            names: params.get("names"),
-            over: params.get("over"),
-            with: params.get("with"),
-            then: params.get("then"),
-            groups: params.get("groups"),
-        };
-        let screen = build_screen(context, params).await?;
+        let screen = build_screen(context, read_params(params)).await?;
         let mut result = with_details(&screen)?;
         for section in &screen.dashboard.page.sheets {
             if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
@@ -139,6 +128,30 @@ impl Analysis for LeadershipAnalysis {
 
     fn is_input(&self, record: &Evidence) -> bool {
         kinds::is_analysis_input(record)
+    }
+
+    fn is_source_of(&self, state: &State, claim: &Claim) -> bool {
+        !proof::list_readings(state, claim).is_empty()
+    }
+
+    async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
+        proof::prove(context, claim).await
+    }
+}
+
+fn read_params(params: &Params) -> LeadershipParams {
+    LeadershipParams {
+        of: params.get("of"),
+        // In a URL, `at` selects an earlier state of the whole incident.
+        at: params.get("minute"),
+        topics: params.get("topics"),
+        signal: params.get("signal"),
+        beside: params.get("beside"),
+        names: params.get("names"),
+        over: params.get("over"),
+        with: params.get("with"),
+        then: params.get("then"),
+        groups: params.get("groups"),
     }
 }
 

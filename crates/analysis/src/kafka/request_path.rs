@@ -2,6 +2,7 @@
 
 mod clients;
 mod loader;
+mod proof;
 mod queries;
 mod runs;
 
@@ -20,6 +21,7 @@ use evidence::kafka::{Check, Episode, QueueMap, Stall, describe_stalls, queue_ma
 use evidence::time::{Micros, Window};
 use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
+use ledger::proof::{Claim, Proof};
 use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::view::chip::chip;
 use loader::{Candidate, LoadedWindow, Loader, WindowPair};
@@ -60,16 +62,27 @@ impl Analysis for RequestPathAnalysis {
         context: &dyn Context,
         params: &Params,
     ) -> Result<AnalysisResult, ApiError> {
-        let [of, healthy, broker, client, client_healthy] =
-            ["of", "healthy", "broker", "client", "client_healthy"].map(|name| params.get(name));
-        let params = QueueMapParams { of, healthy, broker, client, client_healthy };
-        let (page, _) = analyze(context.evidence(), params).await?;
+        let (page, _) = analyze(context.evidence(), read_params(params)).await?;
         let mut result = with_details(&page)?;
         if let (Some(text), Some(evidence)) = (page.draft_finding(), page.cites.first()) {
             result.drafts.push(Draft::new(text, *evidence, None));
         }
         Ok(result)
     }
+
+    fn is_source_of(&self, state: &State, claim: &Claim) -> bool {
+        !proof::list_readings(state, claim).is_empty()
+    }
+
+    async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
+        proof::prove(context.evidence(), claim).await
+    }
+}
+
+fn read_params(params: &Params) -> QueueMapParams {
+    let [of, healthy, broker, client, client_healthy] =
+        ["of", "healthy", "broker", "client", "client_healthy"].map(|name| params.get(name));
+    QueueMapParams { of, healthy, broker, client, client_healthy }
 }
 
 /// Builds the page, and lists the episodes that its text describes. Windows that `ask` leaves open

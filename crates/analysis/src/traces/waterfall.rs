@@ -185,7 +185,7 @@ impl Attributes {
     }
 }
 
-fn sum_critical_time(explanation: &Explanation<'_, '_>) -> Vec<i64> {
+pub(super) fn sum_critical_time(explanation: &Explanation<'_, '_>) -> Vec<i64> {
     let spans = &explanation.trace.spans;
     let mut totals = vec![0; spans.len()];
     for part in &explanation.parts {

@@ -1,7 +1,10 @@
 //! The log explorer. Its lines are the hits of the response; patterns and fields are stored.
 
+mod proof;
+
 use super::exceptions::{EXCEPTION_FIELD, describe_exception};
 use super::{Numbers, ResultView, to_line};
+use crate::proofs::Wording;
 use crate::registry::EvidenceStore;
 use crate::text::before;
 use crate::{explore, record};
@@ -12,6 +15,7 @@ use evidence::reading::Line;
 use evidence::stack_trace;
 use evidence::telemetry::{self, FieldRole};
 use ledger::id::EvidenceId;
+use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::state::Evidence;
 use serde_json::json;
 
@@ -32,13 +36,26 @@ impl ResultView for Exploration {
             Content::Patterns(view) => {
                 view.patterns.iter().map(|it| list_pattern(it, view.baseline.is_some())).collect()
             }
-            Content::Fields(view) => (view.differences.iter())
-                .flat_map(|it| [&it.value].into_iter().chain(&it.equivalent).chain(&it.shared))
-                .map(list_value)
-                .collect(),
+            Content::Fields(view) => proof::list_values(view).map(list_value).collect(),
             _ => Vec::new(),
         };
         (1..).zip(rows).map(|(index, row)| Line { index, ..row }).collect()
+    }
+
+    async fn prove(
+        self: Box<Self>,
+        store: &dyn EvidenceStore,
+        claim: &Claim,
+        cited: &CitedEvidence,
+    ) -> Option<Proof> {
+        let wording = Wording::of(store.state(), claim);
+        match self.content {
+            Content::Patterns(view) => {
+                Some(proof::prove_with_patterns(store, view, wording, cited).await)
+            }
+            Content::Fields(view) => Some(proof::prove_with_fields(&view, &wording, cited)),
+            _ => None,
+        }
     }
 
     fn list_numbers(&self) -> Numbers {

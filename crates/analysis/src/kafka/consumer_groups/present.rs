@@ -116,7 +116,7 @@ impl Reading {
         })
     }
 
-    fn group_table(&self) -> GroupsTable {
+    pub(super) fn group_table(&self) -> GroupsTable {
         let row = |group: &Group| {
             let has_offsets = !group.partitions.is_empty();
             vec![
@@ -144,7 +144,7 @@ impl Reading {
     }
 }
 
-fn member_table(group: &Group) -> GroupsTable {
+pub(super) fn member_table(group: &Group) -> GroupsTable {
     let mut members: Vec<_> = group.members.iter().collect();
     members.sort_by_key(|member| Reverse(member.partitions));
     let rows = members.into_iter().map(|member| {
@@ -158,7 +158,7 @@ fn member_table(group: &Group) -> GroupsTable {
 }
 
 /// Missing commits and negative lag come first, then the most lag.
-fn partition_table(group: &Group) -> GroupsTable {
+pub(super) fn partition_table(group: &Group) -> GroupsTable {
     let mut partitions: Vec<_> = group.partitions.iter().collect();
     partitions.sort_by_key(|partition| partition.lag.filter(|lag| *lag >= 0).map(Reverse));
     let rows = partitions.into_iter().map(|partition| {

@@ -117,14 +117,14 @@ impl Analysis {
         })
     }
 
-    fn add_topics(&self, title: &str) -> String {
+    pub(super) fn add_topics(&self, title: &str) -> String {
         match self.params.topics.trim() {
             topics if self.has_topics && !topics.is_empty() => format!("{title} ({topics})"),
             _ => title.to_owned(),
         }
     }
 
-    fn find_warning(&self) -> Option<String> {
+    pub(super) fn find_warning(&self) -> Option<String> {
         if self.disagreements.iter().any(|one| one.is_direct()) {
             return Some("Sources disagree".to_owned());
         }

@@ -66,7 +66,7 @@ impl Analysis {
         }
     }
 
-    fn ranking_chart(&self) -> Option<Chart> {
+    pub(super) fn ranking_chart(&self) -> Option<Chart> {
         let distribution = &self.snapshot.distribution;
         let Some(ranked) = &self.ranking else { return Chart::of_distribution(distribution) };
         let row = |row: &RankedRow| RankingRow {

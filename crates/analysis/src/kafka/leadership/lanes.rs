@@ -17,6 +17,7 @@ use ledger::id::EvidenceId;
 const CARD_LANES: usize = 4;
 const PAGE_LANES: usize = 12;
 const DOCUMENT_LANES: usize = 24;
+const PROOF_LANES: usize = 6;
 
 /// The SVG that documents use for leader counts over time. `None` for other evidence.
 pub async fn draw_document_lanes(
@@ -52,6 +53,11 @@ impl Analysis {
 
     pub(super) fn draw_file_lanes(&self) -> Option<String> {
         self.draw_lanes(&self.markers, None, |chart| chart.to_svg(usize::MAX))
+    }
+
+    /// Markers are left out, because their words are not for every reader of a document.
+    pub(super) fn draw_proof_lanes(&self) -> Option<String> {
+        self.draw_lanes(&[], None, |chart| chart.to_narrow_svg(PROOF_LANES))
     }
 
     fn draw_lanes(

@@ -6,11 +6,13 @@ use crate::inline::axis::{LABEL_LINE_HEIGHT, MarkerLabel, count_label_lines, mea
 use crate::inline::escape;
 use crate::model::TimeMarker;
 
-const WIDTH: f64 = 900.0;
+const WIDTH: u16 = 900;
+/// The text stays legible when this is scaled to a column of a printed page.
+const NARROW_WIDTH: u16 = 640;
 const MARGIN: f64 = 8.0;
 const MAX_NAME_WIDTH: f64 = 220.0;
-/// What the longest names leave.
-const MIN_PLOT_WIDTH: u16 = 656;
+/// What the longest names and the margins take from the width.
+const MAX_GUTTER_WIDTH: u16 = 244;
 const LANE_HEIGHT: f64 = 20.0;
 const LINE_HEIGHT: f64 = 18.0;
 const HATCH: &str = "url(#lane-hatch)";
@@ -19,11 +21,20 @@ impl LaneChart<'_> {
     /// Draws about `limit` lanes with their counts, and the rest as thin lines. Colours and the font
     /// are CSS variables.
     pub fn to_svg(&self, limit: usize) -> String {
+        self.draw_sheet(limit, WIDTH)
+    }
+
+    /// Like [`Self::to_svg`], for a proof.
+    pub fn to_narrow_svg(&self, limit: usize) -> String {
+        self.draw_sheet(limit, NARROW_WIDTH)
+    }
+
+    fn draw_sheet(&self, limit: usize, width: u16) -> String {
         let (axis, (rows, rest)) = (self.axis(), self.split_rows(limit));
         let others = format!("{} others", rest.len());
         let names = rows.iter().map(|row| measure(row.lane.name));
         let left = names.fold(measure(&others), f64::max).min(MAX_NAME_WIDTH) + 2.0 * MARGIN;
-        let mut sheet = Sheet { left, y: MARGIN, shapes: String::new() };
+        let mut sheet = Sheet { width: width.into(), left, y: MARGIN, shapes: String::new() };
         self.draw_markers(&mut sheet);
         for row in &rows {
             let counts = row.draw_counts(sheet.plot_width(), LANE_HEIGHT);
@@ -37,15 +48,15 @@ impl LaneChart<'_> {
             let (shapes, height) = draw_thin_lanes(&rest);
             sheet.add_lane(&others, &shapes, height);
         }
-        let ticks = axis.draw_ticks_for(MIN_PLOT_WIDTH, -5.0);
+        let ticks = axis.draw_ticks_for(width - MAX_GUTTER_WIDTH, -5.0);
         sheet
             .add_plot(&format!("<g font-size=\"11\" fill=\"var(--text-muted)\">{ticks}</g>"), 24.0);
         sheet.add_legend(rows.iter().chain(&rest));
         sheet.add_lines(self.list_markers().iter().map(TimeMarker::describe).collect());
         sheet.add_lines(vec![format!("Partitions led, {}", self.window.text())]);
         format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{WIDTH}\" height=\"{height}\" \
-             viewBox=\"0 0 {WIDTH} {height}\" font-family=\"var(--font-sans)\" font-size=\"12\" \
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
+             viewBox=\"0 0 {width} {height}\" font-family=\"var(--font-sans)\" font-size=\"12\" \
              fill=\"var(--text)\"><pattern id=\"lane-hatch\" width=\"5\" height=\"5\" \
              patternUnits=\"userSpaceOnUse\"><path d=\"M0 5L5 0\" stroke=\"var(--neutral-fill)\" \
              stroke-width=\"0.7\"/></pattern>{}</svg>",
@@ -80,6 +91,7 @@ impl LaneChart<'_> {
 
 /// A drawing that grows downwards.
 struct Sheet {
+    width: f64,
     /// Where the plots start.
     left: f64,
     y: f64,
@@ -88,7 +100,7 @@ struct Sheet {
 
 impl Sheet {
     fn plot_width(&self) -> f64 {
-        WIDTH - self.left - MARGIN
+        self.width - self.left - MARGIN
     }
 
     fn add_plot(&mut self, shapes: &str, height: f64) {
@@ -116,8 +128,9 @@ impl Sheet {
     /// Fills each line with as many texts as fit.
     fn add_lines(&mut self, texts: Vec<String>) {
         let mut x = MARGIN;
-        for text in texts.iter().map(|text| shorten(text, WIDTH - 2.0 * MARGIN)) {
-            if x > MARGIN && x + measure(&text) > WIDTH - MARGIN {
+        let room = self.width - 2.0 * MARGIN;
+        for text in texts.iter().map(|text| shorten(text, room)) {
+            if x > MARGIN && x + measure(&text) > self.width - MARGIN {
                 (x, self.y) = (MARGIN, self.y + LINE_HEIGHT);
             }
             self.add_text(x, &text, "text-secondary");

@@ -1,0 +1,84 @@
+//! The rows of a scan of metrics that prove a claim.
+
+use super::Report;
+use crate::proofs::{Shift, Wording, build_proof_table, report_no_match, tabulate_shifts};
+use api::changes::Event;
+use evidence::display::format_count;
+use ledger::proof::{CitedEvidence, Proof, ProofContent, TableRow};
+
+const TITLE: &str = "What changed";
+
+#[derive(Clone, Copy)]
+enum Row<'a> {
+    Shift(Shift<'a>),
+    Event(&'a Event),
+}
+
+/// Measurements and events have different columns, so the best row decides which are shown.
+pub(super) fn prove(report: &Report, wording: &Wording, cited: &CitedEvidence) -> Option<Proof> {
+    let (events, signals) = report.number_rows();
+    let mut rows: Vec<Row<'_>> =
+        report.list_leads().map(Shift::of_metric).map(Row::Shift).collect();
+    rows.extend(events.iter().map(Row::Event));
+    rows.extend(signals.iter().map(Shift::of_signal).map(Row::Shift));
+    let is_whole = cited.lines.is_empty();
+    if is_whole {
+        // The page drafts findings about these too, although they have no number to cite.
+        rows.extend(report.weaker.iter().map(Shift::of_metric).map(Row::Shift));
+        rows.retain(|row| row.may_prove(wording));
+    }
+    let texts: Vec<String> = rows.iter().map(|row| row.describe()).collect();
+    let mut indexes = wording.choose_cited_rows(&texts, &cited.lines);
+    if is_whole {
+        // A metric is both a lead and a signal, so a further match would often repeat the first.
+        indexes.truncate(1);
+    }
+    let chosen: Vec<Row<'_>> =
+        indexes.iter().filter_map(|index| rows.get(*index).copied()).collect();
+    let mut shifts = Vec::new();
+    let mut changes = Vec::new();
+    for row in &chosen {
+        match *row {
+            Row::Shift(shift) => shifts.push(shift),
+            Row::Event(event) => changes.push(describe_event(event)),
+        }
+    }
+    match chosen.first() {
+        Some(Row::Shift(_)) => tabulate_shifts(cited.id, TITLE, &shifts),
+        Some(Row::Event(_)) => {
+            let table = build_proof_table(&["Change", "First seen", "Before", "After"], changes);
+            Some(Proof::new(cited.id, TITLE.to_owned(), String::new(), ProofContent::Table(table)))
+        }
+        None if report.is_empty() => None,
+        None => Some(report_no_match(cited.id, TITLE, format_count(report.checked, "metric"))),
+    }
+}
+
+impl Row<'_> {
+    fn describe(self) -> String {
+        match self {
+            Self::Shift(shift) => shift.describe(),
+            Self::Event(event) => event.draft_clause(),
+        }
+    }
+
+    /// An event has no figures, so it proves a claim with numbers only if that names its result.
+    fn may_prove(self, wording: &Wording) -> bool {
+        match self {
+            Self::Shift(shift) => shift.may_prove(wording),
+            Self::Event(event) => {
+                !wording.has_numbers()
+                    || wording.mentions(&event.after)
+                    || wording.contains(&event.draft_clause())
+            }
+        }
+    }
+}
+
+fn describe_event(event: &Event) -> TableRow {
+    let Event { title, at, before, after, .. } = event;
+    TableRow {
+        cells: vec![title.clone(), at.day_time(), before.clone(), after.clone()],
+        is_cited: true,
+    }
+}

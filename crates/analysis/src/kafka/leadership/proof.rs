@@ -1,0 +1,75 @@
+//! The chart of the Leadership page that proves a claim: the ranking at one time, or the lanes.
+
+use super::analysis::Analysis;
+use super::kinds::is_ranking_signal;
+use super::{Loader, NAME, read_params};
+use crate::proofs::{Wording, find_settings, list_cited};
+use crate::registry::Context;
+use crate::selection::query_of;
+use api::records::{LeadershipParams, NOTHING};
+use charts::inline::FigureOptions;
+use evidence::kafka::origin_of;
+use ledger::id::EvidenceId;
+use ledger::proof::{ChartProof, Claim, Proof, ProofContent};
+use ledger::state::State;
+
+/// The cited evidence that may have leader counts. Pasted output is a table of its own, so it counts
+/// only if the page drafted the finding.
+pub(super) fn list_readings(state: &State, claim: &Claim) -> Vec<EvidenceId> {
+    let is_drafted = find_settings(state, claim, NAME).is_some();
+    let readings = list_cited(state, claim).filter(|record| match query_of(record) {
+        Some((query, _)) => origin_of(query.ask.text()).is_some(),
+        None => is_drafted && record.run().is_none(),
+    });
+    readings.map(|record| record.id).collect()
+}
+
+pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof> {
+    let loader = Loader::new(context.evidence());
+    let state = loader.state;
+    let settings = find_settings(state, claim, NAME);
+    let is_drafted = settings.is_some();
+    let mut params = read_params(&settings.unwrap_or_default());
+    if params.signal.is_empty()
+        && let Some(signal) = list_cited(state, claim).find(|record| is_ranking_signal(record))
+    {
+        params.signal = signal.id.to_string();
+    }
+    // A time such as `now-5m` means what it did when the finding was recorded.
+    let finding = claim.finding.and_then(|id| state.findings.get(&id));
+    let now = finding.map_or_else(|| context.now(), |finding| finding.recorded.at);
+    for id in list_readings(state, claim) {
+        let Some(reading) = loader.load_reading(id).await else { continue };
+        let over = if is_drafted { NOTHING.to_owned() } else { id.to_string() };
+        let params = LeadershipParams { of: id.to_string(), over, ..params.clone() };
+        let (analysis, _) = loader.analyze(reading, params, &[], now).await.ok()?;
+        return analysis.to_proof(state, &Wording::of(state, claim));
+    }
+    None
+}
+
+impl Analysis {
+    /// The page drafts findings about its ranking, even if the reading also has a history.
+    fn to_proof(&self, state: &State, wording: &Wording) -> Option<Proof> {
+        let id = self.snapshot.id;
+        let is_about_ranking =
+            self.ranking.as_ref().is_some_and(|ranked| wording.contains(&ranked.sentence));
+        if let Some(history) = &self.history
+            && !is_about_ranking
+        {
+            let svg = self.draw_proof_lanes()?;
+            let html = format!("<div class=\"figure-drawing\">{svg}</div>");
+            let chart = ChartProof { html, svg, description: history.describe() };
+            let title = self.add_topics("Partitions led over time");
+            return Some(Proof::new(id, title, String::new(), ProofContent::Chart(chart)));
+        }
+        let options = FigureOptions::for_claim(state, &wording.join());
+        let figure = self.ranking_chart()?.to_figure(&options)?;
+        let mut proof = figure.into_proof(id, self.add_topics("Leadership per broker"));
+        let mut details = vec![self.snapshot.at.short(), std::mem::take(&mut proof.detail)];
+        details.extend(self.find_warning());
+        details.retain(|detail| !detail.is_empty());
+        proof.detail = details.join(". ");
+        Some(proof)
+    }
+}
