@@ -1,59 +1,79 @@
 //! The post-mortem for customers. Its only words from the record are those that a person has
 //! accepted for them, as they were then.
 
-use super::format::single_line;
+mod draft;
+
+pub use draft::{CustomerDraft, draft_for_customers};
+
+use super::format::{STATUS, status_label};
+use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
-use super::{Section, summary, timeline};
-use crate::event::{Attribute, Part};
-use crate::state::State;
+use crate::event::{Attribute, Part, Profile};
+use crate::state::{Incident, State};
 use crate::text::to_source;
 use crate::text::tokens::{Element, Token, tokenize};
+use serde::{Deserialize, Serialize};
 
-/// The title until one is accepted.
-pub(crate) const DEFAULT_TITLE: &str = "Incident report";
-const HEADING: &str = "\n## ";
+/// The title until one is accepted. The incident's own title usually names a service or an alert.
+const DEFAULT_TITLE: &str = "Incident report";
+pub(super) const HEADING: &str = "\n## ";
+
+/// Whether a person has accepted a text for customers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CustomerStatus {
+    NotAccepted,
+    Accepted,
+    /// The incident's status or impact has changed since the text was accepted.
+    Outdated,
+}
+
+impl CustomerStatus {
+    pub fn of(state: &State) -> Self {
+        let Some(accepted) = state.authored_attribute(None, Attribute::CustomerText) else {
+            return Self::NotAccepted;
+        };
+        let impact = state.parts.get(&Part::Impact).or(state.impact.last());
+        let has_new_impact = impact.is_some_and(|impact| impact.stamp.seq > accepted.stamp.seq);
+        let has_new_status = state
+            .incident
+            .as_ref()
+            .is_some_and(|incident| incident.state_since > accepted.stamp.at);
+        if has_new_impact || has_new_status { Self::Outdated } else { Self::Accepted }
+    }
+
+    /// Tells a script why its export is nearly empty. It is ASCII, so that it fits in a header.
+    pub fn find_export_warning(state: &State, profile: Profile) -> Option<&'static str> {
+        if profile != Profile::Customer || Self::of(state) != Self::NotAccepted {
+            return None;
+        }
+        Some(
+            "The customer version is nearly empty, because no text has been accepted for it. \
+             Accept the draft on the Post-mortem page, under Customer.",
+        )
+    }
+}
 
 pub(super) fn find_title(state: &State) -> &str {
     state.attribute(None, Attribute::CustomerTitle).unwrap_or(DEFAULT_TITLE)
 }
 
-pub(super) fn build_sections(state: &State) -> Vec<Section> {
+/// The severity is an internal code, and the times are in the accepted text.
+pub(super) fn list_facts(_state: &State, incident: &Incident) -> Vec<(String, String)> {
+    vec![(STATUS.to_owned(), status_label(incident).to_owned())]
+}
+
+pub(super) fn build_sections(state: &State) -> Vec<ReportSection> {
     let accepted = state.attribute(None, Attribute::CustomerText).unwrap_or_default();
     let text = format!("{}\n{accepted}", heading(Part::Summary));
     let sections = text.split(HEADING).enumerate().filter_map(|(index, part)| {
         let (name, body) = part.split_once('\n').filter(|(_, body)| !body.trim().is_empty())?;
         let blocks = vec![prose(remove_links(body))];
-        Some(section(&format!("section-{index}"), &remove_urls(name.trim()), blocks))
+        let written = section(&format!("section-{index}"), &remove_urls(name.trim()), blocks);
+        Some(ReportSection::from_blocks(written, Placement::PageOne))
     });
-    let mut sections: Vec<Section> = sections.collect();
-    sections.insert(sections.len().min(1), summary::key_figures(state, &[]));
-    sections
-}
-
-/// Proposes a text for customers. Its citations keep later retractions visible.
-pub fn draft_for_customers(state: &State) -> String {
-    let written = |part: Part| state.parts.get(&part).map_or("", |written| written.text.as_str());
-    let stated = |attribute: Attribute| state.attribute(None, attribute).unwrap_or_default();
-    let summary = state.incident.as_ref().map(|incident| summary::summarize(state, incident));
-    let follow_ups = state.follow_ups.values().filter_map(|follow_up| {
-        let status = match follow_up.closed {
-            None => "Planned",
-            Some((_, true, _)) => "Done",
-            Some((_, false, _)) => return None,
-        };
-        Some(format!("\n- {status}: {}", single_line(&follow_up.text)))
-    });
-    let follow_ups: String = follow_ups.collect();
-    let sections = [
-        (heading(Part::Summary), summary.unwrap_or_default().join("\n\n")),
-        (heading(Part::Impact), summary::section_text(state, Part::Impact).unwrap_or("").into()),
-        (heading(Part::Hypotheses), stated(Attribute::RootCause).into()),
-        (heading(Part::Actions), stated(Attribute::Resolution).into()),
-        (heading(Part::WhatHappened), written(Part::WhatHappened).into()),
-        ("Timeline", timeline::list_public_entries(state).join("\n")),
-        (heading(Part::FollowUps), format!("{}{follow_ups}", written(Part::FollowUps))),
-    ];
-    sections.map(|(name, text)| format!("{HEADING}{name}\n{text}\n")).concat().trim().to_owned()
+    sections.collect()
 }
 
 /// Reduces named links to their text and removes bare URLs. A URL does not reveal whether it is

@@ -1,0 +1,185 @@
+//! Drafts the text for customers from the impact statement, the milestones and the status. The
+//! summary, the cause, the timeline and the follow-ups are written for colleagues, and are left out.
+//!
+//! For example, with an impact statement, an onset and a change of status to Resolved:
+//!
+//! ```text
+//! ## What happened
+//! About half of all bookings failed.
+//!
+//! ## When
+//! The problem began on 29 Dec 2026 at 03:27 UTC. It had ended by 03:41 UTC.
+//!
+//! ## Current status
+//! The incident is resolved.
+//! ```
+
+use super::{HEADING, find_title};
+use crate::event::{Attribute, IncidentState, Occurred, Part, Precision};
+use crate::rules::{find_key_times, milestone_times, state_since};
+use crate::state::{AuthoredText, Incident, State};
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// What is offered for acceptance.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CustomerDraft {
+    pub title: String,
+    /// Markdown.
+    pub text: String,
+}
+
+impl CustomerDraft {
+    pub fn of(state: &State) -> Self {
+        Self { title: find_title(state).to_owned(), text: draft_for_customers(state) }
+    }
+
+    /// Changes `state` as accepting this draft would. No event is recorded.
+    pub(crate) fn apply_to(self, state: &mut State) {
+        let Some(incident) = &state.incident else { return };
+        let stamp = incident.opened.clone();
+        for (attribute, text) in
+            [(Attribute::CustomerTitle, self.title), (Attribute::CustomerText, self.text)]
+        {
+            let accepted = AuthoredText { stamp: stamp.clone(), text, cites: Vec::new() };
+            state.attributes.retain(|(other, _)| *other != attribute);
+            state.attributes.push((attribute, Arc::new(accepted)));
+        }
+    }
+}
+
+/// Proposes a text for customers. Its citations keep later retractions visible.
+pub fn draft_for_customers(state: &State) -> String {
+    let Some(incident) = &state.incident else { return String::new() };
+    let end = find_end(state, incident);
+    let sections = [
+        ("What happened", describe_impact(state, end)),
+        ("When", describe_times(state, end)),
+        ("Current status", describe_status(state, incident)),
+    ];
+    let filled = sections.into_iter().filter(|(_, text)| !text.is_empty());
+    let parts: Vec<String> =
+        filled.map(|(name, text)| format!("{HEADING}{name}\n{text}\n")).collect();
+    parts.concat().trim().to_owned()
+}
+
+#[derive(Clone, Copy)]
+enum End {
+    /// A timeline entry gives the time.
+    At(Occurred),
+    /// Only the resolution gives it, which can come long after the impact ended.
+    By(Micros),
+}
+
+impl End {
+    fn time(self) -> Micros {
+        match self {
+            Self::At(occurred) => occurred.at,
+            Self::By(at) => at,
+        }
+    }
+}
+
+/// `None` if the onset was only copied from the alert.
+fn find_start(state: &State) -> Option<Occurred> {
+    let began = find_key_times(state).impact_began?;
+    let [onset, ..] = milestone_times(state);
+    if let Some(entry) = onset.moment.and_then(|id| state.moments.get(&id)) {
+        return Some(entry.occurred);
+    }
+    let is_estimate = state.qualify_onset().is_some();
+    Some(Occurred::point(began, if is_estimate { Precision::About } else { Precision::Minute }))
+}
+
+/// An incident that is being investigated has not ended, even if it once recovered.
+fn find_end(state: &State, incident: &Incident) -> Option<End> {
+    match (incident.state, find_key_times(state).impact_ended) {
+        (IncidentState::Investigating, _) | (IncidentState::Mitigated, None) => None,
+        (IncidentState::Resolved, None) => state_since(state).map(End::By),
+        (_, Some(ended)) => {
+            let mut times = state.timeline_entries().map(|entry| entry.occurred);
+            let recorded = times.find(|time| time.at == ended || time.until == Some(ended));
+            let precision = recorded.map_or(Precision::About, |time| time.precision);
+            Some(End::At(Occurred::point(ended, precision)))
+        }
+    }
+}
+
+/// A statement from before the end is dated, so that its tense and numbers do not read as final.
+fn describe_impact(state: &State, end: Option<End>) -> String {
+    if let Some(written) = state.parts.get(&Part::Impact) {
+        return written.text.clone();
+    }
+    let Some(statement) = state.impact.last() else { return String::new() };
+    if end.is_some_and(|end| statement.stamp.at < end.time()) {
+        let stated = format_day_and_time(statement.stamp.at);
+        return format!("As of {stated}:\n\n{}", statement.text);
+    }
+    statement.text.clone()
+}
+
+fn describe_times(state: &State, end: Option<End>) -> String {
+    let alert = find_key_times(state).alert.map(|at| Occurred::point(at, Precision::Minute));
+    let (verb, start) = match find_start(state) {
+        Some(start) => ("began", Some(start)),
+        None => ("was detected", alert),
+    };
+    let began = start.map(|start| format!("The problem {verb} {}.", format_occurred(start, None)));
+    let subject = if start.is_some() { "It" } else { "The problem" };
+    let named_day = start.map(|start| start.at.day());
+    let ended = end.map(|end| match end {
+        End::At(occurred) => {
+            format!("{subject} ended {}.", format_occurred(occurred, named_day.as_deref()))
+        }
+        End::By(at) => {
+            // Rounded up, because the start of the minute can be before the end.
+            let minute = at.plus_secs((60 - at.secs().rem_euclid(60)) % 60);
+            if named_day == Some(minute.day()) {
+                format!("{subject} had ended by {} UTC.", format_minute(minute))
+            } else {
+                format!("{subject} had ended by {}.", format_day_and_time(minute))
+            }
+        }
+    });
+    began.into_iter().chain(ended).collect::<Vec<_>>().join(" ")
+}
+
+/// A status that will change is dated, because the accepted text stays as it is.
+fn describe_status(state: &State, incident: &Incident) -> String {
+    let now = format_day_and_time(state.at);
+    match incident.state {
+        IncidentState::Resolved => "The incident is resolved.".to_owned(),
+        _ if incident.closed.is_some() => "The incident is closed.".to_owned(),
+        IncidentState::Mitigated => {
+            format!("As of {now}, the problem is mitigated, but not yet fully resolved.")
+        }
+        IncidentState::Investigating => format!("As of {now}, we are investigating."),
+    }
+}
+
+/// For example, `on 29 Dec 2026 at about 03:27 UTC`. A `named_day` is not repeated before a time.
+fn format_occurred(occurred: Occurred, named_day: Option<&str>) -> String {
+    let day = occurred.at.day();
+    let about = match occurred.precision {
+        Precision::Day => return format!("on {day}"),
+        Precision::Between if occurred.until.is_some() => {
+            return format!("{} UTC", occurred.full());
+        }
+        Precision::About | Precision::Between => "about ",
+        Precision::Second | Precision::Minute => "",
+    };
+    let time = format!("at {about}{} UTC", format_minute(occurred.at));
+    if named_day == Some(day.as_str()) { time } else { format!("on {day} {time}") }
+}
+
+/// For example, `03:27 UTC on 29 Dec 2026`.
+fn format_day_and_time(at: Micros) -> String {
+    format!("{} UTC on {}", format_minute(at), at.day())
+}
+
+fn format_minute(at: Micros) -> String {
+    let minutes = at.secs().div_euclid(60);
+    format!("{:02}:{:02}", minutes.div_euclid(60).rem_euclid(24), minutes.rem_euclid(60))
+}
