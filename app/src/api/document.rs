@@ -107,7 +107,7 @@ pub async fn set_alias(
     execute(slug, command_id, Command::Document(DocumentCommand::SetAlias { name, alias })).await
 }
 
-/// Publishes a version of the post-mortem.
+/// Publishes a version of the post-mortem with the default appendices.
 #[server(prefix = "/rpc", endpoint = "publish")]
 pub async fn publish(
     slug: Slug,
@@ -115,7 +115,9 @@ pub async fn publish(
     profile: Profile,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Document(DocumentCommand::Publish { profile, why })).await
+    let appendices = ledger::post_mortem::Appendix::defaults();
+    execute(slug, command_id, super::post_mortem::list_publish_commands(profile, why, &appendices))
+        .await
 }
 
 /// Signs off on a published version.

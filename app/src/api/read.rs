@@ -22,7 +22,9 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::{diff, for_profile};
+use ledger::post_mortem::published::{list_appendices, restore_customer_text};
+#[cfg(feature = "ssr")]
+use ledger::post_mortem::{build, diff};
 #[cfg(feature = "ssr")]
 use ledger::view::paging::PageRequest;
 
@@ -91,10 +93,10 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
         .find(|one| one.version == version)
         .ok_or(ApiError::Missing)?;
     let mut then = backend.load_state_after(&session, &slug, published.upto).await?;
-    ledger::post_mortem::accept_published_draft(&mut then);
-    let document = |state| {
-        Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, state))
-    };
+    restore_customer_text(&mut then);
+    // Both sides get the version's appendices, so that only changes to the incident show.
+    let appendices = list_appendices(&then);
+    let document = |state| build(state, published.profile, &appendices);
     Ok(diff(
         &document(&then).ok_or(ApiError::Missing)?,
         &document(&snapshot.state).ok_or(ApiError::Missing)?,

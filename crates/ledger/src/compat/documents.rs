@@ -1,29 +1,15 @@
-//! Released ways to build documents, and the versions that those releases published.
+//! Released ways to build documents.
 
 use crate::actor::Names;
-use crate::event::{Attribute, Profile};
+use crate::event::Profile;
 use crate::id::ActorId;
 use crate::post_mortem::{
     Appendix, Document, UnmatchedNumbers, brief_with_names, build_with_number_points,
-    draft_for_customers,
 };
-use crate::state::{AuthoredText, State};
+use crate::state::State;
 use crate::view::post_mortem::{PostMortemEditor, build_post_mortem_editor};
-use std::sync::Arc;
 
-/// Prepares the state from which a version for customers was published. Before texts were accepted
-/// separately, publishing accepted the incident's title and the draft.
-pub fn accept_published_draft(state: &mut State) {
-    let is_older = state.attribute(None, Attribute::CustomerTitle).is_none();
-    let Some(incident) = state.incident.clone().filter(|_| is_older) else { return };
-    for (attribute, text) in [
-        (Attribute::CustomerText, draft_for_customers(state)),
-        (Attribute::CustomerTitle, incident.title.clone()),
-    ] {
-        let accepted = AuthoredText { stamp: incident.opened.clone(), text, cites: Vec::new() };
-        state.attributes.push((attribute, Arc::new(accepted)));
-    }
-}
+pub use crate::post_mortem::published::restore_customer_text as accept_published_draft;
 
 pub fn brief(state: &State) -> Option<Document> {
     brief_with_names(state, &Names::default())

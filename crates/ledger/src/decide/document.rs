@@ -5,6 +5,8 @@ use super::{Context, Decision};
 use crate::command::{DocumentCommand, FollowUpCommand};
 use crate::event::{Attribute, Event, Part, Profile};
 use crate::id::{AnyId, FollowUpId};
+use crate::post_mortem::Appendix;
+use crate::post_mortem::published::encode_appendices;
 use crate::refusal::Refusal;
 use crate::state::FollowUp;
 use evidence::time::Micros;
@@ -77,10 +79,10 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
         ));
     }
     let mut decision = Decision::default();
-    // Having a title tells this version from one of an earlier release, which used the draft.
-    let attribute = Attribute::CustomerTitle;
-    if profile == Profile::Customer && context.state.attribute(None, attribute).is_none() {
-        let value = crate::post_mortem::DEFAULT_TITLE.to_owned();
+    // Having this attribute distinguishes the version from one of an earlier release.
+    let attribute = Attribute::Appendices;
+    if context.state.attribute(None, attribute).is_none() {
+        let value = encode_appendices(&Appendix::defaults());
         decision.events.push(Event::AttributeSet {
             item: None,
             attribute,

@@ -139,6 +139,10 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
             serde_json::from_str::<AnalysisRequest>(value).is_ok(),
             "Give a JSON object with `analysis` and `settings`.".to_owned(),
         ),
+        Attribute::Appendices => (
+            serde_json::from_str::<Vec<crate::post_mortem::Appendix>>(value).is_ok(),
+            "Give a JSON array of the appendices' names.".to_owned(),
+        ),
         Attribute::CaptureTime => (
             parse_timestamp(value, context.now).is_ok_and(|at| at <= context.now),
             "Enter a date and time in the past.".to_owned(),

@@ -86,6 +86,9 @@ pub enum Attribute {
     SoloStart,
     /// The streams that invite links name. See [`invitations`](crate::invitations).
     Invitations,
+    /// The appendices of the post-mortem that is published next. See
+    /// [`published`](crate::post_mortem::published).
+    Appendices,
 }
 
 impl Attribute {
@@ -145,6 +148,7 @@ impl Attribute {
             Self::Withdrawn => "withdrawal",
             Self::SoloStart => "start of solo mode",
             Self::Invitations => "list of invitations",
+            Self::Appendices => "list of appendices",
         }
     }
 
@@ -167,6 +171,7 @@ impl Attribute {
             | Self::RestoredLead
             | Self::CustomerTitle
             | Self::CustomerText
+            | Self::Appendices
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
             Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
@@ -205,7 +210,7 @@ impl Attribute {
 
     /// Whether the value is for programs, and people never see it. Most are JSON objects.
     pub(crate) fn is_structured(self) -> bool {
-        self.is_internal() || self == Self::AnalysisRequest
+        self.is_internal() || matches!(self, Self::AnalysisRequest | Self::Appendices)
     }
 
     /// Whether only the server sets it. Such a value is structured.

@@ -1,0 +1,67 @@
+//! Published versions. Only the sequence number of a version is stored, and it is rebuilt from the
+//! state after that event.
+//!
+//! Publishing sets [`Attribute::Appendices`] first. A version without that attribute comes from an
+//! earlier release, and gets back the content that today's report leaves out.
+
+mod earlier;
+
+use super::report::Report;
+use super::{Appendix, CustomerDraft, NumberPoints, profile};
+use crate::actor::Names;
+use crate::event::{Attribute, Profile};
+use crate::state::{Published, State};
+
+/// The value of [`Attribute::Appendices`]: a JSON array of names, in document order.
+pub fn encode_appendices(appendices: &[Appendix]) -> String {
+    let chosen = Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix));
+    serde_json::Value::from_iter(chosen.map(Appendix::as_str)).to_string()
+}
+
+/// The appendices of the version that was published from `state`.
+pub fn list_appendices(state: &State) -> Vec<Appendix> {
+    let stored = state.attribute(None, Attribute::Appendices);
+    // If a redaction has made the names unreadable, this still loses no default appendix.
+    stored
+        .and_then(|names| serde_json::from_str(names).ok())
+        .unwrap_or_else(|| earlier::DEFAULT_APPENDICES.to_vec())
+}
+
+/// Prepares the state from which a version for customers was published. Before texts were accepted
+/// separately, publishing accepted the incident's title and the draft of that release.
+pub fn restore_customer_text(state: &mut State) {
+    let Some(incident) = &state.incident else { return };
+    if is_from_earlier_release(state) && state.attribute(None, Attribute::CustomerTitle).is_none() {
+        let text = earlier::draft_for_customers(state, incident);
+        CustomerDraft { title: incident.title.clone(), text }.apply_to(state);
+    }
+}
+
+/// Builds `version` from the `state` that it was published from.
+pub fn build_version(
+    state: &State,
+    names: &Names,
+    version: &Published,
+    appendices: &[Appendix],
+    numbers: &NumberPoints,
+) -> Option<Report> {
+    let restore = |state: &State| {
+        if is_from_earlier_release(state) {
+            earlier::list_sections(state, names, version.profile, appendices)
+        } else {
+            Vec::new()
+        }
+    };
+    let mut report =
+        profile::build_report_with(state, names, version.profile, appendices, numbers, restore)?;
+    earlier::remove_repeated_summary(&mut report.sections);
+    if version.profile == Profile::Customer && is_from_earlier_release(state) {
+        report.facts.extend(earlier::describe_onset(state));
+    }
+    report.mark_published(version);
+    Some(report)
+}
+
+fn is_from_earlier_release(state: &State) -> bool {
+    state.attribute(None, Attribute::Appendices).is_none()
+}
