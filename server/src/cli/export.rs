@@ -7,13 +7,11 @@ use super::token::build_engine;
 use crate::http::export::Format;
 use clap::Args;
 use engine::audit::{AuditAction, Entry, record};
-use engine::drawing::ChartRenderer;
-use engine::exports::ExportContent;
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::apply::fold;
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::Appendix;
+use ledger::post_mortem::{Appendix, CustomerStatus};
 use ledger::record::decode;
 use sources::clock::Clock;
 use std::fs::File;
@@ -29,6 +27,9 @@ const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 /// points in an appendix. HTML embeds its charts, and tar contains Markdown with SVG files. The
 /// json format is a bundle of all events, hashes and evidence, for `inquest import` and `inquest
 /// verify`. Safe while a server is running.
+///
+/// The customer version has only the text that a person has accepted on the Post-mortem page. Until
+/// then it is nearly empty, and a warning on standard error says so.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
@@ -51,7 +52,8 @@ pub(super) struct Arguments {
     #[arg(long, value_enum, default_value = "internal")]
     profile: Audience,
     /// Appendices of the internal version, separated by commas: timeline, hypotheses, findings,
-    /// actions, note, evidence, uncited-evidence, open-points [default: all but uncited-evidence]
+    /// actions, note, evidence, uncited-evidence, open-points [default: findings, evidence,
+    /// open-points]
     #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1)]
     appendices: Option<Vec<Appendix>>,
     /// Name shown as the exporter below the open points
@@ -128,16 +130,16 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             };
             let appendices = arguments.appendices.unwrap_or_else(Appendix::defaults);
             let engine = build_engine(&storage, &context).await?;
-            let built = engine.build_post_mortem(&ledger, &state, profile, &appendices).await;
-            let (document, open_points) = built.map_err(|_| unreadable())?;
-            let renderer = ChartRenderer::default();
+            let report = engine.build_report(&ledger, &state, profile, &appendices).await;
+            let report = report.map_err(|_| unreadable())?;
             let content =
-                ExportContent::try_load(&renderer, &*bodies, &ledger, &state, document, format)
-                    .await;
+                engine.render_report(&ledger, &state, &report, format, &arguments.by, &head).await;
             let hint = "Check the evidence store, then run the command again.";
             let content = content.map_err(|error| CliError::new(&context, &error, hint))?;
-            stream::iter([content.with_open_points(open_points).render(&arguments.by, &head)])
-                .boxed()
+            if let Some(warning) = CustomerStatus::find_export_warning(&state, profile) {
+                eprintln!("warning: {warning}");
+            }
+            stream::iter([Ok(content)]).boxed()
         }
     };
     let unwritable = |error: std::io::Error| {

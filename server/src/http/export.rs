@@ -10,7 +10,7 @@ use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use engine::exports::{ExportFormat, ExportRequest};
+use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
 use ledger::event::Profile;
 use ledger::id::{Slug, StreamKey};
 use ledger::post_mortem::Appendix;
@@ -88,11 +88,12 @@ fn parse_appendices<'de, D: Deserializer<'de>>(input: D) -> Result<Option<Append
 impl ExportParams {
     fn to_request(self, format: ExportFormat) -> ExportRequest {
         let mut request = ExportRequest::new(self.profile, format);
-        (request.version, request.upto) = (self.version, self.upto);
-        if let Some(chosen) = self.appendices {
-            request.appendices = chosen.into_iter().flatten().collect();
+        request.version = self.version;
+        request.upto = self.upto;
+        match self.appendices {
+            Some(chosen) => request.with_appendices(chosen.into_iter().flatten().collect()),
+            None => request,
         }
-        request
     }
 }
 
@@ -139,22 +140,21 @@ async fn download(
     Path(slug): Path<Slug>,
     params: ExportParams,
 ) -> Response {
-    let body = match format.for_document() {
-        Some(format) => state
-            .engine
-            .export_post_mortem(&session, &slug, &params.to_request(format))
-            .await
-            .map(Body::from),
-        None => state.engine.download_bundle(&session, &slug).await.map(stream_download),
+    let extension = format.extension();
+    let media_type = format.media_type();
+    let Some(document_format) = format.for_document() else {
+        let body = state.engine.download_bundle(&session, &slug).await.map(stream_download);
+        return attach(&format!("{slug}.{extension}"), media_type, body);
     };
-    // Distinct names make it harder to send the wrong version.
-    let suffix = match (params.version, params.profile) {
-        (Some(version), _) => format!("-v{version}"),
-        (None, Profile::Internal) => String::new(),
-        (None, Profile::Management) => "-management".to_owned(),
-        (None, Profile::Customer) => "-customer".to_owned(),
-    };
-    attach(&format!("{slug}{suffix}.{}", format.extension()), format.media_type(), body)
+    let request = params.to_request(document_format);
+    match state.engine.export_post_mortem_file(&session, &slug, &request).await {
+        Ok(file) => {
+            let warning = file.warning.map(|warning| [(ExportedFile::WARNING_HEADER, warning)]);
+            let name = format!("{}.{extension}", file.name);
+            (warning, attach(&name, media_type, Ok(Body::from(file.content)))).into_response()
+        }
+        Err(error) => error_response(&error),
+    }
 }
 
 pub(super) async fn findings(

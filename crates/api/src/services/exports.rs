@@ -5,6 +5,8 @@ use crate::charts::{ChartCards, ProofSize};
 use crate::error::ApiError;
 use async_trait::async_trait;
 use ledger::id::{AnyId, HypothesisId, Slug};
+use ledger::post_mortem::report::Report;
+use ledger::proof::Proofs;
 use ledger::state::State;
 use ledger::view::steps::StepsView;
 
@@ -26,6 +28,16 @@ pub trait Exports {
         hypothesis: HypothesisId,
         size: ProofSize,
     ) -> Result<StepsView, ApiError>;
+    /// The proofs of a `report` that was built from `state`.
+    async fn load_report_proofs(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+        _report: &Report,
+    ) -> Result<Proofs, ApiError> {
+        Ok(Proofs::new())
+    }
     /// The lines, rows and pasted texts that the internal post-mortem quotes.
     async fn load_post_mortem_excerpts(
         &self,

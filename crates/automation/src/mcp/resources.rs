@@ -27,7 +27,10 @@ impl Document {
     fn describe(&self, context: &Context) -> Resource {
         let (name, description) = match self {
             Self::Note => ("note".to_owned(), "The coordinator's running note"),
-            Self::PostMortem => (POST_MORTEM.to_owned(), "The current draft of the post-mortem"),
+            Self::PostMortem => (
+                POST_MORTEM.to_owned(),
+                "The current draft of the internal post-mortem, with all findings",
+            ),
             Self::Findings(stream) => {
                 (format!("findings/{stream}"), "A stream's findings and their evidence")
             }

@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use engine::NewUpload;
-use engine::exports::{ExportFormat, ExportRequest};
+use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
 use futures::{StreamExt, TryStreamExt};
 use ledger::event::{MomentKind, Profile};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
@@ -141,6 +141,9 @@ enum Format {
 }
 
 /// Export the post-mortem
+///
+/// The internal version has the appendices of findings, evidence and open points. The customer
+/// version has only the text that a person has accepted on the Post-mortem page.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents/{incident}/exports/post-mortem",
@@ -149,7 +152,11 @@ enum Format {
     responses((
         status = 200,
         description = "The document; `tar` holds the Markdown and its charts",
-        content(("text/markdown"), ("text/html"), ("application/x-tar"))
+        content(("text/markdown"), ("text/html"), ("application/x-tar")),
+        headers((
+            "Inquest-Warning" = String,
+            description = "Present if no text for customers has been accepted"
+        ))
     ))
 )]
 pub(super) async fn export_post_mortem(
@@ -168,10 +175,9 @@ pub(super) async fn export_post_mortem(
         Format::Tar => (ExportFormat::Archive, "application/x-tar"),
     };
     let request = ExportRequest::new(profile, format);
-    Ok(respond(
-        media_type,
-        caller.engine.export_post_mortem(&caller.session, &slug, &request).await?,
-    ))
+    let file = caller.engine.export_post_mortem_file(&caller.session, &slug, &request).await?;
+    let warning = file.warning.map(|warning| [(ExportedFile::WARNING_HEADER, warning)]);
+    Ok((warning, respond(media_type, file.content)).into_response())
 }
 
 /// Export the running note

@@ -1,0 +1,210 @@
+//! Chooses the version of the post-mortem that a request asks for, and exports it.
+
+use super::ExportFormat;
+use crate::backend::signed_in;
+use crate::numbers::MAX_EXPORT_WAIT;
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::error::ApiError;
+use ledger::event::Profile;
+use ledger::id::{LedgerId, Slug};
+use ledger::post_mortem::report::Report;
+use ledger::post_mortem::{Appendix, CustomerStatus, NumberPoints, build_report, published};
+use ledger::rules::milestone_times;
+use ledger::state::{Published, State};
+use std::sync::Arc;
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ExportRequest {
+    pub profile: Profile,
+    pub format: ExportFormat,
+    /// If these are left as they were, a published version has those that it was published with.
+    pub appendices: Vec<Appendix>,
+    /// Exports a published version, for the audience that it was published for.
+    pub version: Option<u32>,
+    /// Exports the incident as of this sequence number.
+    pub upto: Option<u64>,
+    has_chosen_appendices: bool,
+}
+
+impl ExportRequest {
+    /// Requests the current post-mortem with the default appendices.
+    pub fn new(profile: Profile, format: ExportFormat) -> Self {
+        Self {
+            profile,
+            format,
+            appendices: Appendix::defaults(),
+            version: None,
+            upto: None,
+            has_chosen_appendices: false,
+        }
+    }
+
+    /// Also replaces those of a published version, even if `appendices` are the default ones.
+    #[must_use]
+    pub fn with_appendices(self, appendices: Vec<Appendix>) -> Self {
+        Self { appendices, has_chosen_appendices: true, ..self }
+    }
+
+    fn keeps_published_appendices(&self) -> bool {
+        !self.has_chosen_appendices && self.appendices == Appendix::defaults()
+    }
+}
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ExportedFile {
+    /// The file's name, without an extension.
+    pub name: String,
+    /// UTF-8 text, except for [`ExportFormat::Archive`].
+    pub content: Vec<u8>,
+    /// Says why the document is nearly empty. It is ASCII.
+    pub warning: Option<&'static str>,
+}
+
+impl ExportedFile {
+    /// The HTTP response header that carries the warning.
+    pub const WARNING_HEADER: &'static str = "inquest-warning";
+}
+
+impl Engine {
+    /// Returns UTF-8 text, except for [`ExportFormat::Archive`].
+    pub async fn export_post_mortem(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &ExportRequest,
+    ) -> Result<Vec<u8>, ApiError> {
+        Ok(self.export_post_mortem_file(session, slug, request).await?.content)
+    }
+
+    /// Like [`Self::export_post_mortem`], with the file's name and warning.
+    pub async fn export_post_mortem_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &ExportRequest,
+    ) -> Result<ExportedFile, ApiError> {
+        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        let version = current.published.iter().find(|known| Some(known.version) == request.version);
+        let (state, report) = match version {
+            Some(version) => {
+                let mut state = self.load_earlier_state(&ledger, &current, version.upto).await?;
+                published::restore_customer_text(&mut state);
+                let report = self.build_version(&ledger, &state, version, request).await?;
+                (Arc::new(state), report)
+            }
+            None if request.version.is_some() => return Err(ApiError::Missing),
+            None => {
+                let state = match request.upto {
+                    Some(upto) if upto < current.seq => {
+                        Arc::new(self.load_earlier_state(&ledger, &current, upto).await?)
+                    }
+                    _ => current.clone(),
+                };
+                let report = self
+                    .build_report(&ledger, &state, request.profile, &request.appendices)
+                    .await?;
+                (state, report)
+            }
+        };
+        let profile = report.profile;
+        let head = match profile {
+            Profile::Internal => self.find_hash(&ledger, state.seq).await?,
+            Profile::Management | Profile::Customer => String::new(),
+        };
+        let exporter = &signed_in(session)?.name.name;
+        let content =
+            self.render_report(&ledger, &state, &report, request.format, exporter, &head).await?;
+        self.audit_export(session, slug, &format!("Post-mortem ({profile:?})")).await?;
+        Ok(ExportedFile {
+            name: name_file(slug, &state, profile, request.version),
+            content,
+            warning: CustomerStatus::find_export_warning(&state, profile),
+        })
+    }
+
+    /// The caller must have checked that the reader may see the incident.
+    pub async fn build_report(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        profile: Profile,
+        appendices: &[Appendix],
+    ) -> Result<Report, ApiError> {
+        let numbers = self.find_export_numbers(ledger, state, profile).await?;
+        let names = self.load_incident_names(state).await?;
+        build_report(state, &names, profile, appendices, &numbers).ok_or(ApiError::Missing)
+    }
+
+    async fn build_version(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        version: &Published,
+        request: &ExportRequest,
+    ) -> Result<Report, ApiError> {
+        let appendices = if request.keeps_published_appendices() {
+            published::list_appendices(state)
+        } else {
+            request.appendices.clone()
+        };
+        let numbers = self.find_export_numbers(ledger, state, version.profile).await?;
+        let names = self.load_incident_names(state).await?;
+        published::build_version(state, &names, version, &appendices, &numbers)
+            .ok_or(ApiError::Missing)
+    }
+
+    pub(super) async fn find_export_numbers(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        profile: Profile,
+    ) -> Result<NumberPoints, ApiError> {
+        match profile {
+            Profile::Internal | Profile::Management => {
+                self.find_number_points(ledger, state, MAX_EXPORT_WAIT).await
+            }
+            Profile::Customer => Ok(NumberPoints::default()),
+        }
+    }
+
+    async fn load_earlier_state(
+        &self,
+        ledger: &LedgerId,
+        current: &State,
+        upto: u64,
+    ) -> Result<State, ApiError> {
+        let mut earlier = self.state_after(ledger, upto).await?;
+        // Redactions apply to earlier versions too.
+        earlier.redactions.clone_from(&current.redactions);
+        Ok(earlier)
+    }
+
+    async fn find_hash(&self, ledger: &LedgerId, seq: u64) -> Result<String, ApiError> {
+        let records =
+            self.store.read_after(ledger, seq.saturating_sub(1), 1).await.map_err(failed)?;
+        records.first().map(|record| hex::encode(record.hash)).ok_or(ApiError::Missing)
+    }
+}
+
+/// Distinct names make it harder to send the wrong version. The slug is an internal name, so
+/// customers get the day instead, as in `incident-report-2026-12-29-v2`.
+fn name_file(slug: &Slug, state: &State, profile: Profile, version: Option<u32>) -> String {
+    let name = match (profile, version) {
+        (Profile::Customer, _) => {
+            let [onset, ..] = milestone_times(state);
+            let opened = state.incident.as_ref().map_or(state.at, |incident| incident.opened.at);
+            let start = onset.at.unwrap_or(opened).rfc3339();
+            let day: String = start.chars().take_while(|letter| *letter != 'T').collect();
+            format!("incident-report-{day}")
+        }
+        (Profile::Management, None) => format!("{slug}-management"),
+        (Profile::Internal | Profile::Management, _) => slug.to_string(),
+    };
+    match version {
+        Some(version) => format!("{name}-v{version}"),
+        None => name,
+    }
+}

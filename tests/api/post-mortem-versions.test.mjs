@@ -1,0 +1,158 @@
+// The version for customers, and published versions of this release and of earlier ones.
+
+import assert from "node:assert/strict";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { createToken, restClient } from "../browser/agents.mjs";
+import { readFixture, succeed, unpackFixture } from "../browser/released.mjs";
+import { startPrometheusRoom } from "../browser/stub.mjs";
+
+const WARNING = /nearly empty, because no text has been accepted/;
+
+const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
+after(() => room.stop());
+const token = createToken(room.data, "Laptop", { user: "Ada" });
+
+function connect(slug) {
+  const download = (query, format = "md") => room.ada.get(`/i/${slug}/post-mortem.${format}?${query}`);
+  return {
+    slug,
+    download,
+    read: async (query, format) => (await download(query, format)).text(),
+    send: (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields }),
+    preview: async (query) => (await (await room.ada.get(`/rpc/post-mortem-preview?slug=${slug}&${query}`)).json()).view,
+  };
+}
+
+async function openIncident(title, onset = "2026-09-10 13:00") {
+  const fields = { title, severity: "1", onset, description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" };
+  return connect(await room.ada.send("open-incident", fields));
+}
+
+async function importBundle(slug, content) {
+  const file = join(room.data, `${slug}.json`);
+  await writeFile(file, content);
+  succeed(["import", file, "--data", room.data]);
+  return connect(slug);
+}
+
+test("the draft for customers has the impact, its times and the status, and nothing internal", async () => {
+  const { send, preview } = await openIncident("rating-service is down");
+  await send("write-part", { part: "impact", text: "Half of all bookings failed." });
+  await send("write-part", { part: "summary", text: "rating-02 ran out of memory." });
+  await send("write-section", { part: "hypotheses", text: "A cache grew without limit." });
+  await send("save-follow-up", { "form[text]": "Limit the cache." });
+  await send("save-entry", { text: "rating-02 is healthy", at: "2026-09-10 13:25", precision: "minute", entry_type: "recovery" });
+  const readDraft = async () => (await preview("profile=customer")).customer_draft;
+  assert.match((await readDraft()).text, /began on 10 Sep 2026 at 13:00 UTC\.\n\n## Current status\nAs of .*, we are investigating\.$/);
+
+  await send("change-state", { state: "resolved", why: "" });
+  assert.deepEqual(await readDraft(), {
+    title: "Incident report",
+    text: [
+      "## What happened\nHalf of all bookings failed.",
+      "## When\nThe problem began on 10 Sep 2026 at 13:00 UTC. It ended at 13:25 UTC.",
+      "## Current status\nThe incident is resolved.",
+    ].join("\n\n"),
+  });
+});
+
+test("the draft invents no impact, start or end", async () => {
+  const { send, preview } = await openIncident("Nothing is known", "");
+  await send("change-state", { state: "mitigated", why: "" });
+  const { text } = (await preview("profile=customer")).customer_draft;
+  assert.match(text, /^## Current status\nAs of .*, the problem is mitigated, but not yet fully resolved\.$/);
+});
+
+test("every script is warned until a text is accepted", async () => {
+  const { slug, send, download } = await openIncident("Unaccepted");
+  await send("write-impact", { text: "Orders were late." });
+  await send("publish", { profile: "customer" });
+  const rest = restClient(room.address, token, `/incidents/${slug}`);
+  async function exportEverywhere(profile) {
+    const viaRest = await rest.send(`/exports/post-mortem?audience=${profile}`);
+    const viaPage = await download(`profile=${profile}`);
+    const viaCommand = succeed(["export", slug, "--data", room.data, "--profile", profile]);
+    return [
+      { text: viaRest.body, warning: viaRest.headers.get("inquest-warning") ?? "" },
+      { text: await viaPage.text(), warning: viaPage.headers.get("inquest-warning") ?? "" },
+      { text: viaCommand.stdout, warning: viaCommand.stderr },
+    ];
+  }
+  for (const { text, warning } of await exportEverywhere("customer")) {
+    assert.match(warning, WARNING);
+    assert.doesNotMatch(text, /Orders|nearly empty/);
+  }
+  for (const { warning } of await exportEverywhere("management")) assert.doesNotMatch(warning, WARNING);
+
+  await send("accept-for-customers", { title: "Late orders", text: "We are sorry." });
+  for (const { text, warning } of await exportEverywhere("customer")) {
+    assert.doesNotMatch(warning, WARNING);
+    assert.match(text, /We are sorry\./);
+  }
+  const published = await download("version=1");
+  assert.match(published.headers.get("inquest-warning"), WARNING);
+  assert.doesNotMatch(await published.text(), /Orders|sorry|Unaccepted/);
+});
+
+test("no file for customers has the severity or an internal name", async () => {
+  const { send, download } = await openIncident("zeppelin-service is down");
+  await send("accept-for-customers", { title: "Late orders", text: "We are sorry." });
+  await send("publish", { profile: "customer" });
+  for (const [query, name] of [["profile=customer", "incident-report-2026-09-10"], ["version=1", "incident-report-2026-09-10-v1"]]) {
+    for (const format of ["md", "html", "tar"]) {
+      const file = await download(query, format);
+      assert.equal(file.headers.get("content-disposition"), `attachment; filename="${name}.${format}"`);
+      assert.doesNotMatch(await file.text(), /zeppelin|SEV \d|\bAda\b/);
+    }
+  }
+});
+
+test("each version keeps the appendices that it was published with", async () => {
+  const { slug, send, read } = await openIncident("Appendices");
+  await send("write-paragraph", { text: "Somebody blames the disks." });
+  await send("publish-version", { profile: "internal", appendices: "note" });
+  await send("publish-version", { profile: "internal", why: "Shorter.", appendices: "" });
+  await send("publish-version", { profile: "internal", why: "Longer.", appendices: "note" });
+  await send("publish", { profile: "internal", why: "From a script." });
+  const hasNote = async (query) => (await read(query)).includes("blames the disks");
+  assert.deepEqual(await Promise.all([1, 2, 3, 4].map((version) => hasNote(`version=${version}`))), [true, false, true, false]);
+  assert.equal(await hasNote("version=1&appendices=findings,evidence,open-points"), false);
+
+  await send("write-paragraph", { text: "It was the network." });
+  const changes = await (await room.ada.get(`/rpc/since?slug=${slug}&version=3`)).text();
+  assert.match(changes, /It was the network/);
+  assert.doesNotMatch(changes, /blames the disks/);
+});
+
+test("the preview of an earlier time has the texts of that time", async () => {
+  const { slug, send, preview } = await openIncident("Earlier");
+  await send("write-impact", { text: "Orders are late." });
+  const { state } = await (await room.ada.get(`/i/${slug}/state`)).json();
+  await send("write-impact", { text: "Orders are lost." });
+  assert.match((await preview(`at=${state.at}`)).html, /Orders are late/);
+  assert.match((await preview("")).html, /Orders are lost/);
+});
+
+test("an internal version of release 0.1.0 still has all its appendices", async () => {
+  const { read } = await importBundle("small-incident", readFixture("small-incident.bundle.json"));
+  const text = await read("version=1");
+  // A text from each section that the release exported.
+  const expected = [
+    "Version 1", "A lock was held", "Orders are late", "A lock is held", "The network drops", "Restart broker 1", "kubectl", "Add an alert", "Größe",
+    "Alert fired twice", "Is the link clean?", "The disk is full", "It looked full", "It recurs", "These disagree", "The zeppelin broker is always up",
+    "No blocked threads", "First note", "a80328ea8153", "ERROR stalled", "team: kafka", "has no time",
+  ];
+  assert.deepEqual(expected.filter((part) => !text.includes(part)), []);
+});
+
+test("a customer version of an earlier release still has its text and times", async (t) => {
+  const data = await unpackFixture(t, "ba209210/data");
+  const file = join(data, "bundle.json");
+  succeed(["export", "seat-maps-fail", "--data", data, "--format", "json", "--out", file]);
+  const bundle = await readFile(file);
+  const text = await (await importBundle("seat-maps-fail", bundle)).read("version=1");
+  assert.match(text, /Seat maps loaded slowly[^]*Impact began[^]*Some seat maps loaded slowly or not at all\.[^]*We corrected the fault\./);
+  assert.doesNotMatch(text, /no booking was lost|SEV \d/);
+});
