@@ -5,29 +5,40 @@ use super::reactive::{effect, spawn_local};
 use super::toast::Toasts;
 use api::error::ApiError;
 use leptos::prelude::*;
+use std::cell::Cell;
+use std::rc::Rc;
 
 /// Starts as `initial`, and awaits `load` whenever a signal that it reads changes. Unlike a
-/// resource, it leaves the surrounding page and its open dialogs in place.
+/// resource, it leaves the surrounding page and its open dialogs in place. One request runs at a
+/// time, so a burst of changes costs two.
 pub(crate) fn reloading<T, Fut>(initial: T, load: impl Fn() -> Fut + 'static) -> Memo<T>
 where
     T: Clone + PartialEq + Send + Sync + 'static,
     Fut: Future<Output = Result<T, ApiError>> + 'static,
 {
     let (value, toasts) = (RwSignal::new(initial), Toasts::current());
-    let latest = StoredValue::new(0_u32);
+    let waiting = Rc::new(Cell::new(None::<Fut>));
+    let is_loading = Rc::new(Cell::new(false));
     effect(move |previous: Option<()>| {
         let response = load();
         if previous.is_none() {
             return;
         }
-        let request = latest.get_value() + 1;
-        latest.set_value(request);
+        waiting.set(Some(response));
+        if is_loading.replace(true) {
+            return;
+        }
+        let waiting = Rc::clone(&waiting);
+        let is_loading = Rc::clone(&is_loading);
         spawn_local(async move {
-            match response.await {
-                _ if latest.try_get_value() != Some(request) => {}
-                Ok(loaded) => value.set(loaded),
-                Err(error) => toasts.warn(describe(&error)),
+            while let Some(response) = waiting.take() {
+                match response.await {
+                    _ if value.is_disposed() => return,
+                    Ok(loaded) => value.set(loaded),
+                    Err(error) => toasts.warn(describe(&error)),
+                }
             }
+            is_loading.set(false);
         });
     });
     Memo::new(move |_| value.get())
