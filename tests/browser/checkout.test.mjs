@@ -189,12 +189,13 @@ async function exportFor(page, audience) {
 async function checkExports({ ben }) {
   await navigate(ben, "Post-mortem");
   const [internal, management, customer] = [await exportFor(ben, "Internal"), await exportFor(ben, "Management"), await exportFor(ben, "Customer")];
+  assert.ok(!customer.text.includes(SUMMARY), customer.text);
   for (const { text } of [internal, management, customer]) {
-    for (const part of [SUMMARY, IMPACT, "Resolved"]) assert.ok(text.includes(part), `"${part}" is missing from:\n${text}`);
+    for (const part of [IMPACT, "Resolved"]) assert.ok(text.includes(part), `"${part}" is missing from:\n${text}`);
     assert.doesNotMatch(text, /Rolling back\.|Kafka|broker/);
   }
   for (const { text } of [internal, management]) {
-    for (const part of [CAUSE, "Rolled back to release 4.11"]) assert.ok(text.includes(part), `"${part}" is missing from:\n${text}`);
+    for (const part of [SUMMARY, CAUSE, "Rolled back to release 4.11"]) assert.ok(text.includes(part), `"${part}" is missing from:\n${text}`);
   }
   for (const { text, pages } of [management, customer]) {
     assert.doesNotMatch(text, /kubectl|14 pods|database timeouts|\b[EFHQ]-\d/);

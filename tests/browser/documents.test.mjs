@@ -85,26 +85,42 @@ test("rich text keeps headings and tables, without classes", async () => {
   assert.ok(html.includes("<h3") && html.includes("<table") && !html.includes("class="), html);
 });
 
-test("the customer version has only accepted text, with aliases", async () => {
-  await send("pin", { id: "M-1", pinned: "true" });
+test("the customer draft is shown at once, cannot be exported, and is accepted in one step", async () => {
+  await send("write-impact", { text: "Orders on broker-1 were late (F-1)." });
   await follow("Customer");
-  await sheet.getByRole("heading", { name: "Incident report" }).waitFor();
-  assert.doesNotMatch(await sheet.innerText(), /Under test|lock|stalls|fetch sessions/);
-  await follow("Review text");
-  await complete("Accept for customers");
+  await sheet.getByText("Orders on broker-1 were late.").waitFor();
+  await page.getByText("Not accepted.").waitFor();
+  assert.doesNotMatch(await sheet.innerText(), /Under test|SEV|lock|stalls|fetch sessions/);
+  assert.equal(await page.getByLabel("Export", { exact: true }).count(), 0);
+  await page.emulateMedia({ media: "print" });
+  assert.equal(await sheet.isVisible(), false);
+  await page.emulateMedia({ media: null });
+  assert.doesNotMatch(await download("post-mortem.md?profile=customer"), /Orders/);
+  assert.deepEqual(await findBarriers(page), []);
+
+  await page.getByRole("button", { name: "Accept for customers" }).click();
+  await page.getByText("Not accepted.").waitFor({ state: "detached" });
   await follow("Add alias");
   await complete("Add", { "Internal name": "broker-1", "Replace with": "one server" });
-  await sheet.getByText("one server stalls").waitFor();
+  await sheet.getByText("Orders on one server were late.").waitFor();
   const text = await download("post-mortem.md?profile=customer");
-  assert.match(text, /## Timeline[^]*one server stalls/);
+  assert.match(text, /## What happened\s+Orders on one server were late\./);
   assert.doesNotMatch(text, /broker-1|a dump is taken|## Evidence|tickets\.example/);
+});
+
+test("an accepted text stays, and a new draft is offered, when the impact changes", async () => {
+  await send("write-impact", { text: "Orders on broker-1 were lost." });
+  await follow("Review a new draft");
+  assert.match(await dialog(page).getByLabel("Text", { exact: true }).inputValue(), /were lost/);
+  await page.keyboard.press("Escape");
+  await sheet.getByText("Orders on one server were late.").waitFor();
 });
 
 test("a published version can be signed and compared, and later edits do not change it", async () => {
   await follow("Publish");
   await complete("Publish");
   const published = await download("post-mortem.md?version=1");
-  assert.match(published, /Version 1[^]*A lock was held[^]*one server/);
+  assert.match(published, /Version 1[^]*one server were late/);
   await chooseFromMenu(page, "Actions for version 1", "Sign off");
   await page.getByText("Signed by Ada").waitFor();
   await send("accept-for-customers", { title: "Under test", text: "A disk failed." });
@@ -112,6 +128,17 @@ test("a published version can be signed and compared, and later edits do not cha
   await page.getByRole("insertion").getByText("A disk failed.").waitFor();
   await page.keyboard.press("Escape");
   assert.equal(await download("post-mortem.md?version=1"), published);
+});
+
+test("a version is published with the appendices that the preview shows", async () => {
+  await follow("Internal");
+  await page.getByRole("checkbox", { name: "Open points", exact: true }).uncheck();
+  await sheet.locator("#open-points").waitFor({ state: "detached" });
+  await follow("Publish");
+  await complete("Publish", { "What changed": "For the team." });
+  const published = await download("post-mortem.md?version=2");
+  assert.match(published, /Appendix: evidence/i);
+  assert.doesNotMatch(published, /Appendix: (open points|findings)/i);
 });
 
 test("the brief has the summary of the last pass, the open questions and the owners", async () => {

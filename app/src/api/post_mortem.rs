@@ -7,21 +7,75 @@ use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::event::{Part, Profile};
 use ledger::id::{AnyId, CommandId, FollowUpId, Slug};
-use ledger::view::post_mortem::PostMortemEditor;
+use ledger::view::post_mortem::{PostMortemEditor, PostMortemPreview};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, now, parse_due_time, parse_id, request_context};
+use super::request::{execute, invalid, now, parse_due_time, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::{Appendix, attribute_for};
+use ledger::post_mortem::{Appendix, attribute_for, published::encode_appendices};
 #[cfg(feature = "ssr")]
-use ledger::{event::Attribute, view::post_mortem::build_post_mortem_editor};
+use ledger::view::post_mortem::{PendingPreview, build_post_mortem_editor};
+#[cfg(feature = "ssr")]
+use ledger::{event::Attribute, state::State};
+
+/// `appendices` has their names, separated by commas.
+#[server(prefix = "/rpc", endpoint = "post-mortem-preview", input = GetUrl, output = Text)]
+pub async fn read_preview(
+    slug: Slug,
+    #[server(default)] profile: Profile,
+    #[server(default)] appendices: String,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<PostMortemPreview>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    // Redactions apply to earlier times too.
+    let redactions = snapshot.now.redactions.clone();
+    let state = State { redactions, ..State::clone(&snapshot.state) };
+    let numbers = super::numbers::list_points(&*backend, &session, &slug, &state).await?;
+    let appendices = parse_appendices(&appendices)?;
+    let pending = PendingPreview::build(&state, &snapshot.names, profile, appendices, numbers)
+        .ok_or(ApiError::Missing)?;
+    let proofs = backend.load_report_proofs(&session, &slug, &state, pending.report()).await?;
+    let view = pending.render(&slug, &snapshot.frame.me.actor.id, &proofs);
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// Publishes a version with the `appendices` that its preview showed.
+#[server(prefix = "/rpc", endpoint = "publish-version")]
+pub async fn publish_version(
+    slug: Slug,
+    command_id: CommandId,
+    profile: Profile,
+    #[server(default)] why: String,
+    #[server(default)] appendices: String,
+) -> Result<CommandResult, ApiError> {
+    let appendices = parse_appendices(&appendices)?;
+    execute(slug, command_id, list_publish_commands(profile, why, &appendices)).await
+}
+
+#[cfg(feature = "ssr")]
+pub(super) fn list_publish_commands(
+    profile: Profile,
+    why: String,
+    appendices: &[Appendix],
+) -> Vec<Command> {
+    vec![
+        Command::set_attribute(None, Attribute::Appendices, encode_appendices(appendices)),
+        Command::Document(DocumentCommand::Publish { profile, why }),
+    ]
+}
+
+#[cfg(feature = "ssr")]
+fn parse_appendices(names: &str) -> Result<Vec<Appendix>, ApiError> {
+    Appendix::parse_list(names).map_err(|why| invalid("read the appendices", &why))
+}
 
 #[server(prefix = "/rpc", endpoint = "post-mortem-editor", input = GetUrl, output = Text)]
 pub async fn read_editor(

@@ -5,14 +5,13 @@ pub mod pages {
         pub use crate::features::post_mortem::page::{PostMortemPageView, PostMortemPageViewProps};
         use crate::features::post_mortem::preview::render_document;
         use ledger::id::Slug;
-        use ledger::post_mortem::{Attachments, Document};
+        use ledger::post_mortem::Document;
         use ledger::view::chip::Chips;
         use leptos::prelude::*;
 
         pub fn document_view(document: &Document, _chips: Signal<Chips>) -> AnyView {
             let slug = use_context().unwrap_or_else(|| Slug::from(""));
-            let html =
-                render_document(&slug, "Post-mortem", document, &[], &Attachments::default());
+            let html = render_document(&slug, "Post-mortem", document);
             view! { <div class="sheet" inner_html=html></div> }.into_any()
         }
     }
@@ -29,6 +28,14 @@ pub mod panels {
         pub use crate::features::post_mortem::follow_ups::{
             FollowUps, FollowUpsProps, follow_up_page,
         };
-        pub use crate::features::post_mortem::versions::{Versions, VersionsProps};
+        use crate::features::post_mortem::versions::render_versions;
+        use ledger::post_mortem::Appendix;
+        use ledger::view::post_mortem::PostMortemPage;
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn Versions(page: Memo<PostMortemPage>, writes: Memo<bool>) -> impl IntoView {
+            render_versions(page, writes, Memo::new(|_| Appendix::defaults()))
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! The post-mortem and the handover brief.
 
 pub(crate) mod brief;
+mod customer;
 pub(crate) mod dialogs;
 pub(crate) mod editor;
 pub(crate) mod follow_ups;

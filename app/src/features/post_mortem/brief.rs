@@ -1,7 +1,6 @@
 //! The handover brief. With `?welcome=1`, a newcomer's short brief comes first.
 
 use super::editor::copy_document;
-use super::page::follow_numbers;
 use super::preview::{PREVIEW_ID, render_document};
 use crate::api::arrival::{ArrivalData, read_arrival};
 use crate::api::numbers::read_number_points;
@@ -13,12 +12,13 @@ use crate::ui::asof::fetched_time;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::resource;
+use crate::ui::reload::reloading;
 use crate::ui::toast::Toasts;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::post_mortem::{Attachments, NumberPoints};
+use ledger::post_mortem::NumberPoints;
 use ledger::view::post_mortem::{BriefPage, brief_page};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
@@ -65,8 +65,7 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
         });
         rebuilt.unwrap_or_else(|| previous.unwrap_or(&initial).clone())
     });
-    let html =
-        move || render_document(&slug, TITLE, &brief.read().document, &[], &Attachments::default());
+    let html = move || render_document(&slug, TITLE, &brief.read().document);
     let sheet = view! { <article class="sheet brief" id=PREVIEW_ID inner_html=html></article> };
     if let Some(arrival) = arrival {
         return view! {
@@ -90,4 +89,17 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
         </main>
     }
     .into_any()
+}
+
+/// Only the server can check numbers, so it is asked again after each event.
+fn follow_numbers(context: PageContext, initial: NumberPoints) -> Memo<NumberPoints> {
+    let live = use_context::<Live>().unwrap_or_default();
+    let slug = context.slug();
+    let shown = Memo::new(move |_| {
+        live.shown(|incident| incident.map(|incident| (incident.state.seq, incident.state.at)))
+    });
+    reloading(initial, move || {
+        let at = shown.get().filter(|_| live.past.is_on()).map(|(_, at)| at);
+        read_number_points(slug.clone(), at)
+    })
 }

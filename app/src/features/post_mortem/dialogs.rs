@@ -1,7 +1,10 @@
 //! Dialogs for the post-mortem and its follow-ups.
 
-use crate::api::document::{CloseFollowUp, Publish, SetAlias};
-use crate::api::post_mortem::{AcceptForCustomers, SaveFollowUp, SetKeyFigures, WriteSection};
+use super::editor::join_names;
+use crate::api::document::{CloseFollowUp, SetAlias};
+use crate::api::post_mortem::{
+    AcceptForCustomers, PublishVersion, SaveFollowUp, SetKeyFigures, WriteSection,
+};
 use crate::api::read::changed_since;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
@@ -12,7 +15,7 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
 use ledger::event::{Attribute, Part};
 use ledger::id::FollowUpId;
-use ledger::post_mortem::{Difference, draft_for_customers, heading, section_text};
+use ledger::post_mortem::{Appendix, CustomerDraft, Difference, heading, section_text};
 use ledger::state::{FollowUp, State};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
@@ -20,7 +23,7 @@ use leptos::prelude::*;
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     match request.name {
         "edit-section" => edit_section(request),
-        "customer-text" => review_customer_text(request.state),
+        "customer-text" => Some(review_customer_text(request)),
         "key-figures" => Some(edit_key_figures(request.state)),
         "follow-up" if request.param("item").is_none() => Some(add_follow_up(request.state)),
         "follow-up" => edit_follow_up(request),
@@ -36,10 +39,7 @@ fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
     let part =
         Part::ALL.into_iter().find(|part| request.param("section") == Some(part.anchor()))?;
     let value = section_text(request.state, part).unwrap_or_default().to_owned();
-    let hint = match part {
-        Part::Findings => "Markdown. Shown in the internal version only.",
-        _ => "Markdown. Shown in the internal and management versions.",
-    };
+    let hint = describe_place(part);
     let (action, name) = (Submission::to::<WriteSection>(), format!("section-{}", part.anchor()));
     let form = view! {
         <DialogForm action name submit="Save">
@@ -51,13 +51,31 @@ fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
     Some(Dialog::new("Edit section", form).wide())
 }
 
-fn review_customer_text(state: &State) -> Option<Dialog> {
-    let title = state.attribute(None, Attribute::CustomerTitle);
-    let title = title.unwrap_or(&state.incident.as_ref()?.title).to_owned();
-    let accepted = state.attribute(None, Attribute::CustomerText);
-    let value = accepted.map_or_else(|| draft_for_customers(state), str::to_owned);
+/// Says where the text appears, and what stands there without it.
+fn describe_place(part: Part) -> &'static str {
+    match part {
+        Part::Summary => "Markdown. Opens page one, above Impact.",
+        Part::Impact => {
+            "Markdown. The first row of page one. If empty, the impact statement is shown."
+        }
+        Part::Hypotheses => "Markdown. A row of page one. If empty, the hypothesis is shown.",
+        Part::Actions => "Markdown. A row of page one. If empty, the action that helped is shown.",
+        Part::FollowUps => "Markdown. On page one, above the table of follow-ups.",
+        Part::WhatHappened => "Markdown. A section after page one, before the steps.",
+        Part::NotKnown => "Markdown. A section after the causes that were ruled out.",
+        Part::Findings => "Markdown. A section after the steps, in the internal version only.",
+    }
+}
+
+fn review_customer_text(request: &DialogRequest<'_>) -> Dialog {
+    let CustomerDraft { title, text: draft, .. } = CustomerDraft::of(request.state);
+    let accepted = request.state.attribute(None, Attribute::CustomerText);
+    let value = match accepted {
+        Some(accepted) if request.param("from") != Some("draft") => accepted.to_owned(),
+        _ => draft,
+    };
     let hint = match accepted {
-        None => "This draft is internal text. Check its names. IDs and links will be removed.",
+        None => "Markdown. Check it for internal names. IDs and links will be removed.",
         Some(_) => "To start again from the incident's record, accept an empty text.",
     };
     let action = Submission::to::<AcceptForCustomers>();
@@ -67,7 +85,7 @@ fn review_customer_text(state: &State) -> Option<Dialog> {
             <TextAreaField name="text" label="Text" value hint rows=18/>
         </DialogForm>
     };
-    Some(Dialog::new("Text for customers", form).wide())
+    Dialog::new("Text for customers", form).wide()
 }
 
 fn edit_key_figures(state: &State) -> Dialog {
@@ -168,9 +186,12 @@ fn publish(request: &DialogRequest<'_>) -> Dialog {
         ("management", "Management"),
         ("customer", "Customer"),
     ]);
+    let appendices = request.param("appendices");
+    let appendices = appendices.map_or_else(|| join_names(&Appendix::preselected()), str::to_owned);
     let required = !request.state.published.is_empty();
     let form = view! {
-        <DialogForm action={Submission::to::<Publish>()} name="publish" submit="Publish">
+        <DialogForm action={Submission::to::<PublishVersion>()} name="publish" submit="Publish">
+            {hidden("appendices", appendices)}
             <SelectField name="profile" label="Audience" options=audiences value=audience/>
             <TextField name="why" label="What changed" required/>
             <p class="meta">"This saves a version for sign-off and download. Nothing is sent."</p>

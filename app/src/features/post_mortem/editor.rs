@@ -11,21 +11,9 @@ use crate::ui::page::PageContext;
 use crate::ui::toast::Toasts;
 use ledger::event::{Part, Profile};
 use ledger::post_mortem::{Appendix, heading};
-use ledger::view::post_mortem::{PostMortemEditor, PostMortemPage};
+use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;
 use server_fn::ServerFn;
-
-/// In reading order.
-const SECTIONS: [Part; 8] = [
-    Part::Summary,
-    Part::Impact,
-    Part::Hypotheses,
-    Part::Actions,
-    Part::WhatHappened,
-    Part::FollowUps,
-    Part::NotKnown,
-    Part::Findings,
-];
 
 /// The name of an audience in URLs and forms.
 pub fn audience_name(profile: Profile) -> &'static str {
@@ -47,19 +35,42 @@ pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
     if profile == Profile::Customer {
         return dialog_button("Review text", "button", "customer-text", &[]);
     }
-    let visible =
-        SECTIONS.into_iter().filter(|part| *part != Part::Findings || profile == Profile::Internal);
-    let mut items: Vec<_> = visible
-        .map(|part| MenuItem::dialog(heading(part), "edit-section", &[("section", part.anchor())]))
-        .collect();
-    items.push(MenuItem::dialog("Key figures and owner", "key-figures", &[]));
+    let section =
+        |part: Part| MenuItem::dialog(heading(part), "edit-section", &[("section", part.anchor())]);
+    // These rows come from the steps and roles of hypotheses, and have no text of their own.
+    let hypotheses =
+        use_context::<PageContext>().map(|context| context.path("hypotheses")).unwrap_or_default();
+    let mut items = vec![
+        section(Part::Summary),
+        section(Part::Impact),
+        MenuItem::link("Trigger (in Hypotheses)", hypotheses.clone()),
+        section(Part::Hypotheses),
+        MenuItem::link("Contributing (in Hypotheses)", hypotheses),
+        section(Part::Actions),
+        MenuItem::dialog("Key figures and owner", "key-figures", &[]),
+        section(Part::FollowUps),
+        section(Part::WhatHappened),
+        section(Part::NotKnown),
+    ];
+    if profile == Profile::Internal {
+        items.push(section(Part::Findings));
+    }
     button_menu("Edit", "button", view! { {icon(Icon::Edit)} "Edit" }.into_any(), items)
 }
 
-pub(super) fn export_menu(context: PageContext, editor: Memo<PostMortemEditor>) -> AnyView {
+/// The appendices as URLs and forms name them.
+pub(super) fn join_names(appendices: &[Appendix]) -> String {
+    appendices.iter().map(|appendix| appendix.as_str()).collect::<Vec<_>>().join(",")
+}
+
+pub(super) fn export_menu(
+    context: PageContext,
+    page: Memo<PostMortemPage>,
+    appendices: Memo<Vec<Appendix>>,
+) -> AnyView {
     let (past, toasts) = (use_context::<Live>().unwrap_or_default().past, Toasts::current());
-    let query = Memo::new(move |_| export_query(&editor.read(), past.is_on()));
-    let is_internal = editor.read_untracked().page.profile == Profile::Internal;
+    let query = Memo::new(move |_| export_query(&page.read(), &appendices.read(), past.is_on()));
+    let is_internal = page.read_untracked().profile == Profile::Internal;
     let render = move || {
         let download = |text: &str, extension: &str| {
             MenuItem::external(
@@ -83,13 +94,14 @@ pub(super) fn export_menu(context: PageContext, editor: Memo<PostMortemEditor>) 
 }
 
 /// The parameters that make a download match the preview.
-fn export_query(editor: &PostMortemEditor, is_past: bool) -> String {
-    let mut query = format!("profile={}", audience_name(editor.page.profile));
-    if editor.appendices != Appendix::defaults() {
-        let names: Vec<&str> = editor.appendices.iter().map(|appendix| appendix.as_str()).collect();
-        query.push_str(&format!("&appendices={}", names.join(",")));
+fn export_query(page: &PostMortemPage, appendices: &[Appendix], is_past: bool) -> String {
+    let mut query = format!("profile={}", audience_name(page.profile));
+    if page.profile == Profile::Internal {
+        query.push_str(&format!("&appendices={}", join_names(appendices)));
     }
-    query.extend(is_past.then(|| format!("&upto={}", editor.page.document.seq)));
+    if is_past {
+        query.push_str(&format!("&upto={}", page.document.seq));
+    }
     query
 }
 
@@ -140,7 +152,7 @@ pub fn Aliases(page: Memo<PostMortemPage>) -> impl IntoView {
         view! { <li class="row"><p class="grow">{name} " → " {alias}</p> {actions}</li> }
     };
     let note = match page.read_untracked().profile {
-        Profile::Customer => "Customers see only the text that was accepted in “Review text”.",
+        Profile::Customer => "Aliases replace internal names in the text.",
         _ => "Aliases replace internal names. Charts and images are then left out.",
     };
     let add = move || can_edit.get().then(|| dialog_button("Add alias", "link push", "alias", &[]));

@@ -1,27 +1,27 @@
 //! The post-mortem page: the preview of the export, and the tools to finish it.
 
-use super::editor::{Aliases, Appendices, Parts, audience_label, audience_name, export_menu};
+use super::customer::{render_accept_button, render_status_notice};
+use super::editor::{
+    Aliases, Appendices, Parts, audience_label, audience_name, export_menu, join_names,
+};
 use super::follow_ups::FollowUps;
 use super::open_points::OpenPoints;
-use super::preview::Preview;
-use super::versions::Versions;
-use crate::api::numbers::read_number_points;
-use crate::api::post_mortem::read_editor;
+use super::preview::PREVIEW_ID;
+use super::versions::render_versions;
+use crate::api::post_mortem::read_preview;
+use crate::features::changes::detected::render_detected_changes;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::fetched_time;
 use crate::ui::icon::Icon;
 use crate::ui::page::{PageContext, use_slug};
-use crate::ui::reactive::{Show, resource};
+use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge};
-use api::error::ApiError;
-use api::records::Page;
-use evidence::time::Micros;
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::{Appendix, NumberPoints};
-use ledger::view::post_mortem::{PostMortemEditor, PostMortemPage, build_post_mortem_editor};
+use ledger::post_mortem::Appendix;
+use ledger::view::post_mortem::{PostMortemPage, PostMortemPreview};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -36,28 +36,30 @@ pub fn PostMortemPageView() -> impl IntoView {
     });
     let page = resource(
         move || (slug.get(), profile.get()),
-        move |(slug, profile)| load(slug, profile, fetched_time(query)),
+        move |(slug, profile)| {
+            read_preview(slug, profile, join_names(&Appendix::preselected()), fetched_time(query))
+        },
     );
     in_frame(page, || Tab::PostMortem, render)
 }
 
-type Content = (PostMortemEditor, NumberPoints);
-
-async fn load(slug: Slug, profile: Profile, at: Option<Micros>) -> Result<Page<Content>, ApiError> {
-    let Page { frame, view } = read_editor(slug.clone(), profile, at).await?;
-    Ok(Page { frame, view: (view, read_number_points(slug, at).await?) })
-}
-
-fn render(context: PageContext, (initial, numbers): Content) -> AnyView {
-    let numbers = follow_numbers(context, numbers);
+fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
     let profile = initial.page.profile;
-    let appendices = RwSignal::new(initial.appendices.clone());
-    let editor = follow_editor(context, initial, appendices, numbers);
-    let page = Memo::new(move |_| editor.read().page.clone());
+    let selected = RwSignal::new(initial.appendices.clone());
+    let preview = follow_preview(context, initial, selected);
+    let page = Memo::new(move |_| preview.read().page.clone());
+    let numbers = Memo::new(move |_| preview.read().numbers.clone());
+    let appendices = Memo::new(move |_| selected.get());
     let chips = Signal::from(Memo::new(move |_| page.read().chips.clone()));
     let writes = Memo::new(move |_| context.can_write());
+    let draft = Memo::new(move |_| preview.read().customer_draft.clone());
+    // Printing or copying would export a draft that nobody has accepted.
+    let main_action = move || match draft.get() {
+        Some(draft) => writes.get().then(|| render_accept_button(draft)),
+        None => Some(export_menu(context, page, appendices)),
+    };
     let options = match profile {
-        Profile::Internal => view! { <Appendices selected=appendices/> }.into_any(),
+        Profile::Internal => view! { <Appendices selected/> }.into_any(),
         Profile::Management | Profile::Customer => view! { <Aliases page/> }.into_any(),
     };
     view! {
@@ -68,16 +70,17 @@ fn render(context: PageContext, (initial, numbers): Content) -> AnyView {
                 <div class="cluster push">
                     {audience_switch(context, profile)}
                     <Show when=move || writes.get()><Parts page/></Show>
-                    {export_menu(context, editor)}
+                    {main_action}
                 </div>
             </header>
             <div class="with-rail">
-                <Preview slug=context.slug() editor/>
+                {render_sheet(preview, writes)}
                 <div class="stack screen-only">
+                    {render_detected_changes(context)}
                     <OpenPoints context page numbers/>
                     {options}
                     <FollowUps page chips writes/>
-                    <Versions page writes/>
+                    {render_versions(page, writes, appendices)}
                 </div>
             </div>
         </main>
@@ -85,40 +88,80 @@ fn render(context: PageContext, (initial, numbers): Content) -> AnyView {
     .into_any()
 }
 
-/// Only the server can check numbers, so it is asked again after each event.
-pub(super) fn follow_numbers(context: PageContext, initial: NumberPoints) -> Memo<NumberPoints> {
-    let (live, slug) = (use_context::<Live>().unwrap_or_default(), context.slug());
-    let shown =
-        Memo::new(move |_| live.shown(|incident| incident.map(|it| (it.state.seq, it.state.at))));
-    reloading(initial, move || {
-        let at = shown.get().filter(|_| live.past.is_on()).map(|(_, at)| at);
-        read_number_points(slug.clone(), at)
-    })
+fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView {
+    let html = Memo::new(move |_| preview.read().html.clone());
+    set_page_style(Memo::new(move |_| preview.read().page_style.clone()));
+    let status = Memo::new(move |_| preview.read().customer_status);
+    let class = move || {
+        if preview.read().customer_draft.is_some() {
+            "sheet report screen-only"
+        } else {
+            "sheet report"
+        }
+    };
+    view! {
+        <div class="stack">
+            {move || render_status_notice(status.get()?, writes.get())}
+            <article class=class id=PREVIEW_ID inner_html=move || html.get()></article>
+        </div>
+    }
+    .into_any()
 }
 
-/// Rebuilds the document when the incident or the choice of appendices changes.
-fn follow_editor(
+/// The margins of a printed page inherit only from the root element. No other page reads the
+/// property, so it may stay after leaving.
+fn set_page_style(style: Memo<String>) {
+    effect(move |_| {
+        if let Some(root) = document().document_element() {
+            // This fails only for an invalid attribute name.
+            let _ = root.set_attribute("style", &style.read());
+        }
+    });
+}
+
+/// Changes when the preview may have.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Revision {
+    seq: u64,
+    /// Counted only at an earlier time, where a redaction leaves `seq` as it is.
+    redactions: usize,
+}
+
+/// Only the server has the evidence, so it renders the preview again after each change. It keeps
+/// the proofs and the checked numbers in its caches.
+fn follow_preview(
     context: PageContext,
-    initial: PostMortemEditor,
+    initial: PostMortemPreview,
     appendices: RwSignal<Vec<Appendix>>,
-    numbers: Memo<NumberPoints>,
-) -> Memo<PostMortemEditor> {
-    let (live, slug, me) =
-        (use_context::<Live>().unwrap_or_default(), context.slug(), context.me());
-    Memo::new(move |previous: Option<&PostMortemEditor>| {
-        let rebuilt = live.shown(|incident| {
-            let incident = incident.filter(|incident| incident.slug == slug)?;
-            build_post_mortem_editor(
-                &incident.state,
-                &incident.names,
-                &me,
-                initial.page.profile,
-                &appendices.get(),
-                &numbers.get(),
-            )
-        });
-        rebuilt.unwrap_or_else(|| previous.unwrap_or(&initial).clone())
-    })
+) -> Memo<PostMortemPreview> {
+    let live = use_context::<Live>().unwrap_or_default();
+    let profile = initial.page.profile;
+    let revision = RwSignal::new(Revision { seq: initial.page.document.seq, redactions: 0 });
+    let preview = reloading(initial, move || {
+        revision.track();
+        let names = join_names(&appendices.read());
+        let response = read_preview(context.slug(), profile, names, live.past.at.get_untracked());
+        async move { Ok(response.await?.view) }
+    });
+    // Unlike a memo, this also notices an event that arrived while the page was loading.
+    effect(move |_| {
+        let shown = find_revision(live, &context.slug());
+        if let Some(shown) = shown.filter(|shown| *shown != revision.get_untracked()) {
+            revision.set(shown);
+        }
+    });
+    preview
+}
+
+/// `None` until the state at the displayed time has loaded.
+fn find_revision(live: Live, slug: &Slug) -> Option<Revision> {
+    let seq =
+        live.shown(|incident| Some(incident.filter(|incident| incident.slug == *slug)?.state.seq))?;
+    let redactions = match live.room.read().as_ref() {
+        Some(current) if live.past.is_on() => current.state.redactions.len(),
+        _ => 0,
+    };
+    Some(Revision { seq, redactions })
 }
 
 fn publication_badge(page: &PostMortemPage) -> AnyView {

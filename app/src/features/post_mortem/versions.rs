@@ -1,16 +1,21 @@
 //! Published versions of the post-mortem.
 
-use super::editor::{audience_label, audience_name};
+use super::editor::{audience_label, audience_name, join_names};
 use crate::api::document::Sign;
 use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
 use ledger::id::Slug;
+use ledger::post_mortem::Appendix;
 use ledger::view::post_mortem::{PostMortemPage, VersionRow};
 use leptos::prelude::*;
 use server_fn::ServerFn;
 
-#[component]
-pub fn Versions(page: Memo<PostMortemPage>, writes: Memo<bool>) -> impl IntoView {
+/// A new version gets the `appendices`.
+pub(crate) fn render_versions(
+    page: Memo<PostMortemPage>,
+    writes: Memo<bool>,
+    appendices: Memo<Vec<Appendix>>,
+) -> AnyView {
     let url =
         use_context::<Slug>().map(|slug| format!("/i/{slug}/post-mortem")).unwrap_or_default();
     let audience = audience_name(page.read_untracked().profile);
@@ -19,7 +24,9 @@ pub fn Versions(page: Memo<PostMortemPage>, writes: Memo<bool>) -> impl IntoView
         versions.get().into_iter().map(|row| render_row(row, &url, writes.get())).collect_view()
     };
     let publish = move || {
-        writes.get().then(|| dialog_button("Publish", "link push", "publish", &[("for", audience)]))
+        let names = join_names(&appendices.read());
+        let params = [("for", audience), ("appendices", names.as_str())];
+        writes.get().then(|| dialog_button("Publish", "link push", "publish", &params))
     };
     view! {
         <section class="card" aria-label="Versions">
@@ -27,6 +34,7 @@ pub fn Versions(page: Memo<PostMortemPage>, writes: Memo<bool>) -> impl IntoView
             <ul>{rows}</ul>
         </section>
     }
+    .into_any()
 }
 
 fn render_row(row: VersionRow, url: &str, can_write: bool) -> AnyView {

@@ -2,11 +2,13 @@
 
 use crate::actor::Names;
 use crate::event::{Part, Profile};
-use crate::id::{ActorId, AnyId, EvidenceId};
+use crate::id::{ActorId, AnyId, EvidenceId, Slug};
+use crate::post_mortem::report::Report;
 use crate::post_mortem::{
-    Appendix, Document, Lint, NumberPoints, brief_with_names, build_with_number_points, ids_of,
-    lint,
+    Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
+    brief_with_names, build_report, build_with_number_points, ids_of, lint,
 };
+use crate::proof::Proofs;
 use crate::state::State;
 use crate::text::Prose;
 use crate::view::chip::Chips;
@@ -38,7 +40,95 @@ pub struct PostMortemPage {
     pub chips: Chips,
 }
 
-/// The page, and what its preview needs in order to match the export.
+/// The page, with its preview as HTML.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PostMortemPreview {
+    /// Its document has the open points, but no sections.
+    pub page: PostMortemPage,
+    pub html: String,
+    /// The `style` of the root element, which puts the title on each printed page.
+    pub page_style: String,
+    /// The appendices that `html` has.
+    pub appendices: Vec<Appendix>,
+    pub numbers: NumberPoints,
+    /// Set on the customers' page.
+    pub customer_status: Option<CustomerStatus>,
+    /// Set if `html` shows this draft, which no export contains yet.
+    pub customer_draft: Option<CustomerDraft>,
+}
+
+/// A preview whose proofs are yet to be loaded.
+pub struct PendingPreview<'a> {
+    state: &'a State,
+    names: &'a Names,
+    report: Report,
+    appendices: Vec<Appendix>,
+    numbers: NumberPoints,
+    customer_draft: Option<CustomerDraft>,
+}
+
+impl<'a> PendingPreview<'a> {
+    /// Returns `None` before the incident is opened.
+    pub fn build(
+        state: &'a State,
+        names: &'a Names,
+        profile: Profile,
+        appendices: Vec<Appendix>,
+        numbers: NumberPoints,
+    ) -> Option<Self> {
+        let mut customer_draft = None;
+        let report = if profile == Profile::Customer {
+            let mut shown = state.clone();
+            if CustomerStatus::of(state) == CustomerStatus::NotAccepted {
+                let draft = CustomerDraft::of(state);
+                draft.clone().apply_to(&mut shown);
+                // A version that was published without a text does not contain the draft.
+                shown.published.clear();
+                customer_draft = Some(draft);
+            }
+            // As in the export, customers see no marks on numbers.
+            build_report(&shown, names, profile, &appendices, &NumberPoints::default())?
+        } else {
+            build_report(state, names, profile, &appendices, &numbers)?
+        };
+        Some(Self { state, names, report, appendices, numbers, customer_draft })
+    }
+
+    pub fn report(&self) -> &Report {
+        &self.report
+    }
+
+    pub fn render(self, slug: &Slug, viewer: &ActorId, proofs: &Proofs) -> PostMortemPreview {
+        let Self { state, names, report, appendices, numbers, customer_draft } = self;
+        let url = format!("/i/{slug}");
+        let images = report.list_images(state).into_iter();
+        let images: ImageUrls = images.map(|id| (id, format!("{url}/{id}/raw"))).collect();
+        let html = report.render_article(ReportMedia { proofs, images: &images }, &url);
+        let page_style = report.to_page_style();
+        let outline = Document {
+            title: report.title,
+            facts: report.facts,
+            // The editor lists the open points for every audience.
+            lint: if report.lint.is_empty() { lint(state) } else { report.lint },
+            sections: Vec::new(),
+            fallen: Vec::new(),
+            seq: report.seq,
+        };
+        let is_for_customers = report.profile == Profile::Customer;
+        PostMortemPreview {
+            page: build_page(state, names, viewer, report.profile, outline),
+            html,
+            page_style,
+            appendices,
+            numbers,
+            customer_status: if is_for_customers { Some(CustomerStatus::of(state)) } else { None },
+            customer_draft,
+        }
+    }
+}
+
+/// The page, and what a caller needs in order to render its document.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PostMortemEditor {
     pub page: PostMortemPage,
