@@ -6,6 +6,9 @@
 
 mod html;
 mod markdown;
+mod text;
+
+pub(crate) use html::Frame;
 
 use crate::id::{ActionId, EvidenceId, FindingId};
 use evidence::time::Micros;
@@ -146,6 +149,8 @@ pub struct SpanRow {
     pub service: String,
     pub operation: String,
     pub interval: Interval,
+    /// Unset if its end was not recorded. Its interval then ends with the work below it.
+    pub has_end: bool,
     pub marks: Vec<SpanMark>,
 }
 
@@ -168,6 +173,13 @@ pub struct SpanMark {
 pub struct TableProof {
     pub columns: Vec<String>,
     pub rows: Vec<TableRow>,
+}
+
+impl TableProof {
+    /// A cited row stands out only beside one that is shown for comparison.
+    fn stresses(&self, row: &TableRow) -> bool {
+        row.is_cited && self.rows.iter().any(|other| !other.is_cited)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

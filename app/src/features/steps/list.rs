@@ -65,7 +65,7 @@ fn render_step(
         (false, false) => status(Tone::Unknown, Icon::Ask, "No evidence yet"),
         (false, true) => {
             let suppliers = render_suppliers(&step.proof_evidence);
-            view! { <div class="proof">{inline_chart(step.proof)} {suppliers}</div> }.into_any()
+            view! { <div>{inline_chart(step.proof)} {suppliers}</div> }.into_any()
         }
     };
     let inferred = step.is_inferred.then(|| status(Tone::Unknown, Icon::Ask, "Inferred"));

@@ -1,12 +1,17 @@
-//! Renders a document as HTML. The preview and the exported file share this code.
+//! Renders a document or a report as HTML. The preview and the exported file share this code.
+
+mod report;
 
 use super::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
+use super::output::{ImageUrls, Numbering, mark_doubts};
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
     OPEN_POINTS, Section, list_row_ids, render_excerpt,
 };
 use crate::id::{AnyId, EvidenceId};
-use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, to_html, to_inline_html};
+use crate::text::tokens::{Token, flatten, tokenize};
+use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, printable, write_html};
+use evidence::display::shorten;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +19,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_NOWRAP_CHARS: usize = 22;
 /// Each use of a `data:` URL is a copy of the image. Further uses show its description.
 const MAX_IMAGE_COPIES: usize = 3;
+/// As much of a title as fits on one line beside the page number.
+const MAX_FOOTER_CHARS: usize = 95;
 
 /// Renders a self-contained, printable file with the CSS in `style` embedded.
 pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
@@ -31,17 +38,39 @@ pub fn html_with_attachments(
     let article =
         Article { kind: "Post-mortem", open_points, charts, attachments, incident_url: None }
             .render(document);
-    let title = escape_html(&document.title);
     let provenance = escape_html(&options.describe_provenance(document));
+    let body = format!("<main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n");
+    render_file(&document.title, style, &body)
+}
+
+fn render_file(title: &str, style: &str, body: &str) -> String {
+    let page_style = escape_html(&format_page_style(title));
+    let title = escape_html(title);
     format!(
-        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
+        "<!DOCTYPE html>\n<html lang=\"en\" style=\"{page_style}\">\n<head>\n\
+         <meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
          <meta http-equiv=\"content-security-policy\" \
          content=\"default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n\
          <title>Post-mortem: {title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n\
-         <main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n\
-         </body>\n</html>\n"
+         {body}</body>\n</html>\n"
     )
+}
+
+/// Declares the text that the style sheet prints at the foot of each page. All punctuation is
+/// escaped, so that a title cannot end the CSS string.
+fn format_page_style(title: &str) -> String {
+    let mut text = String::new();
+    for letter in printable(&shorten(title, MAX_FOOTER_CHARS)) {
+        if letter.is_alphanumeric() {
+            text.push(letter);
+        } else if letter.is_whitespace() {
+            text.push(' ');
+        } else {
+            text.push_str(&format!("\\{:x} ", u32::from(letter)));
+        }
+    }
+    format!("--page-title:'Post-mortem · {text}'")
 }
 
 /// Settings for rendering the content of a document.
@@ -59,44 +88,45 @@ pub struct Article<'a> {
 impl Article<'_> {
     pub fn render(&self, document: &Document) -> String {
         let listed = list_row_ids(&document.sections);
-        let mut writer = Writer {
-            article: self,
-            listed,
-            anchored: BTreeSet::new(),
-            retracted: &[],
-            image_uses: RefCell::default(),
-        };
-        let mut out = self.render_header(document);
-        for section in &document.sections {
-            writer.retracted = document.retracted_in(section);
-            out.push_str(&writer.render_section(section));
-        }
-        if !self.open_points.is_empty() {
-            let points: Vec<String> =
-                self.open_points.iter().map(|point| escape_html(point)).collect();
-            out.push_str(&format!(
-                "<section id=\"open-points\">{}<ul><li>{}</li></ul></section>\n",
-                self.render_heading(1, "sheet-heading", OPEN_POINTS),
-                points.join("</li>\n<li>")
-            ));
-        }
-        out
-    }
-
-    fn render_heading(&self, depth: u8, class: &str, text: &str) -> String {
-        let level = 1 + depth + u8::from(self.incident_url.is_some());
-        format!("<h{level} class=\"{class}\">{}</h{level}>\n", escape_html(text))
-    }
-
-    fn render_header(&self, document: &Document) -> String {
+        let mut writer = Writer::new(self.incident_url, &self.attachments.images, listed);
         let facts: String =
             document.facts.iter().map(|(name, value)| render_fact(name, value)).collect();
-        format!(
+        let mut out = format!(
             "<header><p class=\"meta\">{} · All times are UTC</p>\n{}\
              <p class=\"sheet-facts\">{facts}</p></header>\n",
             escape_html(self.kind),
-            self.render_heading(0, "sheet-title", &document.title)
-        )
+            writer.render_heading(0, "sheet-title", &document.title)
+        );
+        for section in &document.sections {
+            writer.retracted = document.retracted_in(section);
+            out.push_str(&self.render_section(&mut writer, section));
+        }
+        out + &writer.render_open_points(self.open_points, "sheet-heading")
+    }
+
+    fn render_section(&self, writer: &mut Writer<'_>, section: &Section) -> String {
+        let class = match section.anchor.as_str() {
+            KEY_FIGURES | LEAD_CHART => "sr-only",
+            APPENDIX => "sheet-title",
+            _ => "sheet-heading",
+        };
+        let heading = writer.render_heading(1, class, &section.heading);
+        let render_block = |block: &Block| match block {
+            Block::Table { rows, .. } if section.anchor == KEY_FIGURES => {
+                writer.render_key_figures(rows.iter().filter_map(|row| row.first().zip(row.last())))
+            }
+            Block::Chart { of, caption } => writer.render_figure(&self.render_chart(*of), caption),
+            _ => writer.render_block(&section.heading, block),
+        };
+        let blocks: String = section.blocks.iter().map(render_block).collect();
+        format!("<section id=\"{}\">\n{heading}{blocks}</section>\n", escape_html(&section.anchor))
+    }
+
+    fn render_chart(&self, of: AnyId) -> String {
+        match self.attachments.excerpts.get(&of) {
+            Some(text) => render_excerpt(text),
+            None => self.charts.get(&of).map(ToString::to_string).unwrap_or_default(),
+        }
     }
 }
 
@@ -112,8 +142,13 @@ fn render_fact(name: &str, value: &str) -> String {
     format!("<span class=\"{class}\">{}</span>\n", escape_html(&text))
 }
 
+/// Renders the texts and blocks that documents and reports have in common.
 struct Writer<'a> {
-    article: &'a Article<'a>,
+    /// Set on a page of Inquest.
+    incident_url: Option<&'a str>,
+    images: &'a ImageUrls,
+    /// Set for a report, which cites evidence by number and tags doubtful numbers.
+    numbering: Option<Numbering<'a>>,
     /// IDs that have a table row to link to.
     listed: BTreeSet<AnyId>,
     /// IDs whose first row has been written.
@@ -122,49 +157,106 @@ struct Writer<'a> {
     image_uses: RefCell<BTreeMap<EvidenceId, usize>>,
 }
 
-impl Writer<'_> {
-    fn render_section(&mut self, section: &Section) -> String {
-        let class = match section.anchor.as_str() {
-            KEY_FIGURES | LEAD_CHART => "sr-only",
-            APPENDIX => "sheet-title",
-            _ => "sheet-heading",
-        };
-        let heading = self.article.render_heading(1, class, &section.heading);
-        let blocks: String =
-            section.blocks.iter().map(|block| self.render_block(section, block)).collect();
-        format!("<section id=\"{}\">\n{heading}{blocks}</section>\n", escape_html(&section.anchor))
-    }
-
-    fn render_block(&mut self, section: &Section, block: &Block) -> String {
-        match block {
-            Block::Heading(text) => self.article.render_heading(2, "sheet-subheading", text),
-            Block::Prose(text) => {
-                format!("<div class=\"markdown\">{}</div>\n", to_html(&text.0, self))
-            }
-            Block::Table { rows, .. } if section.anchor == KEY_FIGURES => {
-                self.render_key_figures(rows)
-            }
-            Block::Table { columns, rows } => self.render_table(&section.heading, columns, rows),
-            Block::Drawing { svg, caption } => self.render_figure(svg, caption),
-            Block::Chart { of, caption } => match self.article.attachments.excerpts.get(of) {
-                Some(text) => self.render_figure(&render_excerpt(text), caption),
-                None => {
-                    self.render_figure(self.article.charts.get(of).map_or("", |svg| svg), caption)
-                }
-            },
+impl<'a> Writer<'a> {
+    fn new(incident_url: Option<&'a str>, images: &'a ImageUrls, listed: BTreeSet<AnyId>) -> Self {
+        Self {
+            incident_url,
+            images,
+            numbering: None,
+            listed,
+            anchored: BTreeSet::new(),
+            retracted: &[],
+            image_uses: RefCell::default(),
         }
     }
 
+    fn render_heading(&self, depth: u8, class: &str, text: &str) -> String {
+        self.wrap_heading(depth, class, &escape_html(text))
+    }
+
+    fn wrap_heading(&self, depth: u8, class: &str, markup: &str) -> String {
+        let level = 1 + depth + u8::from(self.incident_url.is_some());
+        format!("<h{level} class=\"{class}\">{markup}</h{level}>\n")
+    }
+
+    fn render_open_points(&self, points: &[String], heading_class: &str) -> String {
+        if points.is_empty() {
+            return String::new();
+        }
+        let points: Vec<String> = points.iter().map(|point| escape_html(point)).collect();
+        format!(
+            "<section id=\"open-points\">{}<ul><li>{}</li></ul></section>\n",
+            self.render_heading(1, heading_class, OPEN_POINTS),
+            points.join("</li>\n<li>")
+        )
+    }
+
+    /// A chart is drawn by the caller, and is only its caption here.
+    fn render_block(&mut self, section_heading: &str, block: &Block) -> String {
+        match block {
+            Block::Heading(text) => self.render_heading(2, "sheet-subheading", text),
+            Block::Prose(text) => {
+                let text = self.render_tokens(tokenize(&text.0), None);
+                format!("<div class=\"markdown\">{text}</div>\n")
+            }
+            Block::Table { columns, rows } => self.render_table(section_heading, columns, rows),
+            Block::Drawing { svg, caption } => self.render_figure(svg, caption),
+            Block::Chart { caption, .. } => self.render_figure("", caption),
+        }
+    }
+
+    fn render_inline(&self, text: &Prose) -> String {
+        self.render_tokens(flatten(tokenize(&text.0)), None)
+    }
+
+    /// `shown` is the evidence of a proof beneath the text.
+    fn render_tokens(&self, tokens: Vec<Token>, shown: Option<EvidenceId>) -> String {
+        let Some(numbering) = self.numbering else { return write_html(&tokens, self) };
+        let cite = |ids: &[EvidenceId]| self.render_references(ids);
+        write_html(&mark_doubts(numbering.replace_citations(tokens, shown, "\u{a0}", cite)), self)
+    }
+
+    /// Links such as `[4, 7]`. Empty if none of the evidence has a number.
+    fn render_references(&self, ids: &[EvidenceId]) -> String {
+        let link = |id: &EvidenceId| {
+            let (number, reference) = self.numbering?.find(*id)?;
+            let target = self.link_to((*id).into());
+            let title = escape_html(&reference.title);
+            let warning = self.warn_if_retracted((*id).into());
+            Some(format!("<a {target} title=\"{title}\">{number}</a>{warning}"))
+        };
+        let links: Vec<String> = ids.iter().filter_map(link).collect();
+        if links.is_empty() {
+            return String::new();
+        }
+        format!("<span class=\"ref\">[{}]</span>", links.join(", "))
+    }
+
+    /// The attributes of a link to an item on a page of Inquest, or to its row in a file.
+    fn link_to(&self, id: AnyId) -> String {
+        match self.incident_url {
+            Some(url) => format!("data-item=\"{id}\" href=\"{}/{id}\"", escape_html(url)),
+            None => format!("href=\"#{id}\""),
+        }
+    }
+
+    fn warn_if_retracted(&self, id: AnyId) -> &'static str {
+        if self.retracted.contains(&id) { " (retracted)" } else { "" }
+    }
+
     fn render_figure(&self, content: &str, caption: &Prose) -> String {
-        let caption = to_inline_html(&caption.0, self);
+        let caption = self.render_inline(caption);
         format!("<figure>\n{content}\n<figcaption>{caption}</figcaption>\n</figure>\n")
     }
 
-    fn render_key_figures(&self, rows: &[Vec<Prose>]) -> String {
-        let figures = rows.iter().filter_map(|row| {
-            let [label, value] =
-                [row.first()?, row.last()?].map(|cell| to_inline_html(&cell.0, self));
-            Some(format!("<div><dt>{label}</dt><dd>{value}</dd></div>\n"))
+    /// Takes the label and the value of each figure.
+    fn render_key_figures<'b>(
+        &self,
+        figures: impl Iterator<Item = (&'b Prose, &'b Prose)>,
+    ) -> String {
+        let figures = figures.map(|(label, value)| {
+            let [label, value] = [label, value].map(|text| self.render_inline(text));
+            format!("<div><dt>{label}</dt><dd>{value}</dd></div>\n")
         });
         format!("<dl class=\"key-figures\">{}</dl>\n", figures.collect::<String>())
     }
@@ -193,12 +285,10 @@ impl Writer<'_> {
         out.extend(id.map(|id| {
             format!("<th scope=\"row\">{}</th>", self.render_citation(Citation { id, line: None }))
         }));
-        for Prose(cell) in row.iter().skip(usize::from(id.is_some())) {
-            let class = if cell.chars().count() <= MAX_NOWRAP_CHARS { " short" } else { "" };
-            out.push_str(&format!(
-                "<td class=\"markdown{class}\">{}</td>",
-                to_inline_html(cell, self)
-            ));
+        for cell in row.iter().skip(usize::from(id.is_some())) {
+            let class = if cell.0.chars().count() <= MAX_NOWRAP_CHARS { " short" } else { "" };
+            let text = self.render_inline(cell);
+            out.push_str(&format!("<td class=\"markdown{class}\">{text}</td>"));
         }
         out + "</tr>\n"
     }
@@ -207,20 +297,18 @@ impl Writer<'_> {
 impl Resolver for Writer<'_> {
     fn render_citation(&self, citation: Citation) -> String {
         let id = citation.id;
-        let warning = if self.retracted.contains(&id) { " (retracted)" } else { "" };
-        let is_listed = self.listed.contains(&id);
-        let target = match self.article.incident_url {
-            Some(url) if is_listed || !is_ambiguous(id) => {
-                format!("data-item=\"{id}\" href=\"{}/{id}\"", escape_html(url))
-            }
-            None if is_listed => format!("href=\"#{id}\""),
-            _ => return format!("{citation}{warning}"),
-        };
-        format!("<a class=\"chip\" {target}>{citation}</a>{warning}")
+        let warning = self.warn_if_retracted(id);
+        // In a report, an ID without a row is text that only looks like one.
+        let opens_item = self.incident_url.is_some() && self.numbering.is_none();
+        if self.listed.contains(&id) || (opens_item && !is_ambiguous(id)) {
+            format!("<a class=\"chip\" {}>{citation}</a>{warning}", self.link_to(id))
+        } else {
+            format!("{citation}{warning}")
+        }
     }
 
     fn image_url(&self, id: EvidenceId) -> Option<String> {
-        let url = self.article.attachments.images.get(&id)?;
+        let url = self.images.get(&id)?;
         let mut uses = self.image_uses.borrow_mut();
         let count = uses.entry(id).or_default();
         *count += 1;
@@ -228,7 +316,9 @@ impl Resolver for Writer<'_> {
     }
 
     fn render_image_source(&self, id: EvidenceId) -> String {
+        let reference = self.render_references(&[id]);
         match AnyId::from(id) {
+            _ if !reference.is_empty() => reference,
             id if self.listed.contains(&id) => self.render_citation(Citation { id, line: None }),
             id if self.retracted.contains(&id) => "(retracted)".to_owned(),
             _ => String::new(),

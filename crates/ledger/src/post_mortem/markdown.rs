@@ -1,10 +1,13 @@
-//! Renders a document as Markdown (CommonMark with tables).
+//! Renders a document or a report as Markdown (CommonMark with tables).
 
-use super::{Attachments, Block, Document, ExportOptions, OPEN_POINTS, drawing_file};
+mod report;
+
+use super::output::{ImageUrls, Numbering};
+use super::{Attachments, Block, Charts, Document, ExportOptions, OPEN_POINTS, drawing_file};
 use crate::id::{AnyId, EvidenceId};
-use crate::text::tokens::{Token, tokenize_line};
+use crate::text::tokens::{Token, tokenize, tokenize_line};
 use crate::text::{
-    Citation, Prose, Resolver, code_block, escape_markdown, to_markdown, write_markdown,
+    Citation, Prose, Resolver, code_block, escape_markdown, markdown_table, write_markdown,
 };
 
 /// Renders a document. Charts are referenced as separate files; see [`chart_file`].
@@ -18,7 +21,7 @@ pub fn markdown_with_attachments(
     options: ExportOptions<'_>,
     attachments: &Attachments,
 ) -> String {
-    let mut writer = Writer { options, attachments, retracted: &[], drawings: 0 };
+    let mut writer = Writer::new(&attachments.images, options.has_files);
     let facts: Vec<String> =
         document.facts.iter().map(|(name, value)| format!("{name}: {value}")).collect();
     let mut blocks = vec![format!("# {}", escape_markdown(&document.title)), render_list(&facts)];
@@ -31,7 +34,12 @@ pub fn markdown_with_attachments(
     for section in document.sections.iter().filter(|section| section.blocks.iter().any(is_shown)) {
         writer.retracted = document.retracted_in(section);
         blocks.push(format!("## {}", escape_markdown(&section.heading)));
-        blocks.extend(section.blocks.iter().map(|block| writer.render_block(block)));
+        for block in &section.blocks {
+            blocks.push(writer.render_block(block));
+            if let Block::Chart { of, .. } = block {
+                blocks.extend(render_chart(*of, options.charts, attachments));
+            }
+        }
     }
     if !options.lint.is_empty() {
         blocks.extend([format!("## {OPEN_POINTS}"), render_list(options.lint)]);
@@ -51,50 +59,57 @@ fn render_list(items: &[String]) -> String {
     items.iter().map(|item| format!("- {}", escape_markdown(item))).collect::<Vec<_>>().join("\n")
 }
 
+fn render_chart(of: AnyId, charts: &Charts, attachments: &Attachments) -> Option<String> {
+    match attachments.excerpts.get(&of) {
+        Some(text) => Some(code_block("", text)),
+        None if charts.contains_key(&of) => Some(format!("![Chart]({})", chart_file(of))),
+        None => None,
+    }
+}
+
+/// Renders the texts and blocks that documents and reports have in common.
 struct Writer<'a> {
-    options: ExportOptions<'a>,
-    attachments: &'a Attachments,
+    images: &'a ImageUrls,
+    /// Whether SVG files accompany the text.
+    has_files: bool,
+    /// Empty for a document, which cites evidence by ID.
+    numbering: Numbering<'a>,
     retracted: &'a [AnyId],
     /// The number of timeline drawings written so far.
     drawings: usize,
 }
 
-impl Writer<'_> {
+impl<'a> Writer<'a> {
+    fn new(images: &'a ImageUrls, has_files: bool) -> Self {
+        Self { images, has_files, numbering: Numbering(&[]), retracted: &[], drawings: 0 }
+    }
+
+    /// A chart is added by the caller, and is only its caption here.
     fn render_block(&mut self, block: &Block) -> String {
         match block {
             Block::Heading(text) => format!("### {}", escape_markdown(text)),
-            Block::Prose(text) => to_markdown(&text.0, self),
-            Block::Table { columns, rows } => self.render_table(columns, rows),
+            Block::Prose(text) | Block::Chart { caption: text, .. } => self.render_text(text),
+            Block::Table { columns, rows } => {
+                let render_row =
+                    |row: &Vec<Prose>| row.iter().map(|cell| self.render_cell(cell)).collect();
+                markdown_table(columns, rows.iter().map(render_row))
+            }
             // The table that follows lists the entries.
-            Block::Drawing { .. } if !self.options.has_files => String::new(),
+            Block::Drawing { .. } if !self.has_files => String::new(),
             Block::Drawing { caption, .. } => {
                 let file = drawing_file(self.drawings);
                 self.drawings += 1;
-                format!("![Timeline]({file})\n\n{}", to_markdown(&caption.0, self))
-            }
-            Block::Chart { of, caption } => {
-                let caption = to_markdown(&caption.0, self);
-                match self.attachments.excerpts.get(of) {
-                    Some(text) => format!("{caption}\n\n{}", code_block("", text)),
-                    None if self.options.charts.contains_key(of) => {
-                        format!("{caption}\n\n![Chart]({})", chart_file(*of))
-                    }
-                    None => caption,
-                }
+                format!("![Timeline]({file})\n\n{}", self.render_text(caption))
             }
         }
     }
 
-    fn render_table(&self, columns: &[String], rows: &[Vec<Prose>]) -> String {
-        let line = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
-        let mut lines = vec![
-            line(columns.iter().map(|name| escape_markdown(name)).collect()),
-            line(vec!["---".to_owned(); columns.len()]),
-        ];
-        lines.extend(
-            rows.iter().map(|row| line(row.iter().map(|cell| self.render_cell(cell)).collect())),
-        );
-        lines.join("\n")
+    fn render_text(&self, text: &Prose) -> String {
+        self.render_tokens(tokenize(&text.0), None)
+    }
+
+    fn render_line(&self, text: &Prose) -> String {
+        self.render_tokens(tokenize_line(&text.0), None)
     }
 
     fn render_cell(&self, cell: &Prose) -> String {
@@ -105,18 +120,47 @@ impl Writer<'_> {
                 *code = code.replace('|', "\\|");
             }
         }
+        self.render_tokens(tokens, None)
+    }
+
+    /// `shown` is the evidence of a proof beneath the text.
+    fn render_tokens(&self, tokens: Vec<Token>, shown: Option<EvidenceId>) -> String {
+        let cite = |ids: &[EvidenceId]| self.render_references(ids);
+        let mut tokens = self.numbering.replace_citations(tokens, shown, " ", cite);
+        for index in 1..tokens.len() {
+            // `[4](…)` would be a link, and `[4]: …` the definition of one.
+            if let Some([Token::Rendered(numbers), Token::Text(next)]) =
+                tokens.get_mut(index - 1..=index)
+                && next.starts_with(['(', ':'])
+            {
+                *numbers = numbers.replace('[', "\\[");
+            }
+        }
         write_markdown(&tokens, self)
+    }
+
+    /// Numbers such as `[4, 7]`. Empty if none of the evidence has one.
+    fn render_references(&self, ids: &[EvidenceId]) -> String {
+        let format_number = |id: &EvidenceId| {
+            let (number, _) = self.numbering.find(*id)?;
+            Some(format!("{number}{}", self.warn_if_retracted((*id).into())))
+        };
+        let numbers: Vec<String> = ids.iter().filter_map(format_number).collect();
+        if numbers.is_empty() { String::new() } else { format!("[{}]", numbers.join(", ")) }
+    }
+
+    fn warn_if_retracted(&self, id: AnyId) -> &'static str {
+        if self.retracted.contains(&id) { " (retracted)" } else { "" }
     }
 }
 
 impl Resolver for Writer<'_> {
     fn render_citation(&self, citation: Citation) -> String {
-        let warning = if self.retracted.contains(&citation.id) { " (retracted)" } else { "" };
-        format!("{citation}{warning}")
+        format!("{citation}{}", self.warn_if_retracted(citation.id))
     }
 
     fn image_url(&self, id: EvidenceId) -> Option<String> {
-        self.attachments.images.get(&id).filter(|_| !self.retracted.contains(&id.into())).cloned()
+        self.images.get(&id).filter(|_| !self.retracted.contains(&id.into())).cloned()
     }
 
     fn render_image_source(&self, id: EvidenceId) -> String {
@@ -128,7 +172,6 @@ impl Resolver for Writer<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::post_mortem::Charts;
     use crate::post_mortem::Section;
 
     #[test]

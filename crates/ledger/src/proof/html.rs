@@ -1,1 +1,266 @@
-//! Renders a proof as HTML.
+//! Renders a proof as HTML, which `style/features/proof.css` lays out.
+
+use super::text::UNREADABLE;
+use super::{
+    CodeLine, CodeLineKind, Interval, LogEntry, Proof, ProofContent, SpanMark, SpanRow, TableProof,
+    TableRow,
+};
+use crate::text::escape_html;
+
+/// The share of a span's track that one character of a label needs on paper, in percent.
+const PERCENT_PER_LETTER: f64 = 2.4;
+/// Deeper spans are indented no further, to leave room for their names.
+const MAX_SPAN_DEPTH: usize = 6;
+const PIXELS_PER_LEVEL: usize = 8;
+/// A longer cell is text, even if it contains a number.
+const MAX_NUMBER_CHARS: usize = 16;
+
+/// What surrounds the content of a proof.
+pub(crate) struct Frame<'a> {
+    pub class: &'a str,
+    /// Markup before the title.
+    pub tags: &'a str,
+    /// Plain text after the title.
+    pub detail: &'a str,
+    /// Markup at the end of the caption.
+    pub citation: &'a str,
+    /// Set on a page of Inquest.
+    pub incident_url: Option<&'a str>,
+    pub image_url: Option<&'a str>,
+}
+
+impl Proof {
+    /// A figure for a page of Inquest. `image_url` is that of a [`ProofContent::Picture`].
+    pub fn to_html(&self, incident_url: &str, image_url: Option<&str>) -> String {
+        let id = self.evidence;
+        let link = self.link_to_evidence(incident_url);
+        self.render_in(&Frame {
+            class: "proof",
+            tags: "",
+            detail: &self.detail,
+            citation: &format!("<a class=\"chip\" {link}>{id}</a>"),
+            incident_url: Some(incident_url),
+            image_url,
+        })
+    }
+
+    /// A figure of one line: the most telling line of the content, or else the title. The markup of
+    /// a chart must be a sparkline.
+    pub fn to_line_html(&self) -> String {
+        let title = escape_html(&self.title);
+        let content = match (&self.content, self.find_key_line()) {
+            (ProofContent::Chart(chart), _) => {
+                format!(
+                    "{}<figcaption>{}</figcaption>",
+                    chart.html,
+                    self.render_title(&self.detail)
+                )
+            }
+            (_, Some(line)) => {
+                format!("<code title=\"{title}\">{}</code>", escape_html(line.trim()))
+            }
+            (_, None) => format!("<figcaption>{}</figcaption>", self.render_title(&self.detail)),
+        };
+        format!("<figure class=\"proof proof-line\">{content}</figure>")
+    }
+
+    pub(crate) fn render_in(&self, frame: &Frame<'_>) -> String {
+        let Frame { class, tags, citation, .. } = frame;
+        let is_reported = matches!(self.content, ProofContent::Reported(_));
+        format!(
+            "<figure class=\"{class}{}\"><figcaption><span>{tags}{}</span>{citation}</figcaption>\
+             {}</figure>\n",
+            if is_reported { " proof-reported" } else { "" },
+            self.render_title(frame.detail),
+            self.render_content(frame)
+        )
+    }
+
+    fn render_title(&self, detail: &str) -> String {
+        let title = format!("<b>{}</b>", escape_html(&self.title));
+        if detail.is_empty() {
+            return title;
+        }
+        format!("{title} <span class=\"meta\">{}</span>", escape_html(detail))
+    }
+
+    fn link_to_evidence(&self, incident_url: &str) -> String {
+        let id = self.evidence;
+        format!("data-item=\"{id}\" href=\"{}/{id}\"", escape_html(incident_url))
+    }
+
+    fn render_content(&self, frame: &Frame<'_>) -> String {
+        match &self.content {
+            ProofContent::Chart(chart) => chart.html.clone(),
+            ProofContent::Code(lines) => render_code(lines),
+            ProofContent::Log(entries) => entries.iter().map(render_log_entry).collect(),
+            ProofContent::Trace(spans) => render_trace(spans),
+            ProofContent::Table(table) => render_table(table),
+            ProofContent::Reported(lines) => {
+                format!("<blockquote>“{}”</blockquote>", escape_html(lines.join("\n").trim()))
+            }
+            ProofContent::Picture => frame.image_url.map_or_else(String::new, |url| {
+                format!("<img src=\"{}\" alt=\"{}\">", escape_html(url), escape_html(&self.title))
+            }),
+            ProofContent::Outcome => String::new(),
+            ProofContent::NoMatchingLines => frame.incident_url.map_or_else(String::new, |url| {
+                format!(
+                    "<p class=\"proof-note screen-only\">No line matches this statement. \
+                     <a {}>Pick the lines that show it</a></p>",
+                    self.link_to_evidence(url)
+                )
+            }),
+            ProofContent::Unreadable => format!("<p class=\"proof-note\">{UNREADABLE}</p>"),
+        }
+    }
+
+    fn find_key_line(&self) -> Option<String> {
+        match &self.content {
+            ProofContent::Code(lines) => {
+                let changed = || lines.iter().find(|line| !line.sign().is_empty());
+                let line = lines.iter().find(|line| line.is_cited).or_else(changed)?;
+                Some(format!("{} {}", line.sign(), line.text.trim()))
+            }
+            ProofContent::Log(entries) => entries.first().map(|entry| match &entry.exception {
+                Some(exception) => format!("{}{}", exception.name, exception.format_message()),
+                None => entry.message.clone(),
+            }),
+            ProofContent::Table(table) => {
+                table.rows.iter().find(|row| row.is_cited).map(|row| row.cells.join(" · "))
+            }
+            ProofContent::Reported(lines) => lines.first().cloned(),
+            ProofContent::Unreadable => Some(self.to_text()),
+            _ => None,
+        }
+    }
+}
+
+fn render_code(lines: &[CodeLine]) -> String {
+    let is_code = |line: &&CodeLine| {
+        !matches!(line.kind, CodeLineKind::Gap | CodeLineKind::FileName)
+            && !line.text.trim().is_empty()
+    };
+    let measure_indent =
+        |line: &CodeLine| line.text.len() - line.text.trim_start_matches([' ', '\t']).len();
+    let indent = lines.iter().filter(is_code).map(measure_indent).min().unwrap_or(0);
+    let rows: String = lines.iter().map(|line| render_code_line(line, indent)).collect();
+    format!("<div class=\"proof-code\">{rows}</div>")
+}
+
+/// `indent` is the number of bytes of indentation that all lines share.
+fn render_code_line(line: &CodeLine, indent: usize) -> String {
+    let class = match line.kind {
+        CodeLineKind::Gap => return "<div class=\"is-gap\"><i>⋮</i></div>".to_owned(),
+        CodeLineKind::FileName => return format!("<p>{}</p>", escape_html(&line.text)),
+        CodeLineKind::Unchanged => "is-unchanged",
+        CodeLineKind::Added => "is-added",
+        CodeLineKind::Removed => "is-removed",
+    };
+    format!(
+        "<div class=\"{class}{}\"><i>{}</i><i>{}</i><code>{}</code></div>",
+        if line.is_cited { " is-cited" } else { "" },
+        line.number.map(|number| number.to_string()).unwrap_or_default(),
+        line.sign(),
+        escape_html(line.text.get(indent..).unwrap_or_default())
+    )
+}
+
+fn render_log_entry(entry: &LogEntry) -> String {
+    let head = escape_html(&entry.format_head());
+    let Some(exception) = &entry.exception else {
+        return format!("<p class=\"proof-log\"><code>{head}</code></p>");
+    };
+    let render_minor = |text: &str| format!("<code class=\"is-minor\">{text}</code>");
+    format!(
+        "<p class=\"proof-log\">{}<code><b>{}</b>{}</code>{}</p>",
+        render_minor(&head),
+        escape_html(&exception.name),
+        escape_html(&exception.format_message()),
+        exception
+            .format_frame()
+            .map(|frame| render_minor(&escape_html(&frame)))
+            .unwrap_or_default()
+    )
+}
+
+/// Where a bar is on its track, in percent.
+struct Bar {
+    left: f64,
+    width: f64,
+}
+
+impl Bar {
+    fn new(interval: Interval, whole: Interval) -> Self {
+        let length = whole.end.saturating_sub(whole.start).max(1) as f64;
+        let place =
+            |at: i64| (100.0 * at.saturating_sub(whole.start) as f64 / length).clamp(0.0, 100.0);
+        let left = place(interval.start);
+        Self { left, width: (place(interval.end) - left).max(0.0) }
+    }
+
+    fn render(&self, class: &str, label: &str) -> String {
+        let Self { left, width } = self;
+        format!("<i class=\"{class}\" style=\"left:{left:.1}%;width:{width:.1}%\">{label}</i>")
+    }
+}
+
+fn render_trace(spans: &[SpanRow]) -> String {
+    let whole = Interval {
+        start: spans.iter().map(|span| span.interval.start).min().unwrap_or(0),
+        end: spans.iter().map(|span| span.interval.end).max().unwrap_or(0),
+    };
+    let render = |span: &SpanRow| {
+        format!(
+            "<div><span style=\"padding-left:{}px\"><b>{}</b> {}</span>\
+             <span class=\"proof-track\">{}{}</span><span>{}</span></div>",
+            span.depth.min(MAX_SPAN_DEPTH) * PIXELS_PER_LEVEL,
+            escape_html(&span.service),
+            escape_html(&span.operation),
+            Bar::new(span.interval, whole).render("is-span", ""),
+            span.marks.iter().map(|mark| render_mark(mark, whole)).collect::<String>(),
+            span.format_duration()
+        )
+    };
+    format!("<div class=\"proof-trace\">{}</div>", spans.iter().map(render).collect::<String>())
+}
+
+/// A label that does not fit in its bar stands on the side that has more room.
+fn render_mark(mark: &SpanMark, whole: Interval) -> String {
+    let bar = Bar::new(mark.interval, whole);
+    let label = escape_html(&mark.label);
+    let label = if mark.label.chars().count() as f64 * PERCENT_PER_LETTER <= bar.width {
+        label
+    } else if bar.left > 100.0 - bar.left - bar.width {
+        format!("<span class=\"is-before\">{label}</span>")
+    } else {
+        format!("<span class=\"is-after\">{label}</span>")
+    };
+    bar.render(if mark.is_failure { "is-mark is-failure" } else { "is-mark" }, &label)
+}
+
+fn render_table(table: &TableProof) -> String {
+    let render_cells = |cells: &[String], tag: &str| -> String {
+        let render = |(column, cell): (usize, &String)| {
+            let class = if holds_numbers(table, column) { " class=\"is-number\"" } else { "" };
+            format!("<{tag}{class}>{}</{tag}>", escape_html(cell))
+        };
+        cells.iter().enumerate().map(render).collect()
+    };
+    let render_row = |row: &TableRow| {
+        let class = if table.stresses(row) { " class=\"is-cited\"" } else { "" };
+        format!("<tr{class}>{}</tr>", render_cells(&row.cells, "td"))
+    };
+    format!(
+        "<table class=\"proof-table\"><thead><tr>{}</tr></thead><tbody>{}</tbody></table>",
+        render_cells(&table.columns, "th"),
+        table.rows.iter().map(render_row).collect::<String>()
+    )
+}
+
+/// The first column names the rows, even if it does so with numbers.
+fn holds_numbers(table: &TableProof, column: usize) -> bool {
+    let mut cells = table.rows.iter().filter_map(|row| row.cells.get(column));
+    column > 0
+        && cells.clone().all(|cell| cell.chars().count() <= MAX_NUMBER_CHARS)
+        && cells.any(|cell| cell.bytes().any(|byte| byte.is_ascii_digit()))
+}

@@ -25,15 +25,15 @@ pub trait Resolver {
 }
 
 pub fn to_html(source: &str, resolver: &dyn Resolver) -> String {
-    render(&tokenize(source), resolver)
+    write_html(&tokenize(source), resolver)
 }
 
 /// Renders phrasing content only, which is valid inside a paragraph or heading.
 pub fn to_inline_html(source: &str, resolver: &dyn Resolver) -> String {
-    render(&flatten(tokenize(source)), resolver)
+    write_html(&flatten(tokenize(source)), resolver)
 }
 
-fn render(tokens: &[Token], resolver: &dyn Resolver) -> String {
+pub(crate) fn write_html(tokens: &[Token], resolver: &dyn Resolver) -> String {
     let mut out = String::new();
     for token in tokens {
         out.push_str(&match token {
@@ -49,6 +49,7 @@ fn render(tokens: &[Token], resolver: &dyn Resolver) -> String {
             Token::Image { id, alt } => render_image(*id, alt, resolver),
             Token::LineBreak => "<br>\n".to_owned(),
             Token::Rule => "<hr>".to_owned(),
+            Token::Rendered(markup) => markup.clone(),
         });
     }
     out

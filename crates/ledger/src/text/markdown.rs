@@ -54,6 +54,7 @@ pub(crate) fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> Strin
                 writer.break_line(1);
             }
             Token::Rule => writer.write_block("***"),
+            Token::Rendered(markdown) => writer.write(markdown),
         }
     }
     writer.out
@@ -97,6 +98,20 @@ pub(crate) fn code_span(code: &str) -> String {
 pub(crate) fn code_block(language: &str, code: &str) -> String {
     let fence = fence_for(code, 3);
     format!("{fence}{language}\n{}\n{fence}", code.replace("\r\n", "\n").replace('\r', "\n"))
+}
+
+/// The names of `columns` are plain text. The cells are Markdown on one line, with pipes escaped.
+pub(crate) fn markdown_table(
+    columns: &[impl AsRef<str>],
+    rows: impl Iterator<Item = Vec<String>>,
+) -> String {
+    let line = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
+    let mut lines = vec![
+        line(columns.iter().map(|name| escape_markdown(name.as_ref())).collect()),
+        line(vec!["---".to_owned(); columns.len()]),
+    ];
+    lines.extend(rows.map(line));
+    lines.join("\n")
 }
 
 fn fence_for(code: &str, minimum: usize) -> String {

@@ -25,6 +25,9 @@ pub(crate) enum Token {
     },
     LineBreak,
     Rule,
+    /// Output that a renderer has put in place of other tokens. It is written without escaping, and
+    /// the parser never produces it.
+    Rendered(String),
 }
 
 #[derive(Clone, Debug, PartialEq)]

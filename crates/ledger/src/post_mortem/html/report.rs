@@ -1,0 +1,400 @@
+//! Renders a report as HTML, which `style/features/report.css` lays out.
+
+use super::{MAX_NOWRAP_CHARS, Writer, format_page_style, render_file};
+use crate::id::AnyId;
+use crate::post_mortem::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
+use crate::post_mortem::output::{
+    CLOSING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
+};
+use crate::post_mortem::report::{
+    Content, Placement, Reference, Report, ReportSection, ReportStep, RetractedClaim, Statement,
+    SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
+};
+use crate::post_mortem::{Block, DRAFT};
+use crate::proof::{Frame, ProofContent, ProofRequest};
+use crate::text::tokens::{Element, Token, tokenize};
+use crate::text::{Resolver, escape_html};
+use std::collections::BTreeSet;
+
+/// The anchor of the summary row whose remark leads to the steps.
+const ROOT_CAUSE: &str = "root-cause";
+/// A part with fewer rows would leave most of a page of its own empty.
+const MIN_ROWS_FOR_NEW_PAGE: usize = 8;
+/// A step with its proof is about as tall as this many rows of a table.
+const ROWS_PER_STEP: usize = 4;
+
+impl Report {
+    /// The content of the preview, which belongs in an element with the classes `sheet report`.
+    pub fn render_article(&self, media: ReportMedia<'_>, incident_url: &str) -> String {
+        ReportWriter::new(self, media, Some(incident_url)).render()
+    }
+
+    /// A self-contained, printable file with the CSS in `style` embedded.
+    pub fn to_html(&self, media: ReportMedia<'_>, export: ReportExport<'_>, style: &str) -> String {
+        let mut writer = ReportWriter::new(self, media, None);
+        let article = writer.render();
+        let footer = writer.render_footer(export);
+        let body = format!("<main class=\"sheet report\">\n{article}{footer}</main>\n");
+        render_file(&self.title, style, &body)
+    }
+
+    /// The `style` attribute of the root element that puts the title on each printed page.
+    pub fn to_page_style(&self) -> String {
+        format_page_style(&self.title)
+    }
+}
+
+struct ReportWriter<'a> {
+    report: &'a Report,
+    writer: Writer<'a>,
+    proofs: ProofSupply<'a>,
+}
+
+impl<'a> ReportWriter<'a> {
+    fn new(report: &'a Report, media: ReportMedia<'a>, incident_url: Option<&'a str>) -> Self {
+        let mut writer = Writer::new(incident_url, media.images, list_row_ids(report));
+        writer.numbering = Some(Numbering(&report.references));
+        writer.anchored.extend(report.references.iter().map(|row| AnyId::from(row.evidence)));
+        Self { report, writer, proofs: ProofSupply::new(media.proofs) }
+    }
+
+    fn render(&mut self) -> String {
+        let report = self.report;
+        let mut out = self.render_header();
+        let mut placement = Placement::PageOne;
+        for section in &report.sections {
+            self.writer.retracted = report.list_flagged(section);
+            let content: String = section
+                .content
+                .iter()
+                .map(|content| self.render_content(section, content))
+                .collect();
+            // Its only content was a proof with nothing to show.
+            if content.is_empty() {
+                continue;
+            }
+            let starts_part = section.placement != placement;
+            placement = section.placement;
+            out.push_str(&self.render_section(section, starts_part, &content));
+        }
+        out + &self.writer.render_open_points(&report.open_points, "sheet-heading")
+    }
+
+    fn render_header(&self) -> String {
+        let Report { title, date, facts, .. } = self.report;
+        let date =
+            if date.is_empty() { String::new() } else { format!(" · {}", escape_html(date)) };
+        let (mut tags, mut others) = (Vec::new(), Vec::new());
+        for (name, value) in facts {
+            match find_fact_tone(name, value) {
+                Some(tone) => tags.push(render_label(value, tone)),
+                None if value.is_empty() => others.push(name.clone()),
+                None => others.push(format!("{name}: {value}")),
+            }
+        }
+        format!(
+            "<header><p class=\"kicker\"><b>Post-mortem</b>{date} · Times are UTC</p>\n{}\
+             <p class=\"sheet-facts\">{}{}</p></header>\n",
+            self.writer.wrap_heading(0, "sheet-title", &render_title(title)),
+            tags.join("\n"),
+            render_meta(&others.join(" · "))
+        )
+    }
+
+    fn render_footer(&self, export: ReportExport<'_>) -> String {
+        let mut lines = Vec::new();
+        if !export.head.is_empty() {
+            lines.push(self.writer.render_inline(&CLOSING.into()));
+            lines.push(format!("Hash of the record: <code>{}</code>", escape_html(export.head)));
+        }
+        if !self.report.open_points.is_empty() {
+            lines.push(format!("Exported by {}.", escape_html(export.exporter)));
+        }
+        format!("<footer>{}</footer>\n", lines.join("<br>\n"))
+    }
+
+    fn render_section(&self, section: &ReportSection, starts_part: bool, content: &str) -> String {
+        let part = match section.placement {
+            Placement::PageOne => "page-one",
+            Placement::Account => "account",
+            Placement::Appendix => "appendix",
+        };
+        let is_long = || count_rows(self.report, section.placement) >= MIN_ROWS_FOR_NEW_PAGE;
+        let class =
+            if starts_part && is_long() { "sheet-heading new-page" } else { "sheet-heading" };
+        let heading = match section.heading.as_str() {
+            "" => String::new(),
+            text => self.writer.render_heading(1, class, text),
+        };
+        let anchor = escape_html(&section.anchor);
+        format!("<section id=\"{anchor}\" class=\"{part}\">\n{heading}{content}</section>\n")
+    }
+
+    fn render_content(&mut self, section: &ReportSection, content: &'a Content) -> String {
+        match content {
+            Content::Block(block) => self.writer.render_block(&section.heading, block),
+            Content::Summary(rows) => {
+                let rows: String = rows.iter().map(|row| self.render_summary_row(row)).collect();
+                format!("<dl class=\"summary-rows\">\n{rows}</dl>\n")
+            }
+            Content::KeyFigures(figures) => self
+                .writer
+                .render_key_figures(figures.iter().map(|figure| (&figure.label, &figure.value))),
+            Content::Proof(placed) => {
+                let shown = self.proofs.take(Some(placed));
+                self.render_proof(shown)
+            }
+            Content::Steps(steps) => {
+                let steps: String = steps.iter().map(|step| self.render_step(step)).collect();
+                format!("<ol class=\"report-steps\">\n{steps}</ol>\n")
+            }
+            Content::Verdicts { columns, rows } => {
+                let rows: String = rows.iter().map(|row| self.render_verdict(row)).collect();
+                render_table("verdicts", &columns.each_ref().map(String::as_str), &rows)
+            }
+            Content::Retracted(claim) => self.render_retracted(claim),
+            Content::Timeline(rows) => {
+                let rows: String = rows.iter().map(|row| self.render_timeline_row(row)).collect();
+                render_table("report-timeline", &["Time", "Event"], &rows)
+            }
+            Content::References => {
+                let rows = (1..).zip(&self.report.references);
+                let rows: String =
+                    rows.map(|(number, row)| self.render_reference(number, row)).collect();
+                render_table(
+                    "references",
+                    &["No.", "Title, source and query", "ID", "SHA-256"],
+                    &rows,
+                )
+            }
+        }
+    }
+
+    fn render_summary_row(&self, row: &SummaryRow) -> String {
+        let has_steps = |section: &&ReportSection| {
+            section.content.iter().any(|content| matches!(content, Content::Steps(_)))
+        };
+        let steps = match row.anchor.as_str() {
+            ROOT_CAUSE => self.report.sections.iter().find(has_steps),
+            _ => None,
+        };
+        let statements: String = row
+            .statements
+            .iter()
+            .map(|statement| self.render_statement(statement, steps))
+            .collect();
+        let [anchor, label] = [&row.anchor, &row.label].map(|text| escape_html(text));
+        format!("<div id=\"{anchor}\"><dt>{label}</dt>{statements}</div>\n")
+    }
+
+    /// The remark links to `explanation`.
+    fn render_statement(
+        &self,
+        statement: &Statement,
+        explanation: Option<&ReportSection>,
+    ) -> String {
+        let mut tokens = tokenize(&statement.text.0);
+        append_markup(&mut tokens, statement.tag.iter().map(render_verdict_tag));
+        let text = self.writer.render_tokens(tokens, None);
+        let remark = match (escape_html(&statement.remark), explanation) {
+            (remark, _) if remark.is_empty() => remark,
+            (remark, None) => format!("<p class=\"meta\">{remark}</p>"),
+            (remark, Some(section)) => {
+                let anchor = escape_html(&section.anchor);
+                format!("<p class=\"meta\"><a href=\"#{anchor}\">{remark}</a></p>")
+            }
+        };
+        format!("<dd class=\"markdown\">{text}{remark}</dd>")
+    }
+
+    fn render_step(&mut self, step: &'a ReportStep) -> String {
+        let shown = self.proofs.take(step.proof.as_ref());
+        let mut tokens = tokenize(&step.text.0);
+        append_markup(&mut tokens, step.tags.iter().map(render_tag));
+        let evidence = shown.as_ref().map(|shown| shown.proof.evidence);
+        let text = self.writer.render_tokens(tokens, evidence);
+        let proof = self.render_proof(shown);
+        let retracted: String =
+            step.retracted.iter().map(|claim| self.render_retracted(claim)).collect();
+        format!(
+            "<li><p class=\"step-role\">{}{}</p>\n\
+             <div><div class=\"markdown\">{text}</div>\n{proof}{retracted}</div></li>\n",
+            escape_html(&step.role),
+            render_meta(&step.time)
+        )
+    }
+
+    fn render_proof(&self, shown: Option<ShownProof<'_>>) -> String {
+        let Some(shown) = shown else { return String::new() };
+        let evidence = shown.proof.evidence;
+        let is_key_chart = matches!(shown.request, ProofRequest::KeyChart(_))
+            && matches!(shown.proof.content, ProofContent::Chart(_));
+        let image_url = match shown.proof.content {
+            ProofContent::Picture => self.writer.image_url(evidence),
+            _ => None,
+        };
+        let tags = shown.cautions.iter().map(|caution| render_tag(&caution.tag) + " ");
+        shown.proof.render_in(&Frame {
+            class: if is_key_chart { "key-chart" } else { "proof" },
+            tags: &tags.collect::<String>(),
+            detail: &shown.describe(),
+            citation: &self.writer.render_references(&[evidence]),
+            incident_url: self.writer.incident_url,
+            image_url: image_url.as_deref(),
+        })
+    }
+
+    fn render_retracted(&self, claim: &RetractedClaim) -> String {
+        let text = self.writer.render_inline(&claim.text);
+        let reason = match self.writer.render_inline(&claim.reason) {
+            reason if reason.is_empty() => reason,
+            reason => format!("<br>\n<b>Why:</b> {reason}"),
+        };
+        format!(
+            "<p class=\"retracted-claim markdown\">{} <s>{text}</s>{}{reason}</p>\n",
+            render_label("Retracted", TagTone::Neutral),
+            render_meta(&claim.origin)
+        )
+    }
+
+    fn render_verdict(&self, row: &VerdictRow) -> String {
+        let tag: String = row.tag.iter().map(|tag| render_verdict_tag(tag) + " ").collect();
+        format!(
+            "<tr><th scope=\"row\" class=\"markdown\">{}</th>\
+             <td class=\"markdown\">{tag}{}</td></tr>\n",
+            self.writer.render_inline(&row.subject),
+            self.writer.render_inline(&row.reason)
+        )
+    }
+
+    fn render_timeline_row(&mut self, row: &'a TimelineRow) -> String {
+        let shown = self.proofs.take(row.proof.as_ref());
+        let tags: String = row.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
+        format!(
+            "<tr{}><td>{}</td><td><p class=\"markdown\">{}{tags}</p>{}</td></tr>\n",
+            if row.is_minor { " class=\"is-minor\"" } else { "" },
+            escape_html(&row.time),
+            self.writer.render_inline(&row.text),
+            self.render_proof(shown)
+        )
+    }
+
+    fn render_reference(&self, number: usize, reference: &Reference) -> String {
+        let id = reference.evidence;
+        let tags: String =
+            reference.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
+        let item = match self.writer.incident_url {
+            Some(_) => format!("<a {}>{id}</a>", self.writer.link_to(id.into())),
+            None => id.to_string(),
+        };
+        format!(
+            "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}</td><td>{item}</td>\
+             <td>{}</td></tr>\n",
+            escape_html(&reference.title),
+            render_meta(&reference.origin),
+            render_code(&reference.query),
+            render_code(&reference.hash)
+        )
+    }
+}
+
+/// Keeps a name such as `rating-service` from breaking at its hyphen.
+fn render_title(title: &str) -> String {
+    let render_word = |word: &str| {
+        if word.contains('-') && word.chars().count() <= MAX_NOWRAP_CHARS {
+            format!("<span>{}</span>", escape_html(word))
+        } else {
+            escape_html(word)
+        }
+    };
+    title.split(' ').map(render_word).collect::<Vec<_>>().join(" ")
+}
+
+/// The IDs that start a row of a table.
+fn list_row_ids(report: &Report) -> BTreeSet<AnyId> {
+    let contents = report.sections.iter().flat_map(|section| &section.content);
+    let tables = contents.filter_map(|content| match content {
+        Content::Block(Block::Table { rows, .. }) => Some(rows),
+        _ => None,
+    });
+    tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
+}
+
+/// The rough length of a part, in rows of a table.
+fn count_rows(report: &Report, placement: Placement) -> usize {
+    let sections = report.sections.iter().filter(|section| section.placement == placement);
+    let count = |content: &Content| match content {
+        Content::Steps(steps) => steps.len() * ROWS_PER_STEP,
+        Content::Proof(_) => ROWS_PER_STEP,
+        Content::Verdicts { rows, .. } => rows.len(),
+        Content::Timeline(rows) => rows.len(),
+        Content::Block(Block::Table { rows, .. }) => rows.len(),
+        Content::References => report.references.len(),
+        _ => 1,
+    };
+    sections.flat_map(|section| &section.content).map(count).sum()
+}
+
+/// Puts `pieces` at the end of the last paragraph, or after a text that ends with another block.
+fn append_markup(tokens: &mut Vec<Token>, pieces: impl Iterator<Item = String>) {
+    let ends_paragraph = tokens.last() == Some(&Token::End(Element::Paragraph));
+    let markup = pieces.map(|piece| format!(" {piece}")).collect();
+    tokens.insert(tokens.len() - usize::from(ends_paragraph), Token::Rendered(markup));
+}
+
+/// Returns `None` for a fact that is shown as text instead of a tag.
+fn find_fact_tone(name: &str, value: &str) -> Option<TagTone> {
+    match (name, value) {
+        (SEVERITY, _) if value == format_severity(1) => Some(TagTone::Bad),
+        (SEVERITY, _) if value == format_severity(2) => Some(TagTone::Doubtful),
+        DRAFT => Some(TagTone::Doubtful),
+        (STATUS, MITIGATED | RESOLVED) => Some(TagTone::Good),
+        (SEVERITY | STATUS, _) => Some(TagTone::Neutral),
+        _ => None,
+    }
+}
+
+fn render_table(class: &str, columns: &[&str], rows: &str) -> String {
+    let head: String = columns
+        .iter()
+        .map(|name| format!("<th scope=\"col\">{}</th>", escape_html(name)))
+        .collect();
+    format!(
+        "<table class=\"report-table {class}\"><thead><tr>{head}</tr></thead>\n\
+         <tbody>\n{rows}</tbody></table>\n"
+    )
+}
+
+fn render_tag(tag: &Tag) -> String {
+    render_label(&tag.text, tag.tone)
+}
+
+/// A good verdict has a tick, so that it stands out on paper without colour.
+fn render_verdict_tag(tag: &Tag) -> String {
+    match tag.tone {
+        TagTone::Good => render_label(&format!("✓ {}", tag.text), tag.tone),
+        _ => render_tag(tag),
+    }
+}
+
+fn render_label(text: &str, tone: TagTone) -> String {
+    let class = match tone {
+        TagTone::Neutral => "tag",
+        TagTone::Good => "tag tag-good",
+        TagTone::Doubtful => "tag tag-doubt",
+        TagTone::Bad => "tag tag-bad",
+    };
+    format!("<span class=\"{class}\">{}</span>", escape_html(text))
+}
+
+/// Grey text after a space; nothing if `text` is empty.
+fn render_meta(text: &str) -> String {
+    if text.is_empty() {
+        return String::new();
+    }
+    format!(" <span class=\"meta\">{}</span>", escape_html(text))
+}
+
+fn render_code(text: &str) -> String {
+    if text.is_empty() { String::new() } else { format!("<code>{}</code>", escape_html(text)) }
+}
