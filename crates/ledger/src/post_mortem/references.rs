@@ -238,19 +238,23 @@ impl Rewriter<'_> {
                 (self.continue_sentence(before, group, scope), after)
             }
         };
-        let mut asides = self.list_cautions(&ids, aside.is_none(), scope);
-        if !kept.is_empty() {
-            asides.insert(0, join_ids(kept));
-        }
-        let asides = asides.join("; ");
+        let cautions = self.list_cautions(&ids, aside.is_none(), scope).join("; ");
+        let has_caution = !cautions.is_empty();
+        let mut asides = vec![join_ids(kept), cautions];
+        asides.retain(|aside| !aside.is_empty());
+        // Citations get parentheses of their own, which are printed as the brackets of numbers.
+        let separate = asides.join(ASIDE_BORDER);
         if asides.is_empty() {
             format!("{start}{end}")
         } else if start.ends_with(['(', '[']) {
-            format!("{start}{asides}; {end}")
+            format!("{start}{}; {end}", asides.join("; "))
         } else if start.is_empty() && end.starts_with(char::is_uppercase) {
-            format!("({asides}) {end}")
+            format!("({separate}) {end}")
+        } else if has_caution && let Some(sentence) = start.strip_suffix('.') {
+            // After the full stop, a caution could be read as the start of the next sentence.
+            format!("{sentence} ({separate}).{end}")
         } else {
-            format!("{start} ({asides}){end}")
+            format!("{start} ({separate}){end}")
         }
     }
 
