@@ -80,13 +80,12 @@ test("the inbox warns, and the dialogs that approve or log the action say what w
 
 test("exports say that the finding was retracted, not the action", async () => {
   const management = await retracted.exportAs("management");
-  assert.match(management, /^- Restart the broker \(based on a finding that was later retracted\)\. Awaiting approval\.$/m);
-  assert.match(management, /^- Move the partitions \(based in part on a finding that was later retracted\)\. Awaiting approval\.$/m);
-  assert.match(management, /^A broker was stopped \(based in part on a finding that was later retracted\)\.$/m);
+  assert.match(management, /^Restart the broker \(based on a finding that was later retracted\)\. \*\*\(Awaiting approval\)\*\*$/m);
+  assert.match(management, /^Move the partitions \(based in part on a finding that was later retracted\) \*\*\(Awaiting approval\)\*\*$/m);
+  assert.match(management, /^A broker was stopped \(based in part on a finding that was later retracted\)\./m);
   const internal = await retracted.exportAs("internal");
-  assert.match(internal, /^- Move the partitions \(H-1; based in part on F-1 \(retracted\)\) \(A-2\)/m);
-  assert.match(internal, /^A broker was stopped \(H-1; based in part on F-1 \(retracted\)\)\.$/m);
-  assert.match(internal, /^\| H-1 \|.*based in part on F-1 \(retracted\)/m);
+  const caution = "(based in part on a finding, “A broker is gone for good”, that was later retracted)";
+  for (const claim of ["Move the partitions", "A broker was stopped"]) assert.ok(internal.includes(`\n${claim} ${caution}`), internal);
 });
 
 test("an action that was approved before the retraction returns to the banner until it is confirmed", async () => {

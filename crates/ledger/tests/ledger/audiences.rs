@@ -81,14 +81,14 @@ fn ids_that_the_reader_cannot_look_up_are_removed() {
         ("We tested H-1.", "We tested one hypothesis."),
         ("P-99 rose on `E-1` ![graph](E-1)", "P-99 rose on `E-1`"),
     ] {
-        write(&mut fixture, Part::Summary, written);
-        assert_contains(&accept_draft(&mut fixture), &format!("Summary\n\n{expected}\n"));
+        write(&mut fixture, Part::Impact, written);
+        assert_contains(&accept_draft(&mut fixture), &format!("What happened\n\n{expected}\n"));
     }
     write(&mut fixture, Part::Summary, "It stalled (F-1, E-1).");
-    assert_contains(&export(&fixture, Profile::Internal), "It stalled (F-1, E-1).");
+    assert_contains(&export(&fixture, Profile::Internal), "It stalled (E-1).");
     assert_contains(
         &render(build(&fixture.state, Profile::Internal, &[Appendix::Findings])),
-        "It stalled (F-1).",
+        "It stalled.",
     );
 }
 
@@ -107,7 +107,7 @@ fn aliases_apply_to_quoted_and_escaped_text() {
 #[test]
 fn every_audience_sees_a_retraction() {
     let mut fixture = fixture();
-    write(&mut fixture, Part::Summary, "A disk failed (F-1).");
+    write(&mut fixture, Part::Impact, "A disk failed (F-1).");
     accept_draft(&mut fixture);
     let retract = Command::RetractClaim {
         claim: FindingId(1).into(),
@@ -116,7 +116,10 @@ fn every_audience_sees_a_retraction() {
         believed: String::new(),
     };
     fixture.execute(&person("max"), retract);
-    assert_contains(&export(&fixture, Profile::Internal), "A disk failed (F-1 (retracted)).");
+    assert_contains(
+        &export(&fixture, Profile::Internal),
+        "A disk failed (based on a finding, “The disk is slow”, that was later retracted).",
+    );
     for profile in [Profile::Management, Profile::Customer] {
         let expected = "A disk failed (based on a finding that was later retracted).";
         assert_contains(&export(&fixture, profile), expected);
@@ -135,7 +138,7 @@ fn uncited_evidence_is_listed_only_on_request() {
 }
 
 #[test]
-fn customers_see_only_a_root_cause_that_was_written_as_such() {
+fn the_draft_for_customers_has_no_root_cause() {
     let mut fixture = fixture();
     assert_contains(&export(&fixture, Profile::Management), "has not been identified");
     write(&mut fixture, Part::Hypotheses, "We suspect the vendor.");
@@ -143,22 +146,23 @@ fn customers_see_only_a_root_cause_that_was_written_as_such() {
     assert!(!accept_draft(&mut fixture).contains("vendor"));
     fixture
         .execute(&person("carla"), Command::set_attribute(None, Attribute::RootCause, "A leak."));
-    assert_contains(&accept_draft(&mut fixture), "Root cause\n\nA leak.");
-    assert_contains(&export(&fixture, Profile::Internal), "We suspect the vendor.");
+    assert!(!accept_draft(&mut fixture).contains("A leak."));
+    let internal = render(build(&fixture.state, Profile::Internal, &[Appendix::Hypotheses]));
+    assert_contains(&internal, "We suspect the vendor.");
 }
 
 #[test]
 fn customers_read_only_what_a_person_accepted_and_as_it_was_then() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteStand { text: "Orders fail.".into() });
+    fixture.execute(&person("carla"), Command::WriteImpact { text: "Orders fail.".into() });
     assert!(!export(&fixture, Profile::Customer).contains("Orders"));
     let accept = Command::set_attribute(None, Attribute::CustomerText, "Sorry.");
     let agent = Actor { nature: ActorKind::Agent, ..person("max") };
     assert!(fixture.try_execute(&agent, &accept).is_err());
     accept_draft(&mut fixture);
-    fixture.execute(&person("carla"), Command::WriteStand { text: "db_main is down.".into() });
+    fixture.execute(&person("carla"), Command::WriteImpact { text: "db_main is down.".into() });
     let text = export(&fixture, Profile::Customer);
-    assert!(text.contains("Summary\n\nOrders fail.") && !text.contains("main"), "{text}");
+    assert!(text.contains("What happened\n\nOrders fail.") && !text.contains("main"), "{text}");
 }
 
 #[test]
@@ -178,7 +182,7 @@ fn only_a_version_that_an_earlier_release_published_has_the_draft() {
 }
 
 #[test]
-fn resolving_dates_an_outdated_status_and_reaches_the_timeline() {
+fn the_draft_of_an_earlier_release_dates_an_outdated_status() {
     let mut fixture = fixture();
     fixture.execute(&person("carla"), Command::WriteStand { text: "Rolling back.".into() });
     fixture.now = fixture.now.plus_secs(600);
@@ -186,13 +190,10 @@ fn resolving_dates_an_outdated_status_and_reaches_the_timeline() {
         &person("carla"),
         Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
     );
-    let text = accept_draft(&mut fixture);
-    for expected in [
-        "The incident was resolved on",
-        "said:\n\nRolling back.",
-        "Time to resolve",
-        "13:10:02: Resolved",
-    ] {
+    accept_published_draft(&mut fixture.state);
+    let text = render(build(&fixture.state, Profile::Customer, &[]));
+    for expected in ["The incident was resolved on", "said:\n\nRolling back.", "13:10:02: Resolved"]
+    {
         assert_contains(&text, expected);
     }
 }

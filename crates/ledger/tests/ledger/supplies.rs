@@ -4,9 +4,10 @@ use crate::fixture::{Fixture, names, open_incident, person, record};
 use evidence::reading::Outcome;
 use ledger::actor::Names;
 use ledger::command::{Command, NewStream};
-use ledger::event::{BodyRef, Material};
+use ledger::event::{BodyRef, Material, Profile};
 use ledger::id::{EvidenceId, FindingId};
-use ledger::post_mortem::{Doubt, NumberMark, NumberPoints, Place};
+use ledger::post_mortem::report::Reference;
+use ledger::post_mortem::{Appendix, Doubt, NumberMark, NumberPoints, Place, build_report};
 
 const E1: EvidenceId = EvidenceId(1);
 
@@ -67,6 +68,37 @@ fn an_import_does_not_turn_an_agent_into_a_person() {
         fixture.state.members.get_mut(&"max".into()).unwrap().by_link = true;
         assert!(fixture.state.is_reported(E1, &names()));
     }
+}
+
+/// Returns the impact statement that cites E-1, and its reference.
+fn cite_in_report(material: Material) -> (String, Reference) {
+    let mut fixture = add(material);
+    fixture.execute(&person("carla"), Command::WriteImpact { text: "Heap is full (E-1).".into() });
+    let numbers = NumberPoints::default();
+    let report =
+        build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Evidence], &numbers)
+            .expect("the incident is open");
+    let impact = report.texts().find(|text| text.0.starts_with("Heap")).expect("the impact");
+    (impact.0.clone(), report.references[0].clone())
+}
+
+#[test]
+fn the_report_marks_pasted_text_and_names_its_supplier_by_role() {
+    let (impact, reference) = cite_in_report(Material::Paste);
+    assert_eq!(impact, "Heap is full (E-1) (supplied by an investigator).");
+    assert_eq!(reference.origin, "Pasted by an investigator on 10 Sep 13:00");
+    assert_eq!(reference.tags[0].text, "Reported, not verified");
+}
+
+#[test]
+fn the_uploader_of_a_file_is_named_only_in_its_row() {
+    let (impact, reference) = cite_in_report(Material::File { name: "heap.txt".into() });
+    assert_eq!(impact, "Heap is full (E-1).");
+    assert_eq!(reference.origin, "Uploaded by an investigator on 10 Sep 13:00");
+    assert_eq!(
+        (reference.title.as_str(), reference.query.as_str()),
+        ("Heap histogram", "heap.txt")
+    );
 }
 
 /// Marks the numbers that start at these offsets of `checked`, in a finding that says `text`.

@@ -1,0 +1,113 @@
+//! Citations in the report: numbers for evidence, words for other items, and the open points.
+
+use crate::fixture::{Fixture, names, person, record};
+use evidence::reading::Outcome;
+use ledger::command::{ActionCommand, Command, DocumentCommand};
+use ledger::event::{Part, Profile};
+use ledger::id::{AnyId, EvidenceId, FindingId};
+use ledger::post_mortem::report::Report;
+use ledger::post_mortem::{Appendix, NumberPoints, Place, UnmatchedNumbers, build_report};
+
+/// F-1 rests on E-1 and E-2, and H-1 cites E-3. Nothing cites E-4.
+fn investigate() -> Fixture {
+    let mut fixture = Fixture::open();
+    let runs = ["1", "2", "3", "4"].map(|value| fixture.run_query(Outcome::Value, value));
+    fixture.execute(&person("max"), record("The disk is slow.", runs[..2].to_vec()));
+    fixture.execute(&person("carla"), Command::NoteHunch { text: "The cache leaks (E-3).".into() });
+    fixture
+}
+
+fn write_impact(fixture: &mut Fixture, text: &str) {
+    let write = DocumentCommand::Write { part: Part::Impact, text: text.into() };
+    fixture.execute(&person("carla"), Command::Document(write));
+}
+
+fn build(fixture: &Fixture, appendices: &[Appendix], numbers: &NumberPoints) -> Report {
+    build_report(&fixture.state, &names(), Profile::Internal, appendices, numbers)
+        .expect("the incident is open")
+}
+
+/// The impact is the report's first text.
+fn rewrite(fixture: &mut Fixture, text: &str) -> String {
+    write_impact(fixture, text);
+    let report = build(fixture, &[Appendix::Evidence], &NumberPoints::default());
+    report.texts().next().expect("the impact").0.clone()
+}
+
+fn retract(fixture: &mut Fixture, claim: AnyId) {
+    let (why, believed) = ("Wrong host.".to_owned(), String::new());
+    let retract = Command::RetractClaim { claim, killed_by: vec![EvidenceId(4)], why, believed };
+    fixture.execute(&person("max"), retract);
+}
+
+#[test]
+fn a_finding_becomes_its_evidence_and_other_ids_become_words() {
+    let mut fixture = investigate();
+    for (typed, expected) in [
+        ("It stalled (E-2, F-1).", "It stalled (E-2, E-1)."),
+        ("It stalled (E-1) (F-1).", "It stalled (E-1, E-2)."),
+        ("It stalled (E-1). (F-1)", "It stalled (E-1). (E-2)"),
+        ("It stalled (H-1).", "It stalled."),
+        ("It stalled (54 s, F-1).", "It stalled (54 s (E-1, E-2))."),
+        ("For the details, see F-1.", "For the details, see E-1, E-2."),
+        ("H-1 is ruled out by E-4.", "“The cache leaks” is ruled out by E-4."),
+        ("This agrees with F-1.", "This agrees with “The disk is slow” (E-1, E-2)."),
+        ("P-99 rose in `F-1`.", "P-99 rose in `F-1`."),
+    ] {
+        assert_eq!(rewrite(&mut fixture, typed), expected);
+    }
+}
+
+#[test]
+fn evidence_is_numbered_in_reading_order_and_only_if_it_is_cited() {
+    let mut fixture = investigate();
+    write_impact(&mut fixture, "It stalled (E-3), and then failed (F-1, E-3).");
+    let report = build(&fixture, &[Appendix::Evidence], &NumberPoints::default());
+    let listed: Vec<_> = report.references.iter().map(|reference| reference.evidence).collect();
+    assert_eq!(listed, [3, 1, 2].map(EvidenceId));
+    assert!(build(&fixture, &[], &NumberPoints::default()).references.is_empty());
+}
+
+#[test]
+fn retracted_evidence_gets_a_caution_instead_of_a_number() {
+    let mut fixture = investigate();
+    write_impact(&mut fixture, "It stalled (E-3).");
+    retract(&mut fixture, EvidenceId(3).into());
+    let report = build(&fixture, &[Appendix::Evidence], &NumberPoints::default());
+    let impact = report.texts().next().expect("the impact");
+    assert_eq!(impact.0, "It stalled (based on data that was later retracted).");
+}
+
+#[test]
+fn the_caution_on_an_action_is_about_its_finding() {
+    let mut fixture = investigate();
+    let (by, how) = Default::default();
+    let text = "Replace the disk (F-1).".into();
+    let done = ActionCommand::Done { action: None, text, by, at: fixture.now, how };
+    fixture.execute(&person("carla"), Command::Action(done));
+    retract(&mut fixture, FindingId(1).into());
+    let report = build(&fixture, &[Appendix::Evidence], &NumberPoints::default());
+    let action = report.texts().find(|text| text.0.starts_with("Replace")).expect("the action");
+    assert_eq!(
+        action.0,
+        "Replace the disk (based on a finding, “The disk is slow”, that was later retracted)."
+    );
+}
+
+#[test]
+fn each_place_has_one_open_point_and_an_item_is_quoted() {
+    let mut fixture = investigate();
+    let text = "705 requests failed. 4 tenants noticed.".into();
+    fixture.execute(&person("carla"), Command::WriteImpact { text });
+    let absent = |place, number: &str| UnmatchedNumbers { place, numbers: vec![number.into()] };
+    let finding = Place::Thing(FindingId(1).into());
+    let numbers = vec![absent(finding, "9 s"), absent(Place::Impact, "705")].into();
+    assert_eq!(
+        build(&fixture, &[Appendix::OpenPoints], &numbers).open_points[..2],
+        [
+            "The impact has numbers that are not in its evidence: 705; it states numbers without \
+             a citation.",
+            "Finding F-1 has numbers that are not in its evidence: 9 s. “The disk is slow.”",
+        ]
+    );
+}
