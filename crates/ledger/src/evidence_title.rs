@@ -16,6 +16,7 @@ mod promql;
 mod statements;
 
 use crate::event::Material;
+use crate::id::EvidenceId;
 use crate::linked_runs::RunLink;
 use crate::state::{Evidence, EvidenceKind, Run, State};
 use evidence::query::{Ask, QueryKind};
@@ -42,6 +43,13 @@ pub fn title_query(ask: &Ask) -> String {
         QueryKind::Statement(statement) => statements::describe(ask, statement),
         _ => "Query of the logs".to_owned(),
     }
+}
+
+/// Whether the evidence is one commit or one trace without a typed title. Its stored response has a
+/// better title than the ledger can give.
+pub fn is_named_by_response(state: &State, id: EvidenceId) -> bool {
+    let Some(run) = state.find_run(id).filter(|_| state.title(id).is_none()) else { return false };
+    matches!(run.query.ask.kind(), QueryKind::Statement(statement) if statements::asks_for_one(statement))
 }
 
 /// Inquest titles the chart of an alert with the alert's name, which does not say what it measures.

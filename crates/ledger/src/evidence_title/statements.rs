@@ -4,6 +4,7 @@ use super::{is_opaque, spell_name};
 use evidence::code::is_hash;
 use evidence::query::{Ask, SCAN, StatementRef};
 
+const ONE_TRACE: &str = "Trace of one request";
 /// The options of git whose value is the next word.
 const OPTIONS_WITH_VALUE: [&str; 9] = ["-A", "-B", "-C", "-G", "-L", "-S", "-U", "-m", "-n"];
 
@@ -14,6 +15,15 @@ pub(super) fn describe(ask: &Ask, statement: StatementRef) -> String {
         "git" => describe_git(statement.text).unwrap_or_else(|| "Query of the code".to_owned()),
         "traces" => describe_traces(statement.text),
         language => format!("Result of a {} query", spell_name(language)),
+    }
+}
+
+/// Whether the query asks for one commit, or for one trace by its ID.
+pub(super) fn asks_for_one(statement: StatementRef) -> bool {
+    match statement.language {
+        "git" => statement.text.split_whitespace().take(2).any(|word| word == "show") && !statement.text.contains(':'),
+        "traces" => describe_traces(statement.text) == ONE_TRACE,
+        _ => false,
     }
 }
 
@@ -110,7 +120,7 @@ fn describe_traces(search: &str) -> String {
     let mut noun = "Traces";
     for word in words.iter().filter(|word| *word != "*") {
         match word.split_once('=') {
-            None | Some(("trace", _)) => return "Trace of one request".to_owned(),
+            None | Some(("trace", _)) => return ONE_TRACE.to_owned(),
             Some(("operation", name)) => operation = format!(" of {name}"),
             Some(("service", name)) => service = format!(" through {name}"),
             Some(("error", _)) => properties.push("a failed span".to_owned()),
