@@ -146,10 +146,6 @@ impl Section {
     fn texts(&self) -> impl Iterator<Item = &Prose> {
         self.blocks.iter().flat_map(Block::texts)
     }
-
-    fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
-        self.blocks.iter_mut().flat_map(Block::texts_mut)
-    }
 }
 
 /// The heading of the internal export's last section.

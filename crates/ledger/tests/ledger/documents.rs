@@ -176,6 +176,7 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
             alias: "one server".into(),
         }),
     );
+    fixture.execute(&person("carla"), write(Part::Impact, "broker-1 stalls (F-1)."));
     let draft = ledger::post_mortem::draft_for_customers(&fixture.state);
     let accept = Command::set_attribute(None, ledger::event::Attribute::CustomerText, draft);
     fixture.execute(&person("carla"), accept);
