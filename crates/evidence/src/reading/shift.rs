@@ -10,6 +10,7 @@
 //!
 //! Of two changes of level the first is reported, unless the second is far larger, or ends far on
 //! the other side of the first level, or the first is only a climb at the very start of the data.
+//! That includes a second change that goes on in the same direction, however briefly it lasts.
 //!
 //! [`crate::onset`] then finds the start, and tells a step from a ramp.
 //!
@@ -162,6 +163,9 @@ pub(super) fn find_shift(points: &[Point], is_counter: bool) -> Option<Shift<'_>
         return Some(trend);
     }
     let Some(step) = find_level_change(&samples) else { return find_spike(&samples) };
+    if let Some(escalation) = find_escalation(&samples, &step) {
+        return Some(escalation);
+    }
     if step.relative_size() < MAJOR_CHANGE
         && let Some(spike) = find_spike(&samples)
         && spike.size() > DOMINANCE * step.size()
@@ -177,6 +181,20 @@ pub(super) fn find_shift(points: &[Point], is_counter: bool) -> Option<Shift<'_>
         return Some(later);
     }
     Some(step)
+}
+
+/// A later and far larger change in the same direction. The running sum favours what lasts, so a few
+/// blips of 1 would otherwise hide a final rise to 4.
+fn find_escalation<'a>(samples: &[Sample<'a>], first: &Shift<'_>) -> Option<Shift<'a>> {
+    let start = samples.partition_point(|sample| sample.point.at < first.began);
+    let second = find_level_change(samples.get(start..)?)?;
+    let is_rise = |shift: &Shift<'_>| {
+        let (before, after) = shift.values();
+        after > before
+    };
+    let is_escalation =
+        is_rise(&second) == is_rise(first) && second.size() > CLEARLY_LARGER * first.size();
+    is_escalation.then_some(second)
 }
 
 fn is_opening(samples: &[Sample<'_>], change: &Shift<'_>) -> bool {

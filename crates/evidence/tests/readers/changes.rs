@@ -98,6 +98,33 @@ fn a_climb_to_a_new_level_is_not_described_as_a_jump() {
     assert_eq!(describe(stages), "rose starting at 00:25:00 from 10 to 100");
 }
 
+/// The headline of values from `rating-02` in samples/parcels, ten seconds apart from 03:20:00.
+fn describe_recorded(values: Vec<f64>) -> String {
+    let mut recorded = series("rating-02", 0, values);
+    for point in &mut recorded.points {
+        point.at = Micros(point.at.0 / 6).plus_secs(200 * 60);
+    }
+    read(vec![recorded]).headline.text
+}
+
+#[test]
+fn a_recorded_heap_that_fills_in_four_minutes_rose_steadily() {
+    let climb = [
+        20.8, 27.9, 30.0, 32.8, 35.5, 39.0, 41.8, 45.4, 48.1, 51.7, 54.4, 57.1, 59.8, 63.3, 66.1,
+        68.8, 71.5, 74.2, 76.9, 79.6, 81.4, 85.0,
+    ];
+    let text = describe_recorded([&[27.0; 19][..], &climb, &[85.4; 13]].concat());
+    assert!(text.starts_with("rose steadily starting at 03:23:"), "{text}");
+    assert!(text.ends_with("from 27 to 85.4"), "{text}");
+}
+
+#[test]
+fn a_recorded_pool_that_fills_up_outranks_the_blips_before_it() {
+    let end = [1.0, 0.0, 0.0, 2.0, 1.0, 0.0, 0.0, 0.0, 0.0, 1.0, 4.0, 4.0, 4.0];
+    let text = describe_recorded([&[0.0; 25][..], &[1.0], &[0.0; 15], &end].concat());
+    assert!(text.starts_with("rose at 03:28:") && text.ends_with("from 0 to 4"), "{text}");
+}
+
 #[test]
 fn a_lasting_change_outranks_a_warm_up_and_an_earlier_rise() {
     let warm_up = [(4.0, 1), (6.0, 1), (8.0, 1), (10.0, 1), (12.0, 1), (14.0, 1)];
