@@ -2,12 +2,14 @@
 
 mod literals;
 mod lookback;
+mod metrics;
 mod numbers;
 mod parse;
 mod threshold;
 
 pub use literals::quote;
 pub use lookback::{measure_delay, measure_lookback};
+pub use metrics::{Metric, split_by_metric};
 pub use numbers::{filters_result, infer_share_unit, scaled_unit_of, share_unit_of, unit_of};
 pub use parse::{check_structure, parse};
 pub use threshold::{Threshold, find_threshold, remove_threshold};

@@ -41,7 +41,7 @@ pub fn measure_delay(expr: &Expr, has_risen: Option<bool>) -> Duration {
     }
 }
 
-fn list_operands(expr: &Expr) -> Vec<&Expr> {
+pub(super) fn list_operands(expr: &Expr) -> Vec<&Expr> {
     match expr {
         Expr::Aggregate(aggregate) => {
             aggregate.param.as_deref().into_iter().chain([aggregate.expr.as_ref()]).collect()

@@ -67,7 +67,7 @@ fn evaluate(expr: &Expr) -> Option<f64> {
     }
 }
 
-fn keeps_unit(aggregation: &str) -> bool {
+pub(super) fn keeps_unit(aggregation: &str) -> bool {
     ["sum", "min", "max", "avg", "topk", "bottomk", "quantile", "stddev"].contains(&aggregation)
 }
 
