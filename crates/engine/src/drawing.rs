@@ -288,9 +288,14 @@ pub fn to_standalone_svg(drawing: &str) -> String {
     while let Some(start) = rest.find("var(--") {
         let (before, named) = rest.split_at(start);
         out.push_str(before);
-        let Some((name, after)) = named.trim_start_matches("var(").split_once(')') else {
-            rest = named;
-            break;
+        // A label may begin like a variable, and must not take the markup up to the next bracket along.
+        let is_name =
+            |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+        let inside = named.trim_start_matches("var(");
+        let Some((name, after)) = inside.split_once(')').filter(|(name, _)| is_name(name)) else {
+            out.push_str("var(");
+            rest = inside;
+            continue;
         };
         out.push_str(find_light_colour(name).unwrap_or(if name == "--font-sans" {
             "sans-serif"
