@@ -29,13 +29,19 @@ const END_TOLERANCE_PERCENT: i64 = 1;
 /// quantity may be.
 pub(crate) fn is_binary(series: &[Series], params: &ChartParams<'_>) -> bool {
     let QueryKind::PromqlRange { text, .. } = params.query.ask.kind() else { return false };
+    series.len() > 1 && params.unit.is_empty() && are_states(list_values(series), text)
+}
+
+/// Whether the values of a PromQL expression are 0 and 1, include a 1, and count nothing.
+pub(crate) fn are_states(mut values: impl Iterator<Item = f64>, expression: &str) -> bool {
     let is_counter = |name: &String| COUNTER_SUFFIXES.iter().any(|suffix| name.ends_with(suffix));
     let is_exactly = |value: f64, state: f64| value.abs().total_cmp(&state).is_eq() && value >= 0.0;
-    series.len() > 1
-        && params.unit.is_empty()
-        && list_values(series).all(|value| is_exactly(value, 0.0) || is_exactly(value, 1.0))
-        && list_values(series).any(is_set)
-        && !promql::metric_names(text).iter().any(is_counter)
+    let mut has_one = false;
+    let is_state = |value: f64| {
+        has_one |= is_set(value);
+        is_exactly(value, 0.0) || is_exactly(value, 1.0)
+    };
+    values.all(is_state) && has_one && !promql::metric_names(expression).iter().any(is_counter)
 }
 
 /// Whether a value of a binary series is 1.
@@ -125,7 +131,7 @@ pub(crate) fn arrange_lanes(lines: &[Line], limit: usize) -> Lanes {
 
 /// A lane has little room for its name, so `web-1.prod.example:80` becomes `web-1`, unless two lanes
 /// would then have the same name.
-fn shorten_host_names(lines: &mut [Line]) {
+pub(crate) fn shorten_host_names(lines: &mut [Line]) {
     let shorten =
         |line: &Line| line.name.split(", ").map(drop_domain).collect::<Vec<_>>().join(", ");
     let names: Vec<String> = lines.iter().map(shorten).collect();

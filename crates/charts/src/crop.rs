@@ -87,7 +87,7 @@ pub(crate) fn find_extent(lines: &[Line]) -> Option<Window> {
 }
 
 /// The least distance between two samples, in microseconds. Zero if no line has two.
-fn find_step(lines: &[Line]) -> i64 {
+pub(crate) fn find_step(lines: &[Line]) -> i64 {
     let distances = lines.iter().flat_map(Line::segments).filter_map(|samples| {
         samples.iter().zip(samples.iter().skip(1)).map(|(one, next)| next.0 - one.0).min()
     });

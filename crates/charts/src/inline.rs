@@ -4,6 +4,7 @@
 mod axis;
 mod bars;
 mod binary;
+mod figure;
 mod lanes;
 mod over_time;
 mod spark;
@@ -14,6 +15,7 @@ mod time;
 mod values;
 
 pub use bars::{Bar, BarChart, Status, Tone};
+pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, name_unit};
 pub use lanes::{Lane, LaneChart};
 pub use over_time::{Overlay, draw_histogram};
 

@@ -26,7 +26,7 @@ impl Chart {
     pub(crate) fn new(plot: Plot, unit: &str, description: &str) -> Self {
         Self {
             plot,
-            unit: unit.replace(" per second", "/s").replace("per second", "/s"),
+            unit: normalize_unit(unit),
             description: description.to_owned(),
             omissions: Omissions::default(),
             size: Size::Full,
@@ -59,6 +59,11 @@ impl Chart {
         }
         self
     }
+}
+
+/// Turns the unit of a headline into that of [`evidence::display::format_value`].
+pub(crate) fn normalize_unit(unit: &str) -> String {
+    unit.replace(" per second", "/s").replace("per second", "/s")
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

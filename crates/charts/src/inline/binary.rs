@@ -13,10 +13,10 @@ const NAME_PADDING: f64 = 12.0;
 const MIN_STRETCH: f64 = 1.5;
 
 /// Consecutive samples with the same value. Its ends are in percent of the width.
-struct Stretch {
-    from: f64,
-    to: f64,
-    is_set: bool,
+pub(super) struct Stretch {
+    pub from: f64,
+    pub to: f64,
+    pub is_set: bool,
 }
 
 /// `markers` are within the axis, in time order.
@@ -69,7 +69,7 @@ fn draw_lane(axis: TimeAxis, line: &Line, name: &str, rules: &str) -> String {
 }
 
 /// A value holds until the next sample, but not into a gap.
-fn list_stretches(axis: TimeAxis, line: &Line) -> Vec<Stretch> {
+pub(super) fn list_stretches(axis: TimeAxis, line: &Line) -> Vec<Stretch> {
     let mut stretches = Vec::new();
     for segment in line.segments() {
         let mut runs = segment.chunk_by(|one, next| is_set(one.1) == is_set(next.1)).peekable();

@@ -122,7 +122,7 @@ impl TimeChart<'_> {
 }
 
 /// The lowest and the highest sample, in time order.
-fn find_extremes(samples: &[Sample]) -> Vec<Sample> {
+pub(super) fn find_extremes(samples: &[Sample]) -> Vec<Sample> {
     let by_value = |one: &&Sample, other: &&Sample| one.1.total_cmp(&other.1);
     let extremes = [samples.iter().min_by(by_value), samples.iter().max_by(by_value)];
     let mut extremes: Vec<Sample> = extremes.into_iter().flatten().copied().collect();
@@ -132,7 +132,7 @@ fn find_extremes(samples: &[Sample]) -> Vec<Sample> {
 }
 
 /// A few round values that enclose the range.
-fn choose_ticks((low, high): (f64, f64)) -> Vec<f64> {
+pub(super) fn choose_ticks((low, high): (f64, f64)) -> Vec<f64> {
     let shortest = high / 3.0 - low / 3.0;
     let magnitude = 10_f64.powf(shortest.log10().floor());
     let factor = [1.0, 2.0, 5.0].into_iter().find(|factor| factor * magnitude >= shortest);

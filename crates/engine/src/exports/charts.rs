@@ -6,12 +6,16 @@ mod cards;
 mod colours;
 mod documents;
 mod downloads;
+mod effects;
+mod figures;
 mod live;
 mod markers;
 
 pub(crate) use cards::CardCache;
 pub use documents::draw_all;
 pub(crate) use downloads::{Caption, to_window};
+pub(crate) use effects::prove_effect;
+pub(crate) use figures::load_figure;
 
 use crate::commands::effects::series_namer;
 use crate::drawing::Size;
@@ -110,10 +114,21 @@ async fn build_chart(
 
 fn result_chart(
     query: &Query,
-    mut reading: Reading,
+    reading: Reading,
     zoom: Option<Window>,
     set_unit: Option<&str>,
 ) -> Option<Chart> {
+    read_for_chart(query, reading, zoom, set_unit, Chart::of_result)
+}
+
+/// Passes `draw` the data that is to be charted, with the series that changed first.
+fn read_for_chart<T>(
+    query: &Query,
+    mut reading: Reading,
+    zoom: Option<Window>,
+    set_unit: Option<&str>,
+    draw: impl FnOnce(&Data, &ChartParams<'_>) -> Option<T>,
+) -> Option<T> {
     reduce_for_chart(&mut reading, query);
     reading.data.put_changes_first();
     let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
@@ -126,7 +141,7 @@ fn result_chart(
         unit: unit.unwrap_or(&reading.headline.unit),
         description: &reading.sentence(),
     };
-    Chart::of_result(&reading.data, &context)
+    draw(&reading.data, &context)
 }
 
 /// Charts an action's metric before and after it. `series` selects one series by its name in the

@@ -2,6 +2,7 @@
 
 use super::build_chart;
 use super::colours::load_palette;
+use super::figures::draw_mixed_result;
 use super::markers::{generalize, list_markers};
 use crate::analyses::StoredEvidence;
 use crate::drawing::{ChartRenderer, Size};
@@ -72,6 +73,9 @@ impl DocumentCharts<'_> {
             let (markers, _) = self.list_markers(id);
             if let Some(lanes) = Box::pin(draw_document_lanes(&self.stored, id, &markers)).await {
                 return Ok(lanes.into());
+            }
+            if let Some(chart) = Box::pin(draw_mixed_result(self.stored, id, None)).await {
+                return Ok(chart.svg.into());
             }
         }
         renderer.draw(self.build_chart(id).await?.to_json(), Size::WIDE).await.map_err(failed)

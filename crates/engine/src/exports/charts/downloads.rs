@@ -1,7 +1,9 @@
 //! Authorized access to charts and tables.
 
+use super::figures::draw_mixed_result;
 use super::{effect_chart, title_of};
 use crate::Engine;
+use crate::analyses::StoredEvidence;
 use crate::drawing::{Size, add_title_and_caption};
 use crate::exports::downloads::ByteStream;
 use api::backend::Session;
@@ -54,6 +56,16 @@ impl Engine {
         });
         if request.file {
             self.audit_export(session, slug, &format!("Chart of {id}")).await?;
+        }
+        if let AnyId::EvidenceId(id) = id
+            && (request.file || request.document)
+        {
+            let stored =
+                StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+            let zoom = to_window(request.from, request.to);
+            if let Some(mixed) = Box::pin(draw_mixed_result(stored, id, zoom)).await {
+                return Ok(caption_drawing(&mixed.svg, &mixed.description, caption));
+            }
         }
         self.render_with_caption(&chart, size_of(request), caption).await
     }
@@ -116,12 +128,14 @@ impl Engine {
         caption: Option<Caption>,
     ) -> Result<String, ApiError> {
         let svg = self.render_svg(chart.to_json(), size).await?;
-        Ok(match caption {
-            Some(Caption { title, source }) => {
-                add_title_and_caption(&svg, &title, chart.description(), &source)
-            }
-            None => svg.to_string(),
-        })
+        Ok(caption_drawing(&svg, chart.description(), caption))
+    }
+}
+
+fn caption_drawing(svg: &str, description: &str, caption: Option<Caption>) -> String {
+    match caption {
+        Some(Caption { title, source }) => add_title_and_caption(svg, &title, description, &source),
+        None => svg.to_owned(),
     }
 }
 

@@ -1,22 +1,100 @@
 //! Proofs that are charts of series.
 
 use super::ProofContext;
+use super::analyses::prove_with_view;
+use crate::drawing::{add_title_and_caption, to_standalone_svg};
+use crate::exports::charts::{load_figure, prove_effect};
+use api::charts::chart_revision;
+use charts::inline::FigureOptions;
+use evidence::display::format_duration;
+use evidence::promql::{measure_lookback, parse};
+use evidence::query::{Ask, QueryKind};
+use evidence::time::Micros;
+use ledger::evidence_title::{title_evidence, title_query};
 use ledger::id::{ActionId, EvidenceId};
-use ledger::proof::{CitedEvidence, Claim, Proof};
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
+use ledger::rules::find_key_times;
+use ledger::state::State;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// `None` if the evidence has no series.
+/// Like [`chart_revision`], but also changes with the times that proofs mark.
+pub(super) fn proof_revision(state: &State) -> u64 {
+    let times = find_key_times(state);
+    let times = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
+    let mut hasher = DefaultHasher::new();
+    (chart_revision(state), times.map(|at| at.map(Micros::millis))).hash(&mut hasher);
+    hasher.finish()
+}
+
+/// `None` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(
-    _context: ProofContext<'_>,
-    _claim: &Claim,
-    _cited: &CitedEvidence,
+    context: ProofContext<'_>,
+    claim: &Claim,
+    cited: &CitedEvidence,
 ) -> Option<Proof> {
-    None
+    let state = context.stored.state;
+    let title = title_evidence(state, state.evidence.get(&cited.id)?);
+    let mut options = FigureOptions::for_claim(state, &claim.text);
+    options.at = claim.at;
+    let figure = load_figure(context.stored, cited.id, options).await.ok()?;
+    Some(finish_chart(context, figure.into_proof(cited.id, title)))
 }
 
-pub(super) async fn draw_key_chart(_context: ProofContext<'_>, _id: EvidenceId) -> Option<Proof> {
-    None
+/// The input of an analysis is shown as that analysis shows it.
+pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) -> Option<Proof> {
+    let state = context.stored.state;
+    let record = state.evidence.get(&id)?;
+    let ask = record.run().map(|run| &run.query.ask);
+    let mut options = FigureOptions::for_key_chart(state);
+    let mut title = title_evidence(state, record);
+    if let Some(alert) = state.alert().filter(|alert| alert.chart == Some(id)) {
+        options.threshold = alert.threshold.and_then(|threshold| threshold.parse().ok());
+        // The first pass names the chart after the alert, which does not say what is measured.
+        if let Some(ask) = ask
+            && title == alert.name
+        {
+            title = title_query(ask);
+        }
+    } else {
+        let cited = CitedEvidence { id, lines: Vec::new() };
+        if let Some(proof) = Box::pin(prove_with_view(context, &Claim::default(), &cited)).await {
+            return Some(proof);
+        }
+    }
+    let mut proof = load_figure(context.stored, id, options).await.ok()?.into_proof(id, title);
+    if let Some(lookback) = ask.and_then(describe_lookback) {
+        let separator = if proof.detail.is_empty() { "" } else { ". " };
+        proof.detail = format!("{lookback}{separator}{}", proof.detail);
+    }
+    Some(finish_chart(context, proof))
 }
 
-pub(super) async fn draw_effect(_context: ProofContext<'_>, _id: ActionId) -> Option<Proof> {
-    None
+/// Explains why a line goes on after the fix.
+fn describe_lookback(ask: &Ask) -> Option<String> {
+    let QueryKind::PromqlRange { text, .. } = ask.kind() else { return None };
+    let length = match i64::try_from(measure_lookback(&parse(text).ok()?).as_secs()).ok()? {
+        0 => return None,
+        60 => "minute".to_owned(),
+        secs if secs % 60 == 0 => format_duration(Micros::from_secs(secs).0),
+        secs => format!("{secs} s"),
+    };
+    Some(format!("Each point covers the {length} before it"))
+}
+
+pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Option<Proof> {
+    Some(finish_chart(context, prove_effect(context.stored, id).await.ok()?))
+}
+
+/// Makes a chart's file stand alone, or drops it if none is needed.
+pub(super) fn finish_chart(context: ProofContext<'_>, mut proof: Proof) -> Proof {
+    if let ProofContent::Chart(chart) = &mut proof.content {
+        chart.svg = if context.options.needs_svg {
+            let file =
+                add_title_and_caption(&chart.svg, &proof.title, &proof.detail, "Times are UTC.");
+            to_standalone_svg(&file)
+        } else {
+            String::new()
+        };
+    }
+    proof
 }

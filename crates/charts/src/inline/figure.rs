@@ -1,0 +1,133 @@
+//! The static chart beneath a claim, or on the first page of a post-mortem.
+//!
+//! A figure shows little: the lines that its claim is about, from just before the trigger, with every
+//! label beside what it names. Its shapes have no classes, so the same ones make a file.
+
+mod bars;
+mod claim;
+mod course;
+mod description;
+mod drawing;
+mod effect;
+mod labels;
+mod lanes;
+mod marks;
+mod metrics;
+mod plot;
+mod range;
+mod rows;
+mod selection;
+#[cfg(test)]
+mod tests;
+
+pub use effect::{EffectFigure, EffectRow};
+pub use metrics::name_unit;
+
+use crate::ChartParams;
+use crate::model::{Chart, Plot};
+use claim::ClaimText;
+use course::draw_courses;
+use evidence::display::{format_count, format_grouped};
+use evidence::promql::split_by_metric;
+use evidence::reading::Series;
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
+use ledger::proof::{Proof, ProofContent};
+use ledger::rules::{KeyTimes, find_key_times};
+use ledger::state::State;
+use metrics::MetricLines;
+
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct FigureOptions {
+    /// Its names and numbers choose what is shown. May be empty.
+    pub claim: String,
+    /// When the claim says that it happened.
+    pub at: Option<Micros>,
+    pub times: KeyTimes,
+    /// The key chart is higher, and also marks the alert and the impact.
+    pub is_key_chart: bool,
+    /// The value at which the alert fires, if the figure shows what the alert watches.
+    pub threshold: Option<f64>,
+}
+
+impl FigureOptions {
+    pub fn for_claim(state: &State, claim: &str) -> Self {
+        Self { claim: claim.to_owned(), times: find_key_times(state), ..Self::default() }
+    }
+
+    pub fn for_key_chart(state: &State) -> Self {
+        Self { is_key_chart: true, ..Self::for_claim(state, "") }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Figure {
+    /// A chart, whose file still has CSS variables for colours, or a small table.
+    pub content: ProofContent,
+    /// Says what is left out. May be empty.
+    pub detail: String,
+}
+
+impl Figure {
+    /// Each metric gets its own axis. Series that changed must come first. `None` unless there are
+    /// several values.
+    pub fn of_series(
+        series: &[Series],
+        params: &ChartParams<'_>,
+        options: &FigureOptions,
+    ) -> Option<Self> {
+        let metrics = split_by_metric(params.query.ask.text(), series);
+        let is_mixed = metrics.len() > 1;
+        let metrics = metrics.iter().map(|metric| MetricLines::new(metric, params, is_mixed));
+        let claim = ClaimText::new(options);
+        if series.iter().all(|one| one.points.len() <= 1) {
+            return rows::tabulate(&metrics.collect::<Vec<_>>(), &claim);
+        }
+        draw_courses(metrics.collect(), 0, &claim, options)
+    }
+
+    pub fn into_proof(self, evidence: EvidenceId, title: String) -> Proof {
+        Proof::new(evidence, title, self.detail, self.content)
+    }
+}
+
+impl Chart {
+    /// `None` if the chart has no values.
+    pub fn to_figure(&self, options: &FigureOptions) -> Option<Figure> {
+        let claim = ClaimText::new(options);
+        match &self.plot {
+            Plot::Time(plot) => {
+                let metric = MetricLines::of_plot(plot, &self.unit);
+                draw_courses(vec![metric], self.omissions.series, &claim, options)
+            }
+            Plot::Bars(plot) => bars::draw_bars(self, plot, &claim, options),
+        }
+    }
+}
+
+/// Counts what a figure does not show.
+#[derive(Default)]
+struct Omitted {
+    series: usize,
+    metrics: usize,
+    rows: usize,
+}
+
+impl Omitted {
+    /// Such as `9 other series and 1 other metric not shown`. Empty if nothing is left out.
+    fn describe(&self) -> String {
+        let mut parts = Vec::new();
+        if self.series > 0 {
+            parts.push(format!("{} other series", format_grouped(self.series as u64)));
+        }
+        if self.metrics > 0 {
+            parts.push(format_count(self.metrics, "other metric"));
+        }
+        if self.rows > 0 {
+            parts.push(format_count(self.rows, "other row"));
+        }
+        if parts.is_empty() { String::new() } else { format!("{} not shown", parts.join(" and ")) }
+    }
+}

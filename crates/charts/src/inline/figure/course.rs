@@ -1,0 +1,173 @@
+//! Assembles the figure of metrics over time. Several are stacked, on the same time axis.
+
+use super::claim::ClaimText;
+use super::description::{TimeFormat, describe_line};
+use super::drawing::Drawing;
+use super::lanes::{choose_lanes, describe_lane, draw_lanes};
+use super::marks::{TimeMark, find_impact, list_marks};
+use super::metrics::{MetricLines, choose_metrics};
+use super::plot::{Level, LinePlot, Shade};
+use super::range::{choose_range, list_gaps, list_key_times, measure_step};
+use super::selection::{ShownLine, choose_lines};
+use super::{Figure, FigureOptions, Omitted};
+use crate::inline::axis::TimeAxis;
+use crate::model::{Line, LineKind};
+use evidence::display::format_value;
+use ledger::proof::ProofContent;
+use ledger::rules::KeyTimes;
+
+/// In pixels.
+const KEY_HEIGHT: f64 = 236.0;
+const STEP_HEIGHT: f64 = 122.0;
+const STACKED_HEIGHT: f64 = 92.0;
+/// More shades would hide the line of a sparse series.
+const MAX_SHADED_GAPS: usize = 2;
+
+/// A metric, and the part of it that is shown.
+struct Course {
+    metric: MetricLines,
+    shown: Vec<ShownLine>,
+    omitted_series: usize,
+}
+
+/// `omitted_series` were left out before. `None` if no line has a sample.
+pub(super) fn draw_courses(
+    metrics: Vec<MetricLines>,
+    omitted_series: usize,
+    claim: &ClaimText,
+    options: &FigureOptions,
+) -> Option<Figure> {
+    let total = metrics.len();
+    let chosen = choose_metrics(metrics, claim).into_iter();
+    let mut courses: Vec<Course> =
+        chosen.map(|metric| Course::new(metric, claim, options)).collect();
+    courses.retain(|course| !course.shown.is_empty());
+    let ranges = courses.iter().filter_map(|course| course.choose_range(options));
+    let axis = ranges.reduce(|one, other| TimeAxis {
+        start: one.start.min(other.start),
+        end: one.end.max(other.end),
+    })?;
+    let height = match (courses.len(), options.is_key_chart) {
+        (1, true) => KEY_HEIGHT,
+        (1, false) => STEP_HEIGHT,
+        _ => STACKED_HEIGHT,
+    };
+    let omitted = Omitted {
+        series: omitted_series + courses.iter().map(|course| course.omitted_series).sum::<usize>(),
+        metrics: total - courses.len(),
+        rows: 0,
+    };
+
+    let mut drawing = Drawing::default();
+    let mut sentences = Vec::new();
+    for mut course in courses {
+        if total > 1 {
+            let title = course.metric.title();
+            drawing.append(&Drawing::of_heading(&title));
+            sentences.push(format!("{title}:"));
+        }
+        course.crop(axis);
+        drawing.append(&course.draw(axis, height, options));
+        sentences.extend(course.describe(axis, options));
+    }
+    let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")));
+    Some(Figure { content, detail: omitted.describe() })
+}
+
+impl Course {
+    fn new(mut metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
+        if metric.is_binary {
+            let lanes = choose_lanes(&metric.lines, claim);
+            let shown =
+                lanes.lines.into_iter().map(|line| ShownLine::new_subject(line, 0)).collect();
+            return Self { metric, shown, omitted_series: lanes.omitted };
+        }
+        metric.adopt_unit(claim);
+        let shown = choose_lines(&metric, claim, list_key_times(options.times).min());
+        let omitted_series = metric.lines.len() - shown.len();
+        Self { metric, shown, omitted_series }
+    }
+
+    /// Lanes keep all their data, since any flip may be the one that matters.
+    fn choose_range(&self, options: &FigureOptions) -> Option<TimeAxis> {
+        let times = if self.metric.is_binary { KeyTimes::default() } else { options.times };
+        choose_range(&self.shown, self.metric.window, times)
+    }
+
+    /// Without a cited value, the first subject then has its extreme marked.
+    fn crop(&mut self, axis: TimeAxis) {
+        for shown in &mut self.shown {
+            shown.line.points.retain(|(at, _)| (axis.start..=axis.end).contains(at));
+        }
+        if self.shown.iter().all(|shown| shown.dots.is_empty())
+            && let Some(first) = self.shown.first_mut()
+        {
+            first.mark_extreme();
+        }
+    }
+
+    fn draw(&self, axis: TimeAxis, height: f64, options: &FigureOptions) -> Drawing {
+        let marks: Vec<TimeMark> = list_marks(options, axis);
+        if self.metric.is_binary {
+            let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, axis));
+            return draw_lanes(&self.shown, &gaps.collect::<Vec<_>>(), axis, &marks);
+        }
+        let mut shades = Vec::from_iter(find_impact(options, axis).map(Shade::of_impact));
+        shades.extend(self.shade_gaps(axis));
+        let levels = options.threshold.map(|value| Level::of_threshold(value, axis));
+        let plot = LinePlot {
+            axis,
+            height,
+            unit: &self.metric.unit,
+            lines: &self.shown,
+            marks,
+            shades,
+            levels: levels.into_iter().collect(),
+        };
+        plot.draw()
+    }
+
+    /// Only those within the time that was queried.
+    fn list_gaps(&self, line: &Line, axis: TimeAxis) -> Vec<TimeAxis> {
+        if self.metric.is_filtered {
+            return Vec::new();
+        }
+        let within = TimeAxis {
+            start: axis.start.max(self.metric.window.start.millis()),
+            end: axis.end.min(self.metric.window.end.millis()),
+        };
+        list_gaps(line, within, measure_step(&self.shown))
+    }
+
+    /// The longest gaps of the first subject.
+    fn shade_gaps(&self, axis: TimeAxis) -> Vec<Shade> {
+        let Some((first, others)) = self.shown.split_first() else { return Vec::new() };
+        let mut gaps = self.list_gaps(&first.line, axis);
+        gaps.sort_by_key(|gap| gap.start - gap.end);
+        let shade = |gap: TimeAxis| {
+            let mut samples = others.iter().flat_map(|other| other.line.samples());
+            let is_own = samples.any(|(at, _)| gap.start < at && at < gap.end);
+            Shade::of_gap(gap, if is_own { &first.line.name } else { "" })
+        };
+        gaps.into_iter().take(MAX_SHADED_GAPS).map(shade).collect()
+    }
+
+    fn describe(&self, axis: TimeAxis, options: &FigureOptions) -> Vec<String> {
+        let times = TimeFormat::new(axis);
+        let unit = self.metric.unit.as_str();
+        let describe = |shown: &ShownLine| {
+            let gaps = self.list_gaps(&shown.line, axis);
+            if self.metric.is_binary {
+                describe_lane(&shown.line, &gaps, times)
+            } else {
+                describe_line(shown, &gaps, unit, times)
+            }
+        };
+        let measured = self.shown.iter().filter(|shown| shown.line.kind != LineKind::Reference);
+        let mut sentences: Vec<String> = measured.filter_map(describe).collect();
+        if let Some(threshold) = options.threshold {
+            sentences.push(format!("The alert's threshold is {}.", format_value(threshold, unit)));
+        }
+        sentences
+    }
+}

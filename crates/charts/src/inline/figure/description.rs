@@ -1,0 +1,99 @@
+//! Says in words what a figure shows. Every value is a sample within the figure's time.
+
+use super::selection::{Change, Extremes, ShownLine};
+use crate::inline::axis::TimeAxis;
+use crate::model::Sample;
+use evidence::display::{format_count, format_value};
+use evidence::reading::ShiftKind;
+use evidence::time::Micros;
+
+/// Further gaps are only counted.
+const MAX_LISTED_GAPS: usize = 2;
+
+/// Times have their date if the figure covers more than one day.
+#[derive(Clone, Copy)]
+pub(super) struct TimeFormat {
+    has_date: bool,
+}
+
+impl TimeFormat {
+    pub fn new(axis: TimeAxis) -> Self {
+        Self { has_date: to_time(axis.start).day() != to_time(axis.end).day() }
+    }
+
+    pub fn format(self, millis: i64) -> String {
+        if self.has_date { to_time(millis).day_time() } else { to_time(millis).clock() }
+    }
+
+    pub fn format_span(self, span: TimeAxis) -> String {
+        format!("from {} to {}", self.format(span.start), self.format(span.end))
+    }
+}
+
+fn to_time(millis: i64) -> Micros {
+    Micros::from_secs(millis.div_euclid(1_000))
+}
+
+/// `None` without samples.
+pub(super) fn describe_line(
+    shown: &ShownLine,
+    gaps: &[TimeAxis],
+    unit: &str,
+    times: TimeFormat,
+) -> Option<String> {
+    let name = if shown.line.name.is_empty() { "The value" } else { &shown.line.name };
+    let extremes = Extremes::of(&shown.line)?;
+    let first = shown.line.samples().next()?;
+    let last = shown.line.samples().next_back()?;
+    let [low, high] =
+        [extremes.lowest, extremes.highest].map(|(_, value)| format_value(value, unit));
+    let format_sample =
+        |(at, value): Sample| format!("{} at {}", format_value(value, unit), times.format(at));
+    if first.0 == last.0 {
+        return Some(format!("{name} was {}.", format_sample(first)));
+    }
+    let span = times.format_span(TimeAxis { start: first.0, end: last.0 });
+    let mut text = if low == high {
+        let nearness = if extremes.spread() == 0.0 { "at" } else { "near" };
+        format!("{name} stayed {nearness} {low} {span}.")
+    } else if shown.is_subject {
+        let change = shown.change.map(|change| describe_change(change, times)).unwrap_or_default();
+        let is_new =
+            |dot: &&Sample| ![first, last, extremes.lowest, extremes.highest].contains(dot);
+        let cited = shown.dots.iter().filter(is_new);
+        let cited: String = cited.map(|dot| format!("{} and ", format_sample(*dot))).collect();
+        format!(
+            "{name} was {}{change}. It had a high of {} and a low of {}, and was {cited}{}.",
+            format_sample(first),
+            format_sample(extremes.highest),
+            format_sample(extremes.lowest),
+            format_sample(last)
+        )
+    } else {
+        format!("{name} ranged from {low} to {high}.")
+    };
+    text.push_str(&describe_gaps(gaps, times));
+    Some(text)
+}
+
+fn describe_change(change: Change, times: TimeFormat) -> String {
+    let began = times.format(change.began);
+    let when = match change.kind {
+        ShiftKind::Trend => String::new(),
+        ShiftKind::Ramp | ShiftKind::Uneven => format!(" starting at {began}"),
+        _ => format!(" at {began}"),
+    };
+    format!(" and {}{when}", change.verb)
+}
+
+/// Empty, or a sentence with a space before it.
+pub(super) fn describe_gaps(gaps: &[TimeAxis], times: TimeFormat) -> String {
+    match gaps.len() {
+        0 => String::new(),
+        1..=MAX_LISTED_GAPS => {
+            let spans: Vec<String> = gaps.iter().map(|gap| times.format_span(*gap)).collect();
+            format!(" It has no data {}.", spans.join(" or "))
+        }
+        count => format!(" It has {}.", format_count(count, "gap")),
+    }
+}

@@ -1,0 +1,101 @@
+//! Wraps the shapes of a figure for a page and for a file.
+
+use crate::inline::axis::{LAYOUT_WIDTHS, shorten};
+use crate::inline::{draw_svg, escape};
+use ledger::proof::ChartProof;
+
+/// In pixels.
+const FILE_WIDTH: f64 = 720.0;
+const FILE_PADDING: f64 = 8.0;
+const HEADING_HEIGHT: f64 = 16.0;
+/// The file has the labels of this layout, which fits beside the widest margin.
+const FILE_LAYOUT: u16 = 480;
+
+/// Horizontal positions are in percent of the plot, and vertical ones in pixels.
+#[derive(Default)]
+pub(super) struct Drawing {
+    pub height: f64,
+    /// The room that labels need to the left of the plot, in pixels.
+    pub margin: f64,
+    pub shapes: String,
+    /// For each of [`LAYOUT_WIDTHS`].
+    pub labels: [String; LAYOUT_WIDTHS.len()],
+}
+
+impl Drawing {
+    pub fn of_heading(text: &str) -> Self {
+        let labels = LAYOUT_WIDTHS.map(|width| {
+            let text = escape_text(&shorten(text, width.into()));
+            format!("<text y=\"12\" font-weight=\"600\" fill=\"var(--text)\">{text}</text>")
+        });
+        Self { height: HEADING_HEIGHT, labels, ..Self::default() }
+    }
+
+    /// Adds another drawing below.
+    pub fn append(&mut self, other: &Self) {
+        let top = self.height;
+        let lower = |markup: &str| format!("<g transform=\"translate(0 {top})\">{markup}</g>");
+        self.shapes.push_str(&lower(&other.shapes));
+        for (own, added) in self.labels.iter_mut().zip(&other.labels) {
+            own.push_str(&lower(added));
+        }
+        self.height += other.height;
+        self.margin = self.margin.max(other.margin);
+    }
+
+    pub fn into_chart(self, description: String) -> ChartProof {
+        ChartProof { html: self.to_html(&description), svg: self.to_file(), description }
+    }
+
+    pub fn to_html(&self, description: &str) -> String {
+        let layouts = LAYOUT_WIDTHS.iter().zip(&self.labels);
+        let labels: String = layouts
+            .map(|(width, labels)| format!("<g class=\"from-{width}\">{labels}</g>"))
+            .collect();
+        format!(
+            "<div class=\"figure-plot\" style=\"--axis:{:.0}px\">{}</div>",
+            self.margin,
+            draw_svg(&self.group(&labels), self.height, description)
+        )
+    }
+
+    pub fn to_file(&self) -> String {
+        let mut layouts = LAYOUT_WIDTHS.iter().zip(&self.labels);
+        let labels = layouts.find(|(width, _)| **width == FILE_LAYOUT).map_or("", |(_, own)| own);
+        let left = self.margin + FILE_PADDING;
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{FILE_WIDTH}\" height=\"{height}\" \
+             viewBox=\"0 0 {FILE_WIDTH} {height}\" font-family=\"var(--font-sans)\">\
+             <svg x=\"{left:.0}\" width=\"{:.0}\" height=\"{height}\" overflow=\"visible\">{}</svg></svg>",
+            FILE_WIDTH - left - 3.0 * FILE_PADDING,
+            self.group(labels),
+            height = self.height,
+        )
+    }
+
+    fn group(&self, labels: &str) -> String {
+        format!("<g font-size=\"11\" fill=\"var(--text-muted)\">{}{labels}</g>", self.shapes)
+    }
+}
+
+/// Also keeps the text from being taken for a colour when a file's variables are replaced.
+pub(super) fn escape_text(text: &str) -> String {
+    escape(text).replace("var(", "var&#40;")
+}
+
+/// Stretches paths whose horizontal positions run from 0 to 100 over the plot.
+pub(super) fn stretch_paths(paths: &str, height: f64) -> String {
+    format!(
+        "<svg width=\"100%\" height=\"{height}\" viewBox=\"0 0 100 {height}\" \
+         preserveAspectRatio=\"none\" overflow=\"visible\">{paths}</svg>"
+    )
+}
+
+/// With round caps, a path that ends in `h0` shows even an isolated sample.
+pub(super) fn draw_stroke(path: &str, colour: &str, width: f64, dashes: &str) -> String {
+    format!(
+        "<path d=\"{path}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"{width}\" \
+         stroke-dasharray=\"{dashes}\" stroke-linejoin=\"round\" stroke-linecap=\"round\" \
+         vector-effect=\"non-scaling-stroke\"/>"
+    )
+}

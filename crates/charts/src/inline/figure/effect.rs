@@ -1,0 +1,159 @@
+//! The effect of an action: its verdict and both medians, beside a chart of both windows.
+
+use super::description::TimeFormat;
+use super::drawing::Drawing;
+use super::marks::TimeMark;
+use super::plot::{Level, LinePlot, Shade};
+use super::selection::ShownLine;
+use crate::inline::axis::TimeAxis;
+use crate::inline::{Tone, escape};
+use crate::lines::build_line;
+use evidence::display::{format_duration, format_value};
+use evidence::reading::Series;
+use evidence::reduce::reduce;
+use evidence::time::{Micros, Window};
+use ledger::proof::ChartProof;
+
+/// In pixels.
+const HEIGHT: f64 = 132.0;
+/// Older measurements pooled all their series. So many are drawn in each window.
+const MAX_POOLED_LINES: usize = 8;
+/// Below this, a length that is not whole minutes is given in seconds.
+const MAX_EXACT_SECS: i64 = 600;
+
+pub struct EffectFigure<'a> {
+    /// Before the action, and after its settling time.
+    pub windows: [Window; 2],
+    pub done: Micros,
+    pub is_fix: bool,
+    pub step_secs: Option<u32>,
+    pub verdict: &'a str,
+    pub tone: Tone,
+    /// What weakens the verdict. May be empty.
+    pub caveat: &'a str,
+    pub rows: Vec<EffectRow<'a>>,
+}
+
+/// One comparison. Each pair is of the window before and the window after.
+pub struct EffectRow<'a> {
+    /// Empty if the metric has a single series.
+    pub name: String,
+    pub unit: String,
+    pub series: [Vec<&'a Series>; 2],
+    pub medians: [Option<f64>; 2],
+}
+
+impl EffectRow<'_> {
+    fn format_medians(&self) -> [String; 2] {
+        let format = |median: f64| format_value(median, &self.unit);
+        self.medians.map(|median| median.map_or_else(|| "no data".to_owned(), format))
+    }
+}
+
+impl EffectFigure<'_> {
+    /// `None` without rows.
+    pub fn to_chart(&self) -> Option<ChartProof> {
+        self.rows.first()?;
+        let mut html = String::new();
+        let mut file = Drawing::default();
+        let mut sentences = vec![match self.caveat {
+            "" => format!("{}.", self.verdict),
+            caveat => format!("{} ({caveat}).", self.verdict),
+        }];
+        for (position, row) in self.rows.iter().enumerate() {
+            let drawing = self.draw(row);
+            let sentence = self.describe(row);
+            html.push_str(&format!(
+                "<div class=\"figure-effect\"><p>{}{}</p>{}</div>",
+                if position == 0 { self.write_verdict() } else { String::new() },
+                self.write_medians(row),
+                drawing.to_html(&sentence)
+            ));
+            if !row.name.is_empty() {
+                file.append(&Drawing::of_heading(&row.name));
+            }
+            file.append(&drawing);
+            sentences.push(sentence);
+        }
+        Some(ChartProof { html, svg: file.to_file(), description: sentences.join(" ") })
+    }
+
+    fn list_spans(&self) -> [TimeAxis; 2] {
+        self.windows
+            .map(|window| TimeAxis { start: window.start.millis(), end: window.end.millis() })
+    }
+
+    fn axis(&self) -> TimeAxis {
+        let [before, after] = self.list_spans();
+        TimeAxis { start: before.start.min(self.done.millis()), end: after.end }
+    }
+
+    fn draw(&self, row: &EffectRow<'_>) -> Drawing {
+        let axis = self.axis();
+        let spans = self.list_spans();
+        let to_line = |series: &&Series| {
+            let segments = reduce(series, series.points.len(), self.step_secs);
+            let mut line = build_line("", 0, series, &segments);
+            line.points.retain(|(at, _)| (axis.start..=axis.end).contains(at));
+            ShownLine::new_subject(line, 0)
+        };
+        let series = row.series.iter().flat_map(|side| side.iter().take(MAX_POOLED_LINES));
+        let lines: Vec<ShownLine> = series.map(to_line).collect();
+        let shades = spans.into_iter().zip(["Before", "After"]);
+        let medians = row.medians.into_iter().zip(spans);
+        let plot = LinePlot {
+            axis,
+            height: HEIGHT,
+            unit: &row.unit,
+            lines: &lines,
+            marks: vec![TimeMark::of_action(axis.x(self.done.millis()), self.is_fix)],
+            shades: shades.map(|(span, name)| Shade::of_window(span, name)).collect(),
+            levels: medians
+                .filter_map(|(median, span)| Some(Level::of_median(median?, span)))
+                .collect(),
+        };
+        plot.draw()
+    }
+
+    fn write_verdict(&self) -> String {
+        let (class, tick) = match self.tone {
+            Tone::Success => (" tag-good", "✓ "),
+            Tone::Danger => (" tag-bad", ""),
+            Tone::Warning => (" tag-doubt", ""),
+            Tone::Info | Tone::Neutral => ("", ""),
+        };
+        let mut html = format!("<span class=\"tag{class}\">{tick}{}</span> ", escape(self.verdict));
+        if !self.caveat.is_empty() {
+            html.push_str(&format!("<small>({})</small> ", escape(self.caveat)));
+        }
+        html
+    }
+
+    fn write_medians(&self, row: &EffectRow<'_>) -> String {
+        let [before, after] = row.format_medians().map(|text| escape(&text).replace(' ', "\u{a0}"));
+        let lengths = match self.windows.map(format_length) {
+            [before, after] if before == after => format!("{before} before and after"),
+            [before, after] => format!("{before} before and {after} after"),
+        };
+        let name =
+            if row.name.is_empty() { String::new() } else { format!("{}: ", escape(&row.name)) };
+        format!(
+            "<strong>{before} → {after}</strong> <small>{name}Medians (dashed) of {lengths}</small>"
+        )
+    }
+
+    fn describe(&self, row: &EffectRow<'_>) -> String {
+        let times = TimeFormat::new(self.axis());
+        let [before, after] = row.format_medians();
+        let [earlier, later] = self.list_spans().map(|span| times.format_span(span));
+        let subject = if row.name.is_empty() { String::new() } else { format!(" of {}", row.name) };
+        format!("Median{subject}: {before} before ({earlier}), {after} after ({later}).")
+    }
+}
+
+fn format_length(window: Window) -> String {
+    match window.secs() {
+        secs @ ..MAX_EXACT_SECS if secs % 60 != 0 => format!("{secs} s"),
+        _ => format_duration(window.end.0 - window.start.0),
+    }
+}

@@ -1,0 +1,145 @@
+//! The vertical lines of the trigger, the alert and the fix, with their names above the plot.
+//!
+//! A name stands to the right of its line, or else to the left. Where neither keeps all names clear of
+//! each other and of the other lines, the two closest marks share one, as in "Alert, Fix".
+
+use super::FigureOptions;
+use crate::inline::axis::{TimeAxis, measure};
+use evidence::time::Micros;
+
+/// In pixels.
+const PADDING: f64 = 5.0;
+const BASELINE: f64 = 11.0;
+/// How far a name may reach beyond the plot.
+const OVERHANG: f64 = 14.0;
+
+/// Its words are fixed, so any audience may see them.
+#[derive(Clone, Copy)]
+pub(super) struct TimeMark {
+    /// In percent of the width.
+    pub x: f64,
+    name: &'static str,
+    ink: &'static str,
+}
+
+impl TimeMark {
+    pub fn of_action(x: f64, is_fix: bool) -> Self {
+        if is_fix {
+            Self { x, name: "Fix", ink: "var(--success)" }
+        } else {
+            Self { x, name: "Action", ink: "var(--text-secondary)" }
+        }
+    }
+
+    pub fn draw_rule(&self, bottom: f64) -> String {
+        let Self { x, ink, .. } = self;
+        format!("<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"2\" y2=\"{bottom}\" stroke=\"{ink}\"/>")
+    }
+}
+
+/// Those within the axis, in time order. An impact without a known end is a line, not a band.
+pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMark> {
+    let times = options.times;
+    let locate = |at: Option<Micros>| {
+        at.map(Micros::millis)
+            .filter(|at| (axis.start..=axis.end).contains(at))
+            .map(|at| axis.x(at))
+    };
+    let mark = |at, name, ink| locate(at).map(|x| TimeMark { x, name, ink });
+    let mut marks = Vec::from_iter(mark(times.trigger, "Trigger", "var(--danger)"));
+    if options.is_key_chart {
+        if find_impact(options, axis).is_none() {
+            marks.extend(mark(times.impact_began, "Impact began", "var(--warning)"));
+        }
+        marks.extend(mark(times.alert, "Alert", "var(--text-secondary)"));
+    }
+    marks.extend(locate(times.fix).map(|x| TimeMark::of_action(x, true)));
+    marks.sort_by(|one, other| one.x.total_cmp(&other.x));
+    marks
+}
+
+/// The part of the impact that a key chart covers, if both its ends are known.
+pub(super) fn find_impact(options: &FigureOptions, axis: TimeAxis) -> Option<TimeAxis> {
+    let start = options.times.impact_began?.millis().max(axis.start);
+    let end = options.times.impact_ended?.millis().min(axis.end);
+    if options.is_key_chart && start < end { Some(TimeAxis { start, end }) } else { None }
+}
+
+/// `marks` are in time order, and `width` is that of the plot in pixels.
+pub(super) fn name_marks(marks: &[TimeMark], width: f64) -> String {
+    let mut groups: Vec<Group> = marks.iter().map(|mark| Group { marks: vec![*mark] }).collect();
+    loop {
+        // Each bit of a choice puts one name on the left.
+        let is_left = |choice: u32, position: usize| choice >> position & 1 == 1;
+        let fits = |choice: &u32| {
+            let mut free_from = -OVERHANG;
+            for (position, group) in groups.iter().enumerate() {
+                let (left, right) = group.measure_extent(is_left(*choice, position), width);
+                if left < free_from {
+                    return false;
+                }
+                free_from = right + PADDING;
+            }
+            free_from - PADDING <= width + OVERHANG
+        };
+        let choice = (0..1 << groups.len()).find(fits);
+        if choice.is_some() || groups.len() <= 1 {
+            let draw = |(position, group): (usize, &Group)| {
+                group
+                    .draw(choice.map_or(group.first_x() > 50.0, |choice| is_left(choice, position)))
+            };
+            return groups.iter().enumerate().map(draw).collect();
+        }
+        merge_closest(&mut groups);
+    }
+}
+
+fn merge_closest(groups: &mut Vec<Group>) {
+    let pairs = groups.iter().zip(groups.iter().skip(1));
+    let distances = pairs.map(|(one, next)| next.first_x() - one.last_x()).enumerate();
+    let Some((position, _)) = distances.min_by(|one, other| one.1.total_cmp(&other.1)) else {
+        return;
+    };
+    let next = groups.remove(position + 1);
+    if let Some(group) = groups.get_mut(position) {
+        group.marks.extend(next.marks);
+    }
+}
+
+/// Neighbouring marks that share a label.
+struct Group {
+    marks: Vec<TimeMark>,
+}
+
+impl Group {
+    fn first_x(&self) -> f64 {
+        self.marks.first().map_or(0.0, |mark| mark.x)
+    }
+
+    fn last_x(&self) -> f64 {
+        self.marks.last().map_or(0.0, |mark| mark.x)
+    }
+
+    /// The left and right end of its lines and its label, in pixels.
+    fn measure_extent(&self, is_left: bool, width: f64) -> (f64, f64) {
+        let names: Vec<&str> = self.marks.iter().map(|mark| mark.name).collect();
+        let label = PADDING + measure(&names.join(", "));
+        let [first, last] = [self.first_x(), self.last_x()].map(|x| x / 100.0 * width);
+        if is_left { (first - label, last) } else { (first, last + label) }
+    }
+
+    fn draw(&self, is_left: bool) -> String {
+        let draw_name =
+            |mark: &TimeMark| format!("<tspan fill=\"{}\">{}</tspan>", mark.ink, mark.name);
+        let names = self.marks.iter().map(draw_name).collect::<Vec<_>>().join(", ");
+        let (x, dx, anchor) = if is_left {
+            (self.first_x(), -PADDING, "end")
+        } else {
+            (self.last_x(), PADDING, "start")
+        };
+        format!(
+            "<text x=\"{x:.2}%\" y=\"{BASELINE}\" dx=\"{dx}\" text-anchor=\"{anchor}\" \
+             font-weight=\"600\">{names}</text>"
+        )
+    }
+}

@@ -1,0 +1,196 @@
+//! The lines of one metric, and which metrics of a result a figure shows.
+
+use super::claim::ClaimText;
+use crate::binary::{are_states, shorten_host_names};
+use crate::lines::build_line;
+use crate::model::{Line, LineKind, TimePlot, normalize_unit};
+use crate::{ChartParams, distinguishing_names};
+use evidence::promql::{self, Metric};
+use evidence::query::Ask;
+use evidence::reading::Series;
+use evidence::reduce::reduce;
+use evidence::time::Window;
+use evidence::units::Unit;
+use ledger::evidence_title::title_query;
+use std::collections::BTreeSet;
+
+/// A step must stay small enough to share its page.
+const MAX_METRICS_OF_CLAIM: usize = 2;
+const MAX_METRICS: usize = 3;
+const BINARY_SIZES: [&str; 4] = ["KiB", "MiB", "GiB", "TiB"];
+/// Factors that differ by less are the same, apart from rounding.
+const FACTOR_TOLERANCE: f64 = 1e-9;
+
+#[derive(Default)]
+pub(super) struct MetricLines {
+    /// As [`Metric`] has them.
+    name: String,
+    expression: String,
+    pub unit: String,
+    /// At full resolution. A line that needs no name has an empty one.
+    pub lines: Vec<Line>,
+    /// The labels whose values name the lines.
+    pub label_names: Vec<String>,
+    /// The time that was queried.
+    pub window: Window,
+    pub is_binary: bool,
+    /// Whether the query drops samples, so that a gap is no news.
+    pub is_filtered: bool,
+}
+
+impl MetricLines {
+    /// The unit of `params` is that of the whole result, so it does not apply to a mixed one.
+    pub fn new(metric: &Metric<'_>, params: &ChartParams<'_>, is_mixed: bool) -> Self {
+        let unit = name_unit(metric, if is_mixed { "" } else { params.unit });
+        let names = match metric.series.as_slice() {
+            [only] => vec![name_group(only, &metric.name)],
+            all => distinguishing_names(all.iter().copied()),
+        };
+        let label_names = list_label_names(&metric.series, &names);
+        let build = |(series, name): (&&Series, &String)| {
+            build_line(name, 0, series, &reduce(series, series.points.len(), params.step_secs))
+        };
+        let mut lines: Vec<Line> = metric.series.iter().zip(&names).map(build).collect();
+        shorten_host_names(&mut lines);
+        let values = || lines.iter().flat_map(Line::samples).map(|(_, value)| value);
+        let is_binary =
+            lines.len() > 1 && unit.is_empty() && are_states(values(), &metric.expression);
+        let mut window = params.query.window;
+        if let Some(unanswered) = params.unanswered {
+            window.end = unanswered.start;
+        }
+        Self {
+            name: metric.name.clone(),
+            expression: metric.expression.clone(),
+            unit,
+            lines,
+            label_names,
+            window,
+            is_binary,
+            is_filtered: promql::filters_result(params.query.ask.text()),
+        }
+    }
+
+    pub fn of_plot(plot: &TimePlot, unit: &str) -> Self {
+        let mut lines = plot.lines.clone();
+        shorten_host_names(&mut lines);
+        let mut measured = lines.iter_mut().filter(|line| line.kind != LineKind::Reference);
+        if let (Some(only), None) = (measured.next(), measured.next()) {
+            only.name.clear();
+        }
+        Self {
+            unit: unit.to_owned(),
+            // An interval without a bar had nothing to count.
+            is_filtered: lines.iter().any(|line| line.kind == LineKind::Bars),
+            lines,
+            window: plot.range,
+            is_binary: plot.is_binary,
+            ..Self::default()
+        }
+    }
+
+    /// Tells it from the other metrics of its result.
+    pub fn title(&self) -> String {
+        if !self.name.is_empty() {
+            self.name.replace('_', " ")
+        } else if self.expression.is_empty() {
+            format!("By {}", self.label_names.join(" and ").replace('_', " "))
+        } else {
+            title_query(&Ask::PromqlInstant { text: self.expression.clone() })
+        }
+    }
+
+    /// Shows bytes in the binary unit that the claim uses, so that 85 MiB does not read 89.1 MB.
+    pub fn adopt_unit(&mut self, claim: &ClaimText) {
+        let mut units = claim.quantities.iter().filter_map(|quantity| quantity.unit);
+        let Some(unit) = units.find(|unit| BINARY_SIZES.contains(&unit.symbol())) else { return };
+        if self.unit != "bytes" {
+            return;
+        }
+        for (_, value) in self.lines.iter_mut().flat_map(|line| &mut line.points) {
+            *value = value.map(|bytes| bytes / unit.scale);
+        }
+        unit.symbol().clone_into(&mut self.unit);
+    }
+
+    fn list_words(&self) -> BTreeSet<String> {
+        let names = promql::metric_names(&self.expression).join(" ");
+        let text = format!("{} {names}", self.name).to_lowercase();
+        let words = text.split(|letter: char| !letter.is_alphanumeric());
+        words.filter(|word| word.len() > 1).map(str::to_owned).collect()
+    }
+
+    fn has_cited_value(&self, claim: &ClaimText) -> bool {
+        let cited = claim.list_cited(&self.unit);
+        let mut samples = self.lines.iter().flat_map(Line::samples);
+        samples.any(|(_, value)| cited.iter().any(|cited| cited.includes(value)))
+    }
+}
+
+/// Keeps the metrics that the claim names by a word that not all of them share, or whose values it
+/// cites. If there are none, it keeps the first.
+pub(super) fn choose_metrics(metrics: Vec<MetricLines>, claim: &ClaimText) -> Vec<MetricLines> {
+    if metrics.len() <= 1 {
+        return metrics;
+    }
+    let words: Vec<BTreeSet<String>> = metrics.iter().map(MetricLines::list_words).collect();
+    let shared = words.iter().cloned().reduce(|shared, own| &shared & &own).unwrap_or_default();
+    let rate = |(metric, own): (MetricLines, &BTreeSet<String>)| {
+        let mentions = own.difference(&shared).filter(|word| claim.has_word(word)).count();
+        (mentions + usize::from(metric.has_cited_value(claim)), metric)
+    };
+    let mut rated: Vec<(usize, MetricLines)> = metrics.into_iter().zip(&words).map(rate).collect();
+    if rated.iter().any(|(score, _)| *score > 0) {
+        rated.retain(|(score, _)| *score > 0);
+    }
+    rated.sort_by_key(|(score, _)| std::cmp::Reverse(*score));
+    let limit = if claim.is_empty() { MAX_METRICS } else { MAX_METRICS_OF_CLAIM };
+    rated.into_iter().take(limit).map(|(_, metric)| metric).collect()
+}
+
+/// The unit of a metric's values, as [`evidence::display::format_value`] names it. `known` is used
+/// unless it is empty.
+pub fn name_unit(metric: &Metric<'_>, known: &str) -> String {
+    if !known.is_empty() {
+        return normalize_unit(known);
+    }
+    let expression = metric.expression.as_str();
+    let share = promql::infer_share_unit(expression, metric.series.iter().copied());
+    match share.or_else(|| name_scaled_unit(expression)) {
+        Some(unit) => unit.to_owned(),
+        None => normalize_unit(&promql::unit_of(expression)),
+    }
+}
+
+/// For example, `MiB` for `heap_bytes / 1024 / 1024`.
+fn name_scaled_unit(expression: &str) -> Option<&'static str> {
+    let (base, factor) = promql::scaled_unit_of(expression)?;
+    let base = Unit::parse(&normalize_unit(&base))?;
+    let candidates = BINARY_SIZES.into_iter().chain(["kB", "MB", "GB", "ms", "/min"]);
+    let mut units = candidates.filter_map(Unit::parse);
+    let scaled = units.find(|unit| {
+        unit.dimension == base.dimension
+            && (unit.scale * factor / base.scale - 1.0).abs() < FACTOR_TOLERANCE
+    });
+    scaled.map(|unit| unit.symbol())
+}
+
+/// Nothing differs in a single series, but the labels of an aggregation say which group is left.
+fn name_group(series: &Series, metric_name: &str) -> String {
+    if ["__name__", "job"].iter().any(|key| series.label(key).is_some()) {
+        return String::new();
+    }
+    let values = series.labels.iter().map(|(_, value)| value.as_str());
+    values.filter(|value| *value != metric_name).collect::<Vec<_>>().join(", ")
+}
+
+/// The labels whose value is in the name of every series that has them.
+fn list_label_names(series: &[&Series], names: &[String]) -> Vec<String> {
+    let Some(first) = series.first() else { return Vec::new() };
+    let is_used = |key: &&String| {
+        series.iter().zip(names).all(|(one, name)| {
+            one.label(key).is_none_or(|value| name.split(", ").any(|part| part == value))
+        })
+    };
+    first.labels.iter().map(|(key, _)| key).filter(is_used).cloned().collect()
+}

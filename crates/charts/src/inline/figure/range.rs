@@ -1,0 +1,105 @@
+//! Chooses the time that a figure covers, and finds the gaps in it.
+//!
+//! It starts a little before the first thing of interest: a key time of the incident, the change of a
+//! subject, or a cited value. Once the incident is over, it ends a little after the last. A key time
+//! just outside the data stays in view, and so does the stop of data that ends early.
+//!
+//! For example, a query covers 01:00 to 03:32, and the trigger is at 03:22. The ten minutes from there
+//! get a lead of two, so the figure starts at 03:20.
+
+use super::selection::ShownLine;
+use crate::crop::find_step;
+use crate::inline::axis::TimeAxis;
+use crate::model::Line;
+use evidence::reading::ShiftKind;
+use evidence::time::{Micros, Window};
+use ledger::rules::KeyTimes;
+
+/// The lead shows the normal level, as a share of what follows.
+const LEAD_PERCENT: i64 = 20;
+/// The least lead, and the least distance that is a gap and not a late sample.
+const MIN_STEPS: i64 = 3;
+/// A rate takes up to five minutes to show a recovery.
+const MIN_TAIL_MILLIS: i64 = 300_000;
+/// How far outside the data a key time may be, as a share of the data's length.
+const REACH_PERCENT: i64 = 50;
+/// The room for a mark at an edge, and for the name of a final gap.
+const MARGIN_PERCENT: i64 = 5;
+const FINAL_GAP_PERCENT: i64 = 15;
+
+pub(super) fn list_key_times(times: KeyTimes) -> impl Iterator<Item = i64> {
+    let all = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
+    all.into_iter().flatten().map(Micros::millis)
+}
+
+/// `window` is the time that was queried. `None` without samples.
+pub(super) fn choose_range(
+    shown: &[ShownLine],
+    window: Window,
+    times: KeyTimes,
+) -> Option<TimeAxis> {
+    let sample_times = || shown.iter().flat_map(|one| one.line.samples()).map(|(at, _)| at);
+    let data = TimeAxis { start: sample_times().min()?, end: sample_times().max()? };
+    let steps = MIN_STEPS * measure_step(shown);
+    let length = (data.end - data.start).max(steps);
+    let share = |percent: i64| length * percent / 100;
+
+    let reach = data.start - share(REACH_PERCENT)..=data.end + share(REACH_PERCENT);
+    let key_times: Vec<i64> = list_key_times(times).filter(|at| reach.contains(at)).collect();
+    let mut range = data;
+    let is_in_data = |at: &i64| (data.start..data.end).contains(at);
+    if key_times.iter().any(is_in_data) {
+        let of_lines = shown.iter().flat_map(|one| list_moments(one, data));
+        let moments: Vec<i64> = key_times.iter().copied().chain(of_lines).collect();
+        let first = *moments.iter().min()?;
+        let last = *moments.iter().max()?;
+        if times.impact_ended.or(times.fix).is_some() {
+            range.end = data.end.min(last + ((last - first) / 2).max(MIN_TAIL_MILLIS).max(steps));
+        }
+        range.start = data.start.max(first - ((range.end - first) * LEAD_PERCENT / 100).max(steps));
+    }
+    if range.end == data.end && window.end.millis() - data.end > steps {
+        let room = (range.end - range.start) * FINAL_GAP_PERCENT / 100;
+        range.end = window.end.millis().min(data.end + room);
+    }
+    let margin = (range.end - range.start) * MARGIN_PERCENT / 100;
+    for at in key_times {
+        if at < range.start {
+            range.start = at - margin;
+        } else if at > range.end {
+            range.end = at + margin;
+        }
+    }
+    Some(range)
+}
+
+/// The times of a line that must stay in view. A trend takes all the data.
+fn list_moments(shown: &ShownLine, data: TimeAxis) -> Vec<i64> {
+    let mut moments: Vec<i64> = shown.dots.iter().map(|(at, _)| *at).collect();
+    if let Some(change) = shown.change {
+        moments.push(change.began);
+        moments.extend(if change.kind == ShiftKind::Trend { Some(data.end) } else { change.until });
+    }
+    moments
+}
+
+/// In milliseconds. Zero if no line has two samples in a row.
+pub(super) fn measure_step(shown: &[ShownLine]) -> i64 {
+    let steps = shown.iter().map(|one| find_step(std::slice::from_ref(&one.line)) / 1_000);
+    steps.filter(|step| *step > 0).min().unwrap_or(0)
+}
+
+/// The intervals of `within` in which a line has no samples, in time order.
+pub(super) fn list_gaps(line: &Line, within: TimeAxis, step: i64) -> Vec<TimeAxis> {
+    let mut gaps = Vec::new();
+    let mut start = within.start;
+    for segment in line.segments() {
+        if let (Some((first, _)), Some((last, _))) = (segment.first(), segment.last()) {
+            gaps.push(TimeAxis { start, end: *first });
+            start = *last;
+        }
+    }
+    gaps.push(TimeAxis { start, end: within.end });
+    gaps.retain(|gap| step > 0 && gap.end - gap.start >= MIN_STEPS * step);
+    gaps
+}

@@ -1,0 +1,113 @@
+//! Values without a course: which of them a figure shows, and their table.
+
+use super::claim::ClaimText;
+use super::description::TimeFormat;
+use super::metrics::MetricLines;
+use super::{Figure, Omitted};
+use crate::inline::axis::TimeAxis;
+use evidence::display::format_value;
+use ledger::proof::{ProofContent, TableProof, TableRow};
+
+/// A table of this many rows is shown whole.
+const MIN_TABLE_ROWS: usize = 4;
+const MAX_TABLE_ROWS: usize = 6;
+
+pub(super) struct Entry<'a> {
+    pub name: &'a str,
+    pub unit: &'a str,
+    /// The first one orders the entries.
+    pub values: Vec<Option<f64>>,
+    /// Whether its state is unhealthy.
+    pub is_flagged: bool,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct ChosenRow {
+    pub position: usize,
+    pub is_cited: bool,
+}
+
+/// All entries: the cited ones first, then the flagged ones, then the largest. An entry is cited if the
+/// claim names it as fully as any, or has its value and does not name only others.
+pub(super) fn rank_entries(entries: &[Entry<'_>], claim: &ClaimText) -> Vec<ChosenRow> {
+    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
+    let mentions = claim.count_mentions(&names);
+    let most = mentions.iter().copied().max().unwrap_or(0);
+    let has_value = |entry: &Entry<'_>| {
+        let cited = claim.list_cited(entry.unit);
+        entry.values.iter().flatten().any(|value| cited.iter().any(|cited| cited.includes(*value)))
+    };
+    let is_cited = |(entry, mentions): (&Entry<'_>, &usize)| {
+        most > 0 && *mentions == most || (most == 0 || *mentions > 0) && has_value(entry)
+    };
+    let rate = |(position, is_cited)| ChosenRow { position, is_cited };
+    let mut rows: Vec<(ChosenRow, &Entry<'_>)> =
+        entries.iter().zip(&mentions).map(is_cited).enumerate().map(rate).zip(entries).collect();
+    let size = |entry: &Entry<'_>| entry.values.first().copied().flatten().map_or(-1.0, f64::abs);
+    rows.sort_by(|(_, one), (_, other)| size(other).total_cmp(&size(one)));
+    rows.sort_by_cached_key(|(row, entry)| (!row.is_cited, !has_value(entry), !entry.is_flagged));
+    rows.into_iter().map(|(row, _)| row).collect()
+}
+
+/// The values of an instant query, each in the unit of its metric. `None` unless there are several.
+pub(super) fn tabulate(metrics: &[MetricLines], claim: &ClaimText) -> Option<Figure> {
+    let lines: Vec<_> = metrics
+        .iter()
+        .flat_map(|metric| metric.lines.iter().map(move |line| (metric, line)))
+        .collect();
+    if lines.len() <= 1 {
+        return None;
+    }
+    let entries = lines.iter().map(|(metric, line)| Entry {
+        name: &line.name,
+        unit: &metric.unit,
+        values: vec![line.samples().next().map(|(_, value)| value)],
+        is_flagged: false,
+    });
+    let mut chosen = rank_entries(&entries.collect::<Vec<_>>(), claim);
+    let cited = chosen.iter().filter(|row| row.is_cited).count();
+    chosen.truncate((cited + 1).clamp(MIN_TABLE_ROWS, MAX_TABLE_ROWS));
+
+    let is_mixed = metrics.len() > 1;
+    let has_names = lines.iter().any(|(_, line)| !line.name.is_empty());
+    let arrange = |metric: String, name: String, value: String| {
+        let cells = [(metric, is_mixed), (name, has_names), (value, true)];
+        cells.into_iter().filter(|(_, is_shown)| *is_shown).map(|(cell, _)| cell).collect()
+    };
+    let to_row = |row: &ChosenRow| {
+        let (metric, line) = lines.get(row.position)?;
+        let value = match line.samples().next() {
+            Some((_, value)) => format_value(value, &metric.unit),
+            None => "No value".to_owned(),
+        };
+        let title = if is_mixed { metric.title() } else { String::new() };
+        Some(TableRow { cells: arrange(title, line.name.clone(), value), is_cited: row.is_cited })
+    };
+    let table = TableProof {
+        columns: arrange("Metric".to_owned(), name_column(metrics), "Value".to_owned()),
+        rows: chosen.iter().filter_map(to_row).collect(),
+    };
+
+    let times = || lines.iter().flat_map(|(_, line)| line.samples()).map(|(at, _)| at);
+    let span = TimeAxis { start: times().min()?, end: times().max()? };
+    let mut details =
+        vec![Omitted { series: lines.len() - chosen.len(), ..Omitted::default() }.describe()];
+    if span.start == span.end {
+        details.insert(0, format!("At {}", TimeFormat::new(span).format(span.start)));
+    }
+    details.retain(|detail| !detail.is_empty());
+    Some(Figure { content: ProofContent::Table(table), detail: details.join(". ") })
+}
+
+/// Such as `Route, status`.
+fn name_column(metrics: &[MetricLines]) -> String {
+    let words = match metrics {
+        [only] => only.label_names.join(", ").replace('_', " "),
+        _ => String::new(),
+    };
+    let mut letters = words.trim().chars();
+    match letters.next() {
+        Some(first) => first.to_uppercase().chain(letters).collect(),
+        None => "Series".to_owned(),
+    }
+}

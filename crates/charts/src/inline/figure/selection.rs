@@ -1,0 +1,216 @@
+//! Chooses the lines of one metric that a figure shows, and the samples that it marks.
+//!
+//! The subjects are the lines that the claim names most fully, or else those whose extreme it cites,
+//! or else the first and those that move about as much. A subject that hardly moves beside another is
+//! grey, as are the few peers that fill the figure.
+//!
+//! For example, "rating-02 climbs to 85 MiB, and rating-01 stays flat" names two of ten instances.
+//! `rating-02` is blue with a dot at 85 MiB. `rating-01` and two others are grey.
+
+use super::claim::{Cited, ClaimText};
+use super::metrics::MetricLines;
+use crate::colour;
+use crate::model::{Line, LineKind, Sample};
+use evidence::number::Number;
+use evidence::reading::{Point, Series, ShiftKind, rank_changes};
+use evidence::time::Micros;
+
+/// More labels than these do not fit between the lines.
+const MAX_SUBJECTS: usize = 3;
+const MAX_LINES: usize = 4;
+const MAX_DOTS: usize = 2;
+/// Without a claim, a line is a subject if it moves at least this share as much as the first.
+const COMPARABLE_SPREAD: f64 = 0.5;
+/// A line that moves less than this share as much as another looks flat beside it.
+const FLAT_SPREAD: f64 = 0.15;
+/// A peer that is this many times as high would flatten the subjects.
+const MAX_PEER_HEIGHT: f64 = 3.0;
+
+pub(super) struct ShownLine {
+    pub line: Line,
+    pub is_subject: bool,
+    /// The samples that have a dot with their value.
+    pub dots: Vec<Sample>,
+    /// Only that of a subject is looked for.
+    pub change: Option<Change>,
+}
+
+/// The largest change of a line. Times are in Unix milliseconds.
+#[derive(Clone, Copy)]
+pub(super) struct Change {
+    pub kind: ShiftKind,
+    pub verb: &'static str,
+    pub is_fall: bool,
+    pub began: i64,
+    pub until: Option<i64>,
+}
+
+impl ShownLine {
+    pub fn new_peer(line: Line) -> Self {
+        let line = Line { colour: "var(--neutral-fill)".to_owned(), ..line };
+        Self { line, is_subject: false, dots: Vec::new(), change: None }
+    }
+
+    pub fn new_subject(line: Line, position: usize) -> Self {
+        let line = Line { colour: colour(position).to_owned(), ..line };
+        Self { line, is_subject: true, dots: Vec::new(), change: None }
+    }
+
+    /// Marks its lowest sample if it fell, and otherwise its highest.
+    pub fn mark_extreme(&mut self) {
+        let Some(Extremes { lowest, highest }) = Extremes::of(&self.line) else { return };
+        let is_fall = self.change.is_some_and(|change| change.is_fall);
+        self.dots = vec![if is_fall { lowest } else { highest }];
+    }
+}
+
+/// Of equal samples, each is the first.
+#[derive(Clone, Copy)]
+pub(super) struct Extremes {
+    pub lowest: Sample,
+    pub highest: Sample,
+}
+
+impl Extremes {
+    pub fn of(line: &Line) -> Option<Self> {
+        let by_value = |one: &Sample, other: &Sample| one.1.total_cmp(&other.1);
+        Some(Self {
+            lowest: line.samples().min_by(by_value)?,
+            highest: line.samples().rev().max_by(by_value)?,
+        })
+    }
+
+    pub fn spread(self) -> f64 {
+        self.highest.1 - self.lowest.1
+    }
+
+    fn height(self) -> f64 {
+        self.highest.1.abs().max(self.lowest.1.abs())
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Candidate<'a> {
+    line: &'a Line,
+    extremes: Extremes,
+    mentions: usize,
+    has_cited_extreme: bool,
+}
+
+/// Subjects come first. `incident_start` is the time from which a cited value is looked for first.
+pub(super) fn choose_lines(
+    metric: &MetricLines,
+    claim: &ClaimText,
+    incident_start: Option<i64>,
+) -> Vec<ShownLine> {
+    let cited = claim.list_cited(&metric.unit);
+    let mut candidates = list_candidates(metric, claim, &cited);
+    candidates.sort_by_key(|one| std::cmp::Reverse((one.mentions, one.has_cited_extreme)));
+    let Some(best) = candidates.first().copied() else { return Vec::new() };
+    let is_subject = |one: &Candidate<'_>| {
+        if best.mentions > 0 {
+            one.mentions == best.mentions
+        } else if best.has_cited_extreme {
+            one.has_cited_extreme
+        } else {
+            one.extremes.spread() >= COMPARABLE_SPREAD * best.extremes.spread()
+        }
+    };
+    let (mut subjects, others): (Vec<Candidate<'_>>, Vec<Candidate<'_>>) =
+        candidates.into_iter().partition(is_subject);
+    subjects.truncate(MAX_LINES);
+    let widest = subjects.iter().map(|one| one.extremes.spread()).fold(0.0, f64::max);
+    let highest = subjects.iter().map(|one| one.extremes.height()).fold(0.0, f64::max);
+
+    let mut shown = Vec::new();
+    let mut peers = Vec::new();
+    for one in subjects {
+        if shown.len() < MAX_SUBJECTS && one.extremes.spread() >= FLAT_SPREAD * widest {
+            let mut subject = ShownLine::new_subject(one.line.clone(), shown.len());
+            subject.change = find_change(one.line);
+            shown.push(subject);
+        } else {
+            peers.push(one);
+        }
+    }
+    // Beside a subject that is zero throughout, the peers are the only scale.
+    let fits =
+        |one: &Candidate<'_>| highest == 0.0 || one.extremes.height() <= MAX_PEER_HEIGHT * highest;
+    peers.extend(others.into_iter().filter(fits));
+    mark_cited(&mut shown, &cited, claim.at.or(incident_start));
+    peers.truncate(MAX_LINES - shown.len());
+    let references = metric.lines.iter().filter(|line| line.kind == LineKind::Reference);
+    shown.extend(
+        peers.iter().map(|one| one.line).chain(references).cloned().map(ShownLine::new_peer),
+    );
+    shown
+}
+
+fn list_candidates<'a>(
+    metric: &'a MetricLines,
+    claim: &ClaimText,
+    cited: &[Cited],
+) -> Vec<Candidate<'a>> {
+    let names: Vec<&str> = metric.lines.iter().map(|line| line.name.as_str()).collect();
+    let rate = |(line, mentions): (&'a Line, usize)| {
+        let extremes = Extremes::of(line)?;
+        let is_cited = |(_, value): Sample| cited.iter().any(|cited| cited.includes(value));
+        let has_cited_extreme = is_cited(extremes.highest) || is_cited(extremes.lowest);
+        Some(Candidate { line, extremes, mentions, has_cited_extreme })
+    };
+    let lines = metric.lines.iter().zip(claim.count_mentions(&names));
+    lines.filter(|(line, _)| line.kind != LineKind::Reference).filter_map(rate).collect()
+}
+
+/// A sample with a cited value.
+struct Match {
+    /// The position of its line among the subjects.
+    position: usize,
+    sample: Sample,
+    is_extreme: bool,
+}
+
+/// A ramp passes through every value, so an extreme is the likeliest to be meant. Otherwise it is the
+/// sample that is nearest to `near`.
+fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
+    let mut found: Vec<Match> = Vec::new();
+    for cited in cited {
+        let find = |(position, subject): (usize, &ShownLine)| {
+            let Extremes { lowest, highest } = Extremes::of(&subject.line)?;
+            let is_cited = |(_, value): &Sample| cited.includes(*value);
+            if let Some(sample) = [highest, lowest].into_iter().find(is_cited) {
+                return Some(Match { position, sample, is_extreme: true });
+            }
+            let samples = subject.line.samples().filter(is_cited);
+            let sample = samples.min_by_key(|(at, _)| near.map(|near| near.abs_diff(*at)))?;
+            Some(Match { position, sample, is_extreme: false })
+        };
+        found
+            .extend(subjects.iter().enumerate().filter_map(find).min_by_key(|one| !one.is_extreme));
+    }
+    found.sort_by_key(|one| !one.is_extreme);
+    for Match { position, sample, .. } in found.into_iter().take(MAX_DOTS) {
+        if let Some(subject) = subjects.get_mut(position)
+            && !subject.dots.contains(&sample)
+        {
+            subject.dots.push(sample);
+        }
+    }
+}
+
+/// By the method of headlines. That a line begins or ends is shown as a gap instead.
+fn find_change(line: &Line) -> Option<Change> {
+    let to_point = |(at, value): Sample| {
+        let at = Micros(at.saturating_mul(1_000));
+        Some(Point { at, value: Number::parse(&value.to_string())? })
+    };
+    let series = [Series::new(Vec::new(), line.samples().filter_map(to_point).collect(), 0)];
+    let (_, shift) = rank_changes(&series).into_iter().next()?;
+    Some(Change {
+        kind: shift.kind,
+        verb: shift.verb(),
+        is_fall: shift.after?.value.value() < shift.before?.value.value(),
+        began: shift.began.millis(),
+        until: shift.until.map(Micros::millis),
+    })
+}
