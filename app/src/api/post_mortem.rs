@@ -40,9 +40,9 @@ pub async fn read_preview(
     let state = State { redactions, ..State::clone(&snapshot.state) };
     let numbers = super::numbers::list_points(&*backend, &session, &slug, &state).await?;
     let appendices = parse_appendices(&appendices)?;
-    let pending = PendingPreview::build(&state, &snapshot.names, profile, appendices, numbers)
+    let mut pending = PendingPreview::build(&state, &snapshot.names, profile, appendices, numbers)
         .ok_or(ApiError::Missing)?;
-    let proofs = backend.load_report_proofs(&session, &slug, &state, pending.report()).await?;
+    let proofs = backend.load_report_proofs(&session, &slug, &state, pending.report_mut()).await?;
     let view = pending.render(&slug, &snapshot.frame.me.actor.id, &proofs);
     Ok(Page { frame: snapshot.frame, view })
 }

@@ -6,13 +6,13 @@ mod post_mortem;
 pub(crate) mod proofs;
 pub(crate) mod render;
 mod steps;
+mod titles;
 
 pub use post_mortem::{ExportRequest, ExportedFile};
 pub use proofs::ProofOptions;
 pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;
-use crate::backend::signed_in;
 use crate::numbers::MAX_EXPORT_WAIT;
 use crate::parsing::require_reads;
 use api::backend::Session;
@@ -63,9 +63,10 @@ impl Exports for Engine {
         session: &Session,
         slug: &Slug,
         state: &State,
-        report: &Report,
+        report: &mut Report,
     ) -> Result<Proofs, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
+        self.title_references(&ledger, state, report).await;
         let requests = report.list_proof_requests();
         Ok(self.load_proofs(&ledger, state, &requests, ProofOptions::new(report.profile)).await)
     }

@@ -28,13 +28,14 @@ pub trait Exports {
         hypothesis: HypothesisId,
         size: ProofSize,
     ) -> Result<StepsView, ApiError>;
-    /// The proofs of a `report` that was built from `state`.
+    /// The proofs of a `report` that was built from `state`. Its references get the titles that only
+    /// the stored responses give.
     async fn load_report_proofs(
         &self,
         _session: &Session,
         _slug: &Slug,
         _state: &State,
-        _report: &Report,
+        _report: &mut Report,
     ) -> Result<Proofs, ApiError> {
         Ok(Proofs::new())
     }

@@ -135,7 +135,10 @@ impl Engine {
     ) -> Result<Report, ApiError> {
         let numbers = self.find_export_numbers(ledger, state, profile).await?;
         let names = self.load_incident_names(state).await?;
-        build_report(state, &names, profile, appendices, &numbers).ok_or(ApiError::Missing)
+        let mut report =
+            build_report(state, &names, profile, appendices, &numbers).ok_or(ApiError::Missing)?;
+        self.title_references(ledger, state, &mut report).await;
+        Ok(report)
     }
 
     async fn build_version(
@@ -152,8 +155,10 @@ impl Engine {
         };
         let numbers = self.find_export_numbers(ledger, state, version.profile).await?;
         let names = self.load_incident_names(state).await?;
-        published::build_version(state, &names, version, &appendices, &numbers)
-            .ok_or(ApiError::Missing)
+        let mut report = published::build_version(state, &names, version, &appendices, &numbers)
+            .ok_or(ApiError::Missing)?;
+        self.title_references(ledger, state, &mut report).await;
+        Ok(report)
     }
 
     pub(super) async fn find_export_numbers(

@@ -8,7 +8,7 @@ use crate::post_mortem::{
     Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
     brief_with_names, build_report, build_with_number_points, ids_of, lint,
 };
-use crate::proof::Proofs;
+use crate::proof::{ProofContent, Proofs};
 use crate::state::State;
 use crate::text::Prose;
 use crate::view::chip::Chips;
@@ -95,14 +95,16 @@ impl<'a> PendingPreview<'a> {
         Some(Self { state, names, report, appendices, numbers, customer_draft })
     }
 
-    pub fn report(&self) -> &Report {
-        &self.report
+    pub fn report_mut(&mut self) -> &mut Report {
+        &mut self.report
     }
 
     pub fn render(self, slug: &Slug, viewer: &ActorId, proofs: &Proofs) -> PostMortemPreview {
         let Self { state, names, report, appendices, numbers, customer_draft } = self;
         let url = format!("/i/{slug}");
-        let images = report.list_images(state).into_iter();
+        let pictures = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
+        let images =
+            report.list_images(state).into_iter().chain(pictures.map(|proof| proof.evidence));
         let images: ImageUrls = images.map(|id| (id, format!("{url}/{id}/raw"))).collect();
         let html = report.render_article(ReportMedia { proofs, images: &images }, &url);
         let page_style = report.to_page_style();
