@@ -38,14 +38,14 @@ impl TitledTable {
         Self { title: title.to_owned(), table: TableProof { columns, rows } }
     }
 
-    /// The index of the table with the row that matches best.
+    /// The index of the table with the row that matches best. A title counts as part of each row.
     pub fn find_best(tables: &[Self], wording: &Wording) -> Option<usize> {
         let mut owners = Vec::new();
         let mut texts = Vec::new();
-        for (index, Self { table, .. }) in tables.iter().enumerate() {
+        for (index, Self { title, table }) in tables.iter().enumerate() {
             for row in &table.rows {
                 owners.push(index);
-                texts.push(row.cells.join(" "));
+                texts.push(format!("{title}: {}", row.cells.join(" ")));
             }
         }
         owners.get(*wording.choose_rows(&texts).first()?).copied()

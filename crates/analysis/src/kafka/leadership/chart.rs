@@ -14,6 +14,13 @@ use evidence::reading::Data;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 
+/// Whether the axis of a signal has the ID of its evidence. A proof has no IDs.
+#[derive(Clone, Copy)]
+pub(super) enum Naming {
+    WithEvidence,
+    WordsOnly,
+}
+
 /// The chart that documents use for a leadership snapshot, ranked as on the page. `None`
 /// for other evidence.
 pub async fn build_document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<Chart> {
@@ -24,14 +31,14 @@ pub async fn build_document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> 
     let params = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
     let reading = loader.load_reading(id).await?;
     let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
-    analysis.ranking_chart()
+    analysis.ranking_chart(Naming::WithEvidence)
 }
 
 impl Analysis {
     /// Builds the chart named `part`. `broker` selects a per-broker chart.
     pub fn chart(&self, part: &str, broker: &str) -> Option<Chart> {
         match part {
-            "ranking" => self.ranking_chart(),
+            "ranking" => self.ranking_chart(Naming::WithEvidence),
             "history" => {
                 Some(self.history.as_ref()?.combined_chart().with_markers(&self.markers, 0))
             }
@@ -66,7 +73,7 @@ impl Analysis {
         }
     }
 
-    pub(super) fn ranking_chart(&self) -> Option<Chart> {
+    pub(super) fn ranking_chart(&self, naming: Naming) -> Option<Chart> {
         let distribution = &self.snapshot.distribution;
         let Some(ranked) = &self.ranking else { return Chart::of_distribution(distribution) };
         let row = |row: &RankedRow| RankingRow {
@@ -76,7 +83,10 @@ impl Analysis {
             paint: row.colour(),
         };
         let rows: Vec<RankingRow> = ranked.rows.iter().map(row).collect();
-        let mut axis_title = format!("{}, {}", ranked.signal.label(), ranked.id);
+        let mut axis_title = match naming {
+            Naming::WithEvidence => format!("{}, {}", ranked.signal.label(), ranked.id),
+            Naming::WordsOnly => ranked.signal.label(),
+        };
         if !is_close(ranked.at, self.snapshot.at) {
             axis_title.push_str(&format!(", of {}", ranked.at.short()));
         }

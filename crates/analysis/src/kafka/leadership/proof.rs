@@ -1,6 +1,7 @@
 //! The chart of the Leadership page that proves a claim: the ranking at one time, or the lanes.
 
 use super::analysis::Analysis;
+use super::chart::Naming;
 use super::kinds::is_ranking_signal;
 use super::{Loader, NAME, read_params};
 use crate::proofs::{Wording, find_settings, list_cited};
@@ -64,7 +65,7 @@ impl Analysis {
             return Some(Proof::new(id, title, String::new(), ProofContent::Chart(chart)));
         }
         let options = FigureOptions::for_claim(state, &wording.join());
-        let figure = self.ranking_chart()?.to_figure(&options)?;
+        let figure = self.ranking_chart(Naming::WordsOnly)?.to_figure(&options)?;
         let mut proof = figure.into_proof(id, self.add_topics("Leadership per broker"));
         let mut details = vec![self.snapshot.at.short(), std::mem::take(&mut proof.detail)];
         details.extend(self.find_warning());
