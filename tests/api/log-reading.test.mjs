@@ -6,11 +6,13 @@ import process from "node:process";
 import { after, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
+import { openCase } from "./proof.mjs";
 
 const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
 after(() => room.stop());
 const stream = "prometheus";
-const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+const token = createToken(room.data, "Script", { user: "Ada" });
+const rest = restClient(room.address, token, `/incidents/${room.slug}`);
 
 const load = async (name) => String(await sample(`inputs/${name}`));
 const upload = async (text) => (await rest.call(`/streams/${stream}/files?name=upload`, text)).id;
@@ -167,9 +169,9 @@ test("so is a record that is not valid JSON", () => {
 
 test("a post-mortem quotes an entry from Loki by its message", async () => {
   const record = { labels: { pod: "desk-1" }, line: JSON.stringify({ level: "error", msg: 'no "night" fare' }), timestamp: "2026-04-07T08:12:09Z" };
-  const id = await upload(`${JSON.stringify(record)}\n`);
-  await rest.call("/findings", { stream, text: `A fare is missing (${id}:1).`, evidence: [id] });
-  assert.match(await rest.call("/exports/post-mortem?format=markdown"), /1: 2026-04-07T08:12:09Z ERROR no "night" fare pod=desk-1/);
+  const incident = await openCase(room, token, stream);
+  const id = await incident.upload(`${JSON.stringify(record)}\n`);
+  assert.match(await incident.prove(`A fare is missing on desk-1 (${id}:1).`, id), /^08:12:09 ERROR no "night" fare pod=desk-1$/m);
 });
 
 test("the CSV download lists the same entries", async () => {

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
+import { openCase } from "./proof.mjs";
 
 const CAUSES = {
   "java-chain": ["java.lang.NumberFormatException", "com.shop.Cart.parse"],
@@ -21,7 +22,7 @@ const load = async (name) => String(await sample(`stack-traces/${name}`));
 const loadLogged = async (name) => (await load(name)).replace(/^Exception in thread "\w+" /, "");
 const toRecord = (trace, second = 0) => ({ "@timestamp": `2026-09-10T13:00:0${second}Z`, level: "ERROR", level_value: 40000, message: LONG_MESSAGE, stack_trace: trace });
 
-let source, room, rest;
+let source, room, token, rest;
 let hits = [];
 before(async () => {
   source = await startSource((_, response) => {
@@ -30,7 +31,8 @@ before(async () => {
     response.end(JSON.stringify({ timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, hits: { total: { value: found.length, relation: "eq" }, hits: found } }));
   });
   room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\n`, stream);
-  rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  token = createToken(room.data, "Script", { user: "Ada" });
+  rest = restClient(room.address, token, `/incidents/${room.slug}`);
 });
 after(async () => {
   await room?.stop();
@@ -44,19 +46,18 @@ async function listCauses(content) {
   return patterns.filter(({ level }) => level === "error").map(({ exception, frame }) => [exception, frame]);
 }
 
-/** The excerpt of a line that a finding cites, from the post-mortem. */
-async function quote(id, line) {
-  const before = await rest.call("/exports/post-mortem?format=markdown");
-  await rest.call("/findings", { stream, text: `It failed (${id}:${line}).`, evidence: [id] });
-  const list = (document) => [...document.matchAll(/```\w*\n([^]*?)```/g)].map(([, excerpt]) => excerpt);
-  const excerpts = list(await rest.call("/exports/post-mortem?format=markdown"));
-  return excerpts.filter((excerpt) => !list(before).includes(excerpt)).join("");
+/** What the post-mortem shows of a cited line of a file. */
+async function quoteFile(content, line) {
+  const incident = await openCase(room, token, stream);
+  const id = await incident.upload(content);
+  return incident.prove(`It failed (${id}:${line}).`, id);
 }
 
-async function search(documents) {
+async function quoteHit(documents, line) {
   hits = documents;
-  const { id } = await rest.call("/queries", { stream, language: "lucene", index: "logs", query: `failed${documents.length}`, from: "2026-09-10 13:00", to: "2026-09-10 13:01" });
-  return id;
+  const incident = await openCase(room, token, stream);
+  const { id } = await incident.call("/queries", { stream, language: "lucene", index: "logs", query: `failed${documents.length}`, from: "2026-09-10 13:00", to: "2026-09-10 13:01" });
+  return incident.prove(`It failed (${id}:${line}).`, id);
 }
 
 for (const [name, cause] of Object.entries(CAUSES)) {
@@ -87,29 +88,29 @@ for (const [name, exceptions] of [
 }
 
 test("a cited hit keeps its root cause, however long its message is", async () => {
-  const excerpt = await quote(await search([toRecord(await load("spring-pool.txt"))]), 1);
-  assert.match(excerpt, /SQLTransientConnectionException at com\.larkpost\.rating\.Tariffs\.baseCents \(Tariffs\.java:25\): HikariPool-1/);
+  const excerpt = await quoteHit([toRecord(await load("spring-pool.txt"))], 1);
+  assert.match(excerpt, /\nSQLTransientConnectionException: HikariPool-1.*\n +at Tariffs\.baseCents\(Tariffs\.java:25\)/);
 });
 
 test("a cited hit omits the number of its level", async () => {
-  const excerpt = await quote(await search([{ ...toRecord(), message: "disk full" }, toRecord(undefined, 1)]), 1);
+  const excerpt = await quoteHit([{ ...toRecord(), message: "disk full" }, toRecord(undefined, 1)], 1);
   assert.match(excerpt, /ERROR disk full\n/);
 });
 
 test("a cited hit has the root cause of the documents that follow it", async () => {
   const lines = ["ERROR checkout failed", ...(await load("python-chain.txt")).split("\n").filter(Boolean)];
   const documents = lines.map((log, position) => ({ "@timestamp": new Date(Date.UTC(2026, 8, 10, 13, 0, 0, position)).toISOString(), log })).reverse();
-  assert.match(await quote(await search(documents), documents.length), /checkout failed\n +json\.decoder\.JSONDecodeError at parse \(cart\.py:3\)/);
+  assert.match(await quoteHit(documents, documents.length), /checkout failed\nJSONDecodeError: .*\n +at parse\(cart\.py:3\)/);
 });
 
 test("a cited record of a file keeps its root cause", async () => {
-  const id = await upload(`${JSON.stringify(toRecord(await load("node-chain.txt"), 2))}\n`);
-  assert.match(await quote(id, 1), /\n +TypeError at connect \(cart\.js:2\): Invalid URL/);
+  const log = `${JSON.stringify(toRecord(await load("node-chain.txt"), 2))}\n`;
+  assert.match(await quoteFile(log, 1), /\nTypeError: Invalid URL\n +at connect\(cart\.js:2\)/);
 });
 
 test("a cited line of a text log has the root cause from below a page of frames", async () => {
   const frames = "\tat org.apache.catalina.Valve.invoke(Valve.java:1)\n".repeat(300);
   const trace = (await loadLogged("java-chain.txt")).replace("Caused by", `${frames}Caused by`);
-  const id = await upload(`2026-09-10 13:00:01 ERROR request failed\n${trace}2026-09-10 13:00:02 ERROR other\na.OtherException\n\tat a.B.c(B.java:1)\n`);
-  assert.match(await quote(id, 1), /request failed\n +java\.lang\.NumberFormatException at com\.shop\.Cart\.parse \(Cart\.java:5\)/);
+  const log = `2026-09-10 13:00:01 ERROR request failed\n${trace}2026-09-10 13:00:02 ERROR other\na.OtherException\n\tat a.B.c(B.java:1)\n`;
+  assert.match(await quoteFile(log, 1), /request failed\nNumberFormatException: .*\n +at Cart\.parse\(Cart\.java:5\)/);
 });

@@ -28,6 +28,7 @@ mod quote;
 mod repeat;
 mod search;
 mod subject;
+pub(crate) mod terms;
 #[cfg(test)]
 mod testing;
 mod tokens;

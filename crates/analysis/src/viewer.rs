@@ -3,9 +3,8 @@
 use crate::Options;
 use crate::input::{Input, Line};
 use crate::readers::log::Level;
-use crate::record::{Entry, Layout, Part, PartKind, Splitter};
+use crate::record::{Layout, Part, PartKind, Splitter};
 use crate::text::truncate;
-use evidence::reading;
 use evidence::time::Micros;
 use std::collections::VecDeque;
 use std::io::{self, Read};
@@ -52,31 +51,6 @@ pub fn read_page(
     filter: &Filter,
     start: u32,
 ) -> io::Result<Page> {
-    read(source, options, filter, start, Records::AsWritten)
-}
-
-/// Like [`read_page`] without a filter, for quoting. A JSON record or an entry from Loki is given as
-/// its time, level, message and fields, which may have line breaks.
-///
-/// # Errors
-/// Fails only if `source` does.
-pub fn read_excerpt(source: &mut dyn Read, options: &Options, start: u32) -> io::Result<Page> {
-    read(source, options, &Filter::default(), start, Records::AsRead)
-}
-
-#[derive(Clone, Copy, PartialEq)]
-enum Records {
-    AsWritten,
-    AsRead,
-}
-
-fn read(
-    source: &mut dyn Read,
-    options: &Options,
-    filter: &Filter,
-    start: u32,
-    records: Records,
-) -> io::Result<Page> {
     let mut input = Input::open_verbatim(source, options)?;
     let mut splitter = Splitter::new(Layout::decide(&mut input)?);
     let is_filtered = *filter != Filter::default();
@@ -103,11 +77,7 @@ fn read(
             if needs_every_part && !(matcher.is_in_range() && matcher.has_text(line)) {
                 return Ok(());
             }
-            let rewritten = match records {
-                Records::AsRead if is_shown => rewrite_record(&mut splitter, line),
-                _ => None,
-            };
-            builder.add(line, rewritten.as_deref().unwrap_or(line.text), matcher.own_level);
+            builder.add(line, matcher.own_level);
             Ok(())
         })?;
     }
@@ -127,27 +97,6 @@ fn split(splitter: &mut Splitter, line: &Line<'_>) -> Part {
         first
     });
     part.unwrap_or_else(|| splitter.read_text(line))
-}
-
-/// `None` unless the line is one record with a message.
-fn rewrite_record(splitter: &mut Splitter, line: &Line<'_>) -> Option<String> {
-    let records = line.parse_json();
-    let [record] = records.as_slice() else { return None };
-    if record.message().is_empty() {
-        return None;
-    }
-    let part = splitter.read_record(line, record);
-    let reading::Line { at, message, fields, .. } =
-        Entry::of_record(line, record, true, part, splitter).into_row();
-    let mut words = vec![at?.rfc3339(), message.clone()];
-    for (name, value) in fields {
-        if name == "level" {
-            words.insert(1, value.to_uppercase());
-        } else if !message.contains(&format!("{name}=")) {
-            words.push(format!("{name}={value}"));
-        }
-    }
-    Some(words.join(" "))
 }
 
 struct Matcher<'a> {
@@ -200,8 +149,8 @@ impl PageBuilder {
         line.number >= self.start && self.page.lines.len() < PAGE_LINES && self.bytes < PAGE_BYTES
     }
 
-    fn add(&mut self, line: &Line<'_>, whole_text: &str, level: Option<Level>) {
-        let text = truncate(whole_text, PAGE_BYTES);
+    fn add(&mut self, line: &Line<'_>, level: Option<Level>) {
+        let text = truncate(line.text, PAGE_BYTES);
         self.matches += 1;
         if line.number < self.start {
             self.earlier.push_front((line.number, text.len()));
@@ -212,7 +161,7 @@ impl PageBuilder {
                 number: line.number,
                 text: text.replace('\r', " "),
                 level,
-                is_truncated: text.len() < whole_text.len(),
+                is_truncated: text.len() < line.text.len(),
             });
         } else {
             self.page.next.get_or_insert(line.number);

@@ -10,7 +10,6 @@ mod table;
 mod text;
 
 pub(crate) use dump_series::list_dump_drafts;
-pub(crate) use text::read_lines;
 
 use crate::parsing::scan_body;
 use crate::{Engine, is_redacted, zones};

@@ -4,6 +4,7 @@ mod proof;
 
 use super::exceptions::{EXCEPTION_FIELD, describe_exception};
 use super::{Numbers, ResultView, to_line};
+use crate::excerpts::is_context_field;
 use crate::proofs::Wording;
 use crate::registry::EvidenceStore;
 use crate::text::before;
@@ -13,7 +14,7 @@ use api::explore::{Content, Exploration, FieldValue, PatternRow, Status, Tally};
 use async_trait::async_trait;
 use evidence::reading::Line;
 use evidence::stack_trace;
-use evidence::telemetry::{self, FieldRole};
+use evidence::telemetry;
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::state::Evidence;
@@ -73,14 +74,8 @@ pub fn summarize_line(source: &Evidence, line: Line, is_cited: bool) -> Line {
     if stack_trace::find_root_cause(&line.message).is_some() {
         line.message = before(&line.message, "\n").to_owned();
     }
-    let context = [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace];
     line.fields.retain(|(name, _)| {
-        let is_context = context.iter().any(|role| roles.rank(*role, name).is_some())
-            || telemetry::is_runtime_metadata(name)
-            || telemetry::is_shipper_metadata(name)
-            || telemetry::is_message_or_time(name)
-            || telemetry::is_process_id(name);
-        !is_context && (is_cited || !telemetry::is_instance_id(name))
+        !is_context_field(name, &roles) && (is_cited || !telemetry::is_instance_id(name))
     });
     line.fields.sort_by_key(|(name, _)| telemetry::is_instance_id(name));
     line.fields.extend(exception.map(|text| (EXCEPTION_FIELD.to_owned(), text)));

@@ -10,9 +10,8 @@
 use crate::Engine;
 use crate::analyses::StoredEvidence;
 use crate::exports::charts::parse_evidence;
-use crate::exports::quotes::parse_hidden_hits;
 use crate::parsing::{hold_memory, track_reads};
-use crate::queries::results::parse_response;
+use crate::queries::results::{parse_hidden_hits, parse_response};
 use analysis::changes::Report;
 use analysis::views::{self, ResultView, Rows, View};
 use api::batch::CitedEvidence;
@@ -108,7 +107,7 @@ async fn list_times_of(
 async fn read_lines(stored: &StoredEvidence<'_>, id: EvidenceId) -> Result<Vec<Line>, ApiError> {
     let lines = parse_evidence(stored.bodies, stored.ledger, stored.state, id, |record, bytes| {
         let (_, reading) = parse_response(record, bytes)?;
-        match parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading.data) {
+        match parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading).data {
             Data::Lines { lines, .. } => Some(lines),
             _ => None,
         }

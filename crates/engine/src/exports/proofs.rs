@@ -2,14 +2,18 @@
 
 mod analyses;
 mod charts;
+mod claims;
+mod documents;
+mod excerpts;
+
+pub(super) use documents::load_excerpts;
 
 use crate::Engine;
 use crate::analyses::StoredEvidence;
-use crate::parsing::track_reads;
-use api::charts::chart_revision;
+use crate::parsing::{hold_memory, track_reads};
 use ledger::event::Profile;
 use ledger::id::LedgerId;
-use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
+use ledger::proof::{Proof, ProofRequest, Proofs};
 use ledger::state::State;
 
 /// Who the proofs are for, and where they are shown.
@@ -29,7 +33,7 @@ impl ProofOptions {
     }
 }
 
-/// Identifies a proof, given the ledger and [`chart_revision`].
+/// Identifies a proof, given the ledger and [`charts::proof_revision`].
 pub(crate) type ProofKey = (ProofRequest, ProofOptions);
 
 #[derive(Clone, Copy)]
@@ -50,7 +54,7 @@ impl Engine {
     ) -> Proofs {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
         let context = ProofContext { engine: self, stored, options };
-        let revision = chart_revision(state);
+        let revision = charts::proof_revision(state);
         let load_all = async {
             let mut proofs = Proofs::new();
             for request in requests {
@@ -69,20 +73,9 @@ impl Engine {
 
 async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
     match request {
-        ProofRequest::Claim(claim) => prove_claim(context, claim).await,
-        ProofRequest::KeyChart(id) => charts::draw_key_chart(context, *id).await,
-        ProofRequest::Effect(id) => charts::draw_effect(context, *id).await,
+        ProofRequest::Claim(claim) => claims::prove_claim(context, claim).await,
+        ProofRequest::KeyChart(id) => hold_memory(charts::draw_key_chart(context, *id)).await,
+        ProofRequest::Effect(id) => hold_memory(charts::draw_effect(context, *id)).await,
         _ => None,
-    }
-}
-
-async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
-    if let Some(proof) = analyses::prove_with_analysis(context, claim).await {
-        return Some(proof);
-    }
-    let cited = claim.evidence.first()?;
-    match analyses::prove_with_view(context, claim, cited).await {
-        Some(proof) => Some(proof),
-        None => charts::prove_with_chart(context, claim, cited).await,
     }
 }

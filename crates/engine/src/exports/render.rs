@@ -1,19 +1,23 @@
-//! Combines a document with its charts, images and pasted texts into one file.
+//! Combines a report with its proofs and images into one file.
 
-use super::quotes::load_excerpts;
-use crate::draw_all;
+use super::proofs::{ProofOptions, load_excerpts};
+use crate::analyses::StoredEvidence;
 use crate::drawing::{ChartRenderer, add_caption, to_standalone_svg};
-use crate::parsing::{LargeShare, check_reads, read_failed, require_reads};
+use crate::parsing::{LargeShare, check_reads, hold_memory, read_failed, require_reads};
+use crate::{Engine, draw_all, failed};
 use api::error::ApiError;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use futures::FutureExt;
 use ledger::id::{EvidenceId, LedgerId};
+use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
-    Attachments, Charts, Document, ExportOptions, Lint, chart_file, drawings_of,
-    html_with_attachments, markdown_with_attachments,
+    Attachments, Charts, Document, ExportOptions, ImageUrls, Lint, ReportExport, ReportMedia,
+    chart_file, drawings_of, html_with_attachments, markdown_with_attachments,
 };
+use ledger::proof::{ProofContent, Proofs};
 use ledger::state::State;
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
+use std::collections::BTreeSet;
 use std::io;
 use store::blobs::BlobStore;
 
@@ -22,6 +26,9 @@ const STYLE: &str = concat!(
     include_str!("../../../../style/export.css"),
     include_str!("../../../../style/features/markdown.css"),
     include_str!("../../../../style/features/document.css"),
+    include_str!("../../../../style/features/proof.css"),
+    include_str!("../../../../style/features/report.css"),
+    include_str!("../../../../style/features/figures.css"),
 );
 const IMAGE_TYPES: [&str; 4] = ["png", "jpeg", "webp", "gif"];
 /// Images beyond this total are exported as their description.
@@ -37,6 +44,71 @@ pub enum ExportFormat {
     Archive,
 }
 
+impl Engine {
+    /// Returns UTF-8 text, except for [`ExportFormat::Archive`]. `head` is the hex hash of the last
+    /// event, or empty to omit it. Fails if the evidence store does, because the report would be
+    /// incomplete.
+    pub async fn render_report(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        report: &Report,
+        format: ExportFormat,
+        exporter: &str,
+        head: &str,
+    ) -> Result<Vec<u8>, ApiError> {
+        let has_files = format == ExportFormat::Archive;
+        let options = ProofOptions { needs_svg: has_files, ..ProofOptions::new(report.profile) };
+        let requests = report.list_proof_requests();
+        // A proof may wait for another task's, so the memory for images is not held yet.
+        let proofs =
+            require_reads(self.load_proofs(ledger, state, &requests, options).map(Ok)).await?;
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        hold_memory(async {
+            let images = if format == ExportFormat::Markdown {
+                Images::default()
+            } else {
+                let ids = list_images(report, state, &proofs);
+                require_reads(Images::load(stored, ids, format).map(Ok)).await?
+            };
+            let media = ReportMedia { proofs: &proofs, images: &images.urls };
+            let export = ReportExport { exporter, head, has_files };
+            match format {
+                ExportFormat::Markdown => Ok(report.to_markdown(media, export).into_bytes()),
+                ExportFormat::Html => Ok(report.to_html(media, export, STYLE).into_bytes()),
+                ExportFormat::Archive => {
+                    let markdown = report.to_markdown(media, export);
+                    pack_report(report, &markdown, &proofs, &images).map_err(failed)
+                }
+            }
+        })
+        .await
+    }
+}
+
+/// The images in the report's texts, and those that are proofs.
+fn list_images(report: &Report, state: &State, proofs: &Proofs) -> Vec<EvidenceId> {
+    let pictures = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
+    let mut ids = BTreeSet::from_iter(report.list_images(state));
+    ids.extend(pictures.map(|proof| proof.evidence));
+    ids.into_iter().collect()
+}
+
+fn pack_report(
+    report: &Report,
+    markdown: &str,
+    proofs: &Proofs,
+    images: &Images,
+) -> io::Result<Vec<u8>> {
+    let mut archive = Archive::new(markdown)?;
+    for (path, svg) in report.list_chart_files(proofs) {
+        archive.add(&path, svg.as_bytes())?;
+    }
+    archive.add_drawings(report.list_drawing_files(), &report.title)?;
+    archive.finish(&images.files)
+}
+
+/// A [`Document`] with what it shows. Inquest itself exports a [`Report`].
 pub struct ExportContent {
     document: Document,
     open_points: Vec<String>,
@@ -93,7 +165,10 @@ impl ExportContent {
         if format != ExportFormat::Markdown {
             content.charts = draw_all(renderer, bodies, ledger, state, &content.document).await;
             content.charts.retain(|id, _| !content.attachments.excerpts.contains_key(id));
-            content.load_images(bodies, ledger, state).await;
+            let stored = StoredEvidence { bodies, ledger, state };
+            let images = Images::load(stored, content.document.list_images(state), format).await;
+            content.attachments.images = images.urls;
+            content.image_files = images.files;
         }
         content
     }
@@ -113,17 +188,36 @@ impl ExportContent {
         }
     }
 
-    async fn load_images(&mut self, bodies: &dyn BlobStore, ledger: &LedgerId, state: &State) {
-        let images = self.document.list_images(state);
-        let sizes = images.iter().filter_map(|id| state.find_body(*id)).map(|raw| raw.size_bytes);
+    fn pack(&self, markdown: &str) -> io::Result<Vec<u8>> {
+        let mut archive = Archive::new(markdown)?;
+        for (id, svg) in &self.charts {
+            archive.add(&chart_file(*id), to_standalone_svg(svg).as_bytes())?;
+        }
+        archive.add_drawings(drawings_of(&self.document), &self.document.title)?;
+        archive.finish(&self.image_files)
+    }
+}
+
+#[derive(Default)]
+struct Images {
+    urls: ImageUrls,
+    /// The path and content of each image in an archive.
+    files: Vec<(String, Vec<u8>)>,
+}
+
+impl Images {
+    async fn load(stored: StoredEvidence<'_>, ids: Vec<EvidenceId>, format: ExportFormat) -> Self {
+        let StoredEvidence { bodies, ledger, state } = stored;
+        let sizes = ids.iter().filter_map(|id| state.find_body(*id)).map(|raw| raw.size_bytes);
         // The document holds several copies of each image while it is rendered.
         let _share = if sizes.sum::<u64>() > MAX_ORDINARY_BODY_BYTES {
             LargeShare::reserve(ledger).await.ok()
         } else {
             None
         };
+        let mut images = Self::default();
         let mut budget = MAX_IMAGE_BYTES;
-        for id in images {
+        for id in ids {
             if let Some(raw) = state.find_body(id)
                 && raw.size_bytes <= budget
                 && let Some(kind) = raw.media_type.strip_prefix("image/")
@@ -132,41 +226,57 @@ impl ExportContent {
                 && let Ok(bytes) = bodies.read(ledger, &raw.body).await.map_err(read_failed)
             {
                 budget -= raw.size_bytes;
-                self.add_image(id, kind, bytes);
+                images.add(id, kind, bytes, format);
             }
         }
+        images
     }
 
-    fn add_image(&mut self, id: EvidenceId, kind: &str, bytes: Vec<u8>) {
-        let url = if self.format == ExportFormat::Archive {
+    fn add(&mut self, id: EvidenceId, kind: &str, bytes: Vec<u8>, format: ExportFormat) {
+        let url = if format == ExportFormat::Archive {
             let path = format!("images/{id}.{kind}");
-            self.image_files.push((path.clone(), bytes));
+            self.files.push((path.clone(), bytes));
             path
         } else {
             format!("data:image/{kind};base64,{}", BASE64_STANDARD.encode(bytes))
         };
-        self.attachments.images.insert(id, url);
+        self.urls.insert(id, url);
+    }
+}
+
+/// A tar archive of the Markdown and the files that it links to.
+struct Archive(tar::Builder<Vec<u8>>);
+
+impl Archive {
+    fn new(markdown: &str) -> io::Result<Self> {
+        let mut archive = Self(tar::Builder::new(Vec::new()));
+        archive.add("post-mortem.md", markdown.as_bytes())?;
+        Ok(archive)
     }
 
-    fn pack(&self, markdown: &str) -> io::Result<Vec<u8>> {
-        let mut archive = tar::Builder::new(Vec::new());
-        let mut add = |path: &str, bytes: &[u8]| {
-            let mut header = tar::Header::new_ustar();
-            header.set_mode(0o644);
-            header.set_size(bytes.len() as u64);
-            archive.append_data(&mut header, path, bytes)
-        };
-        add("post-mortem.md", markdown.as_bytes())?;
-        for (id, svg) in &self.charts {
-            add(&chart_file(*id), to_standalone_svg(svg).as_bytes())?;
+    fn add(&mut self, path: &str, bytes: &[u8]) -> io::Result<()> {
+        let mut header = tar::Header::new_ustar();
+        header.set_mode(0o644);
+        header.set_size(bytes.len() as u64);
+        self.0.append_data(&mut header, path, bytes)
+    }
+
+    fn add_drawings<'a>(
+        &mut self,
+        drawings: impl IntoIterator<Item = (String, &'a str)>,
+        title: &str,
+    ) -> io::Result<()> {
+        for (path, svg) in drawings {
+            let captioned = add_caption(svg, "Times are UTC.", title);
+            self.add(&path, to_standalone_svg(&captioned).as_bytes())?;
         }
-        for (path, svg) in drawings_of(&self.document) {
-            let captioned = add_caption(svg, "Times are UTC.", &self.document.title);
-            add(&path, to_standalone_svg(&captioned).as_bytes())?;
+        Ok(())
+    }
+
+    fn finish(mut self, images: &[(String, Vec<u8>)]) -> io::Result<Vec<u8>> {
+        for (path, bytes) in images {
+            self.add(path, bytes)?;
         }
-        for (path, bytes) in &self.image_files {
-            add(path, bytes)?;
-        }
-        archive.into_inner()
+        self.0.into_inner()
     }
 }

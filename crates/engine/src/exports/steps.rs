@@ -1,93 +1,71 @@
-//! Draws the evidence of the steps of a hypothesis.
+//! Draws the proofs of the steps of a hypothesis.
 
-use super::charts::title_of;
-use super::quotes::{describe_unreadable, load_quote};
+use super::proofs::ProofOptions;
 use crate::Engine;
-use crate::parsing::{check_reads, track_reads};
+use crate::parsing::track_reads;
 use api::charts::ProofSize;
-use ledger::id::{HypothesisId, LedgerId};
-use ledger::post_mortem::{Quote, render_excerpt};
+use ledger::event::Profile;
+use ledger::evidence_title::title_evidence;
+use ledger::id::{HypothesisId, LedgerId, Slug};
+use ledger::proof::{Proof, ProofContent, ProofRequest};
 use ledger::state::State;
-use ledger::text::escape_html;
-use ledger::view::describe_result;
-use ledger::view::steps::{StepsView, steps_view};
-
-const MAX_PROOFS: usize = 2;
-
-#[derive(Clone, Default)]
-pub(crate) struct Proof {
-    html: String,
-    /// Whether it shows more than a headline.
-    has_content: bool,
-}
+use ledger::view::steps::{StepRow, StepsView, steps_view};
 
 impl Engine {
     pub(crate) async fn load_steps(
         &self,
         ledger: &LedgerId,
-        state: &State,
-        id: HypothesisId,
-        size: ProofSize,
-    ) -> Option<StepsView> {
-        // Tracked as a whole, so that all proofs together wait for a failing store only once.
-        track_reads(self.add_proofs(ledger, state, id, size)).await.0
-    }
-
-    async fn add_proofs(
-        &self,
-        ledger: &LedgerId,
+        slug: &Slug,
         state: &State,
         id: HypothesisId,
         size: ProofSize,
     ) -> Option<StepsView> {
         let mut view = steps_view(state, id)?;
-        for step in &mut view.steps {
-            let mut proofs = Vec::new();
-            for (evidence, lines) in std::mem::take(&mut step.evidence).into_iter().take(MAX_PROOFS)
-            {
-                let quote = Quote::new(evidence, lines, step.occurred.map(|occurred| occurred.at));
-                let drawing = Box::pin(self.draw_proof(ledger, state, quote, size));
-                proofs.push((evidence, drawing.await));
-            }
-            if size == ProofSize::Line {
-                proofs.sort_by_key(|(_, proof)| !proof.has_content);
-                proofs.truncate(1);
-            }
-            step.proof_evidence = proofs.iter().map(|(evidence, _)| *evidence).collect();
-            step.proof = proofs.into_iter().map(|(_, proof)| proof.html).collect();
-        }
+        // Tracked as a whole, so that proofs and sparklines wait for a failing store only once.
+        track_reads(self.add_proofs(ledger, slug, state, &mut view.steps, size)).await;
         Some(view)
     }
 
-    /// A chart, or else lines, or else only the headline.
-    async fn draw_proof(
+    async fn add_proofs(
         &self,
         ledger: &LedgerId,
+        slug: &Slug,
         state: &State,
-        quote: Quote,
+        steps: &mut [StepRow],
         size: ProofSize,
-    ) -> Proof {
-        let Some(record) = state.evidence.get(&quote.evidence) else { return Proof::default() };
-        let (id, is_line) = (record.id, size == ProofSize::Line);
-        let content = if record.summary().is_some_and(|summary| summary.series > 0) {
-            let chart = self.load_chart(ledger, state, id.into(), true, None).await.ok();
-            chart.and_then(|chart| chart.draw_sparkline())
-        } else if is_line && record.run().is_none() && quote.lines.is_empty() {
-            // The title of a file says more than its first line.
-            None
-        } else {
-            let excerpt = load_quote(self.bodies.as_ref(), ledger, state, quote, Some(size)).await;
-            excerpt.map(|excerpt| render_excerpt(&excerpt))
-        };
-        let headline = describe_result(state, record).headline.rounded().phrase();
-        let has_content = content.is_some();
-        let notice = || check_reads().is_err().then(|| render_excerpt(&describe_unreadable(id)));
-        let html = format!(
-            "<figure>{}<figcaption><b>{}</b> <span>{}</span></figcaption></figure>",
-            content.or_else(notice).unwrap_or_default(),
-            escape_html(&headline),
-            escape_html(&title_of(state, record)),
-        );
-        Proof { html, has_content }
+    ) {
+        let to_request = |step: &StepRow| step.claim().map(ProofRequest::Claim);
+        let requests: Vec<ProofRequest> = steps.iter().filter_map(to_request).collect();
+        let options = ProofOptions::new(Profile::Internal);
+        let proofs = self.load_proofs(ledger, state, &requests, options).await;
+        for step in steps {
+            let loaded = to_request(step).and_then(|request| proofs.get(&request)).cloned();
+            let Some(proof) = loaded.or_else(|| name_evidence(state, step)) else { continue };
+            step.proof_evidence = vec![proof.evidence];
+            step.proof = match size {
+                ProofSize::Line => self.draw_line(ledger, state, proof).await,
+                ProofSize::Full => {
+                    let incident_url = format!("/i/{slug}");
+                    let image_url = format!("{incident_url}/{}/raw", proof.evidence);
+                    proof.to_html(&incident_url, Some(&image_url))
+                }
+            };
+        }
     }
+
+    /// A chart becomes the sparkline of its evidence, or else only its title.
+    async fn draw_line(&self, ledger: &LedgerId, state: &State, mut proof: Proof) -> String {
+        if let ProofContent::Chart(drawn) = &mut proof.content {
+            let chart = self.load_chart(ledger, state, proof.evidence.into(), true, None).await;
+            drawn.html = chart.ok().and_then(|chart| chart.draw_sparkline()).unwrap_or_default();
+        }
+        proof.to_line_html()
+    }
+}
+
+/// A link, a code reference or redacted evidence has nothing to show, but the step does have evidence.
+fn name_evidence(state: &State, step: &StepRow) -> Option<Proof> {
+    let (id, _) = step.evidence.first()?;
+    let title = title_evidence(state, state.evidence.get(id)?);
+    Some(Proof::new(*id, title, String::new(), ProofContent::Outcome))
 }

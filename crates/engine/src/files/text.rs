@@ -2,16 +2,15 @@
 
 use super::StoredFile;
 use crate::Engine;
-use crate::parsing::{SEARCHES, scan_body};
+use crate::parsing::SEARCHES;
 use crate::refusal::refuse;
 use analysis::readers::log::Level;
-use analysis::viewer::{Filter, PageLine, read_excerpt, read_page};
+use analysis::viewer::{Filter, read_page};
 use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
-use store::blobs::BlobStore;
 
 /// A time of day up to this long after the end of a log does not mean the previous day.
 const END_MARGIN_SECS: i64 = 6 * 3_600;
@@ -52,21 +51,6 @@ impl Engine {
             next: page.next,
         })
     }
-}
-
-/// The lines of a file as they are quoted, from line `start` on.
-pub(crate) async fn read_lines(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
-    id: EvidenceId,
-    start: u32,
-) -> Result<Vec<PageLine>, ApiError> {
-    let file = StoredFile::find(state, id)?;
-    let options = file.build_options(state);
-    let page =
-        scan_body(bodies, ledger, file.body, move |body| read_excerpt(body, &options, start));
-    Ok(page.await?.lines)
 }
 
 /// Reads typed times as of the end of a log.

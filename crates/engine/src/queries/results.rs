@@ -160,6 +160,19 @@ pub(crate) fn parse_response<'a>(
     Some((&run.query, sources::parse_response(&run.query, status, media_type, bytes, usize::MAX)))
 }
 
+/// The hits of a search whose `data` is the table of its aggregations.
+pub(crate) fn parse_hidden_hits(record: &Evidence, bytes: &[u8], data: &Data) -> Option<Reading> {
+    /// A larger response is not parsed a second time.
+    const MAX_REPARSED_BYTES: usize = 1024 * 1024;
+    if !matches!(data, Data::Table(_)) || bytes.len() > MAX_REPARSED_BYTES {
+        return None;
+    }
+    let mut response: serde_json::Value = serde_json::from_slice(bytes).ok()?;
+    response.as_object_mut()?.remove("aggregations")?;
+    let (_, hits) = parse_response(record, response.to_string().as_bytes())?;
+    Some(hits)
+}
+
 /// Reads the lines of a search again if its source names the field of the message.
 pub(crate) fn apply_roles(lines: &mut Vec<Line>, record: &Evidence, bytes: &[u8], roles: &Roles) {
     let search = record.run().map(|run| &run.query.ask).filter(|ask| ask.index().is_some());

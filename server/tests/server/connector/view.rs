@@ -116,7 +116,9 @@ async fn a_views_rows_are_cited_calculated_exported_and_redacted() {
         (&json!(2), &json!(cited))
     );
     let text = "Ops wrote 32 bytes (E-1:2).";
-    let finding = site.post_rest("findings", json!({ "text": text, "evidence": ["E-1"] })).await;
+    let cause =
+        json!({ "text": text, "evidence": ["E-1"], "meaning": "cause", "hypothesis": "Notes." });
+    let finding = site.post_rest("findings", cause).await;
     assert_eq!(finding["numbers"][0]["status"], "found", "{finding}");
 
     IS_UPGRADED.store(true, Ordering::SeqCst);

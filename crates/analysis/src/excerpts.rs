@@ -1,0 +1,96 @@
+//! Cuts a result down to the part that is shown beneath a claim.
+//!
+//! Lines that the author picked are shown. Of a result that is cited whole, `chooser` takes the lines
+//! that hold the claim's numbers and distinctive words. If none does, a result that fits is shown
+//! whole, and of any other only the size is given.
+//!
+//! For example, `705 requests timed out after 4000 ms` cites 100 log lines. The excerpt is the first
+//! line that says `did not answer within 4000 ms`, with the count of those like it.
+
+mod chooser;
+mod code;
+mod git;
+mod logs;
+mod tables;
+mod text;
+
+pub use crate::numbers::terms::ClaimTerms;
+pub use git::excerpt_git;
+pub(crate) use logs::is_context_field;
+pub use logs::{excerpt_hits, excerpt_log_file};
+pub use tables::{crop_table, excerpt_table};
+pub use text::{excerpt_list, excerpt_rows, excerpt_text_file};
+
+use evidence::display::{format_count, format_grouped};
+use evidence::time::Micros;
+use ledger::proof::ProofContent;
+
+/// What decides the lines of one piece of evidence.
+#[derive(Clone, Debug)]
+pub struct Selection {
+    terms: ClaimTerms,
+    /// Sorted. Empty if the whole result is cited.
+    picked: Vec<u32>,
+    at: Option<Micros>,
+}
+
+impl Selection {
+    /// Among lines that fit equally well, the one nearest to `at` is shown, or else the earliest.
+    pub fn new(terms: ClaimTerms, picked: &[u32], at: Option<Micros>) -> Self {
+        let mut picked = picked.to_vec();
+        picked.sort_unstable();
+        picked.dedup();
+        Self { terms, picked, at }
+    }
+
+    pub fn terms(&self) -> &ClaimTerms {
+        &self.terms
+    }
+
+    pub fn picked(&self) -> &[u32] {
+        &self.picked
+    }
+
+    pub fn is_whole(&self) -> bool {
+        self.picked.is_empty()
+    }
+
+    fn is_picked(&self, number: u32) -> bool {
+        self.picked.binary_search(&number).is_ok()
+    }
+}
+
+/// A proof that still lacks its evidence, and usually its title.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Excerpt {
+    /// Set if the result says more than its query, as a commit's subject does.
+    pub title: Option<String>,
+    pub detail: String,
+    pub content: ProofContent,
+}
+
+impl Excerpt {
+    pub fn new(detail: String, content: ProofContent) -> Self {
+        Self { title: None, detail, content }
+    }
+
+    fn without_match(size: String) -> Self {
+        Self::new(size, ProofContent::NoMatchingLines)
+    }
+}
+
+/// Such as `1,476 lines`.
+fn describe_count(count: usize, noun: &str) -> String {
+    format_count(format_grouped(count as u64), noun)
+}
+
+/// Such as `3 of 12 cited lines`. Empty if all are shown.
+fn describe_part(shown: usize, all: usize, noun: &str) -> String {
+    if shown < all { format!("{shown} of {}", describe_count(all, noun)) } else { String::new() }
+}
+
+fn join_details<const N: usize>(parts: [String; N]) -> String {
+    let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+    parts.join(", ")
+}

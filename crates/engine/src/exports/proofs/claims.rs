@@ -1,0 +1,103 @@
+//! Chooses the one proof of a claim.
+//!
+//! The proof of the analysis that the claim was made from wins. Otherwise each piece of cited evidence
+//! offers one. Picked lines beat whole results, anything that can be shown beats a mere size, and then
+//! the proof that holds most of the claim's numbers and words wins.
+//!
+//! For example, `705 requests timed out` cites a chart of errors and a table of messages. Only a row of
+//! the table has the 705, so the table is shown.
+
+use super::excerpts::{prove_with_lines, prove_with_outcome};
+use super::{ProofContext, analyses, charts};
+use crate::parsing::{has_read_all, hold_memory};
+use analysis::excerpts::{ClaimTerms, Selection};
+use evidence::reading::Outcome;
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
+
+/// Each candidate parses a response, and the most specific ones come first.
+const MAX_CANDIDATES: usize = 8;
+
+/// A higher one wins.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Standing {
+    SizeOnly,
+    Unreadable,
+    Whole,
+    Picked,
+}
+
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+struct Rank {
+    standing: Standing,
+    score: f64,
+}
+
+pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
+    if let Some(proof) = hold_memory(analyses::prove_with_analysis(context, claim)).await {
+        return Some(proof);
+    }
+    let terms = ClaimTerms::new(&claim.text);
+    let mut candidates: Vec<&CitedEvidence> = claim.evidence.iter().collect();
+    candidates.sort_by_key(|cited| cited.lines.is_empty());
+    let mut best: Option<(Rank, Proof)> = None;
+    for cited in candidates.into_iter().take(MAX_CANDIDATES) {
+        let has_picked = best.as_ref().is_some_and(|(rank, _)| rank.standing == Standing::Picked);
+        if has_picked && cited.lines.is_empty() {
+            break;
+        }
+        let selection = Selection::new(terms.clone(), &cited.lines, claim.at);
+        let Some(proof) = hold_memory(prove_with(context, claim, cited, selection)).await else {
+            continue;
+        };
+        let rank = rank_proof(&proof, cited, &terms);
+        if best.as_ref().is_none_or(|(known, _)| rank > *known) {
+            best = Some((rank, proof));
+        }
+    }
+    best.map(|(_, proof)| proof)
+}
+
+fn rank_proof(proof: &Proof, cited: &CitedEvidence, terms: &ClaimTerms) -> Rank {
+    let standing = match proof.content {
+        ProofContent::NoMatchingLines => Standing::SizeOnly,
+        ProofContent::Unreadable => Standing::Unreadable,
+        _ if cited.lines.is_empty() => Standing::Whole,
+        // The picked row is lost, or the result has none.
+        ProofContent::Outcome => Standing::SizeOnly,
+        _ => Standing::Picked,
+    };
+    let shown = format!("{}\n{}\n{}", proof.title, proof.detail, proof.to_text());
+    Rank { standing, score: terms.score(&shown) }
+}
+
+async fn prove_with(
+    context: ProofContext<'_>,
+    claim: &Claim,
+    cited: &CitedEvidence,
+    selection: Selection,
+) -> Option<Proof> {
+    let stored = context.stored;
+    if let Some(proof) = Box::pin(analyses::prove_with_view(context, claim, cited)).await {
+        return Some(proof);
+    }
+    let summary = stored.state.evidence.get(&cited.id)?.summary();
+    let has_series = summary.is_some_and(|summary| summary.series > 0);
+    if has_series {
+        let is_zero = summary.is_some_and(|summary| summary.outcome == Outcome::Zero);
+        let chart = if is_zero { None } else { draw_chart(context, claim, cited).await };
+        return chart.or_else(|| prove_with_outcome(stored.state, cited.id, has_read_all()));
+    }
+    let lines = prove_with_lines(stored, cited.id, selection).await?;
+    if lines.is_over_time && cited.lines.is_empty() {
+        return draw_chart(context, claim, cited).await.or(Some(lines.proof));
+    }
+    Some(lines.proof)
+}
+
+async fn draw_chart(
+    context: ProofContext<'_>,
+    claim: &Claim,
+    cited: &CitedEvidence,
+) -> Option<Proof> {
+    Box::pin(charts::prove_with_chart(context, claim, cited)).await
+}

@@ -1,0 +1,169 @@
+// The lines that the post-mortem shows beneath a claim. Expected code is from `git show` and `git grep` in samples/shop/repo.bundle.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { createToken } from "../browser/agents.mjs";
+import { startRoom, startSource } from "../browser/stub.mjs";
+import { openCase } from "./proof.mjs";
+
+const BUNDLE = fileURLToPath(new URL("../samples/shop/repo.bundle", import.meta.url));
+
+let answer;
+const source = await startSource((_, response) => {
+  response.writeHead(200, { "content-type": "application/json" });
+  response.end(JSON.stringify({ timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, ...answer }));
+});
+const room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\n[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "logs");
+after(async () => {
+  await room.stop();
+  source.close();
+});
+const token = createToken(room.data, "Script", { user: "Ada" });
+
+const list = (length, build) => Array.from({ length }, (_, index) => build(index));
+const clock = (second) => new Date(Date.UTC(2026, 8, 10, 13, 0, second)).toISOString();
+const listFenced = (proof) => (proof.match(/```\w*\n([^]*?)\n```/) ?? assert.fail(proof))[1].split("\n");
+const listRows = (proof) => proof.split("\n").filter((line) => line.startsWith("|")).map((line) => line.replaceAll("**", "").split("|").slice(1, -1).map((cell) => cell.trim())).toSpliced(1, 1);
+
+/** Forty lines, one a second. Every tenth, from the eighth on, is a timeout on web-2. */
+const RECORDS = list(40, (second) => ({
+  "@timestamp": clock(second),
+  level_value: 40000,
+  tenant: "acme",
+  ...(second % 10 === 7
+    ? { level: "ERROR", message: `pool timed out after ${2160 + second} ms`, "host.name": "web-2" }
+    : { level: "INFO", message: "request served", "host.name": "web-1" }),
+}));
+
+let searches = 0;
+async function search(incident, records, { total = records.length, aggregations } = {}) {
+  const hits = records.map((_source, position) => ({ _index: "logs", _id: String(position), _source }));
+  answer = { hits: { total: { value: total, relation: "eq" }, hits }, aggregations };
+  searches += 1;
+  const request = aggregations
+    ? { language: "dsl", query: JSON.stringify({ size: 0, query: { term: { run: searches } }, aggs: { by_tenant: { terms: { field: "tenant" } } } }) }
+    : { language: "lucene", query: `run${searches}` };
+  return (await incident.call("/queries", { stream: "logs", index: "logs", from: "2026-09-10 13:00", to: "2026-09-10 13:01", ...request })).id;
+}
+
+async function proveWithHits(text, options) {
+  const incident = await openCase(room, token, "logs");
+  return incident.prove(text, await search(incident, RECORDS, options));
+}
+
+async function proveWithGit(query, text) {
+  const incident = await openCase(room, token, "code");
+  const { id } = await incident.call("/queries", { stream: "code", query });
+  return incident.prove(text, id);
+}
+
+test("of a whole search, the line with the claim's words is shown, with those like it counted", async () => {
+  const proof = await proveWithHits("The pool timed out.");
+  assert.deepEqual(listFenced(proof), ["13:00:07 ERROR pool timed out after 2167 ms"]);
+  assert.match(proof, /First of 4 like it, all on web-2, until 13:00:37/);
+});
+
+test("the claim's number chooses among lines that are alike, in any unit", async () => {
+  const proof = await proveWithHits("The pool timed out after 2.187 s.");
+  assert.deepEqual(listFenced(proof), ["13:00:27 ERROR pool timed out after 2187 ms"]);
+  assert.match(proof, /One of 4 like it/);
+});
+
+test("only the fields that the claim quotes are shown", async () => {
+  assert.deepEqual(listFenced(await proveWithHits("The pool timed out for acme.")), ["13:00:07 ERROR pool timed out after 2167 ms tenant=acme"]);
+});
+
+test("a count among the first hits is only a lower bound", async () => {
+  assert.match(await proveWithHits("The pool timed out.", { total: 1200 }), /One of at least 4 like it \\?\(40 of 1,200 matches were fetched/);
+});
+
+test("a result without a matching line is given by its size, and the page asks for lines", async () => {
+  const incident = await openCase(room, token, "logs");
+  const proof = await incident.prove("The certificate of the gateway expired.", await search(incident, RECORDS));
+  assert.match(proof, /40 lines/);
+  assert.doesNotMatch(proof, /request served|timed out/);
+  assert.match(await (await room.ada.get(`/i/${incident.slug}/hypotheses`)).text(), /Pick the lines/);
+});
+
+test("picked lines beat a whole result, and those that do not fit are counted", async () => {
+  const incident = await openCase(room, token, "logs");
+  const whole = await search(incident, RECORDS);
+  const picked = await search(incident, RECORDS);
+  const proof = await incident.prove(`The pool timed out (${picked}:1-5).`, whole, picked);
+  assert.deepEqual(listFenced(proof), list(3, (second) => `13:00:0${second} INFO request served`));
+  assert.match(proof, /3 of 5 cited lines/);
+});
+
+test("of several whole results, the one with the claim's number is shown, as its row and one to compare", async () => {
+  const incident = await openCase(room, token, "logs");
+  const buckets = list(12, (index) => ({ key: `shop${String.fromCharCode(97 + index)}`, doc_count: 900 - 37 * index }));
+  const lines = await search(incident, RECORDS);
+  const table = await search(incident, [], { total: 8358, aggregations: { by_tenant: { buckets } } });
+  const proof = await incident.prove("Customers of shopj saw 567 errors.", lines, table);
+  assert.deepEqual(listRows(proof).slice(1), [["shopi", "604"], ["shopj", "567"]]);
+  assert.match(proof, /2 of 12 rows/);
+});
+
+test("a wide table keeps its first column and the one with the claim's number", async () => {
+  const incident = await openCase(room, token, "logs");
+  const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT 'db' AS host, 1 a, 2 b, 3 c, 4 d, 5 e, 6 f, count(*) * 11 AS waits FROM ${(await search(incident, RECORDS)).replace("-", "_")}` });
+  const [columns, row] = listRows(await incident.prove("There were 440 waits.", id));
+  assert.deepEqual([columns.length, row[0], row.at(-1)], [5, "db", "440"]);
+});
+
+test("an empty result says so", async () => {
+  const incident = await openCase(room, token, "logs");
+  assert.match(await incident.prove("Nothing was logged.", await search(incident, [])), /Result: (no|0) /i);
+});
+
+test("a whole log file is searched to its end", async () => {
+  const incident = await openCase(room, token, "logs");
+  const lines = list(3000, (second) => `${clock(second)} ${second === 2900 ? "ERROR deadlock detected" : "INFO request served"}`);
+  const proof = await incident.prove("A deadlock stopped all workers.", await incident.upload(lines.join("\n")));
+  assert.deepEqual(listFenced(proof), ["13:48:20 ERROR deadlock detected"]);
+});
+
+test("a whole commit is quoted from the hunk that the claim is about, without its header", async () => {
+  const proof = await proveWithGit("show b70c870", "discountFor() now runs after BEGIN, outside the try block.");
+  const lines = listFenced(proof);
+  assert.match(proof, /Commit “checkout: record coupon redemptions with the order”.*index\.js/);
+  assert.ok(lines.includes("+ 46:   await conn.query('BEGIN');") && lines.some((line) => /^\+ 47: .*discountFor\(conn/.test(line)), proof);
+  assert.ok(lines.length <= 8, proof);
+  assert.doesNotMatch(proof, /schema\.sql|@@|b70c870/);
+});
+
+test("so is a pasted diff", async () => {
+  const incident = await openCase(room, token, "logs");
+  const toDiff = (path, lines) => `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n@@ -0,0 +1,${lines.length} @@\n${lines.map((line) => `+${line}\n`).join("")}`;
+  const diff = toDiff("pom.xml", list(9, (index) => `<module>part${index}</module>`)) + toDiff("src/Cards.java", ["class Cards {", "  Map cache = new ConcurrentHashMap();", "}"]);
+  const proof = await incident.prove("The cache is a ConcurrentHashMap.", await incident.paste(diff));
+  assert.deepEqual(listFenced(proof), ["+ 1: class Cards {", "+ 2:   Map cache = new ConcurrentHashMap();", "+ 3: }"]);
+  assert.match(proof, /Cards\.java/);
+});
+
+test("a whole source file is quoted where it matches", async () => {
+  const proof = await proveWithGit("show checkout-v1.3.0:services/checkout/index.js", "A rejected coupon throws an HttpError with 422.");
+  assert.ok(listFenced(proof).some((line) => /^37: +throw new HttpError\(422/.test(line)), proof);
+});
+
+test("the decisive match of a search is shown, although it is the last", async () => {
+  const proof = await proveWithGit("grep -F conn. checkout-v1.3.0", "Only conn.release() returns a connection.");
+  assert.ok(listFenced(proof).some((line) => /^59: +conn\.release\(\);/.test(line)), proof);
+  assert.doesNotMatch(proof, /redis/);
+});
+
+test("a list of commits is quoted at the one that the claim names by its hash", async () => {
+  const proof = await proveWithGit("log checkout-v1.0.0..checkout-v1.3.0", "The fault came with b70c870.");
+  assert.match(proof, /\*\*checkout: record coupon redemptions with the order\*\*/);
+  assert.equal(listRows(proof).length, 3);
+});
+
+test("a short pasted text is quoted whole, and a long one where it matches", async () => {
+  const remark = "3 merchants on chat, create label spins for ages";
+  const short = await openCase(room, token, "logs");
+  assert.deepEqual(listFenced(await short.prove("Nobody could print.", await short.paste(remark))), [remark]);
+  const long = await openCase(room, token, "logs");
+  const chat = [...list(20, (index) => `Good morning, this is desk ${index}`), remark].join("\n");
+  assert.deepEqual(listFenced(await long.prove("Merchants could not create labels.", await long.paste(chat))), [remark]);
+});

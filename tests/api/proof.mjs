@@ -1,0 +1,28 @@
+// Reads the proof that the post-mortem shows beneath a claim.
+
+import assert from "node:assert/strict";
+import { restClient } from "../browser/agents.mjs";
+import { openIncident } from "../browser/operator.mjs";
+
+/** An incident for one claim. Its stream is named after `source`, and `token` must be a user's. */
+export async function openCase(room, token, source) {
+  const slug = await openIncident(room.ada, "One claim", { "sources[0]": source });
+  const { call } = restClient(room.address, token, `/incidents/${slug}`);
+  return {
+    slug,
+    call,
+    upload: async (content, name = "app.log") => (await call(`/streams/${source}/files?name=${name}`, content)).id,
+    paste: async (text) => (await call("/evidence", { stream: source, title: "Pasted", text })).id,
+    /** Records the claim as the cause, and returns the Markdown of its step, after its sentence. */
+    async prove(text, ...evidence) {
+      await call("/findings", { stream: source, text, evidence, meaning: "cause", hypothesis: "Something broke." });
+      const report = await call("/exports/post-mortem?format=markdown");
+      const steps = report.split(/^## /m).find((section) => section.startsWith("How it happened")) ?? assert.fail(report);
+      const lines = steps.split("\n");
+      const sentence = lines.findIndex((line) => line.includes(text.slice(0, 8)));
+      assert.ok(sentence > 0, steps);
+      const proof = lines.slice(sentence + 1).join("\n").replace(/^\n+/, "");
+      return proof.replaceAll(new RegExp(`^${proof.match(/^ */)[0]}`, "gm"), "");
+    },
+  };
+}
