@@ -102,6 +102,8 @@ struct Passage<'a> {
     after: &'a str,
     /// What the text has cited so far.
     earlier: &'a BTreeSet<AnyId>,
+    /// Whether only punctuation and other citations follow in its paragraph.
+    is_last: bool,
 }
 
 impl Rewriter<'_> {
@@ -172,10 +174,11 @@ impl Rewriter<'_> {
                 && !after.contains(char::is_alphanumeric)
                 && matches!(rest.get(1), Some(Token::Citation(_)));
             let is_aside = before.ends_with('(') && after.starts_with(')');
-            let is_own_aside = is_aside
+            let is_untidy = before.ends_with('(') || list_ids(&group).len() < group.len();
+            let needs_tidying = is_untidy
                 && self.listed.is_some()
                 && group.iter().all(|cited| self.state.has(cited.id));
-            if group.iter().all(|cited| self.keeps(cited.id)) && !is_own_aside {
+            if group.iter().all(|cited| self.keeps(cited.id)) && !needs_tidying {
                 let cautions = self.list_cautions(&list_ids(&group), true, scope).join("; ");
                 out.extend(original);
                 if !cautions.is_empty() {
@@ -184,10 +187,16 @@ impl Rewriter<'_> {
                     out.push(Token::Text(text));
                 }
             } else {
+                let is_last = !has_words(&rest);
                 out.truncate(out.len() - usize::from(!before.is_empty()));
                 rest.drain(..usize::from(!after.is_empty()));
-                let passage =
-                    Passage { before: &before, group: &group, after: &after, earlier: &earlier };
+                let passage = Passage {
+                    before: &before,
+                    group: &group,
+                    after: &after,
+                    earlier: &earlier,
+                    is_last,
+                };
                 out.push(Token::Text(self.replace(&passage, scope)));
             }
             earlier.extend(self.list_kept(&group).iter().map(|cited| cited.id));
@@ -216,8 +225,13 @@ impl Rewriter<'_> {
 
     /// Rewrites adjacent citations together with the text around them.
     fn replace(&self, passage: &Passage, scope: Scope) -> String {
-        let &Passage { before, group, after, earlier } = passage;
+        let &Passage { before, group, after, earlier, is_last } = passage;
         let aside = trim_remark(before, after).or_else(|| trim_aside(before, group, after));
+        // The report may have put an aside of its own after the citation that ends a typed text.
+        let aside = aside.or_else(|| {
+            let is_before_aside = is_last && after.trim() == "(";
+            if is_before_aside { Some((trim_aside(before, group, "")?.0, after)) } else { None }
+        });
         let mut ids = list_ids(group);
         let mut kept = self.list_kept(group);
         let (start, end) = match aside {
@@ -246,6 +260,10 @@ impl Rewriter<'_> {
         let separate = asides.join(ASIDE_BORDER);
         if asides.is_empty() {
             format!("{start}{end}")
+        } else if start.ends_with('(')
+            && let Some((remark, rest)) = split_remark(end)
+        {
+            format!("{start}{remark}) ({separate}){rest}")
         } else if start.ends_with(['(', '[']) {
             format!("{start}{}; {end}", asides.join("; "))
         } else if start.is_empty() && end.starts_with(char::is_uppercase) {
@@ -263,7 +281,9 @@ impl Rewriter<'_> {
         let keeps_any = group.iter().any(|cited| self.keeps(cited.id));
         let before = if keeps_any { before } else { trim_kind(before) };
         let retracted = self.name_if_retracted(&list_ids(group), scope);
-        let words = retracted.unwrap_or_else(|| self.describe_all(group));
+        let mut distinct = group.to_vec();
+        distinct.dedup_by_key(|cited| cited.id);
+        let words = retracted.unwrap_or_else(|| self.describe_all(&distinct));
         format!("{before}{}", if ends_sentence(before) { capitalize(&words) } else { words })
     }
 
@@ -361,6 +381,21 @@ fn take_group(
         tokens.extend(rest.drain(..2));
     }
     (group, tokens)
+}
+
+/// Whether the rest of the current paragraph or cell has any words.
+fn has_words(rest: &VecDeque<Token>) -> bool {
+    let is_block_end = |token: &Token| matches!(token, Token::End(element) if !element.is_inline());
+    rest.iter().take_while(|token| !is_block_end(token)).any(|token| match token {
+        Token::Text(text) => text.contains(char::is_alphanumeric),
+        Token::Code(_) | Token::Mention(_) => true,
+        _ => false,
+    })
+}
+
+/// Splits at the parenthesis that closes a remark, unless the remark has parentheses of its own.
+fn split_remark(text: &str) -> Option<(&str, &str)> {
+    text.split_once(')').filter(|(remark, _)| !remark.contains('('))
 }
 
 fn is_source(cited: &Cited) -> bool {

@@ -119,11 +119,14 @@ fn describe_supply(state: &State, names: &Names, record: &Evidence) -> Option<St
     let verb = match material {
         _ if is_notification(state, record.id) => "Sent",
         Material::Statement { who, said_at, first_hand } => {
-            let speaker = names.0.iter().find(|(_, name)| name.name.eq_ignore_ascii_case(who));
-            let speaker = speaker.map_or_else(|| who.clone(), |(id, _)| name_role(state, names, id));
+            let member = names.0.iter().find(|(_, name)| name.name.eq_ignore_ascii_case(who));
+            let speaker = member.map_or_else(|| who.clone(), |(id, _)| name_role(state, names, id));
             let remark = if *first_hand { "" } else { ", not at first hand" };
-            let time = format_time(*said_at);
-            return Some(format!("Stated by {speaker} on {time}{remark}; recorded by {supplier}"));
+            let statement = format!("Stated by {speaker} on {}{remark}", format_time(*said_at));
+            if member.is_some_and(|(id, _)| *id == supply.by) {
+                return Some(statement);
+            }
+            return Some(format!("{statement}; recorded by {supplier}"));
         }
         Material::Paste => "Pasted",
         Material::Link { .. } => "Linked",
