@@ -10,7 +10,7 @@ use evidence::display::query_title;
 use evidence::query::Ask;
 
 /// More would not fit a caption.
-const MAX_FILTERS: usize = 3;
+const MAX_FILTERS: usize = 4;
 const MAX_ALTERNATIVES: usize = 3;
 
 /// What [`query_title`] calls the queries of the Kafka pages, which it recognizes as a whole.
@@ -98,7 +98,7 @@ fn measure_call<'a>(
 ) -> Option<Measure<'a>> {
     if let ("histogram_quantile", [Expression::Literal(quantile), buckets]) = (function, arguments) {
         let mut buckets = measure(buckets).filter(|buckets| buckets.form != Form::Derived)?;
-        buckets.name = name_gauge(buckets.metric);
+        buckets.name = name_observation(buckets.metric.trim_end_matches("_bucket"));
         buckets.groups.retain(|label| *label != "le");
         return Some(buckets.prefix(&format!("{} of", name_percentile(quantile)?)));
     }
@@ -168,7 +168,8 @@ fn measure_binary<'a>(
 
 /// A constant factor changes the unit, so the name may keep none that it cannot convert.
 fn scale<'a>(measured: Measure<'a>, factor: &str) -> Option<Measure<'a>> {
-    if measured.threshold.is_some() || measured.name.contains("bytes") {
+    let has_unit = ["bytes", "seconds"].iter().any(|unit| measured.name.contains(unit));
+    if measured.threshold.is_some() || has_unit {
         return None;
     }
     let name = match (measured.form, factor) {
@@ -203,8 +204,8 @@ fn divide<'a>(part: Measure<'a>, whole: Measure<'a>) -> Option<Measure<'a>> {
         && is_same_form
         && whole.metric.strip_suffix("_count") == Some(family)
     {
-        format!("average {}", name_gauge(family))
-    } else if part.name != whole.name {
+        format!("average {}", name_observation(family))
+    } else if part.name != whole.name && !part.name.contains(" of ") {
         format!("ratio of {} to {}", part.name, whole.name)
     } else {
         return None;
@@ -222,9 +223,13 @@ impl Measure<'_> {
     fn to_title(&self) -> String {
         let is_percentile = self.name.chars().nth(1).is_some_and(|second| second.is_ascii_digit());
         let mut parts = vec![if is_percentile { self.name.clone() } else { capitalize(&self.name) }];
-        parts.extend(describe_filters(&self.matchers));
-        if !self.groups.is_empty() {
-            let groups: Vec<String> = self.groups.iter().copied().map(spell_name).collect();
+        parts.extend(describe_filters(&self.matchers, &self.groups));
+        let is_fixed = |label: &str| {
+            self.matchers.iter().any(|matcher| matcher.label == label && matcher.operator == "=")
+        };
+        let varying = self.groups.iter().copied().filter(|label| !is_fixed(label));
+        let groups: Vec<String> = varying.map(spell_name).collect();
+        if !groups.is_empty() {
             parts.push(format!("by {}", join_words(&groups, "and")));
         }
         parts.extend(self.threshold.iter().map(|threshold| format!("where {threshold}")));
@@ -232,10 +237,10 @@ impl Measure<'_> {
     }
 }
 
-/// Ends with "filtered" if it leaves out a matcher, so that a part is not taken for the whole.
-fn describe_filters(matchers: &[Matcher]) -> Vec<String> {
+/// Says "filtered" for a matcher that it cannot word, so that a part is not taken for the whole.
+/// The values of `groups` need no words, because the result shows them.
+fn describe_filters(matchers: &[Matcher], groups: &[&str]) -> Vec<String> {
     let mut filters: Vec<String> = Vec::new();
-    let mut is_complete = true;
     let mut follows_method = false;
     for &matcher in matchers.iter().filter(|matcher| !selects_all(**matcher)) {
         match (describe_filter(matcher), filters.last_mut()) {
@@ -243,12 +248,13 @@ fn describe_filters(matchers: &[Matcher]) -> Vec<String> {
                 *method = format!("{method} {route}");
             }
             (Some(filter), _) => filters.push(filter),
-            (None, _) => is_complete = false,
+            (None, _) if groups.contains(&matcher.label) => {}
+            (None, _) => filters.push(format!("filtered by {}", spell_name(matcher.label))),
         }
         follows_method = matcher.label.ends_with("method") && matcher.operator == "=";
     }
     filters.dedup();
-    if !is_complete || filters.len() > MAX_FILTERS {
+    if filters.len() > MAX_FILTERS {
         filters.truncate(MAX_FILTERS);
         filters.push("filtered".to_owned());
     }
@@ -320,16 +326,27 @@ fn spell_metric(metric: &str) -> String {
 /// A chart shows the unit on its axis.
 fn name_gauge(metric: &str) -> String {
     if let Some(timer) = metric.strip_suffix("_seconds_count") {
-        return format!("{} count", spell_metric(timer));
+        let name = spell_metric(timer);
+        return if is_time(&name) { format!("{name} count") } else { name };
     }
     spell_metric(metric.strip_suffix("_bytes").unwrap_or(metric))
+}
+
+/// What a histogram or a summary observes. A timer may be named after the events that it times.
+fn name_observation(family: &str) -> String {
+    let name = name_gauge(family);
+    if family.ends_with("_seconds") && !is_time(&name) { format!("duration of {name}") } else { name }
+}
+
+fn is_time(name: &str) -> bool {
+    ["delay", "duration", "latency", "time", "wait"].iter().any(|word| name.ends_with(word))
 }
 
 /// The rate of a counter of seconds is time, and not a number of events.
 fn name_counter(metric: &str) -> String {
     let timer = ["_seconds_total", "_seconds_sum"].iter().find_map(|end| metric.strip_suffix(end));
     match timer.map(spell_metric) {
-        Some(name) if name.ends_with("time") || name.ends_with("duration") => name,
+        Some(name) if is_time(&name) => name,
         Some(name) => format!("{name} time"),
         None if metric.ends_with("_bytes") => spell_metric(metric),
         None => name_gauge(metric),

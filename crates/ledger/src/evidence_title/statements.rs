@@ -49,8 +49,8 @@ pub(super) fn describe_git(command: &str) -> Option<String> {
     Some(match (verb.as_str(), operands.as_slice()) {
         ("show", [object, ..]) => match object.split_once(':') {
             Some((revision, path)) => describe_file(revision, path),
-            None if paths.is_empty() => format!("Commit{}", mention(" at", object)),
-            None => format!("One commit's changes{place}"),
+            None if paths.is_empty() => format!("Changes of one commit{}", mention(" at", object)),
+            None => format!("Changes of one commit{place}"),
         },
         ("show", []) => format!("Latest commit{place}"),
         ("log", [range]) if operands.len() == arguments.len() => {
@@ -62,6 +62,9 @@ pub(super) fn describe_git(command: &str) -> Option<String> {
             format!("Code changes{}{place}", describe_range(&format!("{from}..{to}")))
         }
         ("diff", [range, ..]) => format!("Code changes{}{place}", describe_range(range)),
+        ("grep", [text, ..]) if text.contains(['|', '\\', '[', '*', '^']) => {
+            format!("Search of the code for a pattern{place}")
+        }
         ("grep", [text, ..]) => format!("Search of the code for “{text}”{place}"),
         ("blame", _) => {
             let path = paths.first().map(String::as_str).or(operands.last().copied())?;

@@ -32,9 +32,16 @@ fn a_metric_is_titled_with_its_aggregation_and_labels() {
                 "JVM GC pause time per second, by instance",
             ),
             ("rate(wait_seconds_sum[1m]) / rate(wait_seconds_count[1m])", "Average wait"),
+            (
+                "rate(http_requests_seconds_sum[1m]) / rate(http_requests_seconds_count[1m])",
+                "Average duration of HTTP requests",
+            ),
             ("sum(rate(shop_orders_total[1m])) * 60", "Shop orders per minute"),
             ("max by (pod) (queue_size) >= 450", "Highest queue size, by pod, where at least 450"),
-            (r#"errors{kind!="NONE",route=~"/a/(b|c)"}"#, "Errors, kind other than NONE, filtered"),
+            (
+                r#"errors{kind!="NONE",route=~"/a/(b|c)"}"#,
+                "Errors, kind other than NONE, filtered by route",
+            ),
             (r#"sum(latency{quantile="0.999"})"#, "Sum of p99.9 of latency"),
         ],
     );
@@ -102,7 +109,7 @@ fn code_and_traces_are_titled_without_hashes() {
     assert_titles(
         |text| Statement::new("git", text).into(),
         &[
-            ("show 45b73afdf4b1", "Commit"),
+            ("show 45b73afdf4b1", "Changes of one commit"),
             ("show rating@2.8.0:src/Quote.java:10-40", "Quote.java in rating 2.8.0"),
             ("log v1.2..v1.3 -- services/web", "Commits from v1.2 to v1.3 in web"),
             ("diff 45b73af..971e87b", "Code changes between two revisions"),
