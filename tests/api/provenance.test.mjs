@@ -36,10 +36,12 @@ const { id: calculated } = await agent.call("/calculations", { sql: `SELECT sum(
 
 const cause = await record("The cache holds 731942 rate cards.", typed, { meaning: "cause", hypothesis: "The cache never evicts." });
 const hypothesis = cause.new_hypothesis;
-const support = await record("broker-1 leads 154 partitions.", fetched, { meaning: "supports", hypothesis });
+await record("broker-1 leads 154 partitions.", fetched, { meaning: "supports", hypothesis });
 await record("broker-1 has 911 partitions too many.", fetched, { meaning: "effect", hypothesis });
 const unlinked = await record("broker-3 leads 411 partitions.", fetched);
 await person.call("/note", { text: `See ${pasted} and ${fetched}.` });
+const impact = `The cache holds 731942 rate cards (${cause.id}). broker-1 has 911 partitions too many (${fetched}). It restarted (${pasted}).`;
+await ada.send("write-impact", { slug, text: impact });
 
 test("an item says who supplied it, and fetched evidence says nothing", async () => {
   const read = (path) => Promise.all([fetched, typed, typedFile, pasted].map(async (id) => (await agent.call(`${path}/${id}`)).provenance));
@@ -76,16 +78,16 @@ test("pages name the supplier on the evidence, under a step and on each citation
   assert.doesNotMatch(await findChip(fetched), /title=/);
 });
 
-test("internal exports name the supplier beside each citation", async () => {
+test("the post-mortem gives the supplier's role, and the working documents give the name", async () => {
   const postMortem = await exportAs("internal");
-  assertIncludes(findSection(postMortem, /(Proof of|Evidence for) the cause/), `**Heap histogram** (${typed}; ${BY_AGENT})`);
-  assertIncludes(findSection(postMortem, /^Root cause/), `(${cause.id}; from data ${BY_AGENT})`);
-  assert.match(findSection(postMortem, /^Evidence$/), new RegExp(`\\| ${pasted} \\|.*supplied by Ada`));
-  assert.doesNotMatch(findSection(postMortem, /^Evidence$/), new RegExp(`\\| ${fetched} \\|.*supplied`));
+  assert.match(findSection(postMortem, /^How it/), /\*\*Heap histogram\*\*.*Pasted by an agent.*Reported, not verified/);
+  assertIncludes(findSection(postMortem, /^Impact/), "(from data supplied by an agent, unverified)");
+  const evidence = findSection(postMortem, /^Appendix: evidence$/);
+  assert.match(evidence, new RegExp(`Pasted by (the coordinator|an investigator).*\\| ${pasted} \\|`));
+  assert.doesNotMatch(evidence, new RegExp(`(Pasted|Reported).*\\| ${fetched} \\|`));
+  assertIncludes(await exportAs("internal", "format=html"), "Pasted by an agent");
   assertIncludes(await person.call("/exports/note"), `${pasted} supplied by Ada`);
-  for (const text of [await exportAs("internal", "format=html"), await person.call(`/exports/findings/${stream}`), await readPage("/brief")]) {
-    assertIncludes(text, BY_AGENT);
-  }
+  for (const text of [await person.call(`/exports/findings/${stream}`), await readPage("/brief")]) assertIncludes(text, BY_AGENT);
 });
 
 test("management learns that an agent supplied the data, but no name", async () => {
@@ -96,10 +98,10 @@ test("management learns that an agent supplied the data, but no name", async () 
 
 test("only linked findings are proof of the cause, and the others are in the appendix", async () => {
   const postMortem = await exportAs("internal");
-  const proof = findSection(postMortem, /(Proof of|Evidence for) the cause/);
-  assertIncludes(proof, `broker-1 leads 154 partitions. (${support.id})`);
+  const proof = findSection(postMortem, /^How it/);
+  assertIncludes(proof, "broker-1 has 911");
   assert.doesNotMatch(proof, /broker-3 leads/);
-  assert.match(findSection(postMortem, /^Findings$/), new RegExp(`\\| ${unlinked.id} \\| broker-3 leads`));
+  assert.match(findSection(postMortem, /^Appendix: other findings$/), new RegExp(`\\| ${unlinked.id} \\| broker-3 leads`));
 });
 
 test("an absent number is marked where it stands, in every format and in the preview", async () => {
@@ -114,7 +116,7 @@ test("an absent number is marked where it stands, in every format and in the pre
 
 test("a number that only an agent typed is marked as reported", async () => {
   for (const profile of ["internal", "management"]) {
-    assert.match(findSection(await exportAs(profile), /^Root cause/), /731942 \(reported, not confirmed\)/);
+    assert.match(findSection(await exportAs(profile), /^Impact/), /731942 \*\*\(reported, not confirmed\)/);
   }
 });
 
@@ -133,6 +135,6 @@ test("a bundle keeps that an agent supplied the evidence, although it has no nam
   await writeFile(file, JSON.stringify(await person.call("/exports/bundle")));
   assert.equal(inquest(["import", file, "--data", data]).status, 0);
   const { stdout } = inquest(["export", slug, "--data", data]);
-  assert.match(stdout, new RegExp(`\\(${typed}; supplied by the agent Participant \\d, unverified\\)`));
-  assert.match(stdout, new RegExp(`\\| ${pasted} \\|.*supplied by Participant \\d`));
+  assert.match(stdout, new RegExp(`Reported, not verified.*Pasted by an agent.*\\| ${typed} \\|`));
+  assert.match(stdout, new RegExp(`Pasted by (the coordinator|an investigator).*\\| ${pasted} \\|`));
 });
