@@ -45,11 +45,17 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
         let label = format!("{} to {}", capitalize(from.name), to.name);
         Some(KeyFigure { label: Prose(label), value: measure(state, from.at, to.at)? })
     };
+    let to_fix = match detection.at {
+        Some(_) => between(detection, fix),
+        // It would nearly repeat how long the impact lasted.
+        None if lasted.is_some() => None,
+        None => between(impact, fix),
+    };
     let figures = [
         lasted.or_else(|| between(start, end)),
         between(trigger, start),
         between(impact, detection),
-        between(if detection.at.is_some() { detection } else { impact }, fix),
+        to_fix,
     ];
     figures.into_iter().flatten().collect()
 }

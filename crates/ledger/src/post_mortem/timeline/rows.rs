@@ -104,7 +104,11 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
         let distance = entry.occurred.at.0.abs_diff(start.0);
         (!is_change(state, entry), entry.kind != MomentKind::Alert, distance)
     });
-    others.truncate(MAX_ENTRIES.saturating_sub(entries.len()));
+    let room = MAX_ENTRIES.saturating_sub(entries.len());
+    // Counting a single entry would take as much room as showing it.
+    if others.len() > room + 1 {
+        others.truncate(room);
+    }
     entries.extend(others);
     Selection { omitted: total - entries.len(), entries }
 }
