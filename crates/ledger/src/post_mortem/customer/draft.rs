@@ -8,7 +8,7 @@
 //! About half of all bookings failed.
 //!
 //! ## When
-//! The problem began on 29 Dec 2026 at 03:27 UTC. It had ended by 03:41 UTC.
+//! The problem began on 29 Dec 2026 at 03:27 UTC. We declared the incident resolved at 03:41 UTC.
 //!
 //! ## Current status
 //! The incident is resolved.
@@ -69,15 +69,15 @@ pub fn draft_for_customers(state: &State) -> String {
 enum End {
     /// A timeline entry gives the time.
     At(Occurred),
-    /// Only the resolution gives it, which can come long after the impact ended.
-    By(Micros),
+    /// The time of resolving, which does not say when the impact ended.
+    Declared(Micros),
 }
 
 impl End {
     fn time(self) -> Micros {
         match self {
             Self::At(occurred) => occurred.at,
-            Self::By(at) => at,
+            Self::Declared(at) => at,
         }
     }
 }
@@ -97,7 +97,7 @@ fn find_start(state: &State) -> Option<Occurred> {
 fn find_end(state: &State, incident: &Incident) -> Option<End> {
     match (incident.state, find_key_times(state).impact_ended) {
         (IncidentState::Investigating, _) | (IncidentState::Mitigated, None) => None,
-        (IncidentState::Resolved, None) => state_since(state).map(End::By),
+        (IncidentState::Resolved, None) => state_since(state).map(End::Declared),
         (_, Some(ended)) => {
             let mut times = state.timeline_entries().map(|entry| entry.occurred);
             let recorded = times.find(|time| time.at == ended || time.until == Some(ended));
@@ -133,14 +133,10 @@ fn describe_times(state: &State, end: Option<End>) -> String {
         End::At(occurred) => {
             format!("{subject} ended {}.", format_occurred(occurred, named_day.as_deref()))
         }
-        End::By(at) => {
-            // Rounded up, because the start of the minute can be before the end.
-            let minute = at.plus_secs((60 - at.secs().rem_euclid(60)) % 60);
-            if named_day == Some(minute.day()) {
-                format!("{subject} had ended by {} UTC.", format_minute(minute))
-            } else {
-                format!("{subject} had ended by {}.", format_day_and_time(minute))
-            }
+        End::Declared(at) => {
+            let occurred = Occurred::point(at, Precision::Minute);
+            let time = format_occurred(occurred, named_day.as_deref());
+            format!("We declared the incident resolved {time}.")
         }
     });
     began.into_iter().chain(ended).collect::<Vec<_>>().join(" ")
