@@ -58,6 +58,8 @@ pub fn build_version(
     if version.profile == Profile::Customer && is_from_earlier_release(state) {
         report.facts.extend(earlier::describe_onset(state));
     }
+    // A state that ends with the publishing of the previous version is marked as that version.
+    report.facts.retain(|(name, _)| !name.starts_with("Version "));
     report.mark_published(version);
     Some(report)
 }

@@ -11,7 +11,7 @@ use crate::post_mortem::report::{Content, Placement, ReportSection};
 use crate::post_mortem::sections::{prose, section, table};
 use crate::post_mortem::wording::Wording;
 use crate::post_mortem::{Appendix, Block, section_text};
-use crate::proof::ProofRequest;
+use crate::proof::{Claim, ProofRequest};
 use crate::rules::{explanations, milestone_times, state_since};
 use crate::state::{Incident, Moment, State};
 use crate::text::escape_markdown;
@@ -32,6 +32,7 @@ pub(super) const DEFAULT_APPENDICES: [Appendix; 7] = [
 const SUMMARY: &str = "earlier-summary";
 /// How many pieces of evidence those releases showed.
 const MAX_PROOFS: usize = 60;
+const MAX_PROOFS_PER_FINDING: usize = 3;
 /// How many pinned entries those releases listed between the milestones.
 const MAX_HIGHLIGHTS: usize = 6;
 
@@ -59,8 +60,14 @@ pub(super) fn list_sections(
 
 /// The evidence that stood beneath the findings. What the steps show is not printed again.
 fn prove_findings(state: &State, names: &Names) -> ReportSection {
-    let claims = active_findings(state).map(|finding| claim_of_finding(state, finding));
-    let proofs = claims.filter(|claim| !claim.evidence.is_empty()).take(MAX_PROOFS).map(|claim| {
+    let mut claims = Vec::new();
+    for finding in active_findings(state) {
+        let whole = claim_of_finding(state, finding);
+        for cited in whole.evidence.iter().take(MAX_PROOFS_PER_FINDING) {
+            claims.push(Claim { evidence: vec![cited.clone()], ..whole.clone() });
+        }
+    }
+    let proofs = claims.into_iter().take(MAX_PROOFS).map(|claim| {
         Content::Proof(place_proof(state, names, Profile::Internal, ProofRequest::Claim(claim)))
     });
     let heading = "Appendix: evidence of the findings";
