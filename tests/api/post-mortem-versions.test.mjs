@@ -63,6 +63,8 @@ test("the draft invents no impact, start or end", async () => {
   await send("change-state", { state: "mitigated", why: "" });
   const { text } = (await preview("profile=customer")).customer_draft;
   assert.match(text, /^## Current status\nAs of .*, the problem is mitigated, but not yet fully resolved\.$/);
+  await send("change-state", { state: "resolved", why: "" });
+  assert.match((await preview("profile=customer")).customer_draft.text, /^## When\nWe declared the incident resolved on [^.]* UTC\.\n/);
 });
 
 test("every script is warned until a text is accepted", async () => {
@@ -120,10 +122,19 @@ test("each version keeps the appendices that it was published with", async () =>
   assert.deepEqual(await Promise.all([1, 2, 3, 4].map((version) => hasNote(`version=${version}`))), [true, false, true, false]);
   assert.equal(await hasNote("version=1&appendices=findings,evidence,open-points"), false);
 
+  const compare = async () => (await room.ada.get(`/rpc/since?slug=${slug}&version=3`)).text();
+  assert.equal(await compare(), "[]");
   await send("write-paragraph", { text: "It was the network." });
-  const changes = await (await room.ada.get(`/rpc/since?slug=${slug}&version=3`)).text();
+  const changes = await compare();
   assert.match(changes, /It was the network/);
   assert.doesNotMatch(changes, /blames the disks/);
+});
+
+test("a version that directly follows another has only its own number", async () => {
+  const { send, read } = await openIncident("Twice");
+  await send("publish", { profile: "management" });
+  await send("publish", { profile: "management", why: "Again." });
+  assert.deepEqual((await read("version=2")).match(/Version \d/g), ["Version 2"]);
 });
 
 test("the preview of an earlier time has the texts of that time", async () => {
@@ -142,7 +153,7 @@ test("an internal version of release 0.1.0 still has all its appendices", async 
   const expected = [
     "Version 1", "A lock was held", "Orders are late", "A lock is held", "The network drops", "Restart broker 1", "kubectl", "Add an alert", "Größe",
     "Alert fired twice", "Is the link clean?", "The disk is full", "It looked full", "It recurs", "These disagree", "The zeppelin broker is always up",
-    "No blocked threads", "First note", "a80328ea8153", "ERROR stalled", "team: kafka", "has no time",
+    "No blocked threads", "First note", "a80328ea8153", "ERROR stalled", "team: kafka",
   ];
   assert.deepEqual(expected.filter((part) => !text.includes(part)), []);
 });

@@ -96,7 +96,12 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
     restore_customer_text(&mut then);
     // Both sides get the version's appendices, so that only changes to the incident show.
     let appendices = list_appendices(&then);
-    let document = |state| build(state, published.profile, &appendices);
+    let document = |state| {
+        let mut document = build(state, published.profile, &appendices)?;
+        // Publishing adds a row there, which would make every version differ from the draft.
+        document.sections.retain(|section| section.anchor != "versions");
+        Some(document)
+    };
     Ok(diff(
         &document(&then).ok_or(ApiError::Missing)?,
         &document(&snapshot.state).ok_or(ApiError::Missing)?,
