@@ -22,6 +22,10 @@ const ROOT_CAUSE: &str = "root-cause";
 const MIN_ROWS_FOR_NEW_PAGE: usize = 8;
 /// A step with its proof is about as tall as this many rows of a table.
 const ROWS_PER_STEP: usize = 4;
+/// With more text than this, the key chart and the follow-ups no longer fit on page one at full size.
+const MAX_PAGE_ONE_CHARS: usize = 800;
+/// With more text than this, six steps, the tests and the timeline no longer fit on two pages.
+const MAX_ACCOUNT_CHARS: usize = 1600;
 
 impl Report {
     /// The content of the preview, which belongs in an element with the classes `sheet report`.
@@ -84,7 +88,9 @@ impl<'a> ReportWriter<'a> {
         let Report { title, date, facts, .. } = self.report;
         let date =
             if date.is_empty() { String::new() } else { format!(" · {}", escape_html(date)) };
-        let (mut tags, mut others) = (Vec::new(), Vec::new());
+        let class = if is_wordy(self.report) { " class=\"is-wordy\"" } else { "" };
+        let mut tags = Vec::new();
+        let mut others = Vec::new();
         for (name, value) in facts {
             match find_fact_tone(name, value) {
                 Some(tone) => tags.push(render_label(value, tone)),
@@ -93,7 +99,7 @@ impl<'a> ReportWriter<'a> {
             }
         }
         format!(
-            "<header><p class=\"kicker\"><b>Post-mortem</b>{date} · Times are UTC</p>\n{}\
+            "<header{class}><p class=\"kicker\"><b>Post-mortem</b>{date} · Times are UTC</p>\n{}\
              <p class=\"sheet-facts\">{}{}</p></header>\n",
             self.writer.wrap_heading(0, "sheet-title", &render_title(title)),
             tags.join("\n"),
@@ -155,7 +161,9 @@ impl<'a> ReportWriter<'a> {
             Content::Retracted(claim) => self.render_retracted(claim),
             Content::Timeline(rows) => {
                 let rows: String = rows.iter().map(|row| self.render_timeline_row(row)).collect();
-                render_table("report-timeline", &["Time", "Event"], &rows)
+                format!(
+                    "<table class=\"report-table report-timeline\"><tbody>\n{rows}</tbody></table>\n"
+                )
             }
             Content::References => {
                 let rows = (1..).zip(&self.report.references);
@@ -271,7 +279,7 @@ impl<'a> ReportWriter<'a> {
         let shown = self.proofs.take(row.proof.as_ref());
         let tags: String = row.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
         format!(
-            "<tr{}><td>{}</td><td><p class=\"markdown\">{}{tags}</p>{}</td></tr>\n",
+            "<tr{}><th scope=\"row\">{}</th><td><p class=\"markdown\">{}{tags}</p>{}</td></tr>\n",
             if row.is_minor { " class=\"is-minor\"" } else { "" },
             escape_html(&row.time),
             self.writer.render_inline(&row.text),
@@ -318,6 +326,16 @@ fn list_row_ids(report: &Report) -> BTreeSet<AnyId> {
         _ => None,
     });
     tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
+}
+
+/// Whether the report is printed in slightly smaller type.
+fn is_wordy(report: &Report) -> bool {
+    let count_chars = |placement: Placement| -> usize {
+        let sections = report.sections.iter().filter(|section| section.placement == placement);
+        sections.flat_map(ReportSection::texts).map(|text| text.0.chars().count()).sum()
+    };
+    count_chars(Placement::PageOne) > MAX_PAGE_ONE_CHARS
+        || count_chars(Placement::Account) > MAX_ACCOUNT_CHARS
 }
 
 /// The rough length of a part, in rows of a table.

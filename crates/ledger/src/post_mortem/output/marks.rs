@@ -125,7 +125,7 @@ fn render_doubt(remark: &str) -> Option<String> {
 fn underline_last_number(tokens: &mut Vec<Token>) {
     let Some(Token::Text(text)) = tokens.last_mut() else { return };
     let words = text.trim_end();
-    let word_starts = words.rmatch_indices(' ').map(|(space, _)| space + 1).chain([0]);
+    let word_starts = words.rmatch_indices([' ', '(']).map(|(space, _)| space + 1).chain([0]);
     let has_digit = |start: &usize| {
         words.get(*start..).is_some_and(|rest| rest.bytes().any(|byte| byte.is_ascii_digit()))
     };
