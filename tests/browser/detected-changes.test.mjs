@@ -16,12 +16,12 @@ after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
 test("a rollback during the impact reaches the post-mortem with one click", async () => {
   const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/timeline`);
   const offer = page.getByRole("region", { name: "Detected, but not on the timeline" });
-  await offer.getByText(/notification-service 2\.2\.0/).waitFor();
+  await offer.getByText(/notification-service went back to 2\.2\.0/).waitFor();
   assert.deepEqual(await findBarriers(page), []);
 
   await page.getByRole("link", { name: "Post-mortem" }).first().click();
   await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();
-  await offer.getByText(/notification-service 2\.2\.0/).waitFor();
+  await offer.getByText(/notification-service went back to 2\.2\.0/).waitFor();
   // The release that began the incident came before the impact, and nobody has named it as the trigger.
   assert.equal(await offer.getByRole("listitem").count(), 1);
   const report = page.getByRole("article");
@@ -29,6 +29,6 @@ test("a rollback during the impact reaches the post-mortem with one click", asyn
 
   await offer.getByRole("button", { name: /^Add to timeline/ }).click();
   await offer.waitFor({ state: "detached" });
-  await report.getByRole("row", { name: /03:16:4\d.*notification-service 2\.2\.0/ }).waitFor();
+  await report.getByRole("row", { name: /03:16:4\d.*notification-service went back to 2\.2\.0/ }).waitFor();
   assert.deepEqual(complaints, []);
 });
