@@ -81,7 +81,7 @@ test("pages name the supplier on the evidence, under a step and on each citation
 test("the post-mortem gives the supplier's role, and the working documents give the name", async () => {
   const postMortem = await exportAs("internal");
   assert.match(findSection(postMortem, /^How it/), /\*\*Heap histogram\*\*.*Pasted by an agent.*Reported, not verified/);
-  assertIncludes(findSection(postMortem, /^Impact/), "(from data supplied by an agent, unverified)");
+  assertIncludes(findSection(postMortem, /^Impact/), "(from an agent, not verified)");
   const evidence = findSection(postMortem, /^Appendix: evidence$/);
   assert.match(evidence, new RegExp(`Pasted by (the coordinator|an investigator).*\\| ${pasted} \\|`));
   assert.doesNotMatch(evidence, new RegExp(`(Pasted|Reported).*\\| ${fetched} \\|`));

@@ -19,7 +19,7 @@ use super::{Block, Document, RETRACTIONS, ids_in};
 use crate::actor::Names;
 use crate::event::{CitationKind, Cite, Profile};
 use crate::evidence_title::title_evidence;
-use crate::id::AnyId;
+use crate::id::{AnyId, EvidenceId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::evidence_behind;
 use crate::state::State;
@@ -53,6 +53,8 @@ const KINDS: [&str; 12] = [
     "question",
     "questions",
 ];
+/// A longer run of numbers interrupts the sentence. The finding's own page has all its evidence.
+const MAX_EVIDENCE_PER_FINDING: usize = 3;
 const MAX_QUOTE_CHARS: usize = 120;
 
 /// For a document that is read beside the incident, and so keeps all its IDs.
@@ -144,6 +146,9 @@ impl Rewriter<'_> {
         };
         if citations(text).iter().any(|(id, _)| may_change(*id)) {
             *text = to_source(&self.rewrite(tokenize(text).into(), scope));
+            if self.listed.is_some() && text.contains(ASIDE_BORDER) {
+                *text = join_asides(text);
+            }
         }
     }
 
@@ -174,7 +179,10 @@ impl Rewriter<'_> {
                 && !after.contains(char::is_alphanumeric)
                 && matches!(rest.get(1), Some(Token::Citation(_)));
             let is_aside = before.ends_with('(') && after.starts_with(')');
-            let is_untidy = before.ends_with('(') || list_ids(&group).len() < group.len();
+            let is_last = !has_words(&rest);
+            let is_untidy = before.ends_with('(')
+                || list_ids(&group).len() < group.len()
+                || (is_last && after.trim() == "(");
             let needs_tidying = is_untidy
                 && self.listed.is_some()
                 && group.iter().all(|cited| self.state.has(cited.id));
@@ -187,7 +195,6 @@ impl Rewriter<'_> {
                     out.push(Token::Text(text));
                 }
             } else {
-                let is_last = !has_words(&rest);
                 out.truncate(out.len() - usize::from(!before.is_empty()));
                 rest.drain(..usize::from(!after.is_empty()));
                 let passage = Passage {
@@ -212,8 +219,7 @@ impl Rewriter<'_> {
             if self.keeps(cited.id) {
                 kept.push(cited);
             } else {
-                let cite = Cite { id: cited.id, line: None, how: CitationKind::RestsOn };
-                let evidence = evidence_behind(self.state, &[cite]).into_iter().map(AnyId::from);
+                let evidence = choose_evidence(self.state, cited.id).into_iter().map(AnyId::from);
                 let listed = evidence.filter(|id| self.keeps(*id));
                 kept.extend(listed.map(|id| Cited { id, line: None, last: None }));
             }
@@ -381,6 +387,41 @@ fn take_group(
         tokens.extend(rest.drain(..2));
     }
     (group, tokens)
+}
+
+/// The evidence that stands for a cited finding: first what it cites by line, and last its control
+/// queries and the inputs of its calculations. Empty for any other item.
+fn choose_evidence(state: &State, id: AnyId) -> Vec<EvidenceId> {
+    let AnyId::FindingId(finding) = id else { return Vec::new() };
+    let cites = state.findings.get(&finding).map_or(&[][..], |finding| &finding.cites);
+    let mut evidence =
+        evidence_behind(state, &[Cite { id, line: None, how: CitationKind::RestsOn }]);
+    let records = evidence.iter().filter_map(|id| state.evidence.get(id));
+    let inputs: BTreeSet<EvidenceId> = records.flat_map(|record| record.inputs()).collect();
+    let is_auxiliary = |id: &EvidenceId| {
+        inputs.contains(id) || state.find_run(*id).is_some_and(|run| run.control_of.is_some())
+    };
+    let is_cited_by_line = |id: &EvidenceId| {
+        cites.iter().any(|cite| cite.id == AnyId::from(*id) && cite.line.is_some())
+    };
+    evidence.sort_by_key(|id| (!is_cited_by_line(id), is_auxiliary(id)));
+    evidence.truncate(MAX_EVIDENCE_PER_FINDING);
+    evidence
+}
+
+/// Turns `(E-4) (E-7)` into `(E-4, E-7)`.
+fn join_asides(text: &str) -> String {
+    let mut tokens: Vec<Token> = Vec::new();
+    for token in tokenize(text) {
+        if let (Token::Citation(_), [.., Token::Citation(_), Token::Text(between)]) =
+            (&token, tokens.as_mut_slice())
+            && between == ASIDE_BORDER
+        {
+            ", ".clone_into(between);
+        }
+        tokens.push(token);
+    }
+    to_source(&tokens)
 }
 
 /// Whether the rest of the current paragraph or cell has any words.

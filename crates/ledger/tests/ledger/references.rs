@@ -52,6 +52,7 @@ fn a_finding_becomes_its_evidence_and_other_ids_become_words() {
         ("It lost 500 (F-1, an estimate).", "It lost 500 (an estimate) (E-1, E-2)."),
         ("It stalled E-1 E-1.", "It stalled (E-1)."),
         ("It stalled. F-1 (H-1)", "It stalled. (E-1, E-2)"),
+        ("It stalled E-3 (F-1)", "It stalled (E-3, E-1, E-2)"),
         ("For the details, see F-1.", "For the details, see E-1, E-2."),
         ("H-1 is ruled out by E-4.", "“The cache leaks” is ruled out by E-4."),
         ("This agrees with F-1.", "This agrees with “The disk is slow” (E-1, E-2)."),
@@ -59,6 +60,13 @@ fn a_finding_becomes_its_evidence_and_other_ids_become_words() {
     ] {
         assert_eq!(rewrite(&mut fixture, typed), expected);
     }
+}
+
+#[test]
+fn a_finding_gives_at_most_three_numbers() {
+    let mut fixture = investigate();
+    fixture.execute(&person("max"), record("All is slow.", [1, 2, 3, 4].map(EvidenceId).into()));
+    assert_eq!(rewrite(&mut fixture, "It stalled (F-2)."), "It stalled (E-1, E-2, E-3).");
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn cite_in_report(material: Material) -> (String, Reference) {
 #[test]
 fn the_report_marks_pasted_text_and_names_its_supplier_by_role() {
     let (impact, reference) = cite_in_report(Material::Paste);
-    assert_eq!(impact, "Heap is full (E-1) (supplied by an investigator).");
+    assert_eq!(impact, "Heap is full (E-1) (not verified).");
     assert_eq!(reference.origin, "Pasted by an investigator on 10 Sep 13:00");
     assert_eq!(reference.tags[0].text, "Reported, not verified");
 }

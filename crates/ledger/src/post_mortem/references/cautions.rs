@@ -6,7 +6,7 @@ use crate::actor::Names;
 use crate::event::Profile;
 use crate::id::AnyId;
 use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids};
-use crate::supply::{Delivery, Supplier, Supply};
+use crate::supply::{Delivery, Sourcing, Supplier, Supply};
 use crate::text::{Prose, citations, escape_markdown};
 
 /// Which cautions a text may have.
@@ -142,8 +142,11 @@ impl Rewriter<'_> {
             let may_name = self.listed.is_none()
                 && !scope.lists_retractions
                 && !self.is_retracted(id);
-            let text =
-                sourcing.describe(self.state, if may_name { self.names } else { &anonymous });
+            let text = if self.has_numbers() {
+                self.mark_briefly(id, &sourcing).to_owned()
+            } else {
+                sourcing.describe(self.state, if may_name { self.names } else { &anonymous })
+            };
             match groups.iter_mut().find(|(known, _)| *known == text) {
                 Some((_, members)) => members.push(id),
                 None => groups.push((text, vec![id])),
@@ -159,6 +162,22 @@ impl Rewriter<'_> {
             }
         };
         groups.into_iter().map(describe).collect()
+    }
+
+    /// Whether evidence is printed as numbers, whose rows say who supplied it.
+    fn has_numbers(&self) -> bool {
+        self.listed.into_iter().flatten().any(|id| matches!(id, AnyId::EvidenceId(_)))
+    }
+
+    fn mark_briefly(&self, id: AnyId, sourcing: &Sourcing) -> &'static str {
+        let is_typed = |supply: &Supply| supply.delivery == Delivery::Typed;
+        match id {
+            _ if sourcing.is_by_agent() => "from an agent, not verified",
+            AnyId::EvidenceId(id) if self.state.list_supplies(id, self.names).iter().any(is_typed) => {
+                "not verified"
+            }
+            _ => "supplied",
+        }
     }
 
     /// Whether a person uploaded the evidence, and its row in the appendix says so. Such a file is

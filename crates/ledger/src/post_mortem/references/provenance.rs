@@ -168,6 +168,8 @@ fn quote_query(run: &Run) -> String {
     match run.query.ask.exploration() {
         // It has the search as it was typed, unlike the request that the explorer made of it.
         Some(task) if text.starts_with('{') => task.title,
+        // It selects everything, as the title says.
+        _ if text.trim() == "*" => String::new(),
         _ => text.split_whitespace().collect::<Vec<_>>().join(" "),
     }
 }
