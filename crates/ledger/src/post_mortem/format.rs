@@ -99,5 +99,5 @@ pub(super) fn absence_label(absence: Absence) -> String {
         Absence::Partial => "the result is partial".to_owned(),
         Absence::ControlFailed { control } => format!("the control query failed ({control})"),
     };
-    format!("Unverified zero: {reason}.")
+    format!("Cites an unverified zero: {reason}.")
 }

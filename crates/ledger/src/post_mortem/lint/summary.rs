@@ -6,6 +6,7 @@
 //! numbers without a citation.`
 
 use super::{Lint, Place};
+use crate::event::{IncidentState, Milestone};
 use crate::id::AnyId;
 use crate::post_mortem::references::summarize_item;
 use crate::post_mortem::{Doubt, NumberPoints};
@@ -32,10 +33,14 @@ pub(in crate::post_mortem) fn list_open_points(
     for place in &numbers.unsearched {
         points.add(*place, "has numbers that could not be checked".to_owned());
     }
+    let is_resolved =
+        state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
     let mut general = Vec::new();
     for lint in lints {
         match (lint, find_place(lint)) {
             (Lint::FollowUpLacks { .. }, _) => {}
+            // Many incidents are resolved without being mitigated first.
+            (Lint::NoMoment(Milestone::Mitigated), _) if is_resolved => {}
             (_, Some(place)) => points.add(place, describe_fault(lint, place)),
             (_, None) => general.push(format!("{}.", lint.message())),
         }
@@ -74,7 +79,12 @@ fn describe_fault(lint: &Lint, place: Place) -> String {
     }
     // Every message starts with its place.
     let message = lint.message();
-    message.trim_start_matches(&place.label()).trim_start().to_owned()
+    let fault = message.trim_start_matches(&place.label()).trim_start();
+    // The ledger knows that a cited result is zero, but not that the finding's text is about it.
+    match fault.strip_prefix("relies on") {
+        Some(zero) => format!("cites{zero}"),
+        None => fault.to_owned(),
+    }
 }
 
 fn write_line(state: &State, place: Place, faults: &[String]) -> String {
