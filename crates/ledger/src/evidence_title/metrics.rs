@@ -313,6 +313,14 @@ fn name_percentile(quantile: &str) -> Option<String> {
 
 /// The words of a metric's name, starting in lower case unless they start with an acronym.
 fn spell_metric(metric: &str) -> String {
+    // A recording rule is named `level:metric:operations`, as in `job:requests:rate5m`.
+    if let [_, name, operations] = metric.split(':').collect::<Vec<_>>().as_slice() {
+        let is_rate = operations.strip_prefix("rate").is_some_and(|window| {
+            window.starts_with(|first: char| first.is_ascii_digit()) && !window.contains('_')
+        });
+        let suffix = if is_rate { "per second".to_owned() } else { spell_name(operations) };
+        return format!("{} {suffix}", spell_metric(name));
+    }
     let title = query_title(&Ask::promql_instant(metric));
     let mut letters = title.chars();
     match letters.next() {

@@ -36,6 +36,7 @@ fn a_metric_is_titled_with_its_aggregation_and_labels() {
                 "rate(http_requests_seconds_sum[1m]) / rate(http_requests_seconds_count[1m])",
                 "Average duration of HTTP requests",
             ),
+            ("cluster:produce_requests:rate1m", "Produce requests per second"),
             ("sum(rate(shop_orders_total[1m])) * 60", "Shop orders per minute"),
             ("max by (pod) (queue_size) >= 450", "Highest queue size, by pod, where at least 450"),
             (
