@@ -56,8 +56,8 @@ pub use meaning::{
 };
 pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
-pub use relevance::is_change;
-pub(crate) use relevance::{RelatedEntry, are_alike, incident_start, related_entries};
+pub(crate) use relevance::{RelatedEntry, are_alike, related_entries};
+pub use relevance::{incident_start, is_change};
 pub use ruling::{
     Dismissal, DismissalKind, SupportConflict, find_dismissal, find_reopening,
     find_support_conflict, list_support_conflicts, ruled_out_at,

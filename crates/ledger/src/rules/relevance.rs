@@ -31,7 +31,7 @@ pub(crate) struct RelatedEntry<'a> {
 }
 
 /// When the impact began, or else when the incident was opened.
-pub(crate) fn incident_start(state: &State) -> Micros {
+pub fn incident_start(state: &State) -> Micros {
     let [onset, ..] = milestone_times(state);
     onset.at.or(state.incident.as_ref().map(|incident| incident.opened.at)).unwrap_or(state.at)
 }
