@@ -21,12 +21,12 @@ const RECORDS = {
   "connection-leak": {
     shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Have PostgreSQL end"],
     charts: ["E-8", "E-4"],
-    proof: ["+  await conn.query('BEGIN');", "21:50:55 coupon rejected", "logs-shop-dev"],
+    proof: ["discountFor", "16 checkout backends idle in transaction", "coupon rejected host.name=checkout-1"],
   },
   "slow-tenant": {
     shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "deploy gateway 1.3.0 again"],
     charts: ["E-1", "E-5"],
-    proof: ["tenant settings saved", "stock_source", "logs-shop-dev"],
+    proof: ["ctx.fields.stock_source", "166 of 166 live searches"],
   },
 };
 
@@ -105,10 +105,10 @@ for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
 
   test(`the internal post-mortem of ${name} shows the proof of its cause`, async () => {
     const markdown = await (await ada.get(`/i/${slugs[name]}/post-mortem.md`)).text();
-    const section = markdown.split("## Proof of the cause")[1].split("\n## ")[0];
+    const section = markdown.split("## Evidence for the leading hypothesis")[1].split("\n## ")[0];
     for (const phrase of proof) assert.ok(section.includes(phrase), `${phrase}: ${section}`);
     assert.doesNotMatch(section, /previous=1\.2\.0/, "a timeline entry that nobody linked to the cause");
-    assert.match(markdown, /Version: Draft[^]*### How it happened[^]*\n## Not done yet/);
+    assert.match(markdown, /Version: Draft[^]*\n## Root cause[^]*Not confirmed[^]*\n## Not done yet/);
   });
 }
 

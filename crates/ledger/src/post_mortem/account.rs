@@ -20,6 +20,8 @@ use steps::StepWriter;
 
 const RULED_OUT: &str = "ruled-out";
 const RULED_OUT_HEADING: &str = "Ruled out";
+/// More retracted claims than this would bury the causes that were ruled out.
+const MAX_RETRACTIONS: usize = 3;
 
 /// The sections of the internal version that follow `page_one`.
 pub(super) fn build_internal(
@@ -41,18 +43,27 @@ pub(super) fn build_internal(
     ];
     let tests = list_tests(state, &causes, &Wording::of_sections(&sections));
     let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state));
-    ruled_out.extend(writer.into_unplaced_retractions().into_iter().map(Content::Retracted));
+    let mut retracted: Vec<Content> =
+        writer.into_unplaced_retractions().into_iter().map(Content::Retracted).collect();
+    if retracted.len() <= MAX_RETRACTIONS {
+        ruled_out.append(&mut retracted);
+    } else {
+        let pointer = format!("The appendix has {} claims that were retracted.", retracted.len());
+        ruled_out.push(Content::Block(prose(pointer)));
+    }
     let undecided = Vec::from_iter(verdicts::list_undecided(state));
     sections.extend([
         section("tests", &name_tests(state, &causes), tests),
         section(RULED_OUT, RULED_OUT_HEADING, ruled_out),
-        section("undecided", "Not ruled out", undecided),
+        section("undecided", "Other hypotheses", undecided),
         written(Part::NotKnown),
     ]);
     let rows = timeline::list_rows(state, names, Profile::Internal);
     if !rows.is_empty() {
         sections.push(section("timeline", "Timeline", vec![Content::Timeline(rows)]));
     }
+    let heading = "Appendix: claims that were retracted";
+    sections.push(ReportSection::new("retracted", heading, Placement::Appendix, retracted));
     sections
 }
 

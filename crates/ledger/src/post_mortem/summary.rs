@@ -25,6 +25,9 @@ use crate::text::{Prose, escape_markdown};
 use crate::view::drafts::draft_resolution;
 use evidence::time::Micros;
 
+/// So many fit in one line.
+const MAX_KEY_FIGURES: usize = 4;
+
 pub(super) fn build_page_one(
     state: &State,
     names: &Names,
@@ -110,7 +113,7 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
             content.push(Content::Block(prose(&summary.text)));
         }
     } else if let Some(status) = describe_current_status(state, incident, &rows) {
-        rows.push(SummaryRow::new("status", "Status", vec![status]));
+        rows.insert(0, SummaryRow::new("status", "Status", vec![status]));
     }
     if !has_impact && content.is_empty() && !incident.description.is_empty() {
         let description = vec![Statement::new(&incident.description)];
@@ -194,10 +197,12 @@ fn find_recovery(state: &State) -> Option<Micros> {
     fixes.chain(endings.filter_map(|time| time.at)).min()
 }
 
-/// Durations, followed by the figures that people entered.
+/// The figures that people entered, after as many durations as fit, and at least one.
 fn list_key_figures(state: &State) -> Vec<Content> {
     let mut figures = timeline::list_durations(state);
-    figures.extend(state.key_figures().into_iter().map(|(value, label)| KeyFigure {
+    let entered = state.key_figures();
+    figures.truncate(MAX_KEY_FIGURES.saturating_sub(entered.len()).max(1));
+    figures.extend(entered.into_iter().map(|(value, label)| KeyFigure {
         label: Prose(escape_markdown(label)),
         value: Prose(escape_markdown(value)),
     }));

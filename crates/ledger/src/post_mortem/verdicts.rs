@@ -3,6 +3,7 @@
 
 use super::format::{cite, single_line};
 use super::report::{Content, Tag, TagTone, VerdictRow};
+use super::sections::prose;
 use super::summary::{is_still_open, state_hypothesis};
 use super::wording::{Wording, cite_remaining, join_sentences, to_sentence};
 use crate::id::EvidenceId;
@@ -13,6 +14,8 @@ use crate::rules::{
 use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::text::Prose;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+
+const CONDITION: &str = "It would be wrong if";
 
 /// What somebody observed.
 #[derive(Default)]
@@ -57,8 +60,18 @@ fn to_table(columns: [&str; 2], rows: Vec<VerdictRow>) -> Option<Content> {
 
 /// An answer that the steps have `stated` is only cited.
 pub(super) fn list_tests(state: &State, cause: &Hypothesis, stated: &Wording) -> Option<Content> {
-    let rows = cause.refuters.iter().filter_map(|test| describe_test(state, cause, test, stated));
-    to_table(["It would be wrong if", "Result"], rows.collect())
+    let tests = cause.refuters.iter();
+    let mut rows: Vec<VerdictRow> =
+        tests.filter_map(|test| describe_test(state, cause, test, stated)).collect();
+    let is_question = |row: &VerdictRow| row.subject.0.ends_with('?');
+    if !rows.iter().any(is_question) {
+        return to_table([CONDITION, "Result"], rows);
+    }
+    // Without its condition, a refuting observation would read as a fact.
+    for row in rows.iter_mut().filter(|row| !is_question(row)) {
+        row.subject.0.insert_str(0, &format!("{CONDITION}: "));
+    }
+    to_table(["Test", "Result"], rows)
 }
 
 fn describe_test(
@@ -68,11 +81,7 @@ fn describe_test(
     stated: &Wording,
 ) -> Option<VerdictRow> {
     let question = state.questions.get(&test.question)?;
-    let mut subject = single_line(&question.text);
-    if subject.ends_with('?') {
-        subject.insert_str(0, "The answer is yes: ");
-    }
-    let subject = Prose(subject);
+    let subject = Prose(single_line(&question.text));
     let Some(result) = choose_result(state, cause, test) else {
         let why = question.closed.as_ref().map(|(.., why)| single_line(why));
         let tag = Some(Tag::new("Not tested", TagTone::Doubtful));
@@ -146,24 +155,25 @@ fn explain_why_not(state: &State, hypothesis: &Hypothesis) -> String {
     all.to_markdown(state)
 }
 
-/// The hypotheses that were neither accepted nor ruled out. Hunches matter only while nothing
-/// explains the incident.
+/// The hypotheses that were neither accepted nor ruled out, or that are only a trigger. Hunches matter
+/// only while nothing explains the incident.
 pub(super) fn list_undecided(state: &State) -> Option<Content> {
     let has_explanation = !explanations(state).is_empty();
-    let rows = hypothesis_summaries(state).into_iter().filter_map(|summary| {
+    let items = hypothesis_summaries(state).into_iter().filter_map(|summary| {
         let hypothesis = state.hypotheses.get(&summary.id)?;
         let label = match (summary.status, causal_role(state, summary.id)) {
             (_, Some(role @ CausalRole::SupersededBy(_))) => role.label(),
+            (HypothesisStatus::TriggerOnly, _) => "A trigger, but not the cause",
             (HypothesisStatus::Hunch, _) if !has_explanation => "Not investigated",
             _ if !is_still_open(state, hypothesis) => return None,
             (HypothesisStatus::Active, _) => "Fits the evidence",
             (status, _) => status.label(),
         };
-        Some(VerdictRow {
-            subject: Prose(state_hypothesis(state, hypothesis) + &cite([hypothesis.id])),
-            tag: Some(Tag::new(label, TagTone::Neutral)),
-            reason: Prose(String::new()),
-        })
+        let demotion = hypothesis.demoted.as_ref().map(|(_, why)| single_line(why));
+        let claim = state_hypothesis(state, hypothesis) + &cite([hypothesis.id]);
+        let reason = demotion.map(|why| format!(" **Why:** {why}")).unwrap_or_default();
+        Some(format!("- **{label}:** {claim}{reason}"))
     });
-    to_table(["Hypothesis", "Status"], rows.collect())
+    let list = items.collect::<Vec<_>>().join("\n");
+    if list.is_empty() { None } else { Some(Content::Block(prose(list))) }
 }

@@ -179,7 +179,7 @@ fn no_list_on_page_one_is_cut() {
 fn a_status_is_shown_only_while_it_is_current() {
     let mut fixture = Fixture::open();
     coordinate(&mut fixture, Command::WriteStand { text: "Uploads are failing.".into() });
-    assert_eq!(list_rows(&build_internal(&fixture))[1], "Status: Uploads are failing.");
+    assert_eq!(list_rows(&build_internal(&fixture))[0], "Status: Uploads are failing.");
     fixture.advance_secs(60);
     coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
     let report = build_internal(&fixture);
@@ -266,6 +266,18 @@ fn a_retracted_claim_stands_under_the_step_that_refuted_it_or_else_under_ruled_o
     assert!(
         matches!(last, Some(Content::Retracted(claim)) if claim.text.0 == "The mailer is down.")
     );
+}
+
+#[test]
+fn many_retracted_claims_move_to_the_appendix_and_are_counted() {
+    let mut fixture = investigated();
+    for number in 1..=4 {
+        let finding = fixture.record_finding(&format!("Host {number} is down."));
+        retract(&mut fixture, finding, EvidenceId(2));
+    }
+    let report = build(&fixture, Profile::Internal, &[]);
+    assert_eq!(count_mentions(&report, "The appendix has 4 claims that were retracted."), 1);
+    assert_eq!(list_content(&report, "retracted").count(), 4);
 }
 
 #[test]

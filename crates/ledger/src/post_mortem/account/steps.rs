@@ -5,7 +5,7 @@
 //! Without a cause, it is the findings that matter most.
 //!
 //! For example, a hypothesis without steps cites a diff, and the answer to its passed test cites the
-//! finding F-6. Its account is the diff, followed by F-6 with its proof.
+//! finding F-6. Its account is F-6 with its proof, followed by the diff.
 
 use super::retractions::Retractions;
 use crate::actor::Names;
@@ -18,7 +18,7 @@ use crate::post_mortem::report::{Content, PlacedProof, ReportStep, RetractedClai
 use crate::post_mortem::sections::prose;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{Wording, cite_remaining, count_of, to_sentence};
-use crate::proof::{Claim, ProofRequest};
+use crate::proof::{CitedEvidence, Claim, ProofRequest};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     TestResult, evidence_behind, linked_findings, supporting_findings, test_result,
@@ -33,6 +33,8 @@ use std::collections::BTreeSet;
 
 /// The findings that stand in for steps. So many proofs fill a page.
 const MAX_FINDINGS: usize = 5;
+/// A hypothesis typically cites a cause and its effect. Page one has the numbers of all it cites.
+const MAX_OWN_PROOFS: usize = 2;
 
 /// The whole text of a written step, with citations of all its evidence. If it has no text, its
 /// finding's title or text stands in.
@@ -72,11 +74,15 @@ impl<'a> StepWriter<'a> {
         }
         let mut findings = list_support(state, cause);
         findings.retain(|finding| self.used.insert(finding.id));
-        let mut content = Vec::from_iter(self.prove_hypothesis(cause, &findings));
-        if findings.is_empty() {
-            content.extend(self.list_related_entries(cause));
+        let own_proofs = self.prove_hypothesis(cause, &findings);
+        let mut content = if findings.is_empty() {
+            self.list_related_entries(cause)
         } else {
-            content.extend(self.list_findings(findings));
+            self.list_findings(findings)
+        };
+        if !own_proofs.is_empty() {
+            content.push(Content::Block(prose("The hypothesis itself cites this evidence:")));
+            content.extend(own_proofs);
         }
         content
     }
@@ -109,7 +115,10 @@ impl<'a> StepWriter<'a> {
             own_retractions.push(finding.and_then(|id| self.retractions.take_of(id)));
         }
         let time_of = |step: &Step| find_step_time(state, step).map(TimeFormat::to_occurred);
-        let format = TimeFormat::choose(state, written.iter().filter_map(time_of));
+        // An incident that was opened on a later day spans several, so its steps need their day.
+        let opened =
+            state.incident.iter().map(|incident| TimeFormat::to_occurred(incident.opened.at));
+        let format = TimeFormat::choose(state, written.iter().filter_map(time_of).chain(opened));
         let mut steps = Vec::new();
         for ((step, row), retraction) in written.iter().zip(&rows).zip(own_retractions) {
             let mut described = match retraction {
@@ -124,13 +133,16 @@ impl<'a> StepWriter<'a> {
     }
 
     /// The evidence that the hypothesis cites itself, unless one of its `findings` cites that too.
-    fn prove_hypothesis(&self, cause: &Hypothesis, findings: &[&Finding]) -> Option<Content> {
+    fn prove_hypothesis(&self, cause: &Hypothesis, findings: &[&Finding]) -> Vec<Content> {
         let shown = findings.iter().take(MAX_FINDINGS);
         let covered: Vec<EvidenceId> =
             shown.flat_map(|finding| evidence_behind(self.state, &finding.cites)).collect();
         let mut claim = claim_of_text(self.state, &cause.text, &cause.cites);
         claim.evidence.retain(|cited| !covered.contains(&cited.id));
-        self.place(claim).map(Content::Proof)
+        let prove = |cited: &CitedEvidence| {
+            self.place(Claim { evidence: vec![cited.clone()], ..claim.clone() })
+        };
+        claim.evidence.iter().take(MAX_OWN_PROOFS).filter_map(prove).map(Content::Proof).collect()
     }
 
     /// The first of the `findings` in order of time, and a count of the others.

@@ -1,11 +1,12 @@
 //! The row "Fix", and the rows of the actions that are not known to be one.
 
-use super::{format_minute, section_text};
+use super::section_text;
 use crate::event::{Attribute, Part, Profile};
 use crate::evidence_title::title_evidence;
 use crate::post_mortem::format::{capitalize, cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
+use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::join_sentences;
 use crate::rules::list_fixes;
 use crate::state::{Action, State};
@@ -80,8 +81,11 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
     let text = join_sentences([action.text.as_str(), note.unwrap_or_default()].map(single_line));
     let mut remarks = Vec::new();
     if profile == Profile::Management {
-        let time = action.done.as_ref().map(|done| format_minute(state, done.at));
-        remarks.extend(time.map(|time| format!("Done at {time}.")));
+        if let Some(done) = &action.done {
+            let time = TimeFormat::to_occurred(done.at);
+            let format = TimeFormat::choose(state, [time].into_iter());
+            remarks.push(format!("Done at {}.", format.format(time)));
+        }
         remarks.extend(describe_medians(state, action));
     }
     if let (_, Some(caveat @ OutcomeCaveat::MetricChosenAfterwards)) = action_status(state, action)

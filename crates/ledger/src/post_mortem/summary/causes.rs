@@ -1,19 +1,20 @@
 //! The rows "Trigger", "Root cause" and "Contributing".
 
 use super::section_text;
-use crate::event::{Attribute, Part, Profile};
+use crate::event::{Part, Profile};
 use crate::post_mortem::account::quote_step;
 use crate::post_mortem::format::{cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline;
-use crate::post_mortem::wording::{Wording, count_of, join_sentences};
+use crate::post_mortem::wording::{Wording, cite_remaining, count_of, join_sentences};
 use crate::rules::{
-    HypothesisState, contributing_factors, count_tests, explanations, is_candidate, root_causes,
-    state_of,
+    HypothesisState, contributing_factors, count_tests, evidence_behind, explanations,
+    is_candidate, root_causes, state_of, supporting_findings,
 };
 use crate::state::{Hypothesis, State};
 use crate::steps::StepRole;
+use crate::text::escape_markdown;
 use crate::view::steps::list_steps;
 use crate::view::titles::{self, is_copy_of_finding};
 
@@ -101,34 +102,35 @@ fn describe_triggers(state: &State) -> Vec<Statement> {
         statements.push(Statement { tag, ..Statement::new(change) });
     }
     mark_if_unconfirmed(state, &mut statements);
-    for hypothesis in state.hypotheses.values() {
-        if let Some((_, why)) = &hypothesis.demoted
-            && state_of(state, hypothesis) == HypothesisState::Demoted
-        {
-            let tag = Some(Tag::new("A trigger, but not the cause", TagTone::Neutral));
-            statements.push(Statement { tag, ..explain(state, hypothesis, why) });
-        }
+    if !statements.is_empty() {
+        return statements;
     }
-    statements
+    let hypotheses = state.hypotheses.values();
+    let demoted = hypotheses.filter(|other| state_of(state, other) == HypothesisState::Demoted);
+    let describe = |hypothesis: &Hypothesis| Statement {
+        tag: Some(Tag::new("A trigger, but not the cause", TagTone::Neutral)),
+        ..Statement::new(state_hypothesis(state, hypothesis) + &cite([hypothesis.id]))
+    };
+    demoted.map(AsRef::as_ref).map(describe).collect()
 }
 
 fn describe_factors(state: &State) -> Vec<Statement> {
-    let describe = |factor: &Hypothesis| {
-        let how = state.attribute(Some(factor.id.into()), Attribute::ContributingFactor);
-        explain(state, factor, how.unwrap_or_default())
-    };
     let mut steps = quote_steps(state, StepRole::ContributingFactor);
     mark_if_unconfirmed(state, &mut steps);
-    contributing_factors(state).into_iter().map(describe).chain(steps).collect()
+    contributing_factors(state)
+        .into_iter()
+        .map(|factor| describe_factor(state, factor))
+        .chain(steps)
+        .collect()
 }
 
-/// A hypothesis, followed by the reason that somebody gave for its role.
-fn explain(state: &State, hypothesis: &Hypothesis, reason: &str) -> Statement {
-    let mut texts = vec![state_hypothesis(state, hypothesis)];
-    if !Wording::of(&hypothesis.text).includes(reason) {
-        texts.push(single_line(reason));
-    }
-    Statement::new(join_sentences(texts) + &cite([hypothesis.id]))
+/// Its title, or else its text, with the evidence of its findings.
+fn describe_factor(state: &State, factor: &Hypothesis) -> Statement {
+    let text =
+        state.title(factor.id).map_or_else(|| state_hypothesis(state, factor), escape_markdown);
+    let findings = supporting_findings(state, factor).into_iter();
+    let evidence = findings.flat_map(|finding| evidence_behind(state, &finding.cites));
+    Statement::new(cite_remaining(state, &text, evidence) + &cite([factor.id]))
 }
 
 fn describe_causes(state: &State, profile: Profile) -> Vec<Statement> {
@@ -180,20 +182,20 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     Statement { tag, remark: join_sentences(remarks), ..Statement::new(text) }
 }
 
-/// For example, `3 other causes were ruled out; 1 is still open.`
+/// For example, `3 other causes were ruled out; 1 hypothesis is still open.`
 fn count_alternatives(state: &State, has_explanation: bool) -> String {
     let hypotheses = || state.hypotheses.values();
     let is_refuted = |other: &Hypothesis| state_of(state, other) == HypothesisState::Refuted;
     let ruled_out = hypotheses().filter(|other| is_refuted(other)).count();
     let open = hypotheses().filter(|other| is_still_open(state, other)).count();
     let kind = if has_explanation { "other" } else { "possible" };
-    let count_causes = |count| count_of(count, &format!("{kind} cause"), &format!("{kind} causes"));
+    let causes = count_of(ruled_out, &format!("{kind} cause"), &format!("{kind} causes"));
     let was = if ruled_out == 1 { "was" } else { "were" };
-    let is = if open == 1 { "is" } else { "are" };
+    let still_open = count_of(open, "hypothesis is still open", "hypotheses are still open");
     match (ruled_out, open) {
         (0, 0) => String::new(),
-        (_, 0) => format!("{} {was} ruled out.", count_causes(ruled_out)),
-        (0, _) => format!("{} {is} still open.", count_causes(open)),
-        _ => format!("{} {was} ruled out; {open} {is} still open.", count_causes(ruled_out)),
+        (_, 0) => format!("{causes} {was} ruled out."),
+        (0, _) => format!("{still_open}."),
+        _ => format!("{causes} {was} ruled out; {still_open}."),
     }
 }
