@@ -187,14 +187,15 @@ pub(super) fn find_shift(points: &[Point], is_counter: bool) -> Option<Shift<'_>
 /// blips of 1 would otherwise hide a final rise to 4.
 fn find_escalation<'a>(samples: &[Sample<'a>], first: &Shift<'_>) -> Option<Shift<'a>> {
     let start = samples.partition_point(|sample| sample.point.at < first.began);
-    let second = find_level_change(samples.get(start..)?)?;
+    let end = samples.partition_point(|sample| first.until.is_none_or(|end| sample.point.at < end));
+    let second = find_level_change(samples.get(start..end)?)?;
     let is_rise = |shift: &Shift<'_>| {
         let (before, after) = shift.values();
         after > before
     };
     let is_escalation =
         is_rise(&second) == is_rise(first) && second.size() > CLEARLY_LARGER * first.size();
-    is_escalation.then_some(second)
+    is_escalation.then_some(Shift { until: second.until.or(first.until), ..second })
 }
 
 fn is_opening(samples: &[Sample<'_>], change: &Shift<'_>) -> bool {

@@ -121,8 +121,11 @@ fn a_recorded_heap_that_fills_in_four_minutes_rose_steadily() {
 #[test]
 fn a_recorded_pool_that_fills_up_outranks_the_blips_before_it() {
     let end = [1.0, 0.0, 0.0, 2.0, 1.0, 0.0, 0.0, 0.0, 0.0, 1.0, 4.0, 4.0, 4.0];
-    let text = describe_recorded([&[0.0; 25][..], &[1.0], &[0.0; 15], &end].concat());
-    assert!(text.starts_with("rose at 03:28:") && text.ends_with("from 0 to 4"), "{text}");
+    // With and without the samples after the rollback.
+    for recovery in [&[][..], &[0.0; 7]] {
+        let text = describe_recorded([&[0.0; 25][..], &[1.0], &[0.0; 15], &end, recovery].concat());
+        assert!(text.starts_with("rose at 03:28:") && text.ends_with("from 0 to 4"), "{text}");
+    }
 }
 
 #[test]
