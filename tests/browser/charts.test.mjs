@@ -277,16 +277,18 @@ test("a page without scripts shows the drawing", async () => {
 
 test("the HTML file holds the pinned charts and the effects of actions as vectors", async () => {
   const { context } = await demo.open(browser, "demo-coordinator", room);
-  const html = await (await context.request.get(`${demo.address}${room}/post-mortem.html`)).text();
-  // "Circles" and "Detail" are the timeline: all of it, and the day on which most happened.
-  const figures = [...html.matchAll(/<figure>\s*<svg[\s\S]*?<figcaption>([\s\S]*?)<\/figcaption>/g)].map(([, caption]) => caption.match(/\b[AE]-\d+|^\w+/)[0]);
+  const html = await (await context.request.get(`${demo.address}${room}/post-mortem.html?appendices=timeline,actions,evidence`)).text();
   await context.close();
-  assert.deepEqual(["A-1", "A-2", "Circles", "Detail", "E-55", "E-57", "E-91", "E-92"].filter((id) => !figures.includes(id)), []);
+  const drawn = html.match(/<figure[\s\S]*?<\/figure>/g).filter((figure) => figure.includes("<svg"));
+  // "Circles" and "Detail" are the timeline: all of it, and the day on which most happened.
+  const parts = ['href="#E-55"', 'href="#E-91"', 'href="#E-92"', "<figcaption>Circles", "<figcaption>Detail"];
+  assert.deepEqual(parts.filter((part) => !drawn.some((figure) => figure.includes(part))), []);
+  assert.equal(drawn.filter((figure) => figure.includes("Medians (dashed)")).length, 2);
 });
 
 test("Markdown with charts is an archive whose text names its pictures, which have colours of their own", async () => {
   const { context } = await demo.open(browser, "demo-coordinator", room);
-  const bytes = await (await context.request.get(`${demo.address}${room}/post-mortem.tar`)).body();
+  const bytes = await (await context.request.get(`${demo.address}${room}/post-mortem.tar?appendices=timeline,actions,evidence`)).body();
   const names = [];
   for (let at = 0; at + 512 <= bytes.length && bytes[at] !== 0; ) {
     names.push(bytes.subarray(at, at + 100).toString("utf8").replace(/\0.*$/s, ""));
@@ -297,7 +299,7 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
   await context.close();
   const named = new Set([...text.matchAll(/\]\((charts\/[^)]+)\)/g)].map(([, name]) => name));
   assert.deepEqual(names.toSorted(), [...named, "post-mortem.md"].toSorted());
-  assert.ok(text.includes("![Chart](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
+  assert.ok(text.includes("](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
 });
 
 test("the leadership history is drawn for the window it is zoomed to", async () => {

@@ -23,6 +23,7 @@ mod tests;
 pub use effect::{EffectFigure, EffectRow};
 pub use metrics::name_unit;
 
+use super::axis::TimeAxis;
 use crate::ChartParams;
 use crate::model::{Chart, Plot};
 use claim::ClaimText;
@@ -33,7 +34,7 @@ use evidence::reading::Series;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent};
-use ledger::rules::{KeyTimes, find_key_times};
+use ledger::rules::{KeyTimes, find_key_times, incident_start};
 use ledger::state::State;
 use metrics::MetricLines;
 
@@ -45,6 +46,8 @@ pub struct FigureOptions {
     /// When the claim says that it happened.
     pub at: Option<Micros>,
     pub times: KeyTimes,
+    /// A figure of another day than this time says which.
+    pub incident_start: Option<Micros>,
     /// The key chart is higher, and also marks the alert and the impact.
     pub is_key_chart: bool,
     /// The value at which the alert fires, if the figure shows what the alert watches.
@@ -53,11 +56,24 @@ pub struct FigureOptions {
 
 impl FigureOptions {
     pub fn for_claim(state: &State, claim: &str) -> Self {
-        Self { claim: claim.to_owned(), times: find_key_times(state), ..Self::default() }
+        Self {
+            claim: claim.to_owned(),
+            times: find_key_times(state),
+            incident_start: Some(incident_start(state)),
+            ..Self::default()
+        }
     }
 
     pub fn for_key_chart(state: &State) -> Self {
         Self { is_key_chart: true, ..Self::for_claim(state, "") }
+    }
+
+    /// Empty on the incident's first day, and for an axis that passes midnight and so has a date.
+    fn name_other_day(&self, axis: TimeAxis) -> String {
+        let [day, last_day] =
+            [axis.start, axis.end].map(|at| Micros(at.saturating_mul(1_000)).day());
+        let is_other = self.incident_start.is_some_and(|start| start.day() != day);
+        if is_other && day == last_day { day } else { String::new() }
     }
 }
 
@@ -71,6 +87,12 @@ pub struct Figure {
 }
 
 impl Figure {
+    /// Empty parts of the detail are skipped.
+    fn new(content: ProofContent, details: [String; 2]) -> Self {
+        let details: Vec<String> = details.into_iter().filter(|part| !part.is_empty()).collect();
+        Self { content, detail: details.join(". ") }
+    }
+
     /// Each metric gets its own axis. Series that changed must come first. `None` unless there are
     /// several values.
     pub fn of_series(
@@ -80,10 +102,12 @@ impl Figure {
     ) -> Option<Self> {
         let metrics = split_by_metric(params.query.ask.text(), series);
         let is_mixed = metrics.len() > 1;
-        let metrics = metrics.iter().map(|metric| MetricLines::new(metric, params, is_mixed));
         let claim = ClaimText::new(options);
+        let metrics = metrics
+            .iter()
+            .map(|metric| MetricLines::new(metric, params, is_mixed).adopt_unit(&claim));
         if series.iter().all(|one| one.points.len() <= 1) {
-            return rows::tabulate(&metrics.collect::<Vec<_>>(), &claim);
+            return rows::tabulate(&metrics.collect::<Vec<_>>(), &claim, options);
         }
         draw_courses(metrics.collect(), 0, &claim, options)
     }
@@ -99,7 +123,7 @@ impl Chart {
         let claim = ClaimText::new(options);
         match &self.plot {
             Plot::Time(plot) => {
-                let metric = MetricLines::of_plot(plot, &self.unit);
+                let metric = MetricLines::of_plot(plot, &self.unit).adopt_unit(&claim);
                 draw_courses(vec![metric], self.omissions.series, &claim, options)
             }
             Plot::Bars(plot) => bars::draw_bars(self, plot, &claim, options),

@@ -88,7 +88,7 @@ impl Origins {
             self.add_branches(left);
             self.add_branches(right);
         } else if !selectors(expr).is_empty() {
-            let expression = expr.to_string();
+            let expression = strip_replacements(expr).to_string();
             let meaning =
                 format!("{} {}", metric_names(&expression).join(","), unit_of(&expression));
             self.branches.push(Branch { expression, constants: list_constants(expr), meaning });
@@ -146,6 +146,14 @@ fn split_or(expr: &Expr) -> Option<[&Expr; 2]> {
         }
         Expr::Binary(binary) if binary.op.id() == token::T_LOR => Some([&binary.lhs, &binary.rhs]),
         _ => None,
+    }
+}
+
+/// The values without the labels that are added to them.
+fn strip_replacements(expr: &Expr) -> &Expr {
+    match (Replacement::read(expr), list_operands(expr).first().copied()) {
+        (Some(_), Some(values)) => strip_replacements(values),
+        _ => expr,
     }
 }
 

@@ -1,6 +1,7 @@
 //! Horizontal bars with their values. Two measures stand side by side, each on its own scale.
 
 use super::claim::ClaimText;
+use super::description::capitalize;
 use super::drawing::{Drawing, escape_text};
 use super::rows::{ChosenRow, Entry, rank_entries};
 use super::{Figure, FigureOptions, Omitted};
@@ -27,7 +28,10 @@ pub(super) fn draw_bars(
     claim: &ClaimText,
     options: &FigureOptions,
 ) -> Option<Figure> {
-    plot.panels.iter().flat_map(|panel| &panel.values).flatten().next()?;
+    let mut plot = plot.clone();
+    plot.panels.retain(|panel| panel.values.iter().any(Option::is_some));
+    let plot = &plot;
+    plot.panels.first()?;
     let unit = if plot.panels.len() == 1 { chart.unit.as_str() } else { "" };
     let entries = plot.rows.iter().enumerate().map(|(position, row)| Entry {
         name: &row.name,
@@ -145,7 +149,7 @@ impl Bars<'_> {
             parts.extend(panel.reference.iter().map(|(label, _)| label.clone()));
             match panel.caption.as_str() {
                 "" => format!("{}.", parts.join("; ")),
-                caption => format!("{} ({caption}).", parts.join("; ")),
+                caption => format!("{}. {}.", capitalize(caption), parts.join("; ")),
             }
         };
         self.plot.panels.iter().map(describe_panel).collect::<Vec<_>>().join(" ")

@@ -66,6 +66,13 @@ impl ClaimText {
         names.iter().map(count).collect()
     }
 
+    /// The percentages, as shares from 0 to 1.
+    pub fn list_shares(&self) -> Vec<Cited> {
+        let is_share = |unit: Unit| unit.dimension == Dimension::Share;
+        let shares = self.quantities.iter().filter(|quantity| quantity.unit.is_some_and(is_share));
+        shares.filter_map(|share| share.convert("ratio")).collect()
+    }
+
     /// The ranges of absolute values that the claim cites, in a chart's unit.
     pub fn list_cited(&self, unit: &str) -> Vec<Cited> {
         self.quantities.iter().filter_map(|quantity| quantity.convert(unit)).collect()

@@ -17,7 +17,7 @@ use ledger::proof::ProofContent;
 use ledger::rules::KeyTimes;
 
 /// In pixels.
-const KEY_HEIGHT: f64 = 236.0;
+const KEY_HEIGHT: f64 = 176.0;
 const STEP_HEIGHT: f64 = 122.0;
 const STACKED_HEIGHT: f64 = 92.0;
 /// More shades would hide the line of a sparse series.
@@ -71,18 +71,17 @@ pub(super) fn draw_courses(
         sentences.extend(course.describe(axis, options));
     }
     let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")));
-    Some(Figure { content, detail: omitted.describe() })
+    Some(Figure::new(content, [options.name_other_day(axis), omitted.describe()]))
 }
 
 impl Course {
-    fn new(mut metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
+    fn new(metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
         if metric.is_binary {
             let lanes = choose_lanes(&metric.lines, claim);
             let shown =
                 lanes.lines.into_iter().map(|line| ShownLine::new_subject(line, 0)).collect();
             return Self { metric, shown, omitted_series: lanes.omitted };
         }
-        metric.adopt_unit(claim);
         let shown = choose_lines(&metric, claim, list_key_times(options.times).min());
         let omitted_series = metric.lines.len() - shown.len();
         Self { metric, shown, omitted_series }
@@ -98,6 +97,7 @@ impl Course {
     fn crop(&mut self, axis: TimeAxis) {
         for shown in &mut self.shown {
             shown.line.points.retain(|(at, _)| (axis.start..=axis.end).contains(at));
+            shown.dots.retain(|(at, _)| (axis.start..=axis.end).contains(at));
         }
         if self.shown.iter().all(|shown| shown.dots.is_empty())
             && let Some(first) = self.shown.first_mut()
@@ -132,11 +132,11 @@ impl Course {
         if self.metric.is_filtered {
             return Vec::new();
         }
-        let within = TimeAxis {
-            start: axis.start.max(self.metric.window.start.millis()),
-            end: axis.end.min(self.metric.window.end.millis()),
-        };
-        list_gaps(line, within, measure_step(&self.shown))
+        let window = self.metric.window;
+        let queried = TimeAxis { start: window.start.millis(), end: window.end.millis() };
+        let within =
+            TimeAxis { start: axis.start.max(queried.start), end: axis.end.min(queried.end) };
+        list_gaps(line, within, queried, measure_step(&self.shown))
     }
 
     /// The longest gaps of the first subject.

@@ -30,6 +30,11 @@ impl TimeFormat {
     }
 }
 
+pub(super) fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
 fn to_time(millis: i64) -> Micros {
     Micros::from_secs(millis.div_euclid(1_000))
 }
@@ -58,15 +63,22 @@ pub(super) fn describe_line(
         format!("{name} stayed {nearness} {low} {span}.")
     } else if shown.is_subject {
         let change = shown.change.map(|change| describe_change(change, times)).unwrap_or_default();
-        let is_new =
-            |dot: &&Sample| ![first, last, extremes.lowest, extremes.highest].contains(dot);
-        let cited = shown.dots.iter().filter(is_new);
-        let cited: String = cited.map(|dot| format!("{} and ", format_sample(*dot))).collect();
+        // The first and the last value are given anyway.
+        let mut given = vec![format_value(first.1, unit), format_value(last.1, unit)];
+        let mut parts = Vec::new();
+        let named = [("had a high of", extremes.highest), ("had a low of", extremes.lowest)];
+        for (verb, sample) in named.into_iter().chain(shown.dots.iter().map(|dot| ("was", *dot))) {
+            let value = format_value(sample.1, unit);
+            if !given.contains(&value) {
+                given.push(value);
+                parts.push(format!("{verb} {}, ", format_sample(sample)));
+            }
+        }
         format!(
-            "{name} was {}{change}. It had a high of {} and a low of {}, and was {cited}{}.",
+            "{name} was {}{change}. It {}{}was {}.",
             format_sample(first),
-            format_sample(extremes.highest),
-            format_sample(extremes.lowest),
+            parts.concat(),
+            if parts.is_empty() { "" } else { "and " },
             format_sample(last)
         )
     } else {

@@ -15,7 +15,7 @@ use evidence::time::{Micros, Window};
 use ledger::proof::ChartProof;
 
 /// In pixels.
-const HEIGHT: f64 = 132.0;
+const HEIGHT: f64 = 110.0;
 /// Older measurements pooled all their series. So many are drawn in each window.
 const MAX_POOLED_LINES: usize = 8;
 /// Below this, a length that is not whole minutes is given in seconds.

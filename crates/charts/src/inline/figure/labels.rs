@@ -7,7 +7,7 @@
 //! more, and the one to the upper left wins at 0.5.
 
 use super::drawing::escape_text;
-use crate::inline::axis::measure;
+use crate::inline::axis::{CHAR_WIDTH, measure};
 
 /// In pixels.
 const LINE_HEIGHT: f64 = 12.0;
@@ -132,7 +132,21 @@ impl<'a> Layout<'a> {
             (dot.y + DISTANCE, Anchor::Start, 1.5),
         ];
         let to_spot = |(y, anchor, cost)| Spot { position: Position { x: dot.x, y }, anchor, cost };
-        self.place(label, &spots.map(to_spot));
+        let mut spots = Vec::from(spots.map(to_spot));
+        // Beside a steep line or between marks, only a spot further away is free.
+        let step = self.to_percent(LINE_HEIGHT);
+        for distance in [1.0, 2.0, 3.0] {
+            let cost = 1.5 + distance / 2.0;
+            for y in [above, dot.y + DISTANCE, below] {
+                let sides = [(-step, Anchor::End), (step, Anchor::Start)];
+                spots.extend(sides.map(|(step, anchor)| Spot {
+                    position: Position { x: dot.x + distance * step, y },
+                    anchor,
+                    cost,
+                }));
+            }
+        }
+        self.place(label, &spots);
     }
 
     /// Above or below a line, where that is flat and apart from the others.
@@ -183,12 +197,13 @@ impl<'a> Layout<'a> {
     fn place(&mut self, label: &Label<'_>, spots: &[Spot]) {
         let rate = |spot: &Spot| {
             let area = self.measure_area(label.text, spot);
-            Some((spot.cost + self.rate_crossings(area)?, *spot, area))
+            Some((spot.cost + self.rate_area(area)?, *spot, area))
         };
         let best = spots.iter().filter_map(rate).min_by(|one, other| one.0.total_cmp(&other.0));
         if let Some((_, spot, area)) = best {
             self.taken.push(area);
-            self.markup.push_str(&draw_label(label, &spot));
+            let is_crossed = self.rate_crossings(area) > 0.0;
+            self.markup.push_str(&draw_label(label, &spot, is_crossed));
         }
     }
 
@@ -210,7 +225,7 @@ impl<'a> Layout<'a> {
     }
 
     /// `None` if the area is not free.
-    fn rate_crossings(&self, area: Area) -> Option<f64> {
+    fn rate_area(&self, area: Area) -> Option<f64> {
         // Rounding may put a label that starts at the edge just outside it.
         let is_inside = area.left >= -1.0
             && area.right <= self.plot.right + OVERHANG
@@ -219,13 +234,17 @@ impl<'a> Layout<'a> {
         if !is_inside || self.taken.iter().any(|taken| taken.overlaps(area)) {
             return None;
         }
+        Some(self.rate_crossings(area))
+    }
+
+    fn rate_crossings(&self, area: Area) -> f64 {
         let [left, right] = [area.left, area.right].map(|x| self.to_percent(x));
         let extents =
             self.outlines.iter().filter_map(|outline| outline.measure_between(left, right));
         let lines =
             extents.filter(|(top, bottom)| *top < area.bottom && area.top < *bottom).count();
         let marks = self.rules.iter().filter(|x| (left..right).contains(*x)).count();
-        Some(LINE_COST * lines as f64 + MARK_COST * marks as f64)
+        LINE_COST * lines as f64 + MARK_COST * marks as f64
     }
 
     fn to_percent(&self, pixels: f64) -> f64 {
@@ -234,10 +253,16 @@ impl<'a> Layout<'a> {
 }
 
 fn measure_lines(text: &str) -> f64 {
-    text.lines().map(measure).fold(0.0, f64::max)
+    // Values consist largely of characters that are half as wide as the average.
+    let count_narrow = |line: &str| line.matches([' ', '.', ',', ':', '/']).count() as f64;
+    let widths = text.lines().map(|line| measure(line) - count_narrow(line) * CHAR_WIDTH / 2.0);
+    widths.fold(0.0, f64::max)
 }
 
-fn draw_label(label: &Label<'_>, spot: &Spot) -> String {
+/// One that crosses a line gets a halo, so that it stays legible.
+fn draw_label(label: &Label<'_>, spot: &Spot, is_crossed: bool) -> String {
+    const HALO: &str = " stroke=\"var(--surface)\" stroke-width=\"3\" paint-order=\"stroke\"";
+    let halo = if is_crossed { HALO } else { "" };
     let (anchor, dx) = match spot.anchor {
         Anchor::Start => ("start", DISTANCE),
         Anchor::Middle => ("middle", 0.0),
@@ -246,7 +271,7 @@ fn draw_label(label: &Label<'_>, spot: &Spot) -> String {
     let draw_line = |(row, line): (usize, &str)| {
         format!(
             "<text x=\"{:.2}%\" y=\"{:.1}\" dx=\"{dx}\" text-anchor=\"{anchor}\" fill=\"{}\" \
-             font-weight=\"{}\">{}</text>",
+             font-weight=\"{}\"{halo}>{}</text>",
             spot.position.x,
             spot.position.y + LINE_HEIGHT * row as f64,
             label.ink,

@@ -1,6 +1,7 @@
 //! The lines of one metric, and which metrics of a result a figure shows.
 
 use super::claim::ClaimText;
+use super::description::capitalize;
 use crate::binary::{are_states, shorten_host_names};
 use crate::lines::build_line;
 use crate::model::{Line, LineKind, TimePlot, normalize_unit};
@@ -43,7 +44,7 @@ impl MetricLines {
     pub fn new(metric: &Metric<'_>, params: &ChartParams<'_>, is_mixed: bool) -> Self {
         let unit = name_unit(metric, if is_mixed { "" } else { params.unit });
         let names = match metric.series.as_slice() {
-            [only] => vec![name_group(only, &metric.name)],
+            [only] => vec![name_group(only, params.query.ask.text())],
             all => distinguishing_names(all.iter().copied()),
         };
         let label_names = list_label_names(&metric.series, &names);
@@ -92,7 +93,7 @@ impl MetricLines {
     /// Tells it from the other metrics of its result.
     pub fn title(&self) -> String {
         if !self.name.is_empty() {
-            self.name.replace('_', " ")
+            capitalize(&self.name.replace('_', " "))
         } else if self.expression.is_empty() {
             format!("By {}", self.label_names.join(" and ").replace('_', " "))
         } else {
@@ -100,8 +101,24 @@ impl MetricLines {
         }
     }
 
-    /// Shows bytes in the binary unit that the claim uses, so that 85 MiB does not read 89.1 MB.
-    pub fn adopt_unit(&mut self, claim: &ClaimText) {
+    /// Writes values as the claim does, so that its 85 MiB does not read 89.1 MB, nor its 32% 0.316.
+    #[must_use]
+    pub fn adopt_unit(mut self, claim: &ClaimText) -> Self {
+        self.adopt_size(claim);
+        if self.unit.is_empty() && !self.is_binary && self.is_cited_as_share(claim) {
+            "ratio".clone_into(&mut self.unit);
+        }
+        self
+    }
+
+    fn is_cited_as_share(&self, claim: &ClaimText) -> bool {
+        let values = || self.lines.iter().flat_map(Line::samples).map(|(_, value)| value);
+        let shares = claim.list_shares();
+        values().all(|value| (0.0..=1.0).contains(&value))
+            && values().any(|value| shares.iter().any(|share| share.includes(value)))
+    }
+
+    fn adopt_size(&mut self, claim: &ClaimText) {
         let mut units = claim.quantities.iter().filter_map(|quantity| quantity.unit);
         let Some(unit) = units.find(|unit| BINARY_SIZES.contains(&unit.symbol())) else { return };
         if self.unit != "bytes" {
@@ -175,13 +192,14 @@ fn name_scaled_unit(expression: &str) -> Option<&'static str> {
     scaled.map(|unit| unit.symbol())
 }
 
-/// Nothing differs in a single series, but the labels of an aggregation say which group is left.
-fn name_group(series: &Series, metric_name: &str) -> String {
+/// Nothing differs in a single series, but the labels of an aggregation say which group is left, unless
+/// the query asked for that group.
+fn name_group(series: &Series, query: &str) -> String {
     if ["__name__", "job"].iter().any(|key| series.label(key).is_some()) {
         return String::new();
     }
     let values = series.labels.iter().map(|(_, value)| value.as_str());
-    values.filter(|value| *value != metric_name).collect::<Vec<_>>().join(", ")
+    values.filter(|value| !query.contains(&promql::quote(value))).collect::<Vec<_>>().join(", ")
 }
 
 /// The labels whose value is in the name of every series that has them.

@@ -8,7 +8,7 @@ use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten, strip_share
 use crate::inline::range_with_zero;
 use crate::inline::time::{choose_ticks, find_extremes};
 use crate::model::{LineKind, Sample};
-use evidence::display::{format_tick, format_value};
+use evidence::display::{format_rounded, format_tick, format_value};
 use evidence::units::Unit;
 use std::collections::BTreeSet;
 
@@ -168,6 +168,14 @@ impl LinePlot<'_> {
     fn label_ticks(&self, ticks: &[f64]) -> Vec<String> {
         let mut labels: Vec<String> =
             ticks.iter().map(|tick| format_tick(*tick, self.unit)).collect();
+        // Beside `10k`, a tick reads `5k` and not `5,000`.
+        if labels.iter().any(|label| label.ends_with('k')) {
+            for (tick, label) in ticks.iter().zip(&mut labels) {
+                if label.contains(',') && *label == format_rounded(*tick) {
+                    *label = format!("{}k", format_rounded(tick / 1_000.0));
+                }
+            }
+        }
         if let (Some(tick), Some(label)) = (ticks.last(), labels.last_mut())
             && *label == format_tick(*tick, "")
             && let Some(unit) = Unit::parse(self.unit)

@@ -1,13 +1,13 @@
 //! Chooses the time that a figure covers, and finds the gaps in it.
 //!
 //! It starts a little before the first thing of interest: a key time of the incident, the change of a
-//! subject, or a cited value. Once the incident is over, it ends a little after the last. A key time
+//! subject, or a cited extreme. Once the incident is over, it ends a little after the last. A key time
 //! just outside the data stays in view, and so does the stop of data that ends early.
 //!
 //! For example, a query covers 01:00 to 03:32, and the trigger is at 03:22. The ten minutes from there
 //! get a lead of two, so the figure starts at 03:20.
 
-use super::selection::ShownLine;
+use super::selection::{Extremes, ShownLine};
 use crate::crop::find_step;
 use crate::inline::axis::TimeAxis;
 use crate::model::Line;
@@ -19,6 +19,8 @@ use ledger::rules::KeyTimes;
 const LEAD_PERCENT: i64 = 20;
 /// The least lead, and the least distance that is a gap and not a late sample.
 const MIN_STEPS: i64 = 3;
+/// A shorter gap at either end of a query can be ingestion delay.
+const MIN_EDGE_GAP_MILLIS: i64 = 60_000;
 /// A rate takes up to five minutes to show a recovery.
 const MIN_TAIL_MILLIS: i64 = 300_000;
 /// How far outside the data a key time may be, as a share of the data's length.
@@ -58,7 +60,7 @@ pub(super) fn choose_range(
         }
         range.start = data.start.max(first - ((range.end - first) * LEAD_PERCENT / 100).max(steps));
     }
-    if range.end == data.end && window.end.millis() - data.end > steps {
+    if range.end == data.end && window.end.millis() - data.end > steps.max(MIN_EDGE_GAP_MILLIS) {
         let room = (range.end - range.start) * FINAL_GAP_PERCENT / 100;
         range.end = window.end.millis().min(data.end + room);
     }
@@ -73,9 +75,14 @@ pub(super) fn choose_range(
     Some(range)
 }
 
-/// The times of a line that must stay in view. A trend takes all the data.
+/// The times of a line that must stay in view. An ordinary value, such as the normal level, may have
+/// been sampled at any time, and is not among them. A trend takes all the data.
 fn list_moments(shown: &ShownLine, data: TimeAxis) -> Vec<i64> {
-    let mut moments: Vec<i64> = shown.dots.iter().map(|(at, _)| *at).collect();
+    let extremes = Extremes::of(&shown.line);
+    let is_extreme =
+        |value: f64| extremes.is_some_and(|own| value >= own.highest.1 || value <= own.lowest.1);
+    let dots = shown.dots.iter().filter(|(_, value)| is_extreme(*value));
+    let mut moments: Vec<i64> = dots.map(|(at, _)| *at).collect();
     if let Some(change) = shown.change {
         moments.push(change.began);
         moments.extend(if change.kind == ShiftKind::Trend { Some(data.end) } else { change.until });
@@ -89,8 +96,13 @@ pub(super) fn measure_step(shown: &[ShownLine]) -> i64 {
     steps.filter(|step| *step > 0).min().unwrap_or(0)
 }
 
-/// The intervals of `within` in which a line has no samples, in time order.
-pub(super) fn list_gaps(line: &Line, within: TimeAxis, step: i64) -> Vec<TimeAxis> {
+/// The intervals of `within`, a part of the `queried` time, in which a line has no samples, in time order.
+pub(super) fn list_gaps(
+    line: &Line,
+    within: TimeAxis,
+    queried: TimeAxis,
+    step: i64,
+) -> Vec<TimeAxis> {
     let mut gaps = Vec::new();
     let mut start = within.start;
     for segment in line.segments() {
@@ -100,6 +112,10 @@ pub(super) fn list_gaps(line: &Line, within: TimeAxis, step: i64) -> Vec<TimeAxi
         }
     }
     gaps.push(TimeAxis { start, end: within.end });
-    gaps.retain(|gap| step > 0 && gap.end - gap.start >= MIN_STEPS * step);
+    let is_delay = |gap: &TimeAxis| {
+        gap.end == within.end && queried.end - gap.start < MIN_EDGE_GAP_MILLIS
+            || gap.start == within.start && gap.end - queried.start < MIN_EDGE_GAP_MILLIS
+    };
+    gaps.retain(|gap| step > 0 && gap.end - gap.start >= MIN_STEPS * step && !is_delay(gap));
     gaps
 }

@@ -1,9 +1,9 @@
 //! Values without a course: which of them a figure shows, and their table.
 
 use super::claim::ClaimText;
-use super::description::TimeFormat;
+use super::description::{TimeFormat, capitalize};
 use super::metrics::MetricLines;
-use super::{Figure, Omitted};
+use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use evidence::display::format_value;
 use ledger::proof::{ProofContent, TableProof, TableRow};
@@ -50,7 +50,11 @@ pub(super) fn rank_entries(entries: &[Entry<'_>], claim: &ClaimText) -> Vec<Chos
 }
 
 /// The values of an instant query, each in the unit of its metric. `None` unless there are several.
-pub(super) fn tabulate(metrics: &[MetricLines], claim: &ClaimText) -> Option<Figure> {
+pub(super) fn tabulate(
+    metrics: &[MetricLines],
+    claim: &ClaimText,
+    options: &FigureOptions,
+) -> Option<Figure> {
     let lines: Vec<_> = metrics
         .iter()
         .flat_map(|metric| metric.lines.iter().map(move |line| (metric, line)))
@@ -66,6 +70,16 @@ pub(super) fn tabulate(metrics: &[MetricLines], claim: &ClaimText) -> Option<Fig
     });
     let mut chosen = rank_entries(&entries.collect::<Vec<_>>(), claim);
     let cited = chosen.iter().filter(|row| row.is_cited).count();
+    let format = |row: &ChosenRow| {
+        let (metric, line) = lines.get(row.position)?;
+        Some(format_value(line.samples().next()?.1, &metric.unit))
+    };
+    // Rows that would all read the same become one.
+    let common = chosen.first().and_then(format).filter(|value| {
+        metrics.len() == 1
+            && chosen.len() > MIN_TABLE_ROWS
+            && chosen.iter().all(|row| format(row).as_ref() == Some(value))
+    });
     chosen.truncate((cited + 1).clamp(MIN_TABLE_ROWS, MAX_TABLE_ROWS));
 
     let is_mixed = metrics.len() > 1;
@@ -76,27 +90,31 @@ pub(super) fn tabulate(metrics: &[MetricLines], claim: &ClaimText) -> Option<Fig
     };
     let to_row = |row: &ChosenRow| {
         let (metric, line) = lines.get(row.position)?;
-        let value = match line.samples().next() {
-            Some((_, value)) => format_value(value, &metric.unit),
-            None => "No value".to_owned(),
-        };
+        let value = format(row).unwrap_or_else(|| "No value".to_owned());
         let title = if is_mixed { metric.title() } else { String::new() };
         Some(TableRow { cells: arrange(title, line.name.clone(), value), is_cited: row.is_cited })
     };
-    let table = TableProof {
+    let mut table = TableProof {
         columns: arrange("Metric".to_owned(), name_column(metrics), "Value".to_owned()),
         rows: chosen.iter().filter_map(to_row).collect(),
     };
+    let mut omitted = Omitted { series: lines.len() - chosen.len(), ..Omitted::default() };
+    if let (Some(value), Some((_, first))) = (common, lines.first()) {
+        let name = format!("{} and {} others", first.name, lines.len() - 1);
+        let cells = arrange(String::new(), name, format!("{value} each"));
+        table.rows = vec![TableRow { cells, is_cited: cited > 0 }];
+        omitted.series = 0;
+    }
 
     let times = || lines.iter().flat_map(|(_, line)| line.samples()).map(|(at, _)| at);
     let span = TimeAxis { start: times().min()?, end: times().max()? };
-    let mut details =
-        vec![Omitted { series: lines.len() - chosen.len(), ..Omitted::default() }.describe()];
-    if span.start == span.end {
-        details.insert(0, format!("At {}", TimeFormat::new(span).format(span.start)));
-    }
-    details.retain(|detail| !detail.is_empty());
-    Some(Figure { content: ProofContent::Table(table), detail: details.join(". ") })
+    let clock = TimeFormat::new(span).format(span.start);
+    let time = match options.name_other_day(span) {
+        day if span.start < span.end => day,
+        day if day.is_empty() => format!("At {clock}"),
+        day => format!("{day} at {clock}"),
+    };
+    Some(Figure::new(ProofContent::Table(table), [time, omitted.describe()]))
 }
 
 /// Such as `Route, status`.
@@ -105,9 +123,5 @@ fn name_column(metrics: &[MetricLines]) -> String {
         [only] => only.label_names.join(", ").replace('_', " "),
         _ => String::new(),
     };
-    let mut letters = words.trim().chars();
-    match letters.next() {
-        Some(first) => first.to_uppercase().chain(letters).collect(),
-        None => "Series".to_owned(),
-    }
+    if words.is_empty() { "Series".to_owned() } else { capitalize(words.trim()) }
 }

@@ -127,7 +127,7 @@ pub(super) fn choose_lines(
     for one in subjects {
         if shown.len() < MAX_SUBJECTS && one.extremes.spread() >= FLAT_SPREAD * widest {
             let mut subject = ShownLine::new_subject(one.line.clone(), shown.len());
-            subject.change = find_change(one.line);
+            subject.change = find_change(one.line, &metric.lines);
             shown.push(subject);
         } else {
             peers.push(one);
@@ -170,20 +170,20 @@ struct Match {
     is_extreme: bool,
 }
 
-/// A ramp passes through every value, so an extreme is the likeliest to be meant. Otherwise it is the
-/// sample that is nearest to `near`.
+/// A ramp passes through every value, so an extreme is the likeliest to be meant. Of several
+/// samples, it is the one nearest to `near`.
 fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
     let mut found: Vec<Match> = Vec::new();
     for cited in cited {
         let find = |(position, subject): (usize, &ShownLine)| {
             let Extremes { lowest, highest } = Extremes::of(&subject.line)?;
-            let is_cited = |(_, value): &Sample| cited.includes(*value);
-            if let Some(sample) = [highest, lowest].into_iter().find(is_cited) {
-                return Some(Match { position, sample, is_extreme: true });
-            }
-            let samples = subject.line.samples().filter(is_cited);
+            let extreme = [highest.1, lowest.1].into_iter().find(|value| cited.includes(*value));
+            let samples = subject.line.samples().filter(|(_, value)| match extreme {
+                Some(extreme) => value.total_cmp(&extreme).is_eq(),
+                None => cited.includes(*value),
+            });
             let sample = samples.min_by_key(|(at, _)| near.map(|near| near.abs_diff(*at)))?;
-            Some(Match { position, sample, is_extreme: false })
+            Some(Match { position, sample, is_extreme: extreme.is_some() })
         };
         found
             .extend(subjects.iter().enumerate().filter_map(find).min_by_key(|one| !one.is_extreme));
@@ -198,14 +198,19 @@ fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
     }
 }
 
-/// By the method of headlines. That a line begins or ends is shown as a gap instead.
-fn find_change(line: &Line) -> Option<Change> {
+/// By the method of headlines, which needs the earliest of `all` to see that a line began late. That it
+/// began or ended is shown as a gap instead.
+fn find_change(line: &Line, all: &[Line]) -> Option<Change> {
     let to_point = |(at, value): Sample| {
         let at = Micros(at.saturating_mul(1_000));
         Some(Point { at, value: Number::parse(&value.to_string())? })
     };
-    let series = [Series::new(Vec::new(), line.samples().filter_map(to_point).collect(), 0)];
-    let (_, shift) = rank_changes(&series).into_iter().next()?;
+    let to_series =
+        |line: &Line| Series::new(Vec::new(), line.samples().filter_map(to_point).collect(), 0);
+    let earliest =
+        all.iter().min_by_key(|other| other.samples().next().map_or(i64::MAX, |(at, _)| at))?;
+    let series = [line, earliest].map(to_series);
+    let (_, shift) = rank_changes(&series).into_iter().find(|(position, _)| *position == 0)?;
     Some(Change {
         kind: shift.kind,
         verb: shift.verb(),

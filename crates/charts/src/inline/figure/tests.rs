@@ -163,6 +163,44 @@ fn an_instant_vector_is_a_table_with_the_cited_row_first() {
 }
 
 #[test]
+fn errors_that_come_and_go_are_marked_at_their_peak() {
+    let all = [
+        series(&[("status", "500")], levels(&[(f64::NAN, 30), (2.0, 15), (0.0, 15)])),
+        series(&[("status", "200")], levels(&[(5.0, 60)])),
+    ];
+    let figure = draw("requests", "", &all, &claim("Some had the status 500."));
+    let ChartProof { description, .. } = chart(&figure);
+    assert!(
+        description.starts_with("500 was 2 at 03:05:00. It was 0 at 03:09:50."),
+        "{description}"
+    );
+}
+
+#[test]
+fn a_share_reads_as_in_its_claim_and_an_early_normal_value_does_not_widen_the_chart() {
+    let all = [series(&[], levels(&[(0.25, 10), (0.32, 10), (0.25, 340), (0.9, 30)]))];
+    let mut options = claim("Usage went from 32% to 90%.");
+    options.times.trigger = Some(at(3_590));
+    let figure = draw("usage", "", &all, &options);
+    // The 300 s from the trigger on get a lead of 60 s.
+    assert_eq!(
+        chart(&figure).description,
+        "The value was 25% at 03:58:50 and rose at 04:00:00. It was 90% at 04:04:50."
+    );
+}
+
+#[test]
+fn equal_values_share_a_row() {
+    let all: Vec<Series> =
+        (1..=8).map(|number| series(&[("group", &format!("copy-{number}"))], [4_742.0])).collect();
+    let ProofContent::Table(table) = draw("assigned", "", &all, &claim("")).content else {
+        panic!()
+    };
+    assert_eq!(table.rows.len(), 1);
+    assert_eq!(table.rows[0].cells, ["copy-1 and 7 others", "4,742 each"]);
+}
+
+#[test]
 fn states_are_lanes() {
     let target = |name: &str, values| series(&[("instance", name)], values);
     let all = [target("a", levels(&[(1.0, 30)])), target("b", levels(&[(1.0, 12), (0.0, 18)]))];

@@ -12,7 +12,7 @@ use evidence::query::{Ask, QueryKind};
 use evidence::time::Micros;
 use ledger::evidence_title::{title_evidence, title_query};
 use ledger::id::{ActionId, EvidenceId};
-use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::find_key_times;
 use ledger::state::State;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -67,6 +67,19 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
         proof.detail = format!("{lookback}{separator}{}", proof.detail);
     }
     Some(finish_chart(context, proof))
+}
+
+/// A claim keeps only its citation if its chart would show the key chart's only series again.
+pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
+    let key_chart = proofs.iter().find(|(request, _)| matches!(request, ProofRequest::KeyChart(_)));
+    let Some(id) = key_chart.map(|(_, proof)| proof.evidence) else { return };
+    let summary = state.evidence.get(&id).and_then(|record| record.summary());
+    if summary.is_some_and(|summary| summary.series == 1) {
+        proofs.retain(|request, proof| {
+            let is_chart = matches!(proof.content, ProofContent::Chart(_));
+            !(matches!(request, ProofRequest::Claim(_)) && proof.evidence == id && is_chart)
+        });
+    }
 }
 
 /// Explains why a line goes on after the fix.
