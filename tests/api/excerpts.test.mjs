@@ -90,9 +90,17 @@ test("picked lines beat a whole result, and those that do not fit are counted", 
   const incident = await openCase(room, token, "logs");
   const whole = await search(incident, RECORDS);
   const picked = await search(incident, RECORDS);
-  const proof = await incident.prove(`The pool timed out (${picked}:1-5).`, whole, picked);
-  assert.deepEqual(listFenced(proof), list(3, (second) => `13:00:0${second} INFO request served`));
-  assert.match(proof, /3 of 5 cited lines/);
+  const proof = await incident.prove(`The pool timed out (${picked}:1-40).`, whole, picked);
+  assert.deepEqual(listFenced(proof), ["13:00:00 INFO request served", "13:00:07 ERROR pool timed out after 2167 ms", "13:00:17 ERROR pool timed out after 2177 ms"]);
+  assert.match(proof, /3 of 40 cited lines/);
+});
+
+test("picked lines that repeat each other are shown once", async () => {
+  const incident = await openCase(room, token, "logs");
+  const id = await search(incident, RECORDS);
+  const proof = await incident.prove(`All was well (${id}:1-3).`, id);
+  assert.deepEqual(listFenced(proof), ["13:00:00 INFO request served"]);
+  assert.match(proof, /First of 36 like it/);
 });
 
 test("of several whole results, the one with the claim's number is shown, as its row and one to compare", async () => {
@@ -110,6 +118,13 @@ test("a wide table keeps its first column and the one with the claim's number", 
   const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT 'db' AS host, 1 a, 2 b, 3 c, 4 d, 5 e, 6 f, count(*) * 11 AS waits FROM ${(await search(incident, RECORDS)).replace("-", "_")}` });
   const [columns, row] = listRows(await incident.prove("There were 440 waits.", id));
   assert.deepEqual([columns.length, row[0], row.at(-1)], [5, "db", "440"]);
+});
+
+test("nanoseconds are shown as milliseconds", async () => {
+  const incident = await openCase(room, token, "logs");
+  const file = (await incident.upload("host,wait_ns\ndb,4001000000\n", "waits.csv")).replace("-", "_");
+  const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT host, max(wait_ns) AS wait_ns FROM ${file} GROUP BY host` });
+  assert.deepEqual(listRows(await incident.prove("Callers waited 4 s.", id)), [["host", "wait"], ["db", "4,001 ms"]]);
 });
 
 test("an empty result says so", async () => {
@@ -145,6 +160,12 @@ test("so is a pasted diff", async () => {
 test("a whole source file is quoted where it matches", async () => {
   const proof = await proveWithGit("show checkout-v1.3.0:services/checkout/index.js", "A rejected coupon throws an HttpError with 422.");
   assert.ok(listFenced(proof).some((line) => /^37: +throw new HttpError\(422/.test(line)), proof);
+});
+
+test("a pasted listing keeps its own line numbers", async () => {
+  const incident = await openCase(room, token, "logs");
+  const listing = list(20, (index) => `  ${40 + index} ${index === 12 ? "pool.release();" : "work();"}`).join("\n");
+  assert.ok(listFenced(await incident.prove("Only release() frees it.", await incident.paste(listing))).includes("52: pool.release();"));
 });
 
 test("the decisive match of a search is shown, although it is the last", async () => {

@@ -6,7 +6,7 @@ import { openIncident } from "../browser/operator.mjs";
 
 /** An incident for one claim. Its stream is named after `source`, and `token` must be a user's. */
 export async function openCase(room, token, source) {
-  const slug = await openIncident(room.ada, "One claim", { "sources[0]": source });
+  const slug = await openIncident(room.ada, "One claim", { "sources[0]": source, streams: "", solo: "on" });
   const { call } = restClient(room.address, token, `/incidents/${slug}`);
   return {
     slug,
@@ -17,12 +17,11 @@ export async function openCase(room, token, source) {
     async prove(text, ...evidence) {
       await call("/findings", { stream: source, text, evidence, meaning: "cause", hypothesis: "Something broke." });
       const report = await call("/exports/post-mortem?format=markdown");
-      const steps = report.split(/^## /m).find((section) => section.startsWith("How it happened")) ?? assert.fail(report);
+      const steps = report.split(/^## /m).find((section) => section.startsWith("How it")) ?? assert.fail(report);
       const lines = steps.split("\n");
       const sentence = lines.findIndex((line) => line.includes(text.slice(0, 8)));
       assert.ok(sentence > 0, steps);
-      const proof = lines.slice(sentence + 1).join("\n").replace(/^\n+/, "");
-      return proof.replaceAll(new RegExp(`^${proof.match(/^ */)[0]}`, "gm"), "");
+      return lines.slice(sentence + 1).join("\n");
     },
   };
 }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createToken, restClient } from "./agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
 import { PASSWORD, unpackFixture } from "./released.mjs";
@@ -31,9 +32,14 @@ test("an old line keeps its place, and old pattern and field rows are reported a
       assert.equal(await page.locator(".log-comparison li[aria-current]").count(), 0, evidence);
     }
 
-    const exported = await (await client.get(`${INCIDENT}/post-mortem.md`)).text();
-    assert.match(exported, /^70: .*coupon/im);
-    for (const evidence of ["E-32", "E-35"]) assert.ok(exported.includes(`The cited row of ${evidence} was not stored`), evidence);
+    const rest = restClient(server.address, createToken(server.data, "Script", { user: "Commander" }), INCIDENT.replace("/i/", "/incidents/"));
+    async function proveWith(evidence, line) {
+      const finding = { stream: "logs", text: `See ${evidence}:${line}.`, evidence: [evidence], meaning: "cause", hypothesis: `Line ${line} of result ${evidence.slice(2)} explains it.` };
+      const { new_hypothesis: id } = await rest.call("/findings", finding);
+      return (await (await client.get(`/rpc/steps?slug=checkout-errors&id=${id}`)).json()).view.steps[0].proof;
+    }
+    assert.match(await proveWith("E-23", 70), /<code>.*coupon/i);
+    for (const evidence of ["E-32", "E-35"]) assert.match(await proveWith(evidence, 1), /The cited row was not stored/, evidence);
   } finally {
     await browser.close();
     await server.stop();

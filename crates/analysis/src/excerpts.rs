@@ -66,13 +66,21 @@ impl Selection {
 pub struct Excerpt {
     /// Set if the result says more than its query, as a commit's subject does.
     pub title: Option<String>,
+    /// The name of the file, if all lines are from one of a repository or a diff.
+    file: String,
     pub detail: String,
     pub content: ProofContent,
 }
 
 impl Excerpt {
     pub fn new(detail: String, content: ProofContent) -> Self {
-        Self { title: None, detail, content }
+        Self { title: None, file: String::new(), detail, content }
+    }
+
+    /// The detail, after the name of the file unless `title` has that.
+    pub fn describe(&self, title: &str) -> String {
+        let file = if title.contains(&self.file) { "" } else { &self.file };
+        join_details([file.to_owned(), self.detail.clone()])
     }
 
     fn without_match(size: String) -> Self {

@@ -1,14 +1,14 @@
 //! Excerpts of diffs, source files and other text whose lines are read with their neighbours.
 //!
 //! Each run of eight lines in a hunk or file is scored by the terms that it holds, and a term counts
-//! half in a line that a diff leaves unchanged. In the best run, the lines that add a term are
+//! half in a line that a diff leaves unchanged. In the best run, the lines that add enough are
 //! marked, and the lines next to them fill the excerpt.
 //!
 //! For example, `The cache is keyed on the request` cites a commit that changes `pom.xml` and
 //! `Cache.java`. The run around `cache.put(request, card)` holds two words, and none in `pom.xml` does.
 
 use super::chooser::{Rarity, choose_positions, keep_best};
-use super::{Excerpt, Selection, describe_count, describe_part, join_details};
+use super::{Excerpt, Selection, describe_count, describe_part};
 use crate::numbers::terms::{ClaimTerms, TermSet};
 use evidence::display::shorten;
 use ledger::proof::{CodeLine, CodeLineKind, ProofContent};
@@ -89,8 +89,11 @@ pub(super) fn excerpt_passage(rows: &[Row], selection: &Selection) -> Option<Exc
     let size = if is_diff { content.len() } else { rows.len() };
     let marked = mark_best_run(rows, &selection.terms, is_diff);
     let fits = content.len() <= MAX_LINES;
-    let shown = if !fits && !marked.is_empty() {
-        add_context(rows, &marked, MAX_CONTEXT_LINES)
+    let span = marked.iter().min().zip(marked.iter().max());
+    let shown = if let Some((&first, &last)) = span
+        && (is_diff || !fits)
+    {
+        add_context(rows, &Vec::from_iter(first..=last), MAX_CONTEXT_LINES)
     } else if fits || selection.terms.is_empty() {
         let start: Vec<usize> = content.iter().copied().take(MAX_LINES).collect();
         add_context(rows, &start, usize::from(is_diff))
@@ -98,7 +101,8 @@ pub(super) fn excerpt_passage(rows: &[Row], selection: &Selection) -> Option<Exc
         return Some(Excerpt::without_match(describe_count(size, noun)));
     };
     let shown_content = content.iter().filter(|position| shown.contains(position)).count();
-    let part = if fits { String::new() } else { describe_part(shown_content, size, noun) };
+    let is_all = shown_content == content.len();
+    let part = if is_all { String::new() } else { describe_part(shown_content, size, noun) };
     Some(build(rows, &shown, &marked, part))
 }
 
@@ -183,9 +187,14 @@ fn mark_best_run(rows: &[Row], terms: &ClaimTerms, is_diff: bool) -> Vec<usize> 
     let mut covered = TermSet::default();
     run.retain(|found| {
         let adds_term = !found.held.without(covered).is_empty();
-        covered |= found.held;
+        let is_core = rarity.is_core(found.held);
         // Both sides of a changed line hold the same terms.
-        adds_term || (found.row.is_changed() && rarity.is_core(found.held))
+        let is_marked =
+            if found.row.is_changed() { adds_term || is_core } else { adds_term && is_core };
+        if is_marked {
+            covered |= found.held;
+        }
+        is_marked
     });
     run.iter().map(|found| found.position).collect()
 }
@@ -208,12 +217,15 @@ fn add_context(rows: &[Row], marked: &[usize], reach: usize) -> BTreeSet<usize> 
             }
         }
     }
-    let is_loose = |position: usize| {
+    let is_loose = |shown: &BTreeSet<usize>, position: usize| {
         let is_inside =
             shown.contains(&(position + 1)) && shown.contains(&position.wrapping_sub(1));
         !is_inside && !marked.contains(&position) && rows.get(position).is_some_and(Row::is_blank)
     };
-    shown.iter().copied().filter(|position| !is_loose(*position)).collect()
+    while let Some(loose) = shown.iter().copied().find(|position| is_loose(&shown, *position)) {
+        shown.remove(&loose);
+    }
+    shown
 }
 
 /// One file is named in the detail, and several above their lines.
@@ -229,7 +241,11 @@ fn build(rows: &[Row], shown: &BTreeSet<usize>, marked: &[usize], part: String) 
     for &(position, row) in &shown {
         let starts_file = previous.is_none_or(|(_, above)| above.path != row.path);
         if has_several_files && starts_file && !row.path.is_empty() {
-            lines.push(divider(CodeLineKind::FileName, &row.path));
+            let is_namesake =
+                |other: &Row| other.path != row.path && other.file_name() == row.file_name();
+            let is_ambiguous = shown.iter().any(|(_, other)| is_namesake(other));
+            let name = if is_ambiguous { &row.path } else { row.file_name() };
+            lines.push(divider(CodeLineKind::FileName, name));
         } else if previous.is_some_and(|(at, above)| at + 1 < position || above.block != row.block)
         {
             lines.push(divider(CodeLineKind::Gap, ""));
@@ -246,5 +262,5 @@ fn build(rows: &[Row], shown: &BTreeSet<usize>, marked: &[usize], part: String) 
         Some((_, row)) if !has_several_files => row.file_name().to_owned(),
         _ => String::new(),
     };
-    Excerpt::new(join_details([file, part]), ProofContent::Code(lines))
+    Excerpt { file, ..Excerpt::new(part, ProofContent::Code(lines)) }
 }

@@ -27,6 +27,8 @@ use std::io::{self, Read};
 
 const MAX_ENTRIES: usize = 3;
 const MAX_MESSAGE_CHARS: usize = 300;
+/// A message above its exception gets one printed line, because it mostly repeats the wrappers.
+const MAX_LEAD_CHARS: usize = 80;
 const MAX_FIELDS: usize = 5;
 /// A longer value is no name or number that a claim would repeat.
 const MAX_FIELD_BYTES: usize = 100;
@@ -216,7 +218,9 @@ impl<'a> Collector<'a> {
     /// Only what is shown, and the service, can make an entry relevant.
     fn read(&mut self, line: &LogLine) -> Candidate {
         let terms = &self.selection.terms;
-        let mut message = shorten(before(line.message.trim_start(), "\n"), MAX_MESSAGE_CHARS);
+        let exception = find_root_exception(line, self.roles);
+        let max_chars = if exception.is_some() { MAX_LEAD_CHARS } else { MAX_MESSAGE_CHARS };
+        let mut message = shorten(before(line.message.trim_start(), "\n"), max_chars);
         let is_quoted = |(name, value): &&(String, String)| {
             value.len() <= MAX_FIELD_BYTES
                 && terms.quotes_field(name, value)
@@ -229,7 +233,6 @@ impl<'a> Collector<'a> {
         for (name, value) in quoted {
             message.push_str(&format!(" {}={value}", shorten(name, MAX_FIELD_BYTES)));
         }
-        let exception = find_root_exception(line, self.roles);
         let mut held = terms.find(&message) | terms.find(&line.service) | terms.find(&line.level);
         held |= line.at.map(|at| terms.find_time(at)).unwrap_or_default();
         if let Some(exception) = &exception {
@@ -270,7 +273,7 @@ impl<'a> Collector<'a> {
         listed.first()?;
         let mut shown = chooser.choose(MAX_ENTRIES);
         if picked > 0 || (shown.is_empty() && (count <= MAX_ENTRIES || terms.is_empty())) {
-            shown = keep_best(terms, listed, MAX_ENTRIES, |candidate| candidate.held);
+            shown = keep_best(terms, drop_repeats(listed), MAX_ENTRIES, |candidate| candidate.held);
         }
         shown.sort_by_key(|candidate| (candidate.entry.at, candidate.index));
         let is_complete = limit.is_none() && tallies.len() < MAX_KINDS;
@@ -294,6 +297,23 @@ impl<'a> Collector<'a> {
         let entries = shown.into_iter().map(|candidate| candidate.entry).collect();
         Some(Excerpt::new(detail, ProofContent::Log(entries)))
     }
+}
+
+/// Keeps the earliest of entries that have the same message, or are alike and have an exception.
+fn drop_repeats(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
+    candidates.sort_by_key(|candidate| (candidate.entry.at, candidate.index));
+    let mut kept: Vec<Candidate> = Vec::new();
+    for candidate in candidates {
+        let is_repeated = |earlier: &Candidate| {
+            earlier.kind == candidate.kind
+                && (candidate.entry.exception.is_some()
+                    || earlier.entry.message == candidate.entry.message)
+        };
+        if !kept.iter().any(is_repeated) {
+            kept.push(candidate);
+        }
+    }
+    kept
 }
 
 /// Whether a field repeats what is shown anyway, or describes how the log was collected.

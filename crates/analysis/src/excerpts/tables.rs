@@ -3,7 +3,8 @@
 use super::chooser::{choose_positions, keep_best};
 use super::{ClaimTerms, Excerpt, Selection, describe_count, describe_part, join_details};
 use evidence::display::{format_grouped, format_rounded, shorten};
-use evidence::reading::{Cell, ColumnRole, Table, Total};
+use evidence::reading::{Cell, Column, ColumnRole, Table, Total};
+use evidence::telemetry::is_identifier;
 use evidence::time::Micros;
 use ledger::proof::{ProofContent, TableProof, TableRow};
 use std::cmp::Reverse;
@@ -140,27 +141,49 @@ fn format_table(table: &Table, selection: &Selection) -> Candidate {
     let is_one_day = days.all(|day| Some(&day) == first_day.as_ref());
     let format_time = if is_one_day { Micros::clock } else { Micros::day_time };
     let to_row = |(number, cells): (u32, &Vec<Cell>)| TableRow {
-        cells: cells.iter().map(|cell| format_cell(cell, format_time)).collect(),
+        cells: (cells.iter().zip(&table.columns))
+            .map(|(cell, column)| format_cell(cell, column, format_time))
+            .collect(),
         is_cited: selection.is_picked(number),
     };
     let mut formatted = TableProof {
         columns: table.columns.iter().map(|column| name_column(&column.name)).collect(),
         rows: (1..).zip(&table.rows).map(to_row).collect(),
     };
+    show_nanoseconds_as_milliseconds(&mut formatted, table);
     let list_columns = |role: ColumnRole| -> Vec<usize> {
         let columns = table.columns.iter().enumerate().filter(|(_, column)| column.role == role);
         columns.map(|(position, _)| position).collect()
     };
     let keys = list_columns(ColumnRole::Key);
     if table.columns.iter().any(|column| column.name.ends_with(" > count")) {
-        merge_counts(&mut formatted, &list_columns(ColumnRole::Count));
+        merge_counts(&mut formatted, &list_columns(ColumnRole::Count), &keys);
     }
     Candidate { table: formatted, keys, hidden: Vec::new(), noun: "row" }
 }
 
+/// Such as those of `duration ns p95`, whose ten digits nobody can read.
+fn show_nanoseconds_as_milliseconds(formatted: &mut TableProof, table: &Table) {
+    const NANOS_PER_MILLI: f64 = 1e6;
+    for (position, (name, column)) in formatted.columns.iter_mut().zip(&table.columns).enumerate() {
+        let has_unit = name.split(' ').skip(1).any(|word| word == "ns");
+        if !has_unit || column.role != ColumnRole::Value {
+            continue;
+        }
+        *name = Vec::from_iter(name.split(' ').filter(|word| *word != "ns")).join(" ");
+        for (row, cells) in formatted.rows.iter_mut().zip(&table.rows) {
+            if let Some(text) = row.cells.get_mut(position)
+                && let Some(Cell::Number(nanos)) = cells.get(position)
+            {
+                *text = format!("{} ms", format_rounded(nanos.value() / NANOS_PER_MILLI));
+            }
+        }
+    }
+}
+
 /// Each level of a nested aggregation has a column of counts, and a row fills only that of its own
-/// level. They become one column.
-fn merge_counts(table: &mut TableProof, counts: &[usize]) {
+/// level. They become one column, and a subtotal says `all` for the keys below it.
+fn merge_counts(table: &mut TableProof, counts: &[usize], keys: &[usize]) {
     let list_filled = |row: &TableRow| -> Vec<usize> {
         let is_filled =
             |column: &usize| row.cells.get(*column).is_some_and(|cell| !cell.is_empty());
@@ -175,6 +198,11 @@ fn merge_counts(table: &mut TableProof, counts: &[usize]) {
             && last < row.cells.len()
         {
             row.cells.swap(filled, last);
+            for (column, cell) in row.cells.iter_mut().enumerate().skip(filled) {
+                if cell.is_empty() && keys.contains(&column) {
+                    "all".clone_into(cell);
+                }
+            }
         }
     }
     if let Some(name) = table.columns.get_mut(last) {
@@ -195,11 +223,15 @@ fn name_column(path: &str) -> String {
     shorten(&name.strip_prefix("by_").unwrap_or(&name).replace('_', " "), MAX_CELL_CHARS)
 }
 
-fn format_cell(cell: &Cell, format_time: fn(Micros) -> String) -> String {
+fn format_cell(cell: &Cell, column: &Column, format_time: fn(Micros) -> String) -> String {
+    let is_name = || column.role == ColumnRole::Key || is_identifier(&column.name);
     match cell {
         // Search engines write large values as `2.234E9`, and with rounding errors.
         Cell::Number(number) if number.text().contains('.') => format_rounded(number.value()),
-        Cell::Number(number) => number.text().to_owned(),
+        Cell::Number(number) => match number.text().parse() {
+            Ok(amount) if !is_name() => format_grouped(amount),
+            _ => number.text().to_owned(),
+        },
         Cell::Text(text) => shorten(&text.replace('\n', " "), MAX_CELL_CHARS),
         Cell::Time(at) => format_time(*at),
         Cell::None => String::new(),

@@ -18,6 +18,8 @@ const MARGIN_LINES: u32 = 2;
 /// A longer text is searched like any other, line by line.
 const MAX_PROSE_LINES: u32 = 200;
 const MAX_PARAGRAPH_BYTES: usize = 10_000;
+/// Fewer lines may start with consecutive numbers by chance.
+const MIN_LISTING_LINES: usize = 3;
 const MAX_PATH_BYTES: usize = 300;
 const MAX_QUOTED_LINES: usize = 6;
 const MAX_QUOTED_CHARS: usize = 600;
@@ -68,6 +70,7 @@ pub fn excerpt_text_file(
     if selection.is_whole() && reader.has_hunks {
         rows.retain(|row| !row.path.is_empty());
     }
+    adopt_line_numbers(&mut rows);
     let mut excerpt = excerpt_passage(&rows, selection);
     if let Some(excerpt) = &mut excerpt
         && selection.is_whole()
@@ -77,6 +80,32 @@ pub fn excerpt_text_file(
         excerpt.detail = format!("Only the first {searched} were searched");
     }
     Ok(excerpt)
+}
+
+/// A listing of `cat -n` or `nl` starts each line with its number in the file, which then replaces
+/// the number in the text.
+fn adopt_line_numbers(rows: &mut [Row]) {
+    fn split_number(text: &str) -> Option<(u32, &str)> {
+        let text = text.trim_start();
+        let (number, rest) = text.split_once([' ', '\t']).unwrap_or((text, ""));
+        Some((number.parse().ok()?, rest))
+    }
+    let measure_offset = |row: &Row| {
+        split_number(&row.text).map(|(number, _)| i64::from(number) - i64::from(row.index))
+    };
+    let offset = rows.first().and_then(measure_offset);
+    if rows.len() < MIN_LISTING_LINES || offset.is_none() {
+        return;
+    }
+    if rows.iter().any(|row| measure_offset(row) != offset) {
+        return;
+    }
+    for row in rows {
+        if let Some((number, text)) = split_number(&row.text) {
+            row.number = Some(number);
+            row.text = text.to_owned();
+        }
+    }
 }
 
 fn is_near_selection(selection: &Selection, number: u32) -> bool {

@@ -302,8 +302,13 @@ fn list_phrases(markdown: &str, plain: &str) -> Vec<Term> {
     let code = markdown.split('`').skip(1).step_by(2);
     let quotations = plain.split(['"', '“', '”']).skip(1).step_by(2);
     let quoted = code.chain(quotations).map(|phrase| (phrase.trim(), STRONG));
-    let words = plain.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-    let identifiers = words.filter_map(|word| {
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    // `release()` stands for any call of `release`.
+    let calls = plain.match_indices("()").filter_map(|(end, _)| {
+        let name = plain.get(..end)?.rsplit(is_separator).next()?;
+        Some((plain.get(end - name.len()..=end)?, ORDINARY))
+    });
+    let identifiers = plain.split(is_separator).filter_map(|word| {
         let has_digit = word.contains(|letter: char| letter.is_ascii_digit());
         if is_hash(word) && has_digit && word.contains(char::is_alphabetic) {
             return Some((word, STRONG));
@@ -312,7 +317,7 @@ fn list_phrases(markdown: &str, plain: &str) -> Vec<Term> {
         has_parts.then_some((word, ORDINARY))
     });
     let mut seen = HashSet::new();
-    (quoted.chain(identifiers))
+    (quoted.chain(calls).chain(identifiers))
         .filter(|(phrase, _)| phrase.len() > MIN_WORD_BYTES && seen.insert(*phrase))
         .map(|(phrase, weight)| Term { kind: Kind::Phrase(phrase.to_owned()), weight })
         .collect()

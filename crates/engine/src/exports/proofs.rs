@@ -64,6 +64,7 @@ impl Engine {
                     proofs.insert(request.clone(), proof);
                 }
             }
+            charts::remove_repeated_key_chart(state, &mut proofs);
             proofs
         };
         // Tracked as a whole, so that all proofs together wait for a failing store only once.

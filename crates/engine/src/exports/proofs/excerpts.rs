@@ -89,9 +89,10 @@ pub(super) fn prove_with_outcome(
 }
 
 fn to_proof(state: &State, record: &Evidence, excerpt: Excerpt) -> Proof {
-    let own_title = excerpt.title.filter(|_| state.title(record.id).is_none());
+    let own_title = excerpt.title.clone().filter(|_| state.title(record.id).is_none());
     let title = own_title.unwrap_or_else(|| title_evidence(state, record));
-    Proof::new(record.id, title, excerpt.detail, excerpt.content)
+    let detail = excerpt.describe(&title);
+    Proof::new(record.id, title, detail, excerpt.content)
 }
 
 /// `None` while the query has no answer.
