@@ -51,7 +51,7 @@ test("a series of thread dumps is shown by the waiters in each", async (context)
     ids.push(await upload(room, name, await readFile(new URL(`../../server/demo/dumps/${name}`, import.meta.url))));
   }
   const document = await prove("Request handlers queued on one lock.", ids);
-  const rows = [...document.matchAll(/\| broker-a-(\d)\.txt \| (\d+) of 36 request handlers \| DelayedOperation\.safeTryComplete/g)];
+  const rows = [...document.matchAll(/broker-a-(\d)\.txt \| (\d+) of 36 request handlers \| DelayedOperation\.safeTryComplete/g)];
   assert.deepEqual(rows.map(([, dump, waiters]) => [dump, waiters]), [["1", "33"], ["2", "32"], ["3", "30"]]);
 });
 

@@ -89,12 +89,12 @@ test("each citation quotes the row that carries it", async (t) => {
     const hypothesis = position === 0 ? "Payments fail" : "H-1";
     await rest.call("/findings", { stream: "logs", text: `Step ${position} is in ${cite}.`, evidence: [cite.split(":")[0]], meaning: "effect", hypothesis });
   }
-  const excerpts = [...(await read("post-mortem.md")).matchAll(/^```.*\n([^`]*)^```/gm)].map(([, text]) => text);
-  for (const [cite, expected] of rows.slice(0, -1)) {
-    const number = cite.split(":")[1];
-    assert.ok(excerpts.some((text) => text.startsWith(`${number}: `) && text.includes(expected)), `${cite} ${expected}: ${excerpts}`);
-  }
-  assert.ok(excerpts.some((text) => text.includes(table.rows[1][0]) && !text.includes(table.rows[0][0])), String(excerpts));
+  const parts = (await read("post-mortem.md")).replaceAll("\\", "").split(/^#+ /m);
+  const findStep = (position) => parts.find((part) => new RegExp(`^\\d+\\. .*\\s+Step ${position} is in`).test(part));
+  for (const [position, [cite, expected]] of rows.entries()) assert.ok(findStep(position).includes(expected), `${cite} ${expected}: ${findStep(position)}`);
+  // The other row of the table is there only to compare.
+  const last = findStep(rows.length - 1);
+  assert.ok(last.includes(`**${table.rows[1][0]}**`) && !last.includes(`**${table.rows[0][0]}**`), last);
 });
 
 test("exploring leaves the shared scan in place", async (t) => {

@@ -19,6 +19,7 @@ pub(crate) use shifts::{Shift, tabulate_shifts};
 pub(crate) use tables::{TitledTable, build_proof_table};
 pub(crate) use wording::Wording;
 
+use crate::kafka::leadership::is_broker_info;
 use crate::registry::{Analysis, Context};
 use api::analyses::Params;
 use ledger::id::EvidenceId;
@@ -27,6 +28,12 @@ use ledger::state::{Evidence, State};
 
 /// With more rows, the reader could not tell which ones the claim is about.
 pub(crate) const MAX_CITED_ROWS: usize = 3;
+
+/// Whether the evidence only gives names to what others measure, so that a proof may use it even if
+/// it is newer than the finding.
+pub fn is_name_lookup(record: &Evidence) -> bool {
+    is_broker_info(record)
+}
 
 /// The parameters that the page of the analysis `name` had when it drafted the claim's finding.
 /// `None` if it did not draft it, or had none.

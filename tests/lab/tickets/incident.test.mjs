@@ -149,9 +149,9 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}[^]*${reason}`));
   assert.match(await read("#timeline"), new RegExp(`${alert.time.slice(11, 19)}\\s.*${alert.name}`));
 
-  assert.match(await read("#proof"), /stop reading voucher codes in clear text.*\nservices\/pricing\/main\.js\n/);
-  assert.match(await read("#proof ins:last-of-type"), /^25: \+ {2}return rows\.find/);
-  assert.match(await read("#proof"), /× .*aborted due to timeout/);
+  assert.match(await read("#proof"), /stop reading voucher codes in clear text.*main\.js/);
+  assert.match((await file.locator("#proof .is-added code").allInnerTexts()).join("\n"), /return rows\.find/);
+  assert.match(await read("#proof"), /like it[^]*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
   assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: improved/);
 });

@@ -27,9 +27,9 @@ mod worst_time;
 pub use self::chart::build_document_chart;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
+pub(crate) use self::kinds::is_broker_info;
 use self::kinds::{
-    counts_leaderless, counts_missing_followers, is_broker_info, is_scrape_health, is_signal,
-    is_text, shows_stalls,
+    counts_leaderless, counts_missing_followers, is_scrape_health, is_signal, is_text, shows_stalls,
 };
 pub use self::lanes::draw_document_lanes;
 pub use self::queries::{is_available, run_queries};

@@ -11,6 +11,7 @@ use ledger::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent, TableRow};
 use std::cmp::Reverse;
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The usual series has three dumps. Of a longer one, the worst are shown.
@@ -71,6 +72,8 @@ fn choose_proof(files: &[CitedFile], wording: &Wording) -> Option<Proof> {
     if title == LOCKS_TITLE {
         let detail = if shown.len() < dumps.len() {
             format!("The {} worst of {} thread dumps", shown.len(), dumps.len())
+        } else if dumps.len() == 1 {
+            worst.label.clone()
         } else {
             format_count(dumps.len(), "thread dump")
         };
@@ -94,7 +97,9 @@ fn label_dumps(file: &CitedFile) -> Vec<CitedDump<'_>> {
 
 /// `None` unless a dump has a contended lock. Go names no locks, so its stacks are shown instead.
 fn tabulate_locks(dumps: &[&CitedDump<'_>]) -> Option<TitledTable> {
-    let rows: Vec<TableRow> = dumps.iter().map(|cited| describe_lock(cited)).collect();
+    let labels = shorten_labels(dumps.iter().map(|cited| cited.label.as_str()).collect());
+    let rows = dumps.iter().zip(labels).map(|(cited, label)| describe_lock(cited, label));
+    let rows: Vec<TableRow> = rows.collect();
     if !rows.iter().any(|row| row.is_cited) {
         return None;
     }
@@ -102,16 +107,38 @@ fn tabulate_locks(dumps: &[&CitedDump<'_>]) -> Option<TitledTable> {
     Some(TitledTable { title: LOCKS_TITLE.to_owned(), table })
 }
 
-fn describe_lock(CitedDump { file, label, dump }: &CitedDump<'_>) -> TableRow {
+/// Drops the words that all labels start or end with: `Dump 2 of web` becomes `2`. A single label
+/// becomes empty, since the caption has it.
+fn shorten_labels(labels: Vec<&str>) -> Vec<String> {
+    let mut words: Vec<VecDeque<&str>> =
+        labels.into_iter().map(|label| label.split(' ').collect()).collect();
+    let is_shared = |mut ends: Vec<Option<&&str>>| {
+        ends.dedup();
+        matches!(ends.as_slice(), [Some(_)])
+    };
+    while is_shared(words.iter().map(VecDeque::front).collect()) {
+        for label in &mut words {
+            label.pop_front();
+        }
+    }
+    while is_shared(words.iter().map(VecDeque::back).collect()) {
+        for label in &mut words {
+            label.pop_back();
+        }
+    }
+    words.into_iter().map(|label| Vec::from(label).join(" ")).collect()
+}
+
+fn describe_lock(CitedDump { file, dump, .. }: &CitedDump<'_>, label: String) -> TableRow {
     let DumpCard { lock, shows_locks, .. } = dump.build_card(*file);
     let Some(lock) = lock.filter(|lock| !lock.id.is_empty()) else {
         let waiting = if shows_locks { "None" } else { "Unknown" };
-        let cells = vec![label.clone(), waiting.to_owned(), String::new(), String::new()];
+        let cells = vec![label, waiting.to_owned(), String::new(), String::new()];
         return TableRow { cells, is_cited: false };
     };
     let waiting_in = dump.build_details(*file).waiters.as_ref().and_then(find_marked_frame);
     let cells = vec![
-        label.clone(),
+        label,
         count_waiters(&lock),
         waiting_in.unwrap_or_default(),
         lock.holder_frame.unwrap_or_default(),

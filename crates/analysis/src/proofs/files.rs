@@ -45,5 +45,6 @@ pub async fn prove_with_file(
         return None;
     }
     let file_title = title_evidence(state, state.evidence.get(&file)?);
-    Some(Proof::new(file, file_title, title, ProofContent::Table(table)))
+    let detail = if title == file_title { String::new() } else { title };
+    Some(Proof::new(file, file_title, detail, ProofContent::Table(table)))
 }

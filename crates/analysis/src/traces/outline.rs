@@ -163,7 +163,12 @@ impl<'t, 'a> Outline<'t, 'a> {
 
 fn label_step(part: &Part<'_, '_>) -> String {
     let time = format_micros(part.micros);
+    let overrun = part.span.duration_micros().map_or(0, |own| part.micros - own);
     match part.step {
+        // The path counts the time until a late callee starts, which is more than the span lasted.
+        Step::Waiting if overrun > 0 => {
+            format!("Ended {} before the callee started", format_micros(overrun))
+        }
         Step::Own => format!("Own time {time}"),
         Step::Waiting => format!("Waiting {time}"),
         Step::Call => format!("Call {time}"),

@@ -42,7 +42,7 @@ pub(super) fn prove(dataset: &Dataset, wording: &Wording, rows: &[u32]) -> Optio
     })
 }
 
-/// The measurement that the claim quotes, as "What changed" words it. `None` if there is none.
+/// The measurements that the claim quotes, as "What changed" words them. `None` if there are none.
 pub(super) fn prove_with_comparison(
     evidence: EvidenceId,
     comparison: &Comparison,
@@ -60,24 +60,30 @@ pub(super) fn prove_with_comparison(
     let first = shifts.first().copied();
     shifts.retain(|shift| shift.may_prove(wording));
     let texts: Vec<String> = shifts.iter().map(|shift| shift.describe()).collect();
-    let best = wording.choose_rows(&texts).first().and_then(|index| shifts.get(*index)).copied();
-    let has_change = ranking.rows.iter().any(|row| row.operation.change.is_some());
-    let shown = match (best, first) {
-        _ if is_drafted && !has_change && !wording.has_numbers() => None,
-        (Some(best), _) => Some(best),
-        (None, first) if is_drafted && has_change => first,
-        (None, _) => None,
-    };
-    match shown {
-        Some(shift) => tabulate_shifts(evidence, COMPARISON_TITLE, &[shift]),
-        None if is_drafted => {
-            let [baseline, window] = overview.counts;
-            let detail =
-                format!("{} against {baseline} in the baseline", format_count(window, "trace"));
-            Some(Proof::new(evidence, COMPARISON_TITLE.to_owned(), detail, ProofContent::Outcome))
-        }
-        None => None,
+    let mut chosen = wording.choose_rows(&texts);
+    if !is_drafted {
+        // Callers repeat the figures of their callee, so a further match would often add nothing.
+        chosen.truncate(1);
     }
+    chosen.sort_unstable();
+    let mut shown: Vec<Shift<'_>> =
+        chosen.iter().filter_map(|index| shifts.get(*index).copied()).collect();
+    let has_change = ranking.rows.iter().any(|row| row.operation.change.is_some());
+    if is_drafted && !has_change && !wording.has_numbers() {
+        let [baseline, window] = overview.counts;
+        let detail =
+            format!("{} against {baseline} in the baseline", format_count(window, "trace"));
+        return Some(Proof::new(
+            evidence,
+            COMPARISON_TITLE.to_owned(),
+            detail,
+            ProofContent::Outcome,
+        ));
+    }
+    if is_drafted && has_change && shown.is_empty() {
+        shown.extend(first);
+    }
+    tabulate_shifts(evidence, COMPARISON_TITLE, &shown)
 }
 
 fn find_named_trace<'a>(dataset: &'a Dataset, wording: &Wording) -> Option<Trace<'a>> {

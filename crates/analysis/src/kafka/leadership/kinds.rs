@@ -61,7 +61,7 @@ fn selects_consumer_metrics(query: &str) -> bool {
 }
 
 /// Whether the evidence maps brokers to addresses.
-pub(super) fn is_broker_info(record: &Evidence) -> bool {
+pub(crate) fn is_broker_info(record: &Evidence) -> bool {
     const METRIC: &str = "kafka_broker_info";
     query_of(record).map(|(query, _)| query.ask.text()).is_some_and(|text| {
         text.contains(METRIC)

@@ -8,6 +8,7 @@ use crate::proofs::{Wording, find_settings, list_cited};
 use crate::registry::Context;
 use crate::selection::query_of;
 use api::records::{LeadershipParams, NOTHING};
+use charts::Chart;
 use charts::inline::FigureOptions;
 use evidence::kafka::origin_of;
 use ledger::id::EvidenceId;
@@ -64,8 +65,17 @@ impl Analysis {
             let title = self.add_topics("Partitions led over time");
             return Some(Proof::new(id, title, String::new(), ProofContent::Chart(chart)));
         }
-        let options = FigureOptions::for_claim(state, &wording.join());
-        let figure = self.ranking_chart(Naming::WordsOnly)?.to_figure(&options)?;
+        let mut options = FigureOptions::for_claim(state, &wording.join());
+        // An order needs the healthy brokers at its end too, so it gets as many bars as a key chart.
+        options.is_key_chart = true;
+        let mut rows = self.ranking.iter().flat_map(|ranked| &ranked.rows);
+        // A signal that names none of these brokers would be a column without values.
+        let chart = if rows.any(|row| row.value.is_some()) {
+            self.ranking_chart(Naming::WordsOnly)?
+        } else {
+            Chart::of_distribution(&self.snapshot.distribution)?
+        };
+        let figure = chart.to_figure(&options)?;
         let mut proof = figure.into_proof(id, self.add_topics("Leadership per broker"));
         let mut details = vec![self.snapshot.at.short(), std::mem::take(&mut proof.detail)];
         details.extend(self.find_warning());

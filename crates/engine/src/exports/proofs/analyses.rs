@@ -4,7 +4,7 @@ use super::ProofContext;
 use super::charts::finish_chart;
 use analysis::excerpts::ClaimTerms;
 use analysis::numbers::has_measurements;
-use analysis::proofs::prove_with_file;
+use analysis::proofs::{is_name_lookup, prove_with_file};
 use analysis::registry::Analysis;
 use analysis::views::{self, View};
 use ledger::proof::{CitedEvidence, Claim, Proof};
@@ -90,7 +90,7 @@ async fn ask_analyses(context: ProofContext<'_>, origin: &Claim, claim: &Claim) 
 }
 
 /// An analysis chooses the newest evidence for whatever its settings leave open. It therefore gets
-/// only what the author of the finding could see, and what was collected with the cited evidence.
+/// only what the author of the finding could see, what was collected with the cited evidence, and names.
 fn remove_later_evidence(state: &State, claim: &Claim) -> State {
     let mut earlier = state.clone();
     let Some(finding) = claim.finding.and_then(|id| state.findings.get(&id)) else {
@@ -100,6 +100,7 @@ fn remove_later_evidence(state: &State, claim: &Claim) -> State {
         claim.evidence.iter().filter_map(|cited| state.evidence.get(&cited.id)).collect();
     earlier.evidence.retain(|id, record| {
         record.recorded.seq < finding.recorded.seq
+            || is_name_lookup(record)
             || cited.iter().any(|one| one.id == *id || state.are_from_one_run(one, record))
     });
     earlier
