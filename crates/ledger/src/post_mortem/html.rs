@@ -4,6 +4,7 @@ mod report;
 
 use super::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
 use super::output::{ImageUrls, Numbering, mark_doubts};
+use super::report::Reference;
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
     OPEN_POINTS, Section, list_row_ids, render_excerpt,
@@ -218,18 +219,16 @@ impl<'a> Writer<'a> {
 
     /// Links such as `[4, 7]`. Empty if none of the evidence has a number.
     fn render_references(&self, ids: &[EvidenceId]) -> String {
-        let link = |id: &EvidenceId| {
-            let (number, reference) = self.numbering?.find(*id)?;
-            let target = self.link_to((*id).into());
+        let link = |number: usize, reference: &Reference| {
+            let id = reference.evidence.into();
             let title = escape_html(&reference.title);
-            let warning = self.warn_if_retracted((*id).into());
-            Some(format!("<a {target} title=\"{title}\">{number}</a>{warning}"))
+            let warning = self.warn_if_retracted(id);
+            format!("<a {} title=\"{title}\">{number}</a>{warning}", self.link_to(id))
         };
-        let links: Vec<String> = ids.iter().filter_map(link).collect();
-        if links.is_empty() {
-            return String::new();
+        match self.numbering.map(|numbering| numbering.join(ids, self.retracted, link)) {
+            Some(links) if !links.is_empty() => format!("<span class=\"ref\">[{links}]</span>"),
+            _ => String::new(),
         }
-        format!("<span class=\"ref\">[{}]</span>", links.join(", "))
     }
 
     /// The attributes of a link to an item on a page of Inquest, or to its row in a file.

@@ -141,12 +141,10 @@ impl<'a> Writer<'a> {
 
     /// Numbers such as `[4, 7]`. Empty if none of the evidence has one.
     fn render_references(&self, ids: &[EvidenceId]) -> String {
-        let format_number = |id: &EvidenceId| {
-            let (number, _) = self.numbering.find(*id)?;
-            Some(format!("{number}{}", self.warn_if_retracted((*id).into())))
-        };
-        let numbers: Vec<String> = ids.iter().filter_map(format_number).collect();
-        if numbers.is_empty() { String::new() } else { format!("[{}]", numbers.join(", ")) }
+        let numbers = self.numbering.join(ids, self.retracted, |number, reference| {
+            format!("{number}{}", self.warn_if_retracted(reference.evidence.into()))
+        });
+        if numbers.is_empty() { numbers } else { format!("[{numbers}]") }
     }
 
     fn warn_if_retracted(&self, id: AnyId) -> &'static str {

@@ -27,7 +27,7 @@ pub struct ReportMedia<'a> {
 /// What an exported file says about itself.
 #[derive(Clone, Copy)]
 pub struct ReportExport<'a> {
-    /// Named only beside open points.
+    /// Named only beside open points. Omitted if empty.
     pub exporter: &'a str,
     /// Hex hash of the last event, which ties the export to the ledger. Omitted if empty.
     pub head: &'a str,

@@ -14,6 +14,8 @@ const MAX_SPAN_DEPTH: usize = 6;
 const PIXELS_PER_LEVEL: usize = 8;
 /// A longer cell is text, even if it contains a number.
 const MAX_NUMBER_CHARS: usize = 16;
+/// The characters that fit in one row of a table on paper.
+const MAX_ROW_CHARS: usize = 72;
 
 /// What surrounds the content of a proof.
 pub(crate) struct Frame<'a> {
@@ -251,10 +253,20 @@ fn render_table(table: &TableProof) -> String {
         format!("<tr{class}>{}</tr>", render_cells(&row.cells, "td"))
     };
     format!(
-        "<table class=\"proof-table\"><thead><tr>{}</tr></thead><tbody>{}</tbody></table>",
+        "<table class=\"proof-table{}\"><thead><tr>{}</tr></thead><tbody>{}</tbody></table>",
+        if words_fit(table) { " keeps-words" } else { "" },
         render_cells(&table.columns, "th"),
         table.rows.iter().map(render_row).collect::<String>()
     )
+}
+
+/// Whether the longest words of all columns fit side by side, so that none has to be broken.
+fn words_fit(table: &TableProof) -> bool {
+    let measure = |(column, name): (usize, &String)| {
+        let cells = table.rows.iter().filter_map(|row| row.cells.get(column)).chain([name]);
+        cells.flat_map(|cell| cell.split(' ')).map(|word| word.chars().count()).max().unwrap_or(0)
+    };
+    table.columns.iter().enumerate().map(measure).sum::<usize>() <= MAX_ROW_CHARS
 }
 
 /// The first column names the rows, even if it does so with numbers.

@@ -16,7 +16,7 @@ fn parse<T: DeserializeOwned>(value: Value) -> T {
     serde_json::from_value(value).expect("a value of that type")
 }
 
-/// A report of one section, in which E-9 and E-2 are the references [1] and [2].
+/// A report of one section, in which E-9 and E-2 are the first two of five references.
 struct Sample {
     report: Report,
     proofs: Proofs,
@@ -25,7 +25,7 @@ struct Sample {
 
 impl Sample {
     fn new(content: Value) -> Self {
-        let references = [9, 2].map(|number| {
+        let references = [9, 2, 3, 4, 1].map(|number| {
             json!({
                 "evidence": EvidenceId(number), "title": "Heap", "origin": "Metrics",
                 "query": "a|b", "hash": "ab12", "tags": [],
@@ -95,6 +95,9 @@ fn cited_evidence_is_a_number_without_parentheses() {
         ("Unlike E-2, E-9 is flat", "Unlike [2], [1] is flat"),
         ("Slow (see E-9) and late (E-2)", "Slow (see [1]) and late [2]"),
         ("Gate E-5 is closed (E-5)", "Gate E-5 is closed (E-5)"),
+        ("A cache E-2:20 E-2:28 (E-9).", "A cache [1, 2]."),
+        ("Slow (E-1, E-4, E-3, E-2)", "Slow [2–5]"),
+        ("500 orders (E-9; an estimate).", "500 orders [1] (an estimate)."),
         ("E-9: flat", "\\[1]: flat"),
     ] {
         assert_contains(&Sample::with_text(text).markdown(), &format!("\n{expected}\n"));

@@ -113,7 +113,7 @@ impl<'a> ReportWriter<'a> {
             lines.push(self.writer.render_inline(&CLOSING.into()));
             lines.push(format!("Hash of the record: <code>{}</code>", escape_html(export.head)));
         }
-        if !self.report.open_points.is_empty() {
+        if !self.report.open_points.is_empty() && !export.exporter.is_empty() {
             lines.push(format!("Exported by {}.", escape_html(export.exporter)));
         }
         format!("<footer>{}</footer>\n", lines.join("<br>\n"))
@@ -279,7 +279,8 @@ impl<'a> ReportWriter<'a> {
         let shown = self.proofs.take(row.proof.as_ref());
         let tags: String = row.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
         format!(
-            "<tr{}><th scope=\"row\">{}</th><td><p class=\"markdown\">{}{tags}</p>{}</td></tr>\n",
+            "<tr{}><th scope=\"row\"><p>{}</p></th>\
+             <td><p class=\"markdown\">{}{tags}</p>{}</td></tr>\n",
             if row.is_minor { " class=\"is-minor\"" } else { "" },
             escape_html(&row.time),
             self.writer.render_inline(&row.text),

@@ -53,7 +53,7 @@ fn render_footer(report: &Report, export: ReportExport<'_>) -> String {
         lines.push(CLOSING.to_owned());
         lines.push(format!("Hash of the record: {}", code_span(export.head)));
     }
-    if !report.open_points.is_empty() {
+    if !report.open_points.is_empty() && !export.exporter.is_empty() {
         lines.push(format!("Exported by {}.", escape_markdown(export.exporter)));
     }
     if lines.is_empty() { String::new() } else { format!("---\n\n{}", lines.join("  \n")) }

@@ -9,16 +9,25 @@ use crate::post_mortem::Doubt;
 use crate::post_mortem::report::Reference;
 use crate::text::escape_html;
 use crate::text::tokens::{Element, Token};
+use std::collections::VecDeque;
 
 /// The references of a report, which are numbered from 1.
 #[derive(Clone, Copy)]
 pub(in crate::post_mortem) struct Numbering<'a>(pub &'a [Reference]);
 
-/// Parentheses that hold nothing but citations of numbered evidence.
-struct Aside {
+/// A shorter run of consecutive numbers is as easy to read in full.
+const MIN_RANGE_LENGTH: usize = 4;
+
+enum Piece {
+    Token(Token),
+    Group(Group),
+}
+
+/// Adjacent citations, which share one pair of brackets.
+struct Group {
     evidence: Vec<EvidenceId>,
-    /// The number of tokens between the parentheses.
-    length: usize,
+    /// Whether it stood in parentheses, so that the sentence is complete without it.
+    is_aside: bool,
 }
 
 impl<'a> Numbering<'a> {
@@ -26,73 +35,131 @@ impl<'a> Numbering<'a> {
         (1..).zip(self.0).find(|(_, reference)| reference.evidence == id)
     }
 
+    /// Joins the numbers that `render` writes, as in `2, 6–12`. A range never hides evidence that is
+    /// `flagged`.
+    pub fn join(
+        self,
+        ids: &[EvidenceId],
+        flagged: &[AnyId],
+        render: impl Fn(usize, &Reference) -> String,
+    ) -> String {
+        let mut numbered: Vec<_> = ids.iter().filter_map(|id| self.find(*id)).collect();
+        numbered.sort_by_key(|(number, _)| *number);
+        numbered.dedup_by_key(|(number, _)| *number);
+        let is_flagged = |reference: &Reference| flagged.contains(&reference.evidence.into());
+        let runs = numbered.chunk_by(|(number, reference), (next_number, next)| {
+            number + 1 == *next_number && !is_flagged(reference) && !is_flagged(next)
+        });
+        let mut parts = Vec::new();
+        for run in runs {
+            let rendered: Vec<String> =
+                run.iter().map(|(number, reference)| render(*number, reference)).collect();
+            parts.push(match rendered.as_slice() {
+                [first, .., last] if run.len() >= MIN_RANGE_LENGTH => format!("{first}–{last}"),
+                all => all.join(", "),
+            });
+        }
+        parts.join(", ")
+    }
+
     /// Replaces citations with the output of `cite`. An aside loses its parentheses, and is joined
     /// to the word before it with `space`. The last aside omits `shown`, which the proof beneath the
     /// text cites.
     pub fn replace_citations(
         self,
-        mut tokens: Vec<Token>,
-        mut shown: Option<EvidenceId>,
+        tokens: Vec<Token>,
+        shown: Option<EvidenceId>,
         space: &str,
         cite: impl Fn(&[EvidenceId]) -> String,
     ) -> Vec<Token> {
-        // From the end, so that the earlier positions stay valid.
-        for start in (1..tokens.len()).rev() {
-            let Some(mut aside) = tokens.get(start - 1..).and_then(|rest| self.read_aside(rest))
-            else {
-                continue;
+        let mut pieces = self.group_citations(tokens);
+        let last_aside = pieces.iter_mut().rev().find_map(|piece| match piece {
+            Piece::Group(group) if group.is_aside => Some(group),
+            _ => None,
+        });
+        if let Some(aside) = last_aside {
+            aside.evidence.retain(|id| Some(*id) != shown);
+        }
+        let mut out = Vec::with_capacity(pieces.len());
+        for piece in pieces {
+            let group = match piece {
+                Piece::Token(token) => {
+                    out.push(token);
+                    continue;
+                }
+                Piece::Group(group) => group,
             };
-            let omitted = shown.take();
-            aside.evidence.retain(|id| Some(*id) != omitted);
-            let end = start + aside.length;
-            if let Some(Token::Text(after)) = tokens.get_mut(end) {
-                after.remove(0);
-            }
-            let mut numbers = cite(&aside.evidence);
-            if let Some(Token::Text(before)) = tokens.get_mut(start - 1) {
-                before.pop();
+            let mut numbers = cite(&group.evidence);
+            if let Some(Token::Text(before)) = out.last_mut()
+                && group.is_aside
+            {
                 if before.ends_with(' ') && !numbers.is_empty() {
                     numbers.insert_str(0, space);
                 }
                 before.truncate(before.trim_end().len());
             }
-            tokens.splice(start..end, [Token::Rendered(numbers)]);
+            out.push(Token::Rendered(numbers));
         }
-        for token in &mut tokens {
-            if let Some(id) = self.read_citation(token) {
-                *token = Token::Rendered(cite(&[id]));
-            }
-        }
-        tokens
+        out
     }
 
-    /// Reads an aside whose opening parenthesis ends the first token.
-    fn read_aside(self, tokens: &[Token]) -> Option<Aside> {
-        let (Token::Text(before), rest) = tokens.split_first()? else { return None };
-        if !before.ends_with('(') {
-            return None;
+    fn group_citations(self, tokens: Vec<Token>) -> Vec<Piece> {
+        let mut rest = VecDeque::from(tokens);
+        let mut pieces = Vec::new();
+        while let Some(mut token) = rest.pop_front() {
+            if let Some(id) = self.read_citation(&token) {
+                push_group(&mut pieces, Group { evidence: vec![id], is_aside: false });
+            } else if let Token::Text(before) = &mut token
+                && before.ends_with('(')
+                && let Some(evidence) = self.take_aside(&mut rest)
+            {
+                before.pop();
+                pieces.push(Piece::Token(token));
+                push_group(&mut pieces, Group { evidence, is_aside: true });
+            } else {
+                pieces.push(Piece::Token(token));
+            }
         }
+        pieces
+    }
+
+    /// Takes the citations that follow an opening parenthesis, if they end with the closing one or
+    /// with a semicolon. A remark after the semicolon keeps the parentheses.
+    fn take_aside(self, rest: &mut VecDeque<Token>) -> Option<Vec<EvidenceId>> {
         let mut evidence = Vec::new();
-        for pair in rest.chunks(2) {
-            let [citation, Token::Text(after)] = pair else { return None };
-            evidence.push(self.read_citation(citation)?);
-            if after.starts_with(')') {
-                let length = 2 * evidence.len() - 1;
-                evidence.sort_by_key(|id| self.find(*id).map(|(number, _)| number));
-                evidence.dedup();
-                return Some(Aside { evidence, length });
+        let remainder = loop {
+            let index = 2 * evidence.len();
+            evidence.push(self.read_citation(rest.get(index)?)?);
+            let Token::Text(after) = rest.get(index + 1)? else { return None };
+            if let Some(remainder) = after.strip_prefix(')') {
+                break remainder.to_owned();
             }
             if !matches!(after.trim(), "" | "," | ";" | "and" | ", and") {
-                return None;
+                break format!(" ({}", after.strip_prefix("; ")?);
             }
-        }
-        None
+        };
+        rest.drain(..2 * evidence.len());
+        rest.push_front(Token::Text(remainder));
+        Some(evidence)
     }
 
     fn read_citation(self, token: &Token) -> Option<EvidenceId> {
         let Token::Citation(cited) = token else { return None };
         let AnyId::EvidenceId(id) = cited.id else { return None };
         self.find(id).map(|_| id)
+    }
+}
+
+/// Adds `group` to the one before it if only spaces are between them.
+fn push_group(pieces: &mut Vec<Piece>, group: Group) {
+    if let [.., Piece::Group(earlier), Piece::Token(Token::Text(between))] = pieces.as_mut_slice()
+        && between.trim().is_empty()
+    {
+        earlier.evidence.extend(group.evidence);
+        earlier.is_aside &= group.is_aside;
+        pieces.pop();
+    } else {
+        pieces.push(Piece::Group(group));
     }
 }
 
