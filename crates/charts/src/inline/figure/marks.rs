@@ -1,7 +1,8 @@
 //! The vertical lines of the trigger, the alert and the fix, with their names above the plot.
 //!
 //! A name stands to the right of its line, or else to the left. Where neither keeps all names clear of
-//! each other and of the other lines, the two closest marks share one, as in "Alert, Fix".
+//! each other and of the other lines, the two closest marks share one, as in "Alert, Fix". If
+//! even one label for all has no room beside them, it is centred, and names them in order.
 
 use super::FigureOptions;
 use crate::inline::axis::{TimeAxis, measure};
@@ -82,13 +83,12 @@ pub(super) fn name_marks(marks: &[TimeMark], width: f64) -> String {
             }
             free_from - PADDING <= width + OVERHANG
         };
-        let choice = (0..1 << groups.len()).find(fits);
-        if choice.is_some() || groups.len() <= 1 {
-            let draw = |(position, group): (usize, &Group)| {
-                group
-                    .draw(choice.map_or(group.first_x() > 50.0, |choice| is_left(choice, position)))
-            };
+        if let Some(choice) = (0..1 << groups.len()).find(fits) {
+            let draw = |(position, group): (usize, &Group)| group.draw(is_left(choice, position));
             return groups.iter().enumerate().map(draw).collect();
+        }
+        if let [only] = groups.as_slice() {
+            return only.draw_at(50.0, 0.0, "middle");
         }
         merge_closest(&mut groups);
     }
@@ -129,14 +129,18 @@ impl Group {
     }
 
     fn draw(&self, is_left: bool) -> String {
+        if is_left {
+            self.draw_at(self.first_x(), -PADDING, "end")
+        } else {
+            self.draw_at(self.last_x(), PADDING, "start")
+        }
+    }
+
+    /// `x` is in percent, and `dx` in pixels.
+    fn draw_at(&self, x: f64, dx: f64, anchor: &str) -> String {
         let draw_name =
             |mark: &TimeMark| format!("<tspan fill=\"{}\">{}</tspan>", mark.ink, mark.name);
         let names = self.marks.iter().map(draw_name).collect::<Vec<_>>().join(", ");
-        let (x, dx, anchor) = if is_left {
-            (self.first_x(), -PADDING, "end")
-        } else {
-            (self.last_x(), PADDING, "start")
-        };
         format!(
             "<text x=\"{x:.2}%\" y=\"{BASELINE}\" dx=\"{dx}\" text-anchor=\"{anchor}\" \
              font-weight=\"600\">{names}</text>"

@@ -132,6 +132,19 @@ fn marks_without_room_between_them_share_a_label() {
 }
 
 #[test]
+fn the_names_of_marks_stay_inside_a_narrow_plot() {
+    let mut options = FigureOptions { is_key_chart: true, ..claim("") };
+    options.times.trigger = Some(at(15));
+    options.times.impact_began = Some(at(60));
+    options.times.alert = Some(at(84));
+    options.times.fix = Some(at(95));
+    let axis = TimeAxis { start: at(0).millis(), end: at(100).millis() };
+    let names = marks::name_marks(&marks::list_marks(&options, axis), 200.0);
+    assert_eq!(list_texts(&names).concat(), "Trigger, Impact began, Alert, Fix");
+    assert!(names.starts_with("<text x=\"50.00%\"") && names.contains("middle"), "{names}");
+}
+
+#[test]
 fn metrics_never_share_an_axis() {
     let query = r#"{__name__=~"group_lag|group_offset"}"#;
     let all = [
