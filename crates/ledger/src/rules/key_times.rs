@@ -45,14 +45,22 @@ pub fn find_key_times(state: &State) -> KeyTimes {
     }
 }
 
-/// The actions that helped, oldest first. If none is known to have, and the incident is mitigated or
-/// resolved, it is the last one before that whose effect is unknown. Show that one with its status.
-pub fn list_fixes(state: &State) -> Vec<&Action> {
-    let done_at = |action: &Action| action.done.as_ref().map(|done| done.at);
+/// Those that are not retracted, oldest first.
+pub(crate) fn list_done_actions(state: &State) -> Vec<&Action> {
     let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
     done.retain(|action| action.done.is_some() && state.retraction_of(action.id).is_none());
     done.sort_by_key(|action| done_at(action));
+    done
+}
 
+fn done_at(action: &Action) -> Option<Micros> {
+    action.done.as_ref().map(|done| done.at)
+}
+
+/// The actions that helped, oldest first. If none is known to have, and the incident is mitigated or
+/// resolved, it is the last one before that whose effect is unknown. Show that one with its status.
+pub fn list_fixes(state: &State) -> Vec<&Action> {
+    let done = list_done_actions(state);
     let mut helped = done.clone();
     helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);
     let is_ongoing = state

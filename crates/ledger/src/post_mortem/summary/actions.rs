@@ -8,7 +8,7 @@ use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::join_sentences;
-use crate::rules::list_fixes;
+use crate::rules::{list_done_actions, list_fixes};
 use crate::state::{Action, State};
 use crate::view::action_list::{
     ActionStatus, OutcomeCaveat, action_status, describe_status, list_doubts, pending_actions,
@@ -43,13 +43,8 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
 
 /// Earliest first.
 fn list_done(state: &State, is_wanted: fn(ActionStatus) -> bool) -> Vec<&Action> {
-    let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
-    done.retain(|action| {
-        action.done.is_some()
-            && state.retraction_of(action.id).is_none()
-            && is_wanted(action_status(state, action).0)
-    });
-    done.sort_by_key(|action| action.done.as_ref().map(|done| done.at));
+    let mut done = list_done_actions(state);
+    done.retain(|action| is_wanted(action_status(state, action).0));
     done
 }
 

@@ -14,8 +14,8 @@ use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
 use crate::post_mortem::summary::tag_action;
 use crate::proof::ProofRequest;
 use crate::rules::{
-    are_alike, explanations, find_key_times, incident_start, is_change, list_fixes,
-    milestone_times, root_causes, ruled_out_at,
+    are_alike, explanations, find_key_times, incident_start, is_change, list_done_actions,
+    list_fixes, milestone_times, root_causes, ruled_out_at,
 };
 use crate::solo::is_notification;
 use crate::state::{Action, LifecycleChange, Moment, State};
@@ -89,7 +89,8 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
             || state.entry_type(entry.id) == Some(EntryType::Recovery)
     };
     let current = state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none());
-    let distinct = current.filter(|entry| !repeats_an_action(state, entry));
+    let actions = list_done_actions(state);
+    let distinct = current.filter(|entry| !repeats_an_action(state, &actions, entry));
     let (mut entries, mut others): (Vec<&Moment>, Vec<&Moment>) = distinct.partition(is_required);
     let total = entries.len() + others.len();
 
@@ -114,12 +115,12 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
 }
 
 /// A milestone's entry keeps its row, so that the milestone has one.
-fn repeats_an_action(state: &State, entry: &Moment) -> bool {
+fn repeats_an_action(state: &State, actions: &[&Action], entry: &Moment) -> bool {
     let is_same = |action: &&Action| {
         action.done.as_ref().is_some_and(|done| done.at.secs() == entry.occurred.at.secs())
             && are_alike(&action.text, &entry.text)
     };
-    list_milestones(state, entry.id).is_empty() && list_done(state).any(|action| is_same(&action))
+    list_milestones(state, entry.id).is_empty() && actions.iter().any(is_same)
 }
 
 fn list_milestones(state: &State, entry: MomentId) -> Vec<Milestone> {
@@ -196,13 +197,6 @@ fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
     Some(Row { tags: vec![tag_trigger(state)], ..Row::new(trigger.at, text) })
 }
 
-fn list_done(state: &State) -> impl Iterator<Item = &Action> {
-    let actions = state.actions.values().map(AsRef::as_ref);
-    actions.filter(|action: &&Action| {
-        action.done.is_some() && state.retraction_of(action.id).is_none()
-    })
-}
-
 fn list_actions(state: &State) -> Vec<Row> {
     let fixes = list_fixes(state);
     let describe = |action: &Action| {
@@ -217,7 +211,7 @@ fn list_actions(state: &State) -> Vec<Row> {
         }
         Some(row)
     };
-    list_done(state).filter_map(describe).collect()
+    list_done_actions(state).into_iter().filter_map(describe).collect()
 }
 
 /// The key times that have no entry, and the decisions that changed the incident's status.
