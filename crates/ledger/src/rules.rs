@@ -45,8 +45,8 @@ pub use effect_windows::{
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
 pub use kafka::{shows_kafka_views, uses_kafka};
-pub(crate) use key_times::list_done_actions;
 pub use key_times::{KeyTimes, find_key_times, list_fixes};
+pub(crate) use key_times::{find_relapse, list_done_actions};
 pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,

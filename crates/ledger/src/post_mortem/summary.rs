@@ -17,7 +17,7 @@ use super::wording::Wording;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::actor::Names;
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use crate::rules::{explanations, list_fixes, milestone_times};
+use crate::rules::{explanations, find_relapse, list_fixes, milestone_times};
 use crate::stale::check_summary;
 use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
@@ -135,7 +135,9 @@ fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a
     let is_from_resolving = state.stand.iter().any(|status| {
         status.stamp.seq == summary.stamp.seq + 1 && status.stamp.at == summary.stamp.at
     });
-    if is_from_resolving && incident.state != IncidentState::Resolved {
+    let is_reopened = incident.state != IncidentState::Resolved
+        || find_relapse(state).is_some_and(|relapse| relapse.resumed.stamp.seq > summary.stamp.seq);
+    if is_from_resolving && is_reopened {
         return None;
     }
     Some(summary)

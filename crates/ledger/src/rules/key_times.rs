@@ -9,7 +9,7 @@
 
 use super::milestone_times;
 use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Precision};
-use crate::state::{Action, Moment, State};
+use crate::state::{Action, LifecycleChange, LifecycleEntry, Moment, State};
 use crate::timeline::list_triggers;
 use crate::view::action_list::{ActionStatus, action_status};
 use evidence::time::Micros;
@@ -45,6 +45,21 @@ pub fn find_key_times(state: &State) -> KeyTimes {
     }
 }
 
+/// The last time that the status went back to Investigating.
+pub(crate) struct Relapse<'a> {
+    /// The change to Mitigated or Resolved that did not hold.
+    pub declared: &'a LifecycleEntry,
+    pub resumed: &'a LifecycleEntry,
+}
+
+pub(crate) fn find_relapse(state: &State) -> Option<Relapse<'_>> {
+    let mut newest_first = state.lifecycle.iter().rev();
+    let resumed = newest_first
+        .find(|entry| entry.change == LifecycleChange::Status(IncidentState::Investigating))?;
+    let declared = newest_first.find(|entry| matches!(entry.change, LifecycleChange::Status(_)))?;
+    Some(Relapse { declared, resumed })
+}
+
 /// Those that are not retracted, oldest first.
 pub(crate) fn list_done_actions(state: &State) -> Vec<&Action> {
     let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
@@ -59,14 +74,23 @@ fn done_at(action: &Action) -> Option<Micros> {
 
 /// The actions that helped, oldest first. If none is known to have, and the incident is mitigated or
 /// resolved, it is the last one before that whose effect is unknown. Show that one with its status.
+///
+/// What was done before a status that did not hold is no fix, unless the incident ended again
+/// without another action.
 pub fn list_fixes(state: &State) -> Vec<&Action> {
-    let done = list_done_actions(state);
-    let mut helped = done.clone();
-    helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);
+    let mut done = list_done_actions(state);
     let is_ongoing = state
         .incident
         .as_ref()
         .is_none_or(|incident| incident.state == IncidentState::Investigating);
+    if let Some(relapse) = find_relapse(state) {
+        let is_later = |action: &&Action| done_at(action) > Some(relapse.declared.at);
+        if is_ongoing || done.iter().any(is_later) {
+            done.retain(is_later);
+        }
+    }
+    let mut helped = done.clone();
+    helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);
     if !helped.is_empty() || is_ongoing {
         return helped;
     }
@@ -80,8 +104,9 @@ pub fn list_fixes(state: &State) -> Vec<&Action> {
     last.into_iter().filter(is_unknown).collect()
 }
 
-/// The last Recovery entry, or the end of the onset's span if that is later. The entry that marks the resolution
-/// has that type too, but may be long after the impact.
+/// The last Recovery entry, or the end of the onset's span if that is later. The entry that marks
+/// the resolution has that type too, but may be long after the impact. `None` if the investigation
+/// was resumed afterwards.
 fn find_recovery(state: &State) -> Option<Micros> {
     let [onset, ..] = milestone_times(state);
     let onset_entry = onset.moment.and_then(|id| state.moments.get(&id));
@@ -94,5 +119,9 @@ fn find_recovery(state: &State) -> Option<Micros> {
             && state.milestones.get(&Milestone::Resolved) != Some(&entry.id)
     };
     let recoveries = state.timeline_entries().filter(is_recovery);
-    recoveries.map(|entry| entry.occurred.at).chain(span_end).max()
+    let end = recoveries.map(|entry| entry.occurred.at).chain(span_end).max()?;
+    if find_relapse(state).is_some_and(|relapse| end < relapse.resumed.at) {
+        return None;
+    }
+    Some(end)
 }

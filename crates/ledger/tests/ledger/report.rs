@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, START, names, person, record};
 use crate::steps::investigated;
 use evidence::reading::Outcome;
 use ledger::command::{ActionCommand, Command, DocumentCommand, NewRefuter};
-use ledger::event::{Attribute, Observed, Part, Profile};
+use ledger::event::{Attribute, IncidentState, Observed, Part, Profile};
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
 use ledger::post_mortem::{Appendix, NumberPoints, build_report};
@@ -35,7 +35,7 @@ fn mark_root_cause(fixture: &mut Fixture) {
 
 fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
     let (by, how) = Default::default();
-    let done = ActionCommand::Done { action: None, text: text.into(), by, at: START, how };
+    let done = ActionCommand::Done { action: None, text: text.into(), by, at: fixture.now, how };
     coordinate(fixture, Command::Action(done));
     let id: ActionId = *fixture.state.actions.keys().last().expect("an action");
     coordinate(fixture, Command::set_attribute(Some(id.into()), Attribute::Outcome, outcome));
@@ -322,4 +322,27 @@ fn management_gets_page_one_and_the_ruled_out_causes() {
         report.sections.iter().map(|section| section.anchor.as_str()).collect();
     assert_eq!(anchors, ["summary", "ruled-out"]);
     assert_eq!(list_verdicts(&report, "ruled-out")[0].reason.0, "We looked.");
+}
+
+#[test]
+fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
+    let change_status = |fixture: &mut Fixture, state| {
+        fixture.advance_secs(60);
+        coordinate(fixture, Command::ChangeState { state, why: String::new() });
+    };
+    let mut fixture = Fixture::open();
+    record_action(&mut fixture, "Restart.", "improved");
+    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
+    change_status(&mut fixture, IncidentState::Investigating);
+    let restart = "Restart. [Reported, not measured: improved]";
+    assert!(list_rows(&build_internal(&fixture)).contains(&format!("Actions taken: {restart}")));
+
+    record_action(&mut fixture, "Roll back.", "");
+    change_status(&mut fixture, IncidentState::Resolved);
+    let report = build_internal(&fixture);
+    assert_eq!(
+        list_rows(&report)[1..],
+        ["Fix: Roll back. [Not measured]".to_owned(), format!("Also done: {restart}")]
+    );
+    assert_eq!(count_mentions(&report, "It is over"), 0);
 }

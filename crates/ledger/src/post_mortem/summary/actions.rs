@@ -22,16 +22,16 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
     };
     let in_vain =
         list_done(state, |status| matches!(status, ActionStatus::NoEffect | ActionStatus::Worse));
-    let mut unclear = list_done(state, |status| {
-        !matches!(status, ActionStatus::Improved | ActionStatus::NoEffect | ActionStatus::Worse)
-    });
-    let fixes = if let Some(written) = section_text(state, Part::Actions) {
-        vec![Statement::new(written)]
-    } else {
-        let fixes = list_fixes(state);
-        unclear.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
-        describe(fixes)
-    };
+    let mut unclear =
+        list_done(state, |status| !matches!(status, ActionStatus::NoEffect | ActionStatus::Worse));
+    let written = section_text(state, Part::Actions);
+    let mut fixes = list_fixes(state);
+    if written.is_some() {
+        // A written text need not be about an action whose effect is unknown, so that keeps a row.
+        fixes.retain(|fix| action_status(state, fix).0 == ActionStatus::Improved);
+    }
+    unclear.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
+    let fixes = written.map_or_else(|| describe(fixes), |text| vec![Statement::new(text)]);
     let unclear_label = if fixes.is_empty() { "Actions taken" } else { "Also done" };
     [
         SummaryRow::new("resolution", heading(Part::Actions), fixes),

@@ -171,3 +171,18 @@ fn a_webhook_is_no_first_response() {
     add_entry(&mut fixture, entry_at(0, "Deploy"));
     assert_eq!(first_response(&fixture), Some(START.plus_secs(420)));
 }
+
+#[test]
+fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
+    let mut fixture = rolled_back(Precision::Second);
+    let recovery = add_entry(&mut fixture, entry_at(455, "Errors stop"));
+    let set_type = Command::set_attribute(Some(recovery.into()), Attribute::EntryType, "recovery");
+    fixture.execute(&person("carla"), set_type);
+    assert_eq!(find_key_times(&fixture.state).impact_ended, Some(after_trigger(455)));
+
+    for status in [IncidentState::Investigating, IncidentState::Resolved] {
+        fixture.advance_secs(600);
+        set_status(&mut fixture, status);
+        assert_eq!(find_key_times(&fixture.state).impact_ended, None);
+    }
+}
