@@ -1,6 +1,7 @@
 //! The durations on page one.
 //!
-//! Each is the time between two [key times](find_key_times), and is left out if either is unknown.
+//! Each is the time between two [key times](find_key_times), and is left out if either is unknown
+//! or has only a day.
 //! Without an end of the impact, the time until the incident was mitigated or resolved stands in,
 //! under that name. A duration is rounded if one of its ends is an estimate.
 //!
@@ -76,7 +77,7 @@ impl Point {
 fn measure(state: &State, from: Option<Micros>, to: Option<Micros>) -> Option<Prose> {
     let (from, to) = from.zip(to)?;
     let secs = to.secs() - from.secs();
-    if secs < 1 {
+    if secs < 1 || is_only_a_day(state, from) || is_only_a_day(state, to) {
         return None;
     }
     let is_exact = is_exact(state, from) && is_exact(state, to);
@@ -90,6 +91,11 @@ fn measure(state: &State, from: Option<Micros>, to: Option<Micros>) -> Option<Pr
         format_secs(secs + SECS_PER_MINUTE / 2)
     };
     Some(Prose(if is_exact { text } else { format!("about {text}") }))
+}
+
+fn is_only_a_day(state: &State, at: Micros) -> bool {
+    let mut times = state.timeline_entries().map(|entry| entry.occurred);
+    times.any(|time| time.precision == Precision::Day && (time.at == at || time.until == Some(at)))
 }
 
 fn is_exact(state: &State, at: Micros) -> bool {

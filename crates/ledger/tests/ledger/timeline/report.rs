@@ -186,3 +186,8 @@ fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
         assert_eq!(find_key_times(&fixture.state).impact_ended, None);
     }
 }
+
+#[test]
+fn an_onset_of_which_only_the_day_is_known_starts_no_duration() {
+    assert_eq!(list_durations(&rolled_back(Precision::Day)), ["Alert to fix: 1 min 5 s"]);
+}
