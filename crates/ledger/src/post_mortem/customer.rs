@@ -8,8 +8,8 @@ pub use draft::{CustomerDraft, draft_for_customers};
 use super::format::{STATUS, status_label};
 use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
-use crate::event::{Attribute, Part, Profile};
-use crate::state::{Incident, State};
+use crate::event::{Attribute, IncidentState, Part, Profile};
+use crate::state::{Incident, LifecycleChange, State};
 use crate::text::to_source;
 use crate::text::tokens::{Element, Token, tokenize};
 use serde::{Deserialize, Serialize};
@@ -36,10 +36,17 @@ impl CustomerStatus {
         };
         let impact = state.parts.get(&Part::Impact).or(state.impact.last());
         let has_new_impact = impact.is_some_and(|impact| impact.stamp.seq > accepted.stamp.seq);
-        let has_new_status = state
+        let is_resolved = state
             .incident
             .as_ref()
-            .is_some_and(|incident| incident.state_since > accepted.stamp.at);
+            .is_some_and(|incident| incident.state == IncidentState::Resolved);
+        // A change of status can be backdated, so the order of the events decides.
+        let mut later = state.lifecycle.iter().filter(|entry| entry.stamp.seq > accepted.stamp.seq);
+        let has_new_status = later.any(|entry| match entry.change {
+            LifecycleChange::Status(_) => true,
+            LifecycleChange::Closed | LifecycleChange::Reopened => !is_resolved,
+            _ => false,
+        });
         if has_new_impact || has_new_status { Self::Outdated } else { Self::Accepted }
     }
 
@@ -60,7 +67,7 @@ pub(super) fn find_title(state: &State) -> &str {
 }
 
 /// The severity is an internal code, and the times are in the accepted text.
-pub(super) fn list_facts(_state: &State, incident: &Incident) -> Vec<(String, String)> {
+pub(super) fn list_facts(incident: &Incident) -> Vec<(String, String)> {
     vec![(STATUS.to_owned(), status_label(incident).to_owned())]
 }
 

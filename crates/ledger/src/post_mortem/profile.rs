@@ -101,7 +101,7 @@ pub fn for_profile(document: Document, profile: Profile, state: &State) -> Docum
 fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report {
     let mut facts = vec![(DRAFT.0.to_owned(), DRAFT.1.to_owned())];
     let title = if profile == Profile::Customer {
-        facts.extend(customer::list_facts(state, incident));
+        facts.extend(customer::list_facts(incident));
         customer::find_title(state).to_owned()
     } else {
         facts.push((SEVERITY.to_owned(), format_severity(incident.severity)));

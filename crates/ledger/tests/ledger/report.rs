@@ -7,7 +7,7 @@ use ledger::command::{ActionCommand, Command, DocumentCommand, NewRefuter};
 use ledger::event::{Attribute, IncidentState, Observed, Part, Profile};
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
-use ledger::post_mortem::{Appendix, NumberPoints, build_report};
+use ledger::post_mortem::{Appendix, CustomerStatus, NumberPoints, build_report};
 use ledger::proof::ProofRequest;
 use ledger::steps::{Step, StepRole};
 use ledger::view::drafts::draft_resolution;
@@ -345,4 +345,16 @@ fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
         ["Fix: Roll back. [Not measured]".to_owned(), format!("Also done: {restart}")]
     );
     assert_eq!(count_mentions(&report, "It is over"), 0);
+}
+
+#[test]
+fn a_backdated_resolution_outdates_the_text_for_customers() {
+    let mut fixture = Fixture::open();
+    fixture.advance_secs(600);
+    let accept = Command::set_attribute(None, Attribute::CustomerText, "We are investigating.");
+    coordinate(&mut fixture, accept);
+    assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Accepted);
+    let at = Some(START.plus_secs(300));
+    coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at });
+    assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Outdated);
 }
