@@ -122,9 +122,11 @@ fn describe_impact(state: &State, end: Option<End>) -> String {
 
 fn describe_times(state: &State, end: Option<End>) -> String {
     let alert = find_key_times(state).alert.map(|at| Occurred::point(at, Precision::Minute));
+    let [_, detected, ..] = milestone_times(state);
+    let marked = detected.moment.and_then(|id| state.moments.get(&id)).map(|entry| entry.occurred);
     let (verb, start) = match find_start(state) {
         Some(start) => ("began", Some(start)),
-        None => ("was detected", alert),
+        None => ("was detected", marked.or(alert)),
     };
     let began = start.map(|start| format!("The problem {verb} {}.", format_occurred(start, None)));
     let subject = if start.is_some() { "It" } else { "The problem" };

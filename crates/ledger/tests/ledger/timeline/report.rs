@@ -9,7 +9,7 @@ use ledger::event::{
 };
 use ledger::id::{HypothesisId, MomentId};
 use ledger::post_mortem::report::Content;
-use ledger::post_mortem::{NumberPoints, build_report};
+use ledger::post_mortem::{NumberPoints, build_report, draft_for_customers};
 use ledger::rules::{find_key_times, list_fixes, milestone_times};
 use ledger::solo::WEBHOOK_LABEL;
 use ledger::steps::{Step, StepRole};
@@ -190,4 +190,13 @@ fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
 #[test]
 fn an_onset_of_which_only_the_day_is_known_starts_no_duration() {
     assert_eq!(list_durations(&rolled_back(Precision::Day)), ["Alert to fix: 1 min 5 s"]);
+}
+
+#[test]
+fn customers_learn_when_a_person_detected_the_problem() {
+    let mut fixture = Fixture::open();
+    let call = entry_at(0, "A customer calls");
+    add_entry(&mut fixture, NewMoment { milestone: Some(Milestone::Detected), ..call });
+    let draft = draft_for_customers(&fixture.state);
+    assert!(draft.contains("was detected on 10 Sep 2026 at 12:50 UTC."), "{draft}");
 }
