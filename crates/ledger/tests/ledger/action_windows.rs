@@ -1,12 +1,15 @@
 //! An action's windows stop at its neighbours and at the onset, and it has one outcome.
 
-use crate::fixture::{Fixture, START, answer, person};
+use crate::fixture::{Fixture, START, answer, names, person};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::command::{ActionCommand, Command, NewMoment};
-use ledger::event::{Attribute, Direction, Effect, Measurement, MomentKind, Occurred, Precision};
+use ledger::command::{ActionCommand, Command, DocumentCommand, NewMoment};
+use ledger::event::{
+    Attribute, Direction, Effect, Measurement, MomentKind, Occurred, Precision, Profile,
+};
 use ledger::id::{ActionId, EvidenceId};
+use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::refusal::Refusal;
 use ledger::rules::{describe_change, effect_windows, lookback_secs};
 use ledger::view::action_list::describe_status;
@@ -203,4 +206,23 @@ fn a_stray_healthy_point_does_not_hide_a_recovery() {
     assert!(change(certain(["0", "0", "30"], ["0", "1"])).starts_with("the median fell"));
     assert!(change(certain(["20", "24", "30"], ["22", "26"])).contains("did not change"));
     assert!(change(certain(["30", "45", "50"], ["30", "50"])).contains("probably rose"));
+}
+
+#[test]
+fn management_reads_no_id_and_no_respelled_name_beside_an_action() {
+    let describe_report = |fixture: &Fixture| {
+        let numbers = NumberPoints::default();
+        let report = build_report(&fixture.state, &names(), Profile::Management, &[], &numbers);
+        format!("{:?}", report.expect("a report").sections).to_lowercase()
+    };
+    let mut fixture = with_actions("acme_errors", &[1_000]);
+    measure(&mut fixture, [window(400, 1_000), window(1_000, 1_600)], 41, "0").expect("measured");
+    let alias = DocumentCommand::SetAlias { name: "acme_errors".into(), alias: "errors".into() };
+    fixture.execute(&person("carla"), Command::Document(alias));
+    let report = describe_report(&fixture);
+    assert!(report.contains("a median of") && !report.contains("acme"), "{report}");
+
+    add_action(&mut fixture, "acme_errors", 1_200);
+    let report = describe_report(&fixture);
+    assert!(report.contains("includes another action") && !report.contains("a-2"), "{report}");
 }

@@ -8,7 +8,7 @@ use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::join_sentences;
-use crate::rules::{list_done_actions, list_fixes};
+use crate::rules::{MeasurementStage, list_done_actions, list_fixes, measurement_stage};
 use crate::state::{Action, State};
 use crate::view::action_list::{
     ActionStatus, OutcomeCaveat, action_status, describe_status, list_doubts, pending_actions,
@@ -58,7 +58,14 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
         }
         ActionStatus::NotMeasured => return Tag::new("Not measured", TagTone::Doubtful),
         ActionStatus::Inconclusive => {
-            return Tag::new(describe_status(state, action), TagTone::Doubtful);
+            let text = match measurement_stage(state, action) {
+                // The status names that action by its ID, which a reader cannot look up.
+                Some(MeasurementStage::IncludesAction(_)) => {
+                    "Inconclusive: the measurement includes another action".to_owned()
+                }
+                _ => describe_status(state, action),
+            };
+            return Tag::new(text, TagTone::Doubtful);
         }
         _ if caveat == Some(OutcomeCaveat::Reported) => {
             return Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful);
@@ -104,9 +111,14 @@ fn describe_medians(state: &State, action: &Action) -> Option<String> {
     let record = state.evidence.get(&after.evidence)?;
     let unit = describe_result(state, record).headline.unit;
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
+    // A generated title respells the names in the query, so their aliases would not match.
+    let title = if state.aliases.is_empty() {
+        title_evidence(state, record)
+    } else {
+        "The measured metric".to_owned()
+    };
     Some(format!(
-        "{}: a median of {} before, and {} after.",
-        title_evidence(state, record),
+        "{title}: a median of {} before, and {} after.",
         format(&before.median),
         format(&after.median)
     ))
