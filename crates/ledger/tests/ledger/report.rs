@@ -358,3 +358,16 @@ fn a_backdated_resolution_outdates_the_text_for_customers() {
     coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at });
     assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Outdated);
 }
+
+#[test]
+fn the_findings_of_a_cause_are_not_counted_as_all_on_record() {
+    let mut fixture = investigated();
+    let link = |finding| Command::set_attribute(Some(H1.into()), Attribute::SupportedBy, finding);
+    coordinate(&mut fixture, link(F1));
+    for number in 1..=5 {
+        let finding = fixture.record_finding(&format!("Host {number} is full."));
+        coordinate(&mut fixture, link(finding));
+    }
+    fixture.record_finding("The wiki is slow.");
+    assert_eq!(count_mentions(&build_internal(&fixture), "1 more finding is linked to it."), 1);
+}

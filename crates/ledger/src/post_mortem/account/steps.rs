@@ -78,7 +78,7 @@ impl<'a> StepWriter<'a> {
         let mut content = if findings.is_empty() {
             self.list_related_entries(cause)
         } else {
-            self.list_findings(findings)
+            self.list_findings(findings, "linked to it")
         };
         if !own_proofs.is_empty() {
             content.push(Content::Block(prose("The hypothesis itself cites this evidence:")));
@@ -101,7 +101,7 @@ impl<'a> StepWriter<'a> {
             let citing = state.cited_by.get(&id).map_or(0, BTreeSet::len);
             (!state.pinned.contains(&id), finding.severity.unwrap_or(u8::MAX), Reverse(citing))
         });
-        self.list_findings(findings)
+        self.list_findings(findings, "on record")
     }
 
     fn list_written_steps(&mut self, cause: &Hypothesis) -> Vec<ReportStep> {
@@ -145,8 +145,9 @@ impl<'a> StepWriter<'a> {
         claim.evidence.iter().take(MAX_OWN_PROOFS).filter_map(prove).map(Content::Proof).collect()
     }
 
-    /// The first of the `findings` in order of time, and a count of the others.
-    fn list_findings(&mut self, mut findings: Vec<&Finding>) -> Vec<Content> {
+    /// The first of the `findings` in order of time, and a count of the others, which are
+    /// `described` as in "2 more findings are on record".
+    fn list_findings(&mut self, mut findings: Vec<&Finding>, described: &str) -> Vec<Content> {
         let state = self.state;
         let others = findings.split_off(findings.len().min(MAX_FINDINGS));
         if findings.is_empty() {
@@ -161,7 +162,7 @@ impl<'a> StepWriter<'a> {
         let mut content = vec![Content::Steps(steps.collect())];
         if !others.is_empty() {
             let count = count_of(others.len(), "more finding is", "more findings are");
-            content.push(Content::Block(prose(format!("{count} on record."))));
+            content.push(Content::Block(prose(format!("{count} {described}."))));
         }
         content
     }
