@@ -14,13 +14,19 @@ use crate::text::{code_span, escape_markdown};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
 use evidence::time::Window;
+use std::collections::BTreeSet;
 
 /// The evidence that has no number in `report`. If that lists none, this is the evidence that
 /// nothing in the incident cites.
 pub(super) fn list_uncited(state: &State, report: &Report) -> Vec<Block> {
-    let is_cited = |id: EvidenceId| match report.references.as_slice() {
-        [] => state.cited_by.contains_key(&id.into()),
-        references => references.iter().any(|reference| reference.evidence == id),
+    let numbered: BTreeSet<EvidenceId> =
+        report.references.iter().map(|reference| reference.evidence).collect();
+    let is_cited = |id: EvidenceId| {
+        if numbered.is_empty() {
+            state.cited_by.contains_key(&id.into())
+        } else {
+            numbered.contains(&id)
+        }
     };
     let records =
         state.evidence.values().filter(|record| !is_cited(record.id) && state.is_listed(record.id));

@@ -158,14 +158,14 @@ fn explain_why_not(state: &State, hypothesis: &Hypothesis) -> String {
 /// The hypotheses that were neither accepted nor ruled out, or that are only a trigger. Hunches matter
 /// only while nothing explains the incident.
 pub(super) fn list_undecided(state: &State) -> Option<Content> {
-    let has_explanation = !explanations(state).is_empty();
+    let causes = explanations(state);
     let items = hypothesis_summaries(state).into_iter().filter_map(|summary| {
         let hypothesis = state.hypotheses.get(&summary.id)?;
         let label = match (summary.status, causal_role(state, summary.id)) {
             (_, Some(role @ CausalRole::SupersededBy(_))) => role.label(),
             (HypothesisStatus::TriggerOnly, _) => "A trigger, but not the cause",
-            (HypothesisStatus::Hunch, _) if !has_explanation => "Not investigated",
-            _ if !is_still_open(state, hypothesis) => return None,
+            (HypothesisStatus::Hunch, _) if causes.is_empty() => "Not investigated",
+            _ if !is_still_open(state, &causes, hypothesis) => return None,
             (HypothesisStatus::Active, _) => "Fits the evidence",
             (status, _) => status.label(),
         };

@@ -53,10 +53,13 @@ pub(in crate::post_mortem) fn state_hypothesis(state: &State, hypothesis: &Hypot
     }
 }
 
-/// Whether it may still be a cause, without being the report's explanation.
-pub(in crate::post_mortem) fn is_still_open(state: &State, hypothesis: &Hypothesis) -> bool {
-    is_candidate(state, hypothesis)
-        && explanations(state).iter().all(|cause| cause.id != hypothesis.id)
+/// Whether it may still be a cause, without being one of the `causes` that the report gives.
+pub(in crate::post_mortem) fn is_still_open(
+    state: &State,
+    causes: &[&Hypothesis],
+    hypothesis: &Hypothesis,
+) -> bool {
+    is_candidate(state, hypothesis) && causes.iter().all(|cause| cause.id != hypothesis.id)
 }
 
 /// The written steps of the explanations that have this role and rest on nothing retracted.
@@ -149,7 +152,7 @@ fn describe_causes(state: &State, profile: Profile) -> Vec<Statement> {
         statements.push(Statement::new(UNKNOWN_CAUSE));
     }
     if let Some(last) = statements.last_mut() {
-        let remarks = [last.remark.clone(), count_alternatives(state, !causes.is_empty())];
+        let remarks = [last.remark.clone(), count_alternatives(state, &causes)];
         last.remark = join_sentences(remarks);
     }
     statements
@@ -183,12 +186,12 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
 }
 
 /// For example, `3 other causes were ruled out; 1 hypothesis is still open.`
-fn count_alternatives(state: &State, has_explanation: bool) -> String {
+fn count_alternatives(state: &State, explained: &[&Hypothesis]) -> String {
     let hypotheses = || state.hypotheses.values();
     let is_refuted = |other: &Hypothesis| state_of(state, other) == HypothesisState::Refuted;
     let ruled_out = hypotheses().filter(|other| is_refuted(other)).count();
-    let open = hypotheses().filter(|other| is_still_open(state, other)).count();
-    let kind = if has_explanation { "other" } else { "possible" };
+    let open = hypotheses().filter(|other| is_still_open(state, explained, other)).count();
+    let kind = if explained.is_empty() { "possible" } else { "other" };
     let causes = count_of(ruled_out, &format!("{kind} cause"), &format!("{kind} causes"));
     let was = if ruled_out == 1 { "was" } else { "were" };
     let still_open = count_of(open, "hypothesis is still open", "hypotheses are still open");
