@@ -114,6 +114,7 @@ pub struct CodeLine {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum CodeLineKind {
     Unchanged,
     Added,

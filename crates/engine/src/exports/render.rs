@@ -71,8 +71,8 @@ impl Engine {
                 let ids = list_images(report, state, &proofs);
                 require_reads(Images::load(stored, ids, format).map(Ok)).await?
             };
-            let media = ReportMedia { proofs: &proofs, images: &images.urls };
-            let export = ReportExport { exporter, head, has_files };
+            let media = ReportMedia::new(&proofs, &images.urls);
+            let export = ReportExport::new(exporter, head, has_files);
             match format {
                 ExportFormat::Markdown => Ok(report.to_markdown(media, export).into_bytes()),
                 ExportFormat::Html => Ok(report.to_html(media, export, STYLE).into_bytes()),

@@ -19,13 +19,21 @@ pub type ImageUrls = BTreeMap<EvidenceId, String>;
 
 /// Content that a report refers to, but that is stored outside the ledger.
 #[derive(Clone, Copy)]
+#[non_exhaustive]
 pub struct ReportMedia<'a> {
     pub proofs: &'a Proofs,
     pub images: &'a ImageUrls,
 }
 
+impl<'a> ReportMedia<'a> {
+    pub fn new(proofs: &'a Proofs, images: &'a ImageUrls) -> Self {
+        Self { proofs, images }
+    }
+}
+
 /// What an exported file says about itself.
 #[derive(Clone, Copy)]
+#[non_exhaustive]
 pub struct ReportExport<'a> {
     /// Named only beside open points. Omitted if empty.
     pub exporter: &'a str,
@@ -33,6 +41,12 @@ pub struct ReportExport<'a> {
     pub head: &'a str,
     /// Whether SVG files accompany the Markdown.
     pub has_files: bool,
+}
+
+impl<'a> ReportExport<'a> {
+    pub const fn new(exporter: &'a str, head: &'a str, has_files: bool) -> Self {
+        Self { exporter, head, has_files }
+    }
 }
 
 impl Report {

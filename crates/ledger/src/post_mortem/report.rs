@@ -85,6 +85,7 @@ impl ReportSection {
 /// Each of these starts on a new page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum Placement {
     PageOne,
     Account,
@@ -114,6 +115,7 @@ pub enum Content {
 
 /// A short label, such as "Passed" or "Trigger".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Tag {
     pub text: String,
     pub tone: TagTone,
@@ -127,6 +129,7 @@ impl Tag {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum TagTone {
     Neutral,
     Good,
@@ -154,6 +157,7 @@ pub struct Statement {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct KeyFigure {
     pub label: Prose,
     pub value: Prose,
@@ -169,6 +173,7 @@ pub struct PlacedProof {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct EvidenceCaution {
     pub evidence: EvidenceId,
     /// Such as "Reported, not verified" or "Partial result".

@@ -8,8 +8,7 @@ use pulldown_cmark::{Event, Options, Parser, Tag};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-const EXPORT: ReportExport<'static> =
-    ReportExport { exporter: "Ada", head: "00ff", has_files: true };
+const EXPORT: ReportExport<'static> = ReportExport::new("Ada", "00ff", true);
 const HOSTILE: &str = "<script>x</script>\n```\n# [a](https://a.example)";
 
 fn parse<T: DeserializeOwned>(value: Value) -> T {
@@ -67,7 +66,7 @@ impl Sample {
     }
 
     fn media(&self) -> ReportMedia<'_> {
-        ReportMedia { proofs: &self.proofs, images: &self.images }
+        ReportMedia::new(&self.proofs, &self.images)
     }
 
     fn html(&self) -> String {
