@@ -11,7 +11,9 @@ mod stream;
 pub(crate) use cache::ParseCache;
 pub(crate) use large::LargeShare;
 pub use large::hold_memory;
-pub(crate) use outage::{check_reads, has_read_all, read_failed, require_reads, track_reads};
+pub(crate) use outage::{
+    check_reads, has_read_all, note_incomplete, read_failed, require_reads, track_reads,
+};
 pub(crate) use queue::FairQueue;
 pub(crate) use search::SEARCHES;
 

@@ -54,6 +54,14 @@ pub(crate) fn has_read_all() -> bool {
     check_reads().is_ok() && !has_gap.unwrap_or(false)
 }
 
+/// Notes that the running task uses a result that lacks evidence, perhaps because of a `failure`.
+pub(crate) fn note_incomplete(failure: Option<ApiError>) {
+    note_gap();
+    if let Some(failure) = failure {
+        note_failure(failure);
+    }
+}
+
 pub(super) fn note_gap() {
     // Untracked work needs no note.
     let _ = READS.try_with(|reads| reads.has_gap.store(true, Ordering::Relaxed));
