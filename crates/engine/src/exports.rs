@@ -9,7 +9,6 @@ mod steps;
 mod titles;
 
 pub use post_mortem::{ExportRequest, ExportedFile};
-pub use proofs::ProofOptions;
 pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;
@@ -32,6 +31,7 @@ use ledger::post_mortem::{
 use ledger::proof::Proofs;
 use ledger::state::State;
 use ledger::view::steps::StepsView;
+use proofs::ProofOptions;
 use std::collections::BTreeMap;
 
 #[async_trait]
@@ -68,7 +68,7 @@ impl Exports for Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.title_references(&ledger, state, report).await;
         let requests = report.list_proof_requests();
-        Ok(self.load_proofs(&ledger, state, &requests, ProofOptions::new(report.profile)).await)
+        Ok(self.load_proofs(&ledger, state, &requests, ProofOptions::default()).await)
     }
 
     async fn load_post_mortem_excerpts(

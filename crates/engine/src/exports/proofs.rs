@@ -11,26 +11,16 @@ pub(super) use documents::load_excerpts;
 use crate::Engine;
 use crate::analyses::StoredEvidence;
 use crate::parsing::{hold_memory, track_reads};
-use ledger::event::Profile;
 use ledger::id::LedgerId;
 use ledger::proof::{Proof, ProofRequest, Proofs};
 use ledger::state::State;
 
-/// Who the proofs are for, and where they are shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-pub struct ProofOptions {
-    /// Whether chart markers may use the responders' own words.
-    pub is_internal: bool,
+/// The default suits a page, or an export that is a single file. Proofs do not depend on the
+/// audience: its report decides which ones are requested.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct ProofOptions {
     /// Whether charts are also needed as SVG files.
     pub needs_svg: bool,
-}
-
-impl ProofOptions {
-    /// For a page, or an export that is a single file.
-    pub fn new(profile: Profile) -> Self {
-        Self { is_internal: profile == Profile::Internal, needs_svg: false }
-    }
 }
 
 /// Identifies a proof, given the ledger and [`charts::proof_revision`].

@@ -4,7 +4,6 @@ use super::proofs::ProofOptions;
 use crate::Engine;
 use crate::parsing::track_reads;
 use api::charts::ProofSize;
-use ledger::event::Profile;
 use ledger::evidence_title::title_evidence;
 use ledger::id::{HypothesisId, LedgerId, Slug};
 use ledger::proof::{Proof, ProofContent, ProofRequest};
@@ -36,7 +35,7 @@ impl Engine {
     ) {
         let to_request = |step: &StepRow| step.claim().map(ProofRequest::Claim);
         let requests: Vec<ProofRequest> = steps.iter().filter_map(to_request).collect();
-        let options = ProofOptions::new(Profile::Internal);
+        let options = ProofOptions::default();
         let proofs = self.load_proofs(ledger, state, &requests, options).await;
         for step in steps {
             let loaded = to_request(step).and_then(|request| proofs.get(&request)).cloned();

@@ -1,10 +1,10 @@
 //! Improves the titles in the evidence appendix with what only a stored response holds: the subject
 //! of a commit, and the operation of a trace.
 
-use super::ProofOptions;
+use super::proofs::ProofOptions;
 use crate::Engine;
 use ledger::evidence_title::is_named_by_response;
-use ledger::id::LedgerId;
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
 use ledger::state::State;
@@ -17,18 +17,20 @@ impl Engine {
         state: &State,
         report: &mut Report,
     ) {
-        let options = ProofOptions::new(report.profile);
+        let references = report.references.iter().map(|reference| reference.evidence);
+        let requests: Vec<ProofRequest> =
+            references.filter(|id| is_named_by_response(state, *id)).map(request_whole).collect();
+        let proofs = self.load_proofs(ledger, state, &requests, ProofOptions::default()).await;
         for reference in &mut report.references {
-            if !is_named_by_response(state, reference.evidence) {
-                continue;
-            }
-            let mut claim = Claim::default();
-            claim.evidence = vec![CitedEvidence { id: reference.evidence, lines: Vec::new() }];
-            let proofs =
-                self.load_proofs(ledger, state, &[ProofRequest::Claim(claim)], options).await;
-            if let Some(proof) = proofs.into_values().next() {
-                reference.title = proof.title;
+            if let Some(proof) = proofs.get(&request_whole(reference.evidence)) {
+                reference.title.clone_from(&proof.title);
             }
         }
     }
+}
+
+fn request_whole(id: EvidenceId) -> ProofRequest {
+    let mut claim = Claim::default();
+    claim.evidence = vec![CitedEvidence { id, lines: Vec::new() }];
+    ProofRequest::Claim(claim)
 }
