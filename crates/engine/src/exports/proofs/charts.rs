@@ -5,6 +5,7 @@ use super::analyses::prove_with_view;
 use crate::drawing::{add_title_and_caption, to_standalone_svg};
 use crate::exports::charts::{load_figure, prove_effect};
 use api::charts::chart_revision;
+use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;
 use evidence::promql::{measure_lookback, parse};
@@ -13,31 +14,33 @@ use evidence::time::Micros;
 use ledger::evidence_title::{title_evidence, title_query};
 use ledger::id::{ActionId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
-use ledger::rules::find_key_times;
+use ledger::rules::{find_key_times, incident_start};
 use ledger::state::State;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// Like [`chart_revision`], but also changes with the times that proofs mark.
+/// Like [`chart_revision`], but also changes with the times and the alert that proofs mark.
 pub(super) fn proof_revision(state: &State) -> u64 {
     let times = find_key_times(state);
     let times = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
     let mut hasher = DefaultHasher::new();
     (chart_revision(state), times.map(|at| at.map(Micros::millis))).hash(&mut hasher);
+    incident_start(state).millis().hash(&mut hasher);
+    state.alert().map(|alert| (alert.name, alert.chart, alert.threshold)).hash(&mut hasher);
     hasher.finish()
 }
 
-/// `None` unless the evidence has several values to draw.
+/// `Missing` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(
     context: ProofContext<'_>,
     claim: &Claim,
     cited: &CitedEvidence,
-) -> Option<Proof> {
+) -> Result<Proof, ApiError> {
     let state = context.stored.state;
-    let title = title_evidence(state, state.evidence.get(&cited.id)?);
+    let title = title_evidence(state, state.evidence.get(&cited.id).ok_or(ApiError::Missing)?);
     let mut options = FigureOptions::for_claim(state, &claim.text);
     options.at = claim.at;
-    let figure = load_figure(context.stored, cited.id, options).await.ok()?;
-    Some(finish_chart(context, figure.into_proof(cited.id, title)))
+    let figure = load_figure(context.stored, cited.id, options).await?;
+    Ok(finish_chart(context, figure.into_proof(cited.id, title)))
 }
 
 /// The input of an analysis is shown as that analysis shows it.
@@ -85,6 +88,11 @@ pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
 /// Explains why a line goes on after the fix.
 fn describe_lookback(ask: &Ask) -> Option<String> {
     let QueryKind::PromqlRange { text, .. } = ask.kind() else { return None };
+    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+    // These modifiers move the range away from its point.
+    if text.contains('@') || words.any(|word| word.eq_ignore_ascii_case("offset")) {
+        return None;
+    }
     let length = match i64::try_from(measure_lookback(&parse(text).ok()?).as_secs()).ok()? {
         0 => return None,
         60 => "minute".to_owned(),
@@ -110,4 +118,17 @@ pub(super) fn finish_chart(context: ProofContext<'_>, mut proof: Proof) -> Proof
         };
     }
     proof
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shifted_range_is_not_said_to_end_at_its_point() {
+        let describe = |text: &str| describe_lookback(&Ask::promql_range(text, 15));
+        let plain = describe("rate(current_offset[1m])");
+        assert_eq!(plain.as_deref(), Some("Each point covers the minute before it"));
+        assert_eq!(describe("rate(errors[1m] offset 1d)"), None);
+    }
 }

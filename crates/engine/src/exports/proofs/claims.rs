@@ -9,8 +9,9 @@
 
 use super::excerpts::{prove_with_lines, prove_with_outcome};
 use super::{ProofContext, analyses, charts};
-use crate::parsing::{has_read_all, hold_memory};
+use crate::parsing::hold_memory;
 use analysis::excerpts::{ClaimTerms, Selection};
+use api::error::ApiError;
 use evidence::reading::Outcome;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
 
@@ -83,13 +84,17 @@ async fn prove_with(
     let summary = stored.state.evidence.get(&cited.id)?.summary();
     let has_series = summary.is_some_and(|summary| summary.series > 0);
     if has_series {
-        let is_zero = summary.is_some_and(|summary| summary.outcome == Outcome::Zero);
-        let chart = if is_zero { None } else { draw_chart(context, claim, cited).await };
-        return chart.or_else(|| prove_with_outcome(stored.state, cited.id, has_read_all()));
+        if summary.is_some_and(|summary| summary.outcome == Outcome::Zero) {
+            return prove_with_outcome(stored.state, cited.id, true);
+        }
+        return match draw_chart(context, claim, cited).await {
+            Ok(chart) => Some(chart),
+            Err(error) => prove_with_outcome(stored.state, cited.id, error == ApiError::Missing),
+        };
     }
     let lines = prove_with_lines(stored, cited.id, selection).await?;
     if lines.is_over_time && cited.lines.is_empty() {
-        return draw_chart(context, claim, cited).await.or(Some(lines.proof));
+        return Some(draw_chart(context, claim, cited).await.unwrap_or(lines.proof));
     }
     Some(lines.proof)
 }
@@ -98,6 +103,6 @@ async fn draw_chart(
     context: ProofContext<'_>,
     claim: &Claim,
     cited: &CitedEvidence,
-) -> Option<Proof> {
+) -> Result<Proof, ApiError> {
     Box::pin(charts::prove_with_chart(context, claim, cited)).await
 }

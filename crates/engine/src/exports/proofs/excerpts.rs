@@ -46,6 +46,10 @@ pub(super) async fn prove_with_lines(
 ) -> Option<LinesProof> {
     let state = stored.state;
     let record = state.evidence.get(&id)?;
+    let is_redacted = record.body().is_some() && state.find_body(id).is_none();
+    if is_redacted {
+        return None;
+    }
     let loaded = match &record.what {
         EvidenceKind::Material { material: Material::Picture { .. }, .. } => {
             state.find_body(id)?;
