@@ -113,6 +113,20 @@ test("of several whole results, the one with the claim's number is shown, as its
   assert.match(proof, /2 of 12 rows/);
 });
 
+test("a table of only the most frequent values says that it is truncated", async () => {
+  const incident = await openCase(room, token, "logs");
+  const buckets = list(10, (index) => ({ key: `shop${String.fromCharCode(97 + index)}`, doc_count: 900 - 37 * index }));
+  const table = await search(incident, [], { total: 8358, aggregations: { by_tenant: { sum_other_doc_count: 1023, buckets } } });
+  assert.match(await incident.prove("Customers of shopj saw 567 errors.", table), /2 of 10 rows.*truncated result/);
+});
+
+test("a count for each namespace is not taken for nanoseconds", async () => {
+  const incident = await openCase(room, token, "logs");
+  const file = (await incident.upload("host,pods\ndb,12\n", "pods.csv")).replace("-", "_");
+  const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT host, max(pods) AS pods_per_ns FROM ${file} GROUP BY host` });
+  assert.deepEqual(listRows(await incident.prove("There were 12 pods.", id)), [["host", "pods per ns"], ["db", "12"]]);
+});
+
 test("a wide table keeps its first column and the one with the claim's number", async () => {
   const incident = await openCase(room, token, "logs");
   const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT 'db' AS host, 1 a, 2 b, 3 c, 4 d, 5 e, 6 f, count(*) * 11 AS waits FROM ${(await search(incident, RECORDS)).replace("-", "_")}` });

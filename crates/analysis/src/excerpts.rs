@@ -83,6 +83,12 @@ impl Excerpt {
         join_details([file.to_owned(), self.detail.clone()])
     }
 
+    /// Says that its counts are those of a result that the source cut short.
+    pub fn mark_truncated(&mut self) {
+        let detail = std::mem::take(&mut self.detail);
+        self.detail = join_details([detail, "truncated result".to_owned()]);
+    }
+
     fn without_match(size: String) -> Self {
         Self::new(size, ProofContent::NoMatchingLines)
     }

@@ -14,6 +14,14 @@ const MAX_SUBJECT_CHARS: usize = 120;
 
 /// `None` if the picked lines do not exist.
 pub fn excerpt_git(reading: &Reading, lines: &[Line], selection: &Selection) -> Option<Excerpt> {
+    let mut excerpt = excerpt_lines(lines, selection)?;
+    if reading.truncated.is_some() {
+        excerpt.mark_truncated();
+    }
+    Some(excerpt)
+}
+
+fn excerpt_lines(lines: &[Line], selection: &Selection) -> Option<Excerpt> {
     let commits: Vec<&Line> =
         lines.iter().filter(|line| LineKind::of(line) == LineKind::Commit).collect();
     if commits.len() == lines.len() {
@@ -29,16 +37,13 @@ pub fn excerpt_git(reading: &Reading, lines: &[Line], selection: &Selection) -> 
     };
     if let [commit] = commits.as_slice() {
         excerpt.title = Some(format!("Commit “{}”", shorten(&commit.message, MAX_SUBJECT_CHARS)));
-        let release = name_release(commit).map(|release| format!("tagged {release}"));
+        let release = name_release(commit).map(|release| format!("at {release}"));
         excerpt.detail = join_details([excerpt.detail, release.unwrap_or_default()]);
-    }
-    if reading.truncated.is_some() {
-        excerpt.detail = join_details([excerpt.detail, "of a truncated result".to_owned()]);
     }
     Some(excerpt)
 }
 
-/// A branch moves on, and seldom has a version's digits and dots.
+/// A result does not tell tags from branches, so this takes a name with a version's digits and dots.
 fn name_release(commit: &Line) -> Option<&str> {
     let mut names = commit.find_field(field::REFS)?.split(", ");
     names.find(|name| name.contains('.') && name.contains(|letter: char| letter.is_ascii_digit()))
@@ -110,7 +115,7 @@ fn excerpt_commits(commits: &[&Line], selection: &Selection) -> Option<Excerpt> 
         is_cited: selection.is_picked(commit.index),
     };
     let table = TableProof {
-        columns: ["Commit", "Committed", "Tag"].map(str::to_owned).to_vec(),
+        columns: ["Commit", "Committed", "Tag or branch"].map(str::to_owned).to_vec(),
         rows: commits.iter().map(to_row).collect(),
     };
     // A claim often names a commit by its hash or its file, neither of which is shown.

@@ -166,7 +166,10 @@ fn format_table(table: &Table, selection: &Selection) -> Candidate {
 fn show_nanoseconds_as_milliseconds(formatted: &mut TableProof, table: &Table) {
     const NANOS_PER_MILLI: f64 = 1e6;
     for (position, (name, column)) in formatted.columns.iter_mut().zip(&table.columns).enumerate() {
-        let has_unit = name.split(' ').skip(1).any(|word| word == "ns");
+        // In `pods per ns`, it stands for a namespace.
+        let has_unit = (name.split(' ').zip(name.split(' ').skip(1))).any(|(before, word)| {
+            word == "ns" && !["per", "by", "in", "distinct"].contains(&before)
+        });
         if !has_unit || column.role != ColumnRole::Value {
             continue;
         }
@@ -215,7 +218,10 @@ fn name_column(path: &str) -> String {
     let mut segments = path.rsplit(" > ");
     let name = match (segments.next().unwrap_or_default(), segments.next()) {
         (name, Some(parent)) if name.parse::<f64>().is_ok() => {
-            format!("{parent} p{}", name.trim_end_matches(".0"))
+            // A larger number is a value whose rank was asked for.
+            let is_percent = name.parse::<f64>().is_ok_and(|number| number <= 100.0);
+            let prefix = if is_percent { "p" } else { "" };
+            format!("{parent} {prefix}{}", name.trim_end_matches(".0"))
         }
         ("count", Some(parent)) => format!("{parent} count"),
         (name, _) => name.to_owned(),

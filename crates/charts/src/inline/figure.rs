@@ -106,10 +106,25 @@ impl Figure {
         let metrics = metrics
             .iter()
             .map(|metric| MetricLines::new(metric, params, is_mixed).adopt_unit(&claim));
-        if series.iter().all(|one| one.points.len() <= 1) {
-            return rows::tabulate(&metrics.collect::<Vec<_>>(), &claim, options);
+        let mut figure = if series.iter().all(|one| one.points.len() <= 1) {
+            rows::tabulate(&metrics.collect::<Vec<_>>(), &claim, options)?
+        } else {
+            draw_courses(metrics.collect(), 0, &claim, options)?
+        };
+        // Like a NaN, these leave a gap, but they are beyond the high or low that the figure gives.
+        let points = series.iter().flat_map(|one| &one.points);
+        let infinite = points.filter(|point| point.value.value().is_infinite()).count();
+        if infinite > 0 {
+            figure.add_detail(&format!("{} not shown", format_count(infinite, "infinite value")));
         }
-        draw_courses(metrics.collect(), 0, &claim, options)
+        Some(figure)
+    }
+
+    pub fn add_detail(&mut self, sentence: &str) {
+        if !self.detail.is_empty() {
+            self.detail.push_str(". ");
+        }
+        self.detail.push_str(sentence);
     }
 
     pub fn into_proof(self, evidence: EvidenceId, title: String) -> Proof {

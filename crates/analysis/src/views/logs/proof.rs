@@ -6,6 +6,7 @@ use crate::registry::EvidenceStore;
 use api::explore::{FieldValue, FieldsView, PatternRow, PatternsView, Severity, Tally};
 use evidence::display::{format_count, format_share};
 use evidence::stack_trace::{describe_briefly, find_root_cause};
+use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, LogEntry, Proof, ProofContent, RootException, TableRow};
 
@@ -114,7 +115,8 @@ fn describe_counts(row: &PatternRow, has_baseline: bool) -> String {
     if let Tally { first: Some(first), last: Some(last), is_estimate: false, .. } = row.current
         && first < last
     {
-        text += &format!(", {} to {}", first.clock(), last.clock());
+        let format = if first.day() == last.day() { Micros::clock } else { Micros::day_time };
+        text += &format!(", {} to {}", format(first), format(last));
     }
     if has_baseline {
         text += &format!("; {} in the baseline", row.baseline.format_count());

@@ -38,6 +38,9 @@ pub(super) fn draw_courses(
     options: &FigureOptions,
 ) -> Option<Figure> {
     let total = metrics.len();
+    // It is not known which of several metrics the threshold is for.
+    let threshold = if total == 1 { options.threshold } else { None };
+    let options = &FigureOptions { threshold, ..options.clone() };
     let chosen = choose_metrics(metrics, claim).into_iter();
     let mut courses: Vec<Course> =
         chosen.map(|metric| Course::new(metric, claim, options)).collect();

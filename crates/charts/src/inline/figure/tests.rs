@@ -237,6 +237,21 @@ fn a_large_result_keeps_the_named_series_and_its_only_peak() {
 }
 
 #[test]
+fn a_threshold_is_not_drawn_on_several_metrics() {
+    let all = ["lag", "offset"].map(|name| series(&[("__name__", name)], [1.0, 5.0, 9.0]));
+    let options = FigureOptions { threshold: Some(4.0), ..claim("") };
+    let figure = draw(r#"{__name__=~"lag|offset"}"#, "", &all, &options);
+    assert!(!chart(&figure).html.contains("threshold"));
+}
+
+#[test]
+fn infinite_values_are_counted() {
+    let mut latency = series(&[], [1.0, 5.0, 9.0]);
+    latency.points.push(Point { at: at(30), value: Number::parse("+Inf").unwrap() });
+    assert_eq!(draw("latency", "", &[latency], &claim("")).detail, "1 infinite value not shown");
+}
+
+#[test]
 fn labels_stay_text() {
     let name = "<script>var(--x";
     let all = [series(&[("pod", name)], [1.0, 5.0, 9.0]), series(&[("pod", "b")], [2.0, 2.0, 2.0])];

@@ -28,10 +28,16 @@ pub(crate) async fn load_figure(
             return preview::build_chart(bytes)?.to_figure(&options);
         }
         let (query, reading) = parse_response(record, bytes)?;
-        read_for_chart(query, reading, None, unit.as_deref(), |data, params| match data {
-            Data::Series { series } => Figure::of_series(series, params, &options),
-            _ => Chart::of_result(data, params)?.to_figure(&options),
-        })
+        let is_truncated = reading.truncated.is_some();
+        let mut figure =
+            read_for_chart(query, reading, None, unit.as_deref(), |data, params| match data {
+                Data::Series { series } => Figure::of_series(series, params, &options),
+                _ => Chart::of_result(data, params)?.to_figure(&options),
+            })?;
+        if is_truncated {
+            figure.add_detail("Truncated result");
+        }
+        Some(figure)
     })
     .await
 }

@@ -230,7 +230,10 @@ fn read_data(
     selection: &Selection,
 ) -> Option<Found> {
     let ask = &record.run()?.query.ask;
-    let excerpt = match &mut reading.data {
+    // The excerpt of hits says itself how many were fetched.
+    let is_truncated = reading.truncated.is_some() && !matches!(reading.data, Data::Lines { .. });
+    let mut is_over_time = false;
+    let mut excerpt = match &mut reading.data {
         Data::Lines { lines, .. } => {
             let roles = ask.roles();
             apply_roles(lines, record, bytes, &roles);
@@ -239,12 +242,15 @@ fn read_data(
         Data::Table(table) => {
             let starts_with_time = |row: &Vec<Cell>| matches!(row.first(), Some(Cell::Time(_)));
             // The author of a calculation saw a table.
-            let is_over_time = !ask.is_calculation() && table.rows.iter().all(starts_with_time);
-            return Some(Found { excerpt: excerpt_table(table, selection)?, is_over_time });
+            is_over_time = !ask.is_calculation() && table.rows.iter().all(starts_with_time);
+            excerpt_table(table, selection)
         }
         Data::Names { names } => excerpt_list(names.iter().map(String::as_str), selection),
         Data::Text { text } => excerpt_list(text.lines(), selection),
         Data::Nothing | Data::Series { .. } | Data::Total(_) => None,
-    };
-    excerpt.map(Found::from)
+    }?;
+    if is_truncated {
+        excerpt.mark_truncated();
+    }
+    Some(Found { excerpt, is_over_time })
 }
