@@ -21,7 +21,7 @@ use evidence::telemetry::{self, FieldRole, Roles};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::proof::{LogEntry, ProofContent};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::{self, Read};
 
@@ -80,7 +80,7 @@ fn join_hits(mut hits: Vec<Line>, roles: &Roles, selection: &Selection) -> Vec<L
     let is_picked = |line: &&LogLine| selection.is_picked(line.id.index);
     let mut picked: Vec<LogLine> = lines.iter().filter(is_picked).cloned().collect();
     let mut joined = record::join_traces(lines, roles);
-    let heads: Vec<u32> = joined.iter().filter(is_picked).map(|line| line.id.index).collect();
+    let heads: HashSet<u32> = joined.iter().filter(is_picked).map(|line| line.id.index).collect();
     picked.retain(|line| !heads.contains(&line.id.index));
     joined.append(&mut picked);
     joined
@@ -116,7 +116,7 @@ pub fn excerpt_log_file(
         has_stopped.get()
     })?;
     let is_log = has_records || collector.with_level * 2 >= collector.count;
-    let has_all_picked = selection.picked.iter().all(|number| collector.has_picked(*number));
+    let has_all_picked = selection.picked.iter().all(|number| collector.found.contains(number));
     if !is_log || !has_all_picked {
         return Ok(None);
     }
@@ -170,6 +170,8 @@ struct Collector<'a> {
     chooser: Chooser<'a, Candidate>,
     /// The picked entries, or else the first.
     listed: Vec<Candidate>,
+    /// The numbers of the picked entries that were found.
+    found: HashSet<u32>,
     count: usize,
     with_level: usize,
 }
@@ -183,13 +185,10 @@ impl<'a> Collector<'a> {
             tallies: HashMap::new(),
             chooser: Chooser::new(&selection.terms),
             listed: Vec::new(),
+            found: HashSet::new(),
             count: 0,
             with_level: 0,
         }
-    }
-
-    fn has_picked(&self, number: u32) -> bool {
-        self.listed.iter().any(|candidate| candidate.index == number)
     }
 
     fn add(&mut self, line: &LogLine) {
@@ -199,7 +198,7 @@ impl<'a> Collector<'a> {
         self.tally(candidate.kind, line);
         if !self.selection.is_whole() {
             // One line of a file can have thousands of records, of which the first stands for it.
-            if self.selection.is_picked(candidate.index) && !self.has_picked(candidate.index) {
+            if self.selection.is_picked(candidate.index) && self.found.insert(candidate.index) {
                 self.listed.push(candidate);
             }
             return;
@@ -302,18 +301,14 @@ impl<'a> Collector<'a> {
 /// Keeps the earliest of entries that have the same message, or are alike and have an exception.
 fn drop_repeats(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
     candidates.sort_by_key(|candidate| (candidate.entry.at, candidate.index));
-    let mut kept: Vec<Candidate> = Vec::new();
-    for candidate in candidates {
-        let is_repeated = |earlier: &Candidate| {
-            earlier.kind == candidate.kind
-                && (candidate.entry.exception.is_some()
-                    || earlier.entry.message == candidate.entry.message)
-        };
-        if !kept.iter().any(is_repeated) {
-            kept.push(candidate);
-        }
-    }
-    kept
+    let mut kinds = HashSet::new();
+    let mut messages = HashSet::new();
+    candidates.retain(|Candidate { kind, entry, .. }| {
+        let is_new_kind = kinds.insert(*kind);
+        (is_new_kind || entry.exception.is_none())
+            && messages.insert((*kind, entry.message.clone()))
+    });
+    candidates
 }
 
 /// Whether a field repeats what is shown anyway, or describes how the log was collected.

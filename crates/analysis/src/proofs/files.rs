@@ -2,9 +2,9 @@
 
 use super::dumps::prove_with_dumps;
 use super::{TitledTable, Wording};
-use crate::SectionContent;
 use crate::readers::{entries, list_dumps, log};
 use crate::registry::Context;
+use crate::{Analysis, SectionContent};
 use ledger::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent};
@@ -25,6 +25,16 @@ pub async fn prove_with_file(
     if analysis.reader == entries::READER {
         return None;
     }
+    let wording = Wording::of(state, claim);
+    let choose = move || choose_table(&analysis, &wording);
+    let TitledTable { title, table } = context.evidence().compute(choose).await.ok()??;
+    let file_title = title_evidence(state, state.evidence.get(&file)?);
+    let detail = if title == file_title { String::new() } else { title };
+    Some(Proof::new(file, file_title, detail, ProofContent::Table(table)))
+}
+
+/// The table is cropped to the rows that match.
+fn choose_table(analysis: &Analysis, wording: &Wording) -> Option<TitledTable> {
     let is_log = [log::READER, log::BROKER_READER].contains(&analysis.reader);
     let mut tables = Vec::new();
     for section in analysis.build_sections() {
@@ -34,8 +44,7 @@ pub async fn prove_with_file(
             tables.push(TitledTable::new(&section.title, table));
         }
     }
-    let wording = Wording::of(state, claim);
-    let chosen = TitledTable::find_best(&tables, &wording)?;
+    let chosen = TitledTable::find_best(&tables, wording)?;
     let TitledTable { title, table } = tables.swap_remove(chosen);
     let table = wording.crop(table)?;
     let mut cited_cells = table.rows.iter().filter(|row| row.is_cited).flat_map(|row| &row.cells);
@@ -44,7 +53,5 @@ pub async fn prove_with_file(
     if !holds_number && (is_log || wording.has_numbers()) {
         return None;
     }
-    let file_title = title_evidence(state, state.evidence.get(&file)?);
-    let detail = if title == file_title { String::new() } else { title };
-    Some(Proof::new(file, file_title, detail, ProofContent::Table(table)))
+    Some(TitledTable { title, table })
 }

@@ -8,7 +8,12 @@ use ledger::state::State;
 
 /// The text of a claim, and then that of its finding. A step often sums up a finding, and leaves out
 /// the names and numbers that tell its row.
-pub(crate) struct Wording(Vec<String>);
+pub(crate) struct Wording {
+    texts: Vec<String>,
+    /// Those of each text.
+    terms: Vec<ClaimTerms>,
+    has_numbers: bool,
+}
 
 impl Wording {
     pub fn of(state: &State, claim: &Claim) -> Self {
@@ -16,16 +21,22 @@ impl Wording {
         let mut texts = vec![claim.text.clone()];
         texts.extend(finding.map(|finding| finding.text.clone()));
         texts.dedup();
-        Self(texts)
+        Self::new(texts)
+    }
+
+    fn new(texts: Vec<String>) -> Self {
+        let terms = texts.iter().map(|text| ClaimTerms::new(text)).collect();
+        let has_numbers = texts.iter().any(|text| has_measurements(text));
+        Self { texts, terms, has_numbers }
     }
 
     pub fn join(&self) -> String {
-        self.0.join(" ")
+        self.texts.join(" ")
     }
 
     /// Whether it repeats a sentence, as a drafted finding does.
     pub fn contains(&self, sentence: &str) -> bool {
-        !sentence.is_empty() && self.0.iter().any(|text| text.contains(sentence))
+        !sentence.is_empty() && self.texts.iter().any(|text| text.contains(sentence))
     }
 
     /// Whether it has the whole name: `billing-eu` does not mention `billing`.
@@ -38,22 +49,22 @@ impl Wording {
                 !before.ends_with(is_in_name) && !after.starts_with(is_in_name)
             })
         };
-        !name.is_empty() && self.0.iter().any(has_name)
+        !name.is_empty() && self.texts.iter().any(has_name)
     }
 
     pub fn has_numbers(&self) -> bool {
-        self.0.iter().any(|text| has_measurements(text))
+        self.has_numbers
     }
 
     /// Whether `text` has one of its numbers.
     pub fn shares_number(&self, text: &str) -> bool {
-        self.0.iter().any(|own| ClaimTerms::new(own).holds_number(text))
+        self.terms.iter().any(|terms| terms.holds_number(text))
     }
 
     /// The indexes of the rows that hold its numbers or words, the best first.
     pub fn choose_rows(&self, rows: &[String]) -> Vec<usize> {
-        let choose = |text: &String| ClaimTerms::new(text).choose_rows(rows, MAX_CITED_ROWS);
-        self.0.iter().map(choose).find(|chosen| !chosen.is_empty()).unwrap_or_default()
+        let choose = |terms: &ClaimTerms| terms.choose_rows(rows, MAX_CITED_ROWS);
+        self.terms.iter().map(choose).find(|chosen| !chosen.is_empty()).unwrap_or_default()
     }
 
     /// The indexes of the `cited` rows, which count from 1, or else of those that match.
@@ -97,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_part_of_a_name_is_no_mention() {
-        let wording = Wording(vec!["billing-eu and (broker-12) lag behind mail.".to_owned()]);
+        let wording = Wording::new(vec!["billing-eu and (broker-12) lag behind mail.".to_owned()]);
         for name in ["billing-eu", "broker-12", "mail"] {
             assert!(wording.mentions(name), "{name}");
         }
