@@ -21,6 +21,7 @@ const MAX_POOLED_LINES: usize = 8;
 /// Below this, a length that is not whole minutes is given in seconds.
 const MAX_EXACT_SECS: i64 = 600;
 
+#[non_exhaustive]
 pub struct EffectFigure<'a> {
     /// Before the action, and after its settling time.
     pub windows: [Window; 2],
@@ -35,6 +36,7 @@ pub struct EffectFigure<'a> {
 }
 
 /// One comparison. Each pair is of the window before and the window after.
+#[non_exhaustive]
 pub struct EffectRow<'a> {
     /// Empty if the metric has a single series.
     pub name: String,
@@ -43,14 +45,37 @@ pub struct EffectRow<'a> {
     pub medians: [Option<f64>; 2],
 }
 
-impl EffectRow<'_> {
+impl<'a> EffectRow<'a> {
+    pub fn new(
+        name: String,
+        unit: String,
+        series: [Vec<&'a Series>; 2],
+        medians: [Option<f64>; 2],
+    ) -> Self {
+        Self { name, unit, series, medians }
+    }
+
     fn format_medians(&self) -> [String; 2] {
         let format = |median: f64| format_value(median, &self.unit);
         self.medians.map(|median| median.map_or_else(|| "no data".to_owned(), format))
     }
 }
 
-impl EffectFigure<'_> {
+impl<'a> EffectFigure<'a> {
+    /// It has no rows yet, and is not marked as the fix.
+    pub fn new(windows: [Window; 2], done: Micros, verdict: &'a str, tone: Tone) -> Self {
+        Self {
+            windows,
+            done,
+            is_fix: false,
+            step_secs: None,
+            verdict,
+            tone,
+            caveat: "",
+            rows: Vec::new(),
+        }
+    }
+
     /// `None` without rows.
     pub fn to_chart(&self) -> Option<ChartProof> {
         self.rows.first()?;

@@ -97,7 +97,7 @@ impl MetricLines {
         } else if self.expression.is_empty() {
             format!("By {}", self.label_names.join(" and ").replace('_', " "))
         } else {
-            title_query(&Ask::PromqlInstant { text: self.expression.clone() })
+            title_query(&Ask::promql_instant(self.expression.as_str()))
         }
     }
 

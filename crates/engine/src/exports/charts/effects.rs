@@ -49,25 +49,19 @@ pub(crate) async fn prove_effect(
         let position = all.iter().position(|one| is_own(&one))?;
         let metric = metrics.iter().find(|metric| metric.series.iter().any(is_own))?;
         let (earlier, later) = all.split_at(earlier_count);
-        Some(EffectRow {
-            name: if key.is_empty() { String::new() } else { names.get(position)?.clone() },
-            unit: name_unit(metric, known_unit),
-            series: [earlier, later].map(|side| side.iter().filter(is_own).collect()),
-            medians: [before, after].map(|side| find_median(side, key)),
-        })
+        let name = if key.is_empty() { String::new() } else { names.get(position)?.clone() };
+        let series = [earlier, later].map(|side| side.iter().filter(is_own).collect());
+        let medians = [before, after].map(|side| find_median(side, key));
+        Some(EffectRow::new(name, name_unit(metric, known_unit), series, medians))
     };
 
     let (verdict, tone) = judge(state, action);
-    let figure = EffectFigure {
-        windows: [first.window, second.window],
-        done: done.at,
-        is_fix: find_key_times(state).fix == Some(done.at),
-        step_secs: first.step_secs,
-        verdict,
-        tone,
-        caveat: &list_caveats(state, action).join("; "),
-        rows: choose_series(before, after).into_iter().filter_map(build_row).collect(),
-    };
+    let caveat = list_caveats(state, action).join("; ");
+    let mut figure = EffectFigure::new([first.window, second.window], done.at, verdict, tone);
+    figure.is_fix = find_key_times(state).fix == Some(done.at);
+    figure.step_secs = first.step_secs;
+    figure.caveat = &caveat;
+    figure.rows = choose_series(before, after).into_iter().filter_map(build_row).collect();
     let only_after = after.series.keys().filter(|key| !before.series.contains_key(*key));
     let detail = match (before.series.len() + only_after.count()).saturating_sub(figure.rows.len())
     {
