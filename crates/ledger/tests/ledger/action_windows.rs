@@ -215,14 +215,14 @@ fn management_reads_no_id_and_no_respelled_name_beside_an_action() {
         let report = build_report(&fixture.state, &names(), Profile::Management, &[], &numbers);
         format!("{:?}", report.expect("a report").sections).to_lowercase()
     };
-    let mut fixture = with_actions("acme_errors", &[1_000]);
+    let mut fixture = with_actions("errors", &[1_000]);
     measure(&mut fixture, [window(400, 1_000), window(1_000, 1_600)], 41, "0").expect("measured");
-    let alias = DocumentCommand::SetAlias { name: "acme_errors".into(), alias: "errors".into() };
+    let alias = DocumentCommand::SetAlias { name: "errors".into(), alias: "failures".into() };
     fixture.execute(&person("carla"), Command::Document(alias));
     let report = describe_report(&fixture);
-    assert!(report.contains("a median of") && !report.contains("acme"), "{report}");
+    assert!(report.contains("a median of") && !report.contains("errors"), "{report}");
 
-    add_action(&mut fixture, "acme_errors", 1_200);
+    add_action(&mut fixture, "errors", 1_200);
     let report = describe_report(&fixture);
     assert!(report.contains("includes another action") && !report.contains("a-2"), "{report}");
 }
