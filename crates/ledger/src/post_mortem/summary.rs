@@ -128,6 +128,10 @@ fn is_finished(incident: &Incident) -> bool {
     incident.state != IncidentState::Investigating || incident.closed.is_some()
 }
 
+fn is_resumed_since(state: &State, text: &AuthoredText) -> bool {
+    find_relapse(state).is_some_and(|relapse| relapse.resumed.stamp.seq > text.stamp.seq)
+}
+
 /// Resolving writes the summary and then the same status. That summary ends when the incident is
 /// reopened.
 fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a AuthoredText> {
@@ -135,8 +139,7 @@ fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a
     let is_from_resolving = state.stand.iter().any(|status| {
         status.stamp.seq == summary.stamp.seq + 1 && status.stamp.at == summary.stamp.at
     });
-    let is_reopened = incident.state != IncidentState::Resolved
-        || find_relapse(state).is_some_and(|relapse| relapse.resumed.stamp.seq > summary.stamp.seq);
+    let is_reopened = incident.state != IncidentState::Resolved || is_resumed_since(state, summary);
     if is_from_resolving && is_reopened {
         return None;
     }
@@ -164,6 +167,7 @@ fn describe_current_status(
     let status = state.stand.last()?;
     let is_outdated = (is_finished(incident) && status.stamp.at < incident.state_since)
         || (incident.closed.is_some() && incident.state == IncidentState::Investigating)
+        || is_resumed_since(state, status)
         || check_summary(state).status.is_some();
     let wording = Wording::of(&status.text);
     let mut causes = explanations(state).into_iter();

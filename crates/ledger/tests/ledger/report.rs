@@ -334,6 +334,7 @@ fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
     record_action(&mut fixture, "Restart.", "improved");
     coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
     change_status(&mut fixture, IncidentState::Investigating);
+    assert_eq!(count_mentions(&build_internal(&fixture), "It is over"), 0);
     let restart = "Restart. [Reported, not measured: improved]";
     assert!(list_rows(&build_internal(&fixture)).contains(&format!("Actions taken: {restart}")));
 
