@@ -14,7 +14,6 @@ use crate::post_mortem::{Block, DRAFT};
 use crate::proof::{Frame, ProofContent, ProofRequest};
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{Resolver, escape_html};
-use std::collections::BTreeSet;
 
 /// The anchor of the summary row whose remark leads to the steps.
 const ROOT_CAUSE: &str = "root-cause";
@@ -56,7 +55,8 @@ struct ReportWriter<'a> {
 
 impl<'a> ReportWriter<'a> {
     fn new(report: &'a Report, media: ReportMedia<'a>, incident_url: Option<&'a str>) -> Self {
-        let mut writer = Writer::new(incident_url, media.images, list_row_ids(report));
+        let listed = report.sections.iter().flat_map(ReportSection::row_ids).collect();
+        let mut writer = Writer::new(incident_url, media.images, listed);
         writer.numbering = Some(Numbering(&report.references));
         writer.anchored.extend(report.references.iter().map(|row| AnyId::from(row.evidence)));
         Self { report, writer, proofs: ProofSupply::new(media.proofs) }
@@ -317,16 +317,6 @@ fn render_title(title: &str) -> String {
         }
     };
     title.split(' ').map(render_word).collect::<Vec<_>>().join(" ")
-}
-
-/// The IDs that start a row of a table.
-fn list_row_ids(report: &Report) -> BTreeSet<AnyId> {
-    let contents = report.sections.iter().flat_map(|section| &section.content);
-    let tables = contents.filter_map(|content| match content {
-        Content::Block(Block::Table { rows, .. }) => Some(rows),
-        _ => None,
-    });
-    tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
 }
 
 /// Whether the report is printed in slightly smaller type.

@@ -4,11 +4,11 @@ use super::cautions::Scope;
 use super::{Rewriter, build_reference};
 use crate::actor::Names;
 use crate::id::{AnyId, EvidenceId};
+use crate::post_mortem::RETRACTIONS;
 use crate::post_mortem::format::DEPENDENCY_FLAG;
 use crate::post_mortem::report::{
     Content, Piece, Placement, Report, ReportSection, ReportStep, RetractedClaim,
 };
-use crate::post_mortem::{Block, RETRACTIONS};
 use crate::proof::ProofRequest;
 use crate::retraction_impact::RetractionImpact;
 use crate::state::State;
@@ -27,7 +27,10 @@ pub(in crate::post_mortem) fn resolve(
     let evidence = state.evidence.keys().map(|id| AnyId::from(*id));
     let numbered: BTreeSet<AnyId> =
         evidence.filter(|id| lists_evidence && !state.fallen.contains_key(id)).collect();
-    let listed_in_appendices = &numbered | &list_row_ids(report);
+    let appendices =
+        report.sections.iter().filter(|section| section.placement == Placement::Appendix);
+    let mut listed_in_appendices = numbered.clone();
+    listed_in_appendices.extend(appendices.flat_map(ReportSection::row_ids));
     let impact = RetractionImpact::of(state);
     for section in &mut report.sections {
         let is_appendix = section.placement == Placement::Appendix;
@@ -53,19 +56,12 @@ pub(super) fn list_candidates(state: &State, request: &ProofRequest) -> Vec<Evid
         ProofRequest::KeyChart(id) => vec![*id],
         ProofRequest::Effect(id) => {
             let measured = state.actions.get(id).and_then(|action| action.measured.as_ref());
-            measured.into_iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]).collect()
+            measured
+                .into_iter()
+                .flat_map(|(_, before, after)| [before.evidence, after.evidence])
+                .collect()
         }
     }
-}
-
-/// The items that start a row of an appendix.
-fn list_row_ids(report: &Report) -> BTreeSet<AnyId> {
-    let appendices = report.sections.iter().filter(|section| section.placement == Placement::Appendix);
-    let tables = appendices.flat_map(|section| &section.content).filter_map(|content| match content {
-        Content::Block(Block::Table { rows, .. }) => Some(rows),
-        _ => None,
-    });
-    tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
 }
 
 /// What the report cites or may show, in reading order and each once.
@@ -75,7 +71,8 @@ fn list_mentions(report: &Report, state: &State) -> Vec<AnyId> {
         match piece {
             Piece::Text(text) => mentions.extend(citations(&text.0).into_iter().map(|(id, _)| id)),
             Piece::Proof(proof) => {
-                mentions.extend(list_candidates(state, &proof.request).into_iter().map(AnyId::from));
+                mentions
+                    .extend(list_candidates(state, &proof.request).into_iter().map(AnyId::from));
             }
         }
     }
@@ -92,7 +89,9 @@ impl Rewriter<'_> {
                 Content::Block(block) => self.rewrite_block(block, scope),
                 Content::Steps(steps) => steps.iter_mut().for_each(|step| self.rewrite_step(step)),
                 Content::Retracted(claim) => self.rewrite_retracted(claim),
-                _ => content.texts_mut().into_iter().for_each(|text| self.rewrite_text(text, scope)),
+                _ => {
+                    content.texts_mut().into_iter().for_each(|text| self.rewrite_text(text, scope))
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Visits the texts and proofs of a report in reading order.
 
 use super::{Content, PlacedProof, Report, ReportSection, RetractedClaim, Tag};
+use crate::id::AnyId;
 use crate::post_mortem::Block;
 use crate::proof::ProofRequest;
 use crate::text::Prose;
@@ -60,6 +61,15 @@ impl ReportSection {
 
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
         self.content.iter_mut().flat_map(Content::texts_mut)
+    }
+
+    /// The IDs that start a row of a table.
+    pub(crate) fn row_ids(&self) -> impl Iterator<Item = AnyId> {
+        let tables = self.content.iter().filter_map(|content| match content {
+            Content::Block(Block::Table { rows, .. }) => Some(rows),
+            _ => None,
+        });
+        tables.flatten().filter_map(|row| row.first()?.0.parse().ok())
     }
 
     pub(crate) fn proofs(&self) -> impl Iterator<Item = &PlacedProof> {
