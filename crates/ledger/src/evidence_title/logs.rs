@@ -46,7 +46,9 @@ pub(super) fn describe_query_string(text: &str) -> String {
 
 /// `body` is Query DSL, which is also how KQL and the tasks of the log explorer are recorded.
 pub(super) fn describe_search(ask: &Ask, body: &str) -> String {
-    let Ok(body) = serde_json::from_str::<Value>(body) else { return "Search of the logs".to_owned() };
+    let Ok(body) = serde_json::from_str::<Value>(body) else {
+        return "Search of the logs".to_owned();
+    };
     let mut selection = Selection::default();
     for clause in ["query", "post_filter"].into_iter().filter_map(|key| body.get(key)) {
         selection.add_clause(clause, ask.time_field().unwrap_or_default());
@@ -54,7 +56,11 @@ pub(super) fn describe_search(ask: &Ask, body: &str) -> String {
     let lines = selection.describe();
     let mut groups = Vec::new();
     collect_groups(&body, &mut groups);
-    let by = if groups.is_empty() { String::new() } else { format!(", by {}", join_words(&groups, "and")) };
+    let by = if groups.is_empty() {
+        String::new()
+    } else {
+        format!(", by {}", join_words(&groups, "and"))
+    };
     let Some(task) = ask.exploration() else {
         let is_summary = body.get("size") == Some(&Value::from(0));
         let has_aggregations = find_aggregations(&body).is_some();
@@ -134,7 +140,9 @@ impl Selection {
                 "match_all" | "minimum_should_match" | "boost" => {}
                 "bool" | "must" | "filter" | "constant_score" => self.add_clause(body, time_field),
                 "function_score" => {
-                    body.get("query").into_iter().for_each(|query| self.add_clause(query, time_field));
+                    body.get("query")
+                        .into_iter()
+                        .for_each(|query| self.add_clause(query, time_field));
                 }
                 "must_not" | "should" if body.as_array().is_some_and(Vec::is_empty) => {}
                 "should" if is_required(clause) => self.add_alternatives(body, time_field),
@@ -234,7 +242,8 @@ impl Selection {
                 (None | Some("*"), [only]) if only.text == "*" && !is_negated => {}
                 (Some("_exists_"), _) => self.has_others = true,
                 _ if is_negated => self.has_others = true,
-                _ => self.add(field.unwrap_or(default_field), read_values(values).unwrap_or_default()),
+                _ => self
+                    .add(field.unwrap_or(default_field), read_values(values).unwrap_or_default()),
             }
         }
     }
@@ -246,7 +255,8 @@ impl Selection {
         let mut origins = Vec::new();
         for Condition { field, values } in self.conditions.iter().take(MAX_CONDITIONS) {
             let name = name_field(field);
-            let values: Vec<String> = values.iter().map(|value| shorten(value, MAX_VALUE_CHARS)).collect();
+            let values: Vec<String> =
+                values.iter().map(|value| shorten(value, MAX_VALUE_CHARS)).collect();
             let any = join_words(&values, "or");
             if LEVEL_NAMES.contains(&name.as_str()) {
                 match any.to_lowercase().as_str() {
@@ -317,7 +327,11 @@ fn read_value(token: &Token) -> Option<String> {
     }
     let word = token.text.strip_prefix('*').and_then(|rest| rest.strip_suffix('*'));
     let word = word.unwrap_or(token.text);
-    if token.kind == TokenKind::Word && !word.contains(['*', '?']) { Some(unquote(word)) } else { None }
+    if token.kind == TokenKind::Word && !word.contains(['*', '?']) {
+        Some(unquote(word))
+    } else {
+        None
+    }
 }
 
 /// Beside `must` or `filter`, the clauses of `should` only affect the ranking by default.

@@ -96,7 +96,8 @@ fn measure_call<'a>(
     arguments: &[Expression<'a>],
     groups: &[&'a str],
 ) -> Option<Measure<'a>> {
-    if let ("histogram_quantile", [Expression::Literal(quantile), buckets]) = (function, arguments) {
+    if let ("histogram_quantile", [Expression::Literal(quantile), buckets]) = (function, arguments)
+    {
         let mut buckets = measure(buckets).filter(|buckets| buckets.form != Form::Derived)?;
         buckets.name = name_observation(buckets.metric.trim_end_matches("_bucket"));
         buckets.groups.retain(|label| *label != "le");
@@ -145,9 +146,8 @@ fn measure_binary<'a>(
 ) -> Option<Measure<'a>> {
     match (operator, left, right) {
         ("or", operand, Expression::Call { name: "vector", .. }) => measure(operand),
-        ("*", Expression::Literal(factor), operand) | ("*", operand, Expression::Literal(factor)) => {
-            scale(measure(operand)?, factor)
-        }
+        ("*", Expression::Literal(factor), operand)
+        | ("*", operand, Expression::Literal(factor)) => scale(measure(operand)?, factor),
         ("/", operand, Expression::Literal(_)) => scale(measure(operand)?, ""),
         ("/", _, _) => divide(measure(left)?, measure(right)?),
         (_, operand, Expression::Literal(limit)) => {
@@ -222,7 +222,8 @@ impl Measure<'_> {
 
     fn to_title(&self) -> String {
         let is_percentile = self.name.chars().nth(1).is_some_and(|second| second.is_ascii_digit());
-        let mut parts = vec![if is_percentile { self.name.clone() } else { capitalize(&self.name) }];
+        let mut parts =
+            vec![if is_percentile { self.name.clone() } else { capitalize(&self.name) }];
         parts.extend(describe_filters(&self.matchers, &self.groups));
         let is_fixed = |label: &str| {
             self.matchers.iter().any(|matcher| matcher.label == label && matcher.operator == "=")
@@ -290,12 +291,15 @@ fn describe_value(Matcher { operator, value, .. }: Matcher) -> Option<String> {
         return Some(value.to_owned());
     }
     let describe_alternative = |pattern: &str| match pattern.as_bytes() {
-        [class @ b'1'..=b'5', b'.', b'.' | b'*' | b'+'] => Some(format!("{}xx", char::from(*class))),
+        [class @ b'1'..=b'5', b'.', b'.' | b'*' | b'+'] => {
+            Some(format!("{}xx", char::from(*class)))
+        }
         [] => None,
         _ if pattern.contains(|letter| r"()[]{}\?^$*+".contains(letter)) => None,
         _ => Some(pattern.to_owned()),
     };
-    let alternatives: Vec<String> = value.split('|').map(describe_alternative).collect::<Option<_>>()?;
+    let alternatives: Vec<String> =
+        value.split('|').map(describe_alternative).collect::<Option<_>>()?;
     if alternatives.len() > MAX_ALTERNATIVES { None } else { Some(alternatives.join(" or ")) }
 }
 
@@ -343,7 +347,11 @@ fn name_gauge(metric: &str) -> String {
 /// What a histogram or a summary observes. A timer may be named after the events that it times.
 fn name_observation(family: &str) -> String {
     let name = name_gauge(family);
-    if family.ends_with("_seconds") && !is_time(&name) { format!("duration of {name}") } else { name }
+    if family.ends_with("_seconds") && !is_time(&name) {
+        format!("duration of {name}")
+    } else {
+        name
+    }
 }
 
 fn is_time(name: &str) -> bool {

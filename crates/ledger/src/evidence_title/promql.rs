@@ -24,10 +24,21 @@ const OTHER_KEYWORDS: [&str; 8] = ["or", "and", "unless", "bool", "offset", "ata
 pub(super) enum Expression<'a> {
     /// A number or a string, as written.
     Literal(&'a str),
-    Selector { metric: &'a str, matchers: Vec<Matcher<'a>> },
+    Selector {
+        metric: &'a str,
+        matchers: Vec<Matcher<'a>>,
+    },
     /// A function or an aggregation.
-    Call { name: &'a str, arguments: Vec<Self>, groups: Vec<&'a str> },
-    Binary { operator: &'a str, left: Box<Self>, right: Box<Self> },
+    Call {
+        name: &'a str,
+        arguments: Vec<Self>,
+        groups: Vec<&'a str>,
+    },
+    Binary {
+        operator: &'a str,
+        left: Box<Self>,
+        right: Box<Self>,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -114,7 +125,8 @@ impl<'a> Parser<'a> {
             let inner = self.read_expression(0)?;
             self.tokens.next_if_eq(&")")?;
             inner
-        } else if token.starts_with(|first: char| first.is_ascii_digit() || "\"'.".contains(first)) {
+        } else if token.starts_with(|first: char| first.is_ascii_digit() || "\"'.".contains(first))
+        {
             Expression::Literal(token)
         } else if !is_name(token) {
             return None;
@@ -167,7 +179,11 @@ impl<'a> Parser<'a> {
             let &[label, operator, value] = written else { return None };
             Some(Matcher { label, operator, value: value.trim_matches(['"', '\'', '`']) })
         };
-        tokens.split(|token| *token == ",").filter(|written| !written.is_empty()).map(read).collect()
+        tokens
+            .split(|token| *token == ",")
+            .filter(|written| !written.is_empty())
+            .map(read)
+            .collect()
     }
 
     fn take_until(&mut self, end: &str) -> Vec<&'a str> {

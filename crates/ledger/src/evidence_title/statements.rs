@@ -10,7 +10,9 @@ const OPTIONS_WITH_VALUE: [&str; 9] = ["-A", "-B", "-C", "-G", "-L", "-S", "-U",
 
 pub(super) fn describe(ask: &Ask, statement: StatementRef) -> String {
     match statement.language {
-        _ if ask.is_calculation() => find_comment(statement.text).unwrap_or("Calculation").to_owned(),
+        _ if ask.is_calculation() => {
+            find_comment(statement.text).unwrap_or("Calculation").to_owned()
+        }
         SCAN => "What changed in the metrics".to_owned(),
         "git" => describe_git(statement.text).unwrap_or_else(|| "Query of the code".to_owned()),
         "traces" => describe_traces(statement.text),
@@ -21,7 +23,10 @@ pub(super) fn describe(ask: &Ask, statement: StatementRef) -> String {
 /// Whether the query asks for one commit, or for one trace by its ID.
 pub(super) fn asks_for_one(statement: StatementRef) -> bool {
     match statement.language {
-        "git" => statement.text.split_whitespace().take(2).any(|word| word == "show") && !statement.text.contains(':'),
+        "git" => {
+            statement.text.split_whitespace().take(2).any(|word| word == "show")
+                && !statement.text.contains(':')
+        }
         "traces" => describe_traces(statement.text) == ONE_TRACE,
         _ => false,
     }
@@ -102,7 +107,11 @@ fn name_file(path: &str) -> &str {
 fn describe_range(range: &str) -> String {
     let Some((from, to)) = range.split_once("..") else { return String::new() };
     let ends = [mention(" from", from), mention(" to", to.trim_start_matches('.'))];
-    if ends.iter().any(String::is_empty) { " between two revisions".to_owned() } else { ends.concat() }
+    if ends.iter().any(String::is_empty) {
+        " between two revisions".to_owned()
+    } else {
+        ends.concat()
+    }
 }
 
 /// Empty unless the revision has a name that a reader knows, such as that of a release.

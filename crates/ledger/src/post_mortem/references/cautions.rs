@@ -139,9 +139,8 @@ impl Rewriter<'_> {
                 continue;
             };
             sourcing.is_direct &= is_in_sentence || self.keeps(id);
-            let may_name = self.listed.is_none()
-                && !scope.lists_retractions
-                && !self.is_retracted(id);
+            let may_name =
+                self.listed.is_none() && !scope.lists_retractions && !self.is_retracted(id);
             let text = if self.has_numbers() {
                 self.mark_briefly(id, &sourcing).to_owned()
             } else {
@@ -173,7 +172,9 @@ impl Rewriter<'_> {
         let is_typed = |supply: &Supply| supply.delivery == Delivery::Typed;
         match id {
             _ if sourcing.is_by_agent() => "from an agent, not verified",
-            AnyId::EvidenceId(id) if self.state.list_supplies(id, self.names).iter().any(is_typed) => {
+            AnyId::EvidenceId(id)
+                if self.state.list_supplies(id, self.names).iter().any(is_typed) =>
+            {
                 "not verified"
             }
             _ => "supplied",

@@ -37,7 +37,8 @@ pub(in crate::post_mortem) fn place_proof(
             let detail = if may_describe { describe_supply(state, names, record) } else { None };
             cautions.push(caution(tag, detail.unwrap_or_default()));
         }
-        cautions.extend(tag_result(state, record).into_iter().map(|tag| caution(tag, String::new())));
+        cautions
+            .extend(tag_result(state, record).into_iter().map(|tag| caution(tag, String::new())));
     }
     PlacedProof { request, cautions }
 }
