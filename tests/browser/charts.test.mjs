@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { hydrated } from "./demo.mjs";
-import { until } from "./desk.mjs";
+import { ALL_APPENDICES, until } from "./desk.mjs";
 import { openIncident, startInquest } from "./leadership.mjs";
 import { addAllCharts, findFaultsInAllLayouts } from "./legibility.mjs";
 import { browser, demo } from "./on-demo.mjs";
@@ -279,11 +279,13 @@ test("the HTML file holds the pinned charts and the effects of actions as vector
   const { context } = await demo.open(browser, "demo-coordinator", room);
   const html = await (await context.request.get(`${demo.address}${room}/post-mortem.html?appendices=timeline,actions,evidence`)).text();
   await context.close();
-  const drawn = html.match(/<figure[\s\S]*?<\/figure>/g).filter((figure) => figure.includes("<svg"));
+  const figures = html.match(/<figure[\s\S]*?<\/figure>/g);
+  const drawn = figures.filter((figure) => figure.includes("<svg"));
   // "Circles" and "Detail" are the timeline: all of it, and the day on which most happened.
   const parts = ['href="#E-55"', 'href="#E-91"', 'href="#E-92"', "<figcaption>Circles", "<figcaption>Detail"];
   assert.deepEqual(parts.filter((part) => !drawn.some((figure) => figure.includes(part))), []);
   assert.equal(drawn.filter((figure) => figure.includes("Medians (dashed)")).length, 2);
+  assert.ok(figures.some((figure) => figure.includes('href="#E-57"') && figure.includes("<table")), "pinned values of one time are a table");
 });
 
 test("Markdown with charts is an archive whose text names its pictures, which have colours of their own", async () => {
@@ -466,10 +468,10 @@ test("the charts of the demo and the recordings", async (t) => {
     const incidents = [[other.page, demo.address, room], ...[slug, ...shops].map((name) => [page, own.address, `/i/${name}`])];
     const faults = [];
     for (const [page, address, incident] of incidents) {
-      for (const path of ["", "/post-mortem.html", ...(incident === room || incident.endsWith(slug) ? ["/leadership", "/queue-map"] : [])]) {
+      for (const path of ["", `/post-mortem.html?${ALL_APPENDICES}`, ...(incident === room || incident.endsWith(slug) ? ["/leadership", "/queue-map"] : [])]) {
         const url = `${address}${incident}${path}`;
         // An export is served as a download.
-        await (path.endsWith(".html") ? page.goto("about:blank").then(async () => page.setContent(await (await page.request.get(url)).text())) : page.goto(url));
+        await (path.includes(".html") ? page.goto("about:blank").then(async () => page.setContent(await (await page.request.get(url)).text())) : page.goto(url));
         if (path === "") await page.evaluate(addAllCharts, incident);
         faults.push(...(await findFaultsInAllLayouts(page)).map((fault) => `${incident}${path}, ${fault}`));
       }

@@ -173,6 +173,10 @@ async function handOverAndResolve({ ada, ben }) {
 async function exportFor(page, audience) {
   await follow(page.getByRole("main"), audience);
   await page.locator("main [aria-current]", { hasText: audience }).waitFor();
+  if (audience === "Internal") {
+    await page.getByRole("checkbox", { name: "Running note" }).check();
+    await page.locator(".sheet").getByText(COMMAND).waitFor();
+  }
   if (audience === "Customer") {
     await follow(page.getByRole("main"), "Review text");
     await submit(page, "Accept for customers");

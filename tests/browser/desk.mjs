@@ -66,3 +66,6 @@ export function desk(address, cookie) {
 
   return { cookie, send, get, run, answered };
 }
+
+/** The query parameter that makes an export of the post-mortem as complete as it can be. */
+export const ALL_APPENDICES = "appendices=timeline,hypotheses,findings,actions,note,evidence,uncited-evidence,open-points";

@@ -124,13 +124,18 @@ test("an incident is opened, investigated and exported by keyboard alone", async
 
   await follow(page, "Post-mortem");
   await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();
+  for (const appendix of ["Findings", "Running note"]) {
+    await tabTo(page, appendix);
+    await page.keyboard.press("Space");
+  }
+  await page.locator(".sheet").getByText("slow disks hold the lock.").waitFor();
   await follow(page, "Export");
   await tabTo(page, "HTML");
   const [file] = await Promise.all([page.waitForEvent("download"), page.keyboard.press("Enter")]);
   const text = await readFile(await file.path(), "utf8");
   await context.close();
-  for (const told of ["Requests stall on one broker", "The disks are slow", "A stall with idle disks", "The network drops packets"]) {
-    assert.ok(text.includes(told), `the file tells: ${told}`);
-  }
+  const inReport = ["Requests stall on one broker", "The disks are slow", "A stall with idle disks", "The network drops packets"];
+  const inAppendices = ["Every target answers throughout", "slow disks hold the lock."];
+  for (const part of [...inReport, ...inAppendices]) assert.ok(text.includes(part), `the file lacks: ${part}`);
   assert.deepEqual(complaints, []);
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
+import { ALL_APPENDICES } from "./desk.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";
 import { openDialog } from "./ui.mjs";
@@ -94,7 +95,7 @@ async function listPages() {
   const encoded = encodeURIComponent(MARKUP);
   const pages = [
     "hypotheses", "timeline", "leadership", "queue-map", "brief", "wall", "people", "playbooks", "thread-dumps", "calculate?e=E-1", "consumer-groups", ...ids, ...state.streams.map(({ key }) => `s/${key}`),
-    "post-mortem", "post-mortem?profile=management", "post-mortem?profile=customer",
+    "post-mortem", "post-mortem?for=management", "post-mortem?for=customer",
     `s/metrics?text=${encoded}&from=${encoded}`, `s/metrics?paste=${encoded}`, `timeline?at=${encoded}`, `leadership?topics=${encoded}`,
   ];
   return [
@@ -130,10 +131,10 @@ test("no export turns text into markup", async () => {
   await room.ada.send("accept-for-customers", { slug: saved.slug, title: MARKUP, text: `${MARKUP}\n## ${MARKUP}\nText` });
   assert.deepEqual(await findInjections([`${base}/timeline.svg`, `${base}/${saved.e}/chart.svg?file=true`, `${base}/${saved.a}/chart.svg?file=true`]), []);
   for (const profile of ["internal", "management", "customer"]) {
-    assert.deepEqual(await findInjections([`${base}/post-mortem.html?profile=${profile}`]), []);
+    assert.deepEqual(await findInjections([`${base}/post-mortem.html?profile=${profile}&${ALL_APPENDICES}`]), []);
     // The archive is uncompressed, so its Markdown and SVG files can be searched as they are.
     for (const format of ["md", "tar"]) {
-      const outsideCode = (await read(`${base}/post-mortem.${format}?profile=${profile}`)).replace(/\\.|(`+)[^]*?\1/g, "_");
+      const outsideCode = (await read(`${base}/post-mortem.${format}?profile=${profile}&${ALL_APPENDICES}`)).replace(/\\.|(`+)[^]*?\1/g, "_");
       assert.ok(outsideCode.includes("x-y"));
       assert.deepEqual(outsideCode.match(/.{0,100}<x-y/g), null, `${profile} ${format}`);
     }

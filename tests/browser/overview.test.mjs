@@ -21,7 +21,7 @@ const RECORDS = {
   "connection-leak": {
     shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Have PostgreSQL end"],
     charts: ["E-8", "E-4"],
-    proof: ["discountFor", "16 checkout backends idle in transaction", "coupon rejected host.name=checkout-1"],
+    proof: ["+ 46:   await conn.query('BEGIN');", "16 checkout backends idle in transaction", "coupon rejected host.name=checkout-1"],
   },
   "slow-tenant": {
     shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "deploy gateway 1.3.0 again"],
@@ -108,6 +108,7 @@ for (const [name, { shown, charts, proof }] of Object.entries(RECORDS)) {
     const section = markdown.split("## Evidence for the leading hypothesis")[1].split("\n## ")[0];
     for (const phrase of proof) assert.ok(section.includes(phrase), `${phrase}: ${section}`);
     assert.doesNotMatch(section, /previous=1\.2\.0/, "a timeline entry that nobody linked to the cause");
+    assert.match(markdown, /## Appendix: evidence[^]*index logs-shop-dev/);
     assert.match(markdown, /Version: Draft[^]*\n## Root cause[^]*Not confirmed[^]*\n## Not done yet/);
   });
 }

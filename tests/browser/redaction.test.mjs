@@ -6,6 +6,7 @@ import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
+import { ALL_APPENDICES } from "./desk.mjs";
 import { databaseContains } from "./operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
@@ -66,7 +67,7 @@ test("a secret is looked for, taken out with a reason, and gone from files, page
   const verified = spawnSync(process.env.INQUEST_BIN, ["verify", room.slug, "--data", room.data]);
   assert.equal(verified.status, 0, String(verified.stdout));
   assert.match(String(verified.stdout), /2 in parts, 1 bodies, 1 of them taken out|[23] in parts/);
-  for (const path of [`/i/${room.slug}/state`, `/i/${room.slug}/post-mortem.json`, `/i/${room.slug}/post-mortem.html`]) {
+  for (const path of [`/i/${room.slug}/state`, `/i/${room.slug}/post-mortem.json`, `/i/${room.slug}/post-mortem.html?${ALL_APPENDICES}`]) {
     assert.ok(!(await (await room.ada.get(path)).text()).includes(secret), path);
   }
   await context.close();

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { onPostgres } from "../browser/database.mjs";
-import { until } from "../browser/desk.mjs";
+import { ALL_APPENDICES, until } from "../browser/desk.mjs";
 import { databaseContains, inquest, runSql, scratchFolder } from "../browser/operator.mjs";
 import { startPrometheusRoom, startRoom, startSource } from "../browser/stub.mjs";
 
@@ -71,7 +71,7 @@ test("no part of a redacted marker remains, in any letter case", async (t) => {
   await api.call("/hypotheses", { text: `${NAME} is locked out`, tests: [{ stream: "logs", refuted_if: `${ADDRESS} signs in` }] });
   await api.call("/note", { text: `Ask ${NAME}.` });
 
-  const paths = ["state", "post-mortem.json", "post-mortem.html", "timeline"];
+  const paths = ["state", "post-mortem.json", `post-mortem.html?${ALL_APPENDICES}`, `post-mortem.md?${ALL_APPENDICES}`, "timeline"];
   const read = () =>
     Promise.all([
       ...paths.map(async (path) => (await ada.get(`/i/${slug}/${path}`)).text()),

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../browser/agents.mjs";
+import { ALL_APPENDICES } from "../browser/desk.mjs";
 import { download, readPeakMemory } from "../browser/load.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
@@ -164,13 +165,15 @@ for (const [language, shape, query] of listCases(TOO_LARGE_TO_DIAGNOSE)) {
 for (const [shape, text] of Object.entries(NOTES)) {
   test(`note, ${shape}: pages and exports stay in proportion`, async () => {
     const { slug, rest } = await openIncident(`Note ${shape}`, "metrics");
-    const paths = ["", "/post-mortem", "/post-mortem.md", "/post-mortem.html", "/post-mortem.tar"];
-    const measure = () => Promise.all(paths.map((path) => download(room, `/i/${slug}${path}`)));
+    const [markdown, ...otherExports] = ["md", "html", "tar"].map((format) => `/i/${slug}/post-mortem.${format}?${ALL_APPENDICES}`);
+    const preview = `/rpc/post-mortem-preview?slug=${slug}&${ALL_APPENDICES}`;
+    const paths = [`/i/${slug}`, `/i/${slug}/post-mortem`, preview, markdown, ...otherExports];
+    const measure = () => Promise.all(paths.map((path) => download(room, path)));
     const empty = await measure();
     await rest.call("/note", { text });
     const growth = (await measure()).map((bytes, index) => bytes - empty[index]);
     assert.ok(Math.max(...growth) < MAX_GROWTH * text.length, `${paths} grew by ${growth} bytes`);
-    assert.ok(growth[paths.indexOf("/post-mortem.md")] > text.length / 2, `the export lacks the note: ${growth}`);
+    assert.ok(growth[paths.indexOf(markdown)] > text.length / 2, `the export lacks the note: ${growth}`);
     await assertBoundedMemory();
   });
 }
@@ -181,7 +184,7 @@ test("a screenshot that a note repeats is not copied into the export each time",
   const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "image/png" };
   assert.ok((await fetch(`${room.address}/i/${slug}/s/metrics/upload?name=a.png&kind=picture`, { method: "PUT", headers, body: image })).ok);
   await rest.call("/note", { text: fill("", "![](E-1)", "", NOTE_CHARS) });
-  const bytes = await download(room, `/i/${slug}/post-mortem.html`);
+  const bytes = await download(room, `/i/${slug}/post-mortem.html?${ALL_APPENDICES}`);
   assert.ok(bytes > image.length && bytes < 5 * image.length, `${bytes} bytes`);
   await assertBoundedMemory();
 });

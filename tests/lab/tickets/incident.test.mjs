@@ -98,8 +98,9 @@ async function investigate(page, act) {
   await press("Run");
   await act(main.getByRole("tab", { name: "Patterns" }), "click");
   // A pattern can be cited once the counts are final.
-  await main.locator("li.pattern").getByRole("button", { name: /^Cite/ }).first().waitFor();
-  await record(main, STEPS.impact, "impact");
+  const timeouts = main.locator("li.pattern", { hasText: "aborted due to timeout" }).getByRole("button", { name: /^Cite/ }).first();
+  await timeouts.waitFor();
+  await record(main, STEPS.impact, "impact", { cite: timeouts });
 
   await open("What changed");
   await act(main.getByRole("list", { name: "Changes" }).locator("summary", { hasText: /pricing 3\.5\.1 deployed/ }), "click");
@@ -108,7 +109,7 @@ async function investigate(page, act) {
 
   await open("Hypotheses");
   const explanation = main.getByRole("region", { name: "Explanation" });
-  await explanation.locator("ins", { hasText: "pbkdf2Sync" }).waitFor();
+  await explanation.locator(".is-added", { hasText: "pbkdf2Sync" }).waitFor();
   await follow("Mark as root cause");
   await submit("Mark as root cause");
 
@@ -147,13 +148,14 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.match(await read("#root-cause"), /has not passed a test/);
   assert.equal(await file.locator("#proof .report-steps > li").count(), 4);
   for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}[^]*${reason}`));
-  assert.match(await read("#timeline"), new RegExp(`${alert.time.slice(11, 19)}\\s.*${alert.name}`));
+  assert.match(await read("#timeline"), new RegExp(`${alert.time.slice(11, 19)}\\s+.*${alert.name}.*Detected`));
 
   assert.match(await read("#proof"), /stop reading voucher codes in clear text.*main\.js/);
-  assert.match((await file.locator("#proof .is-added code").allInnerTexts()).join("\n"), /return rows\.find/);
+  assert.match((await file.locator("#proof .is-added").allTextContents()).join("\n"), /^25\+ *return rows\.find/m);
   assert.match(await read("#proof"), /like it[^]*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
   assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: improved/);
+  assert.match(await read("#timeline"), /pricing 3\.5\.1 deployed[^]*[\d.]+% → [^]*Medians/);
 });
 
 test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {
@@ -173,8 +175,11 @@ test("a calculation checks a finding, and the post-mortem flags only a wrong num
   const record = (time) => script.call("/findings", { stream: LOGS, text: `A typical voucher check takes ${time}.`, evidence: [id] });
   const [right, wrong] = [await record(`${median} ms`), await record("908 ms")];
   assert.deepEqual([right, wrong].map(({ numbers }) => numbers[0].status), ["found", "not_found"]);
+  // Neither finding is a step, so the calculation is shown only once it is added to the post-mortem.
+  await room.ada.send("pin", { slug, id, pinned: "true" });
   const document = await script.call("/exports/post-mortem");
-  assert.match(document, new RegExp(`checks │ median_ms\\n${times.length} +│ ${median}`));
-  const flagged = [...document.matchAll(/(F-\d+) has (?:a )?numbers? .*: (.*\w)/g)].map(([, id, numbers]) => [id, numbers]);
-  assert.deepEqual(flagged, [[wrong.id, "908 ms"]]);
+  assert.ok(document.includes(`| checks | median ms |\n| --- | --- |\n| ${times.length} | ${median.toLocaleString("en-US")} |`), document);
+  assert.ok(document.includes(`takes ${median} ms.`) && document.includes("takes 908 ms **(not in the cited evidence)**."), document);
+  const flagged = [...document.matchAll(/(F-\d+) has numbers that are (.*?)\. “/g)].map(([, id, fault]) => [id, fault]);
+  assert.deepEqual(flagged, [[wrong.id, "not in its evidence: 908 ms"]]);
 });
