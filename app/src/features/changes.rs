@@ -9,7 +9,6 @@ pub(crate) mod axis;
 pub(crate) mod change_lines;
 mod commits;
 mod cursor;
-pub(crate) mod detected;
 mod events;
 pub(crate) mod facts;
 mod form;

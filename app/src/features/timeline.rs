@@ -3,6 +3,7 @@
 mod bulk_entry;
 mod category;
 mod chart;
+pub(crate) mod detected;
 pub(crate) mod dialogs;
 mod import;
 pub(crate) mod item;

@@ -16,6 +16,7 @@ use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
 use serde::de::DeserializeOwned;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 #[doc(hidden)]
@@ -24,6 +25,13 @@ pub use crate::compat::widgets::form::*;
 /// Greater than the version of every command sent from this page; 0 on the server. New forms start
 /// here, or the server would discard their first command as a repeat.
 pub(super) static NEXT_VERSION: AtomicU64 = AtomicU64::new(0);
+
+/// A form's name must be short and unique on the page, and a key can be long.
+pub(crate) fn name_form(prefix: &str, key: &str) -> String {
+    let mut hasher = DefaultHasher::new();
+    key.hash(&mut hasher);
+    format!("{prefix}-{:x}", hasher.finish() >> 32)
+}
 
 /// The server-generated prefix of a page's command IDs. Provided as context.
 #[derive(Clone)]

@@ -6,7 +6,7 @@ use crate::api::changes::DismissLead;
 use crate::features::query::requested::request_linked_run;
 use crate::ui::dialog::dialog_url;
 use crate::ui::field::hidden;
-use crate::ui::form::CommandForm;
+use crate::ui::form::{CommandForm, name_form};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::Show;
 use crate::ui::submission::Submission;
@@ -15,7 +15,6 @@ use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
-use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// Where a lead opens.
 #[derive(Clone)]
@@ -125,11 +124,4 @@ pub(super) fn render_undo(leads: Leads, key: &str) -> AnyView {
         </Show>
     }
     .into_any()
-}
-
-/// A form's name must be short and unique on the page, and a lead's key can be long.
-pub(super) fn name_form(prefix: &str, key: &str) -> String {
-    let mut hasher = DefaultHasher::new();
-    key.hash(&mut hasher);
-    format!("{prefix}-{:x}", hasher.finish() >> 32)
 }

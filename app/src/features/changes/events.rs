@@ -6,11 +6,11 @@ use super::change_lines::{
     ChangeLines, Placement, draw_change, find_key, name_event, place_change,
 };
 use super::commits::CommitQuery;
-use super::detected::render_entry_form;
 use super::page::Leads;
 use super::toggle::Toggle;
 use crate::api::detected_changes::DetectedChange;
 use crate::features::code::links::CodeLinks;
+use crate::features::timeline::detected::render_entry_form;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::{For, Show};

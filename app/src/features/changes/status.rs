@@ -1,6 +1,5 @@
 //! What is requested, running, skipped or still missing.
 
-use super::actions::name_form;
 use super::form::Access;
 use super::page::Leads;
 use super::toggle::Toggle;
@@ -11,7 +10,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::count::grouped_len;
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
-use crate::ui::form::CommandForm;
+use crate::ui::form::{CommandForm, name_form};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::{For, Show};

@@ -9,7 +9,7 @@ use super::open_points::OpenPoints;
 use super::preview::PREVIEW_ID;
 use super::versions::render_versions;
 use crate::api::post_mortem::read_preview;
-use crate::features::changes::detected::render_detected_changes;
+use crate::features::timeline::detected::render_detected_changes;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::fetched_time;

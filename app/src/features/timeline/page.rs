@@ -1,11 +1,11 @@
 //! The timeline page.
 
 use super::chart::TimelineChart;
+use super::detected::render_detected_changes;
 use super::rail::{Feeds, Gaps, render_milestone_times};
 use super::rows::{PinForms, QuickEntry, render_entries};
 use super::toolbar::{axis_switch, file_menu, lanes_menu, range_menu, stream_menu};
 use crate::api::timeline::read_timeline_view;
-use crate::features::changes::detected::render_detected_changes;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, RoomState, live_view};

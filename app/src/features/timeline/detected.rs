@@ -1,11 +1,10 @@
 //! Offers the deploys that a scan found inside the incident for the timeline.
 
-use super::actions::name_form;
 use crate::api::detected_changes::{DetectedChange, list_detected_changes};
 use crate::api::timeline::SaveEntry;
 use crate::live::live_view;
 use crate::ui::field::hidden;
-use crate::ui::form::CommandForm;
+use crate::ui::form::{CommandForm, name_form};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::submission::Submission;
@@ -92,7 +91,7 @@ fn render_change(change: &DetectedChange) -> AnyView {
 }
 
 /// Adds the change to the timeline when `button` is pressed.
-pub(super) fn render_entry_form(
+pub(crate) fn render_entry_form(
     change: &DetectedChange,
     entry_type: EntryType,
     button: AnyView,
