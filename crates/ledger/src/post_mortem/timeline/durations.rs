@@ -11,7 +11,7 @@
 use crate::event::Precision;
 use crate::post_mortem::format::capitalize;
 use crate::post_mortem::report::KeyFigure;
-use crate::rules::{find_key_times, milestone_times};
+use crate::rules::{MilestoneTime, find_key_times, milestone_times};
 use crate::state::{Moment, State};
 use crate::text::Prose;
 use evidence::display::format_duration;
@@ -20,6 +20,8 @@ use evidence::time::Micros;
 const SECS_PER_MINUTE: i64 = 60;
 /// Seconds are noise in a longer duration.
 const MAX_SECS_WITH_SECONDS: i64 = 15 * SECS_PER_MINUTE;
+/// An estimate is seldom better than a scrape interval, so a longer one may really exceed a minute.
+const MAX_SECS_UNDER_A_MINUTE: i64 = 45;
 
 /// The most important first.
 pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
@@ -34,10 +36,8 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
     let trigger = Point::new("trigger", times.trigger);
     let impact = Point::new("impact", times.impact_began);
     let fix = Point::new("fix", times.fix);
-    let end = match mitigated.at {
-        Some(at) if resolved.at != Some(at) => Point::new("mitigation", Some(at)),
-        _ => Point::new("resolution", resolved.at),
-    };
+    let end =
+        if mitigated.at.is_some() && mitigated.at != resolved.at { mitigated } else { resolved };
     let start = if impact.at.is_some() { impact } else { detection };
 
     let lasted = measure(state, times.impact_began, times.impact_ended);
@@ -53,12 +53,19 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
         None => between(impact, fix),
     };
     let figures = [
-        lasted.or_else(|| between(start, end)),
+        lasted.or_else(|| measure_until(state, start, end)),
         between(trigger, start),
         between(impact, detection),
         to_fix,
     ];
     figures.into_iter().flatten().collect()
+}
+
+/// Without an entry, a milestone is only the time when someone changed the status.
+fn measure_until(state: &State, start: Point, end: MilestoneTime) -> Option<KeyFigure> {
+    let verb = if end.moment.is_some() { "" } else { "marked " };
+    let label = format!("{} until {verb}{}", capitalize(start.name), end.milestone.as_str());
+    Some(KeyFigure { label: Prose(label), value: measure(state, start.at, end.at)? })
 }
 
 #[derive(Clone, Copy)]
@@ -83,14 +90,17 @@ fn measure(state: &State, from: Option<Micros>, to: Option<Micros>) -> Option<Pr
     let is_exact = is_exact(state, from) && is_exact(state, to);
     let format_secs = |secs: i64| format_duration(secs.saturating_mul(1_000_000));
     let seconds = secs % SECS_PER_MINUTE;
-    let text = if secs < SECS_PER_MINUTE {
-        format_secs(secs)
-    } else if is_exact && seconds > 0 && secs < MAX_SECS_WITH_SECONDS {
-        format!("{} {}", format_secs(secs), format_secs(seconds))
-    } else {
-        format_secs(secs + SECS_PER_MINUTE / 2)
+    let rounded = format_secs(secs + SECS_PER_MINUTE / 2);
+    let text = match is_exact {
+        true if secs < SECS_PER_MINUTE => format_secs(secs),
+        true if seconds > 0 && secs < MAX_SECS_WITH_SECONDS => {
+            format!("{} {}", format_secs(secs), format_secs(seconds))
+        }
+        true => rounded,
+        false if secs < MAX_SECS_UNDER_A_MINUTE => "under 1 min".to_owned(),
+        false => format!("about {rounded}"),
     };
-    Some(Prose(if is_exact { text } else { format!("about {text}") }))
+    Some(Prose(text))
 }
 
 fn is_only_a_day(state: &State, at: Micros) -> bool {

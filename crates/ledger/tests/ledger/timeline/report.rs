@@ -93,7 +93,7 @@ fn resolving_does_not_say_how_long_the_impact_lasted() {
     assert_eq!(
         list_durations(&fixture),
         [
-            "Impact to resolution: 20 min",
+            "Impact until marked resolved: 20 min",
             "Trigger to impact: 4 min 2 s",
             "Impact to alert: 2 min 8 s",
             "Alert to fix: 1 min 5 s"
