@@ -203,3 +203,15 @@ fn a_query_stays_in_its_cell_of_the_appendix() {
     assert_contains(&markdown, "| [2] | Heap | Metrics | `a\\|b` | E-2 | `ab12` |");
     assert!(markdown.ends_with("Hash of the record: `00ff`\n"), "{markdown}");
 }
+
+#[test]
+fn evidence_of_the_hypothesis_says_so_in_its_caption_or_is_left_out() {
+    let request = json!({ "claim": { "text": "The pool is empty", "evidence": [] } });
+    let placed = json!({ "request": request, "cautions": [], "is_of_hypothesis": true });
+    let mut sample = Sample::new(json!({ "proof": placed }));
+    sample.proofs.insert(parse(request.clone()), create_proof(json!({ "reported": ["empty"] })));
+    assert_contains(&sample.markdown(), "**Errors** · Cited by the hypothesis itself · 35 lines");
+    sample.proofs.insert(parse(request), create_proof(json!("no_matching_lines")));
+    assert!(!sample.markdown().contains("35 lines"));
+    assert!(!sample.html().contains("35 lines"));
+}

@@ -80,10 +80,7 @@ impl<'a> StepWriter<'a> {
         } else {
             self.list_findings(findings, "linked to it")
         };
-        if !own_proofs.is_empty() {
-            content.push(Content::Block(prose("The hypothesis itself cites this evidence:")));
-            content.extend(own_proofs);
-        }
+        content.extend(own_proofs);
         content
     }
 
@@ -140,7 +137,8 @@ impl<'a> StepWriter<'a> {
         let mut claim = claim_of_text(self.state, &cause.text, &cause.cites);
         claim.evidence.retain(|cited| !covered.contains(&cited.id));
         let prove = |cited: &CitedEvidence| {
-            self.place(Claim { evidence: vec![cited.clone()], ..claim.clone() })
+            let placed = self.place(Claim { evidence: vec![cited.clone()], ..claim.clone() })?;
+            Some(PlacedProof { is_of_hypothesis: true, ..placed })
         };
         claim.evidence.iter().take(MAX_OWN_PROOFS).filter_map(prove).map(Content::Proof).collect()
     }

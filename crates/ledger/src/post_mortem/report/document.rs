@@ -118,6 +118,9 @@ impl Converter<'_> {
         let listed = self.report.references.iter().find(|listed| listed.evidence == evidence);
         let citation = cite(listed.map(|listed| listed.evidence));
         let mut caption = format!("**{}**{citation}", escape_markdown(&title));
+        if proof.is_of_hypothesis {
+            caption.push_str(&format!(" {}.", proof.explain_place()));
+        }
         for caution in proof.cautions.iter().filter(|caution| caution.evidence == evidence) {
             let text = format!("{}. {}", caution.tag.text, caution.detail);
             caption.push_str(&format!(" {}", escape_markdown(text.trim_end())));
