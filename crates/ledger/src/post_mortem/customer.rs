@@ -15,7 +15,7 @@ use crate::text::tokens::{Element, Token, tokenize};
 use serde::{Deserialize, Serialize};
 
 /// The title until one is accepted. The incident's own title usually names a service or an alert.
-const DEFAULT_TITLE: &str = "Incident report";
+pub(super) const DEFAULT_TITLE: &str = "Incident report";
 pub(super) const HEADING: &str = "\n## ";
 
 /// Whether a person has accepted a text for customers.

@@ -3,6 +3,7 @@
 mod report;
 
 use super::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
+use super::output::POST_MORTEM;
 use super::output::{ImageUrls, Numbering, mark_doubts};
 use super::report::Reference;
 use super::{
@@ -37,30 +38,32 @@ pub fn html_with_attachments(
 ) -> String {
     let ExportOptions { lint: open_points, charts, .. } = options;
     let article =
-        Article { kind: "Post-mortem", open_points, charts, attachments, incident_url: None }
+        Article { kind: POST_MORTEM, open_points, charts, attachments, incident_url: None }
             .render(document);
     let provenance = escape_html(&options.describe_provenance(document));
     let body = format!("<main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n");
-    render_file(&document.title, style, &body)
+    render_file(POST_MORTEM, &document.title, style, &body)
 }
 
-fn render_file(title: &str, style: &str, body: &str) -> String {
-    let page_style = escape_html(&format_page_style(title));
+/// `kind` may be empty.
+fn render_file(kind: &str, title: &str, style: &str, body: &str) -> String {
+    let page_style = escape_html(&format_page_style(kind, title));
     let title = escape_html(title);
+    let title = if kind.is_empty() { title } else { format!("{kind}: {title}") };
     format!(
         "<!DOCTYPE html>\n<html lang=\"en\" style=\"{page_style}\">\n<head>\n\
          <meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
          <meta http-equiv=\"content-security-policy\" \
          content=\"default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n\
-         <title>Post-mortem: {title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n\
+         <title>{title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n\
          {body}</body>\n</html>\n"
     )
 }
 
 /// Declares the text that the style sheet prints at the foot of each page. All punctuation is
 /// escaped, so that a title cannot end the CSS string.
-fn format_page_style(title: &str) -> String {
+fn format_page_style(kind: &str, title: &str) -> String {
     let mut text = String::new();
     for letter in printable(&shorten(title, MAX_FOOTER_CHARS)) {
         if letter.is_alphanumeric() {
@@ -71,7 +74,8 @@ fn format_page_style(title: &str) -> String {
             text.push_str(&format!("\\{:x} ", u32::from(letter)));
         }
     }
-    format!("--page-title:'Post-mortem · {text}'")
+    let separator = if kind.is_empty() { "" } else { " · " };
+    format!("--page-title:'{kind}{separator}{text}'")
 }
 
 /// Settings for rendering the content of a document.

@@ -223,3 +223,12 @@ fn a_long_quote_does_not_reveal_part_of_an_aliased_name() {
     assert_contains(&exported, "slow customer”");
     assert!(!exported.contains("Acme"));
 }
+
+#[test]
+fn a_question_without_an_answer_is_not_called_impossible_to_check() {
+    let mut fixture = fixture();
+    write(&mut fixture, Part::Summary, "The disk was slow.");
+    let exported = render(build(&fixture.state, Profile::Internal, &[Appendix::Findings]));
+    assert_contains(&exported, "Appendix: unanswered questions and missing checks");
+    assert_contains(&exported, "Not answered yet");
+}

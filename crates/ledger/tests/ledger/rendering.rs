@@ -215,3 +215,21 @@ fn evidence_of_the_hypothesis_says_so_in_its_caption_or_is_left_out() {
     assert!(!sample.markdown().contains("35 lines"));
     assert!(!sample.html().contains("35 lines"));
 }
+
+#[test]
+fn a_step_without_a_role_is_named_by_its_number() {
+    let step = |time: &str| json!({ "role": "", "time": time, "text": "Full", "tags": [], "retracted": [] });
+    let sample = Sample::new(json!({ "steps": [step(""), step("13:05")] }));
+    assert_contains(&sample.markdown(), "### Step 1\n\nFull\n\n### Step 2, 13:05\n");
+}
+
+#[test]
+fn customers_get_an_incident_report() {
+    let mut sample = Sample::with_text("We are sorry.");
+    sample.report.profile = parse(json!("customer"));
+    assert_contains(&sample.markdown(), "# Outage\n\nIncident report · 3 May 2026");
+    assert!(!sample.html().contains("Post-mortem"));
+    sample.report.title = "Incident report".into();
+    assert_contains(&sample.markdown(), "# Incident report\n\n3 May 2026");
+    assert_contains(&sample.html(), "<title>Incident report</title>");
+}
