@@ -24,7 +24,10 @@ impl TimeFormat {
     }
 
     pub fn format(&self, occurred: Occurred) -> String {
-        let text = occurred.short();
+        let mut text = occurred.short();
+        if let Some((from, to)) = text.split_once(" to ") {
+            text = join_range(from, to);
+        }
         if self.common_day.is_empty() || occurred.precision == Precision::Day {
             return text;
         }
@@ -36,5 +39,23 @@ impl TimeFormat {
     pub fn to_occurred(at: Micros) -> Occurred {
         let is_whole_minute = at.0.rem_euclid(60_000_000) == 0;
         Occurred::point(at, if is_whole_minute { Precision::Minute } else { Precision::Second })
+    }
+}
+
+/// A range that fits one line, such as `about 10 Sep 15:50–17:41`. One from the first minute of a
+/// day to the last of another gives only the days, as in `3–7 Sep`.
+fn join_range(from: &str, to: &str) -> String {
+    const ABOUT: &str = "about ";
+    if let Some(from) = from.strip_prefix(ABOUT) {
+        return format!("{ABOUT}{}", join_range(from, to.trim_start_matches(ABOUT)));
+    }
+    let days = from.strip_suffix(" 00:00").zip(to.strip_suffix(" 23:59"));
+    let (from, to) = days.unwrap_or((from, to));
+    match (from.split_once(' '), to.split_once(' ')) {
+        (_, None) => format!("{from}–{to}"),
+        (Some((day, month)), Some((_, last_month))) if month == last_month && !to.contains(':') => {
+            format!("{day}–{to}")
+        }
+        _ => format!("{from} – {to}"),
     }
 }

@@ -200,3 +200,27 @@ fn customers_learn_when_a_person_detected_the_problem() {
     let draft = draft_for_customers(&fixture.state);
     assert!(draft.contains("was detected on 10 Sep 2026 at 12:50 UTC."), "{draft}");
 }
+
+#[test]
+fn a_range_is_written_compactly() {
+    const HOUR: i64 = 3_600;
+    // In seconds from the opening, on 10 September at 13:00.
+    for (from, until, precision, expected) in [
+        (50, 54, Precision::Second, "13:00:50–13:00:54"),
+        (0, HOUR, Precision::About, "about 13:00–14:00"),
+        (0, HOUR, Precision::Between, "between 13:00 and 14:00"),
+        (-181 * HOUR, -61 * HOUR - 60, Precision::About, "about 3–7 Sep"),
+        (-181 * HOUR, -62 * HOUR, Precision::About, "about 3 Sep 00:00 – 7 Sep 23:00"),
+        (-48 * HOUR, -24 * HOUR, Precision::Minute, "8 Sep 13:00 – 9 Sep 13:00"),
+    ] {
+        let mut fixture = Fixture::open();
+        let start = Occurred::point(START.plus_secs(from), precision);
+        let range = Occurred { until: Some(START.plus_secs(until)), ..start };
+        add_entry(&mut fixture, NewMoment::at(range, "Errors"));
+        let time = list_content(&fixture).into_iter().find_map(|content| match content {
+            Content::Timeline(rows) => rows.into_iter().find(|row| row.text.0 == "Errors"),
+            _ => None,
+        });
+        assert_eq!(time.expect("a row").time, expected);
+    }
+}
