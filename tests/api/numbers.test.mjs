@@ -78,7 +78,7 @@ test("a number that only an agent typed is reported, whatever is made of it", as
   assert.deepEqual(outcomes(finding), ["731,942 reported", "1,204 reported", "730,738 reported"]);
   const [{ status, candidates }] = finding.numbers;
   assert.deepEqual([status, candidates[0].evidence, candidates[0].line], ["not_found", typed, 2]);
-  assert.match(String(finding.warnings), /Reported, not confirmed: 731,942/);
+  assert.match(String(finding.warnings), /Reported, not verified: 731,942/);
 
   const note = await person.call("/note", { text: `RateCard has 731,942 instances (${finding.id}).` });
   assert.deepEqual(outcomes(note), ["731,942 reported"]);

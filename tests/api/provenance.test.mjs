@@ -92,7 +92,7 @@ test("the post-mortem gives the supplier's role, and the working documents give 
 
 test("management learns that an agent supplied the data, but no name", async () => {
   const text = await exportAs("management");
-  assertIncludes(text, "(from data supplied by an agent, unverified)");
+  assertIncludes(text, "(from data supplied by an agent, not verified)");
   assert.doesNotMatch(text, /Scout|Ada/);
 });
 
@@ -114,9 +114,9 @@ test("an absent number is marked where it stands, in every format and in the pre
   }
 });
 
-test("a number that only an agent typed is marked as reported", async () => {
+test("a number that only an agent typed is called not verified once", async () => {
   for (const profile of ["internal", "management"]) {
-    assert.match(findSection(await exportAs(profile), /^Impact/), /731942 \*\*\(reported, not confirmed\)/);
+    assert.match(findSection(await exportAs(profile), /^Impact/), /holds 731942 rate cards[^.]*an agent, not verified\)/);
   }
 });
 

@@ -95,7 +95,7 @@ pub(super) fn list_warnings(numbers: Option<&[Measurement]>) -> Vec<String> {
     }
     if !reported.is_empty() {
         warnings.push(format!(
-            "Reported, not confirmed: {reported}. Only text that an agent typed has the number. \
+            "Reported, not verified: {reported}. Only text that an agent typed has the number. \
              Cite a query if one can show it."
         ));
     }

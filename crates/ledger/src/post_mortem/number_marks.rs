@@ -2,12 +2,13 @@
 //!
 //! Marking the source lets a mark follow its number into every quote, step and caption.
 
+use super::report::Report;
 use super::{Doubt, NumberMark, NumberPoints, Place, attribute_for};
 use crate::event::Attribute;
 use crate::id::AnyId;
 use crate::state::{Attributes, AuthoredText, State};
 use crate::steps::Step;
-use crate::text::skip_cited_lines;
+use crate::text::{Prose, skip_cited_lines};
 use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -27,6 +28,34 @@ impl NumberPoints {
         }
         marked
     }
+}
+
+/// How the cautions beside citations say that the evidence is not verified.
+const CAUTIONS: [&str; 4] =
+    ["(not verified", "; not verified", "in part not verified", "an agent, not verified"];
+
+/// Makes each paragraph say only once that its numbers are reported. Call it when the citations have
+/// their cautions.
+pub(super) fn merge_reported_marks(report: &mut Report) {
+    let mark = format!(" **({})**", Doubt::Reported.label());
+    for Prose(text) in report.texts_mut().filter(|text| text.0.contains(&mark)) {
+        let lines: Vec<String> = text.split('\n').map(|line| merge_in_line(line, &mark)).collect();
+        *text = lines.join("\n");
+    }
+}
+
+fn merge_in_line(line: &str, mark: &str) -> String {
+    let unmarked = line.replace(mark, "");
+    if CAUTIONS.iter().any(|caution| unmarked.contains(caution)) {
+        return unmarked;
+    }
+    // A remark after the last cell of a table's row would not be shown.
+    if line.matches(mark).count() < 2 || line.contains('|') {
+        return line.to_owned();
+    }
+    let sentence = unmarked.trim_end_matches(['.', ' ', '\\']);
+    let end = unmarked.get(sentence.len()..).unwrap_or_default();
+    format!("{sentence} (several numbers are {}){end}", Doubt::Reported.label())
 }
 
 /// A checked text. One that has changed since the check is left as it is.

@@ -6,7 +6,7 @@ use super::report::{Content, Report, ReportSection};
 use super::sections::section;
 use super::{
     Appendix, Block, DRAFT, Document, NumberPoints, account, aliases, closing, customer,
-    evidence_list, lint, references, summary,
+    evidence_list, lint, number_marks, references, summary,
 };
 use crate::actor::Names;
 use crate::event::{Attribute, Profile};
@@ -54,6 +54,7 @@ pub(super) fn build_report_with(
         report.sections.iter_mut().for_each(remove_graphics);
     }
     references::resolve(&mut report, state, names, appendices.contains(&Appendix::Evidence));
+    number_marks::merge_reported_marks(&mut report);
     if report.references.is_empty() {
         report.sections.retain(|section| section.anchor != EVIDENCE);
     }

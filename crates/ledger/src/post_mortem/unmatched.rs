@@ -52,7 +52,7 @@ impl Doubt {
     pub(crate) fn label(self) -> &'static str {
         match self {
             Self::Absent => "not in the cited evidence",
-            Self::Reported => "reported, not confirmed",
+            Self::Reported => "reported, not verified",
         }
     }
 }
@@ -66,7 +66,7 @@ impl NumberPoints {
         let unmatched = self.unmatched.iter().map(|point| (point.place, point.message()));
         let reported = self.reported.iter().map(|UnmatchedNumbers { place, numbers }| {
             let (label, numbers) = (place.label(), numbers.join("; "));
-            (*place, format!("{label} has numbers that are reported, not confirmed: {numbers}"))
+            (*place, format!("{label} has numbers that are reported, not verified: {numbers}"))
         });
         unmatched.chain(reported).chain(unsearched)
     }

@@ -146,3 +146,32 @@ fn a_notification_is_supplied_by_the_webhook_and_another_file_in_its_stream_by_a
         assert_eq!(describe(&fixture, &names()), expected);
     }
 }
+
+/// The impact statement, in which 11 and 22 are reported and 33 is absent.
+fn mark_impact(text: &str) -> String {
+    let mut fixture = add(Material::Paste);
+    fixture.execute(&person("carla"), Command::WriteImpact { text: text.into() });
+    let mut points = NumberPoints::default();
+    for (number, doubt) in [("11", Doubt::Reported), ("22", Doubt::Reported), ("33", Doubt::Absent)]
+    {
+        let mark = |offset| NumberMark::new(Place::Impact, text, offset, number, doubt);
+        points.marks.extend(text.find(number).map(mark));
+    }
+    let report =
+        build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Evidence], &points)
+            .expect("the incident is open");
+    report.texts().find(|text| text.0.starts_with("Lost")).expect("the impact").0.clone()
+}
+
+#[test]
+fn a_paragraph_says_once_that_its_numbers_are_not_verified() {
+    assert_eq!(
+        mark_impact("Lost 11, 22 and 33 (E-1)."),
+        "Lost 11, 22 and 33 **(not in the cited evidence)** (E-1) (not verified)."
+    );
+    assert_eq!(
+        mark_impact("Lost 11 and 22."),
+        "Lost 11 and 22 (several numbers are reported, not verified)."
+    );
+    assert_eq!(mark_impact("Lost 11 rows."), "Lost 11 **(reported, not verified)** rows.");
+}

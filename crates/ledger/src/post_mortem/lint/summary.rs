@@ -28,7 +28,7 @@ pub(in crate::post_mortem) fn list_open_points(
         points.add(point.place, format!("has numbers that are not in its evidence: {numbers}"));
     }
     for point in &numbers.reported {
-        points.add(point.place, "has numbers that are reported, not confirmed".to_owned());
+        points.add(point.place, "has numbers that are reported, not verified".to_owned());
     }
     for place in &numbers.unsearched {
         points.add(*place, "has numbers that could not be checked".to_owned());

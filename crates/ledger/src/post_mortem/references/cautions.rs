@@ -139,10 +139,12 @@ impl Rewriter<'_> {
                 continue;
             };
             sourcing.is_direct &= is_in_sentence || self.keeps(id);
-            let may_name =
-                self.listed.is_none() && !scope.lists_retractions && !self.is_retracted(id);
+            let may_name = !scope.lists_retractions && !self.is_retracted(id);
             let text = if self.has_numbers() {
                 self.mark_briefly(id, &sourcing).to_owned()
+            } else if self.listed.is_some() {
+                // A report has one wording for this, which its tags and marks share.
+                sourcing.describe(self.state, &anonymous).replace("unverified", "not verified")
             } else {
                 sourcing.describe(self.state, if may_name { self.names } else { &anonymous })
             };
