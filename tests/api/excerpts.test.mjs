@@ -202,3 +202,17 @@ test("a short pasted text is quoted whole, and a long one where it matches", asy
   const chat = [...list(20, (index) => `Good morning, this is desk ${index}`), remark].join("\n");
   assert.deepEqual(listFenced(await long.prove("Merchants could not create labels.", await long.paste(chat))), [remark]);
 });
+
+test("a line from another day than the incident's is dated", async () => {
+  assert.match(await proveWithHits("The pool timed out."), /On 10 Sep 2026/);
+});
+
+test("a key that is an amount is grouped like the values, and a year is not", async () => {
+  for (const [field, key, expected] of [["duration_ms", 120000, "120,000"], ["year", 2026, "2026"]]) {
+    const incident = await openCase(room, token, "logs");
+    answer = { hits: { total: { value: 1850, relation: "eq" }, hits: [] }, aggregations: { [field]: { buckets: [{ key, doc_count: 1850 }] } } };
+    const query = JSON.stringify({ size: 0, aggs: { [field]: { terms: { field } } } });
+    const { id } = await incident.call("/queries", { stream: "logs", index: "logs", from: "2026-09-10 13:00", to: "2026-09-10 13:01", language: "dsl", query });
+    assert.equal(listRows(await incident.prove("In all, 1850 batches failed.", id))[1][0], expected);
+  }
+});

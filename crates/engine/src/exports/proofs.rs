@@ -13,6 +13,7 @@ use crate::analyses::StoredEvidence;
 use crate::parsing::{hold_memory, track_reads};
 use ledger::id::LedgerId;
 use ledger::proof::{Proof, ProofRequest, Proofs};
+use ledger::rules::incident_start;
 use ledger::state::State;
 
 /// The default suits a page, or an export that is a single file. Proofs do not depend on the
@@ -64,7 +65,11 @@ impl Engine {
 
 async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
     match request {
-        ProofRequest::Claim(claim) => claims::prove_claim(context, claim).await,
+        ProofRequest::Claim(claim) => {
+            let mut proof = claims::prove_claim(context, claim).await?;
+            proof.date_entries(incident_start(context.stored.state));
+            Some(proof)
+        }
         ProofRequest::KeyChart(id) => hold_memory(charts::draw_key_chart(context, *id)).await,
         ProofRequest::Effect(id) => hold_memory(charts::draw_effect(context, *id)).await,
         _ => None,

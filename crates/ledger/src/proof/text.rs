@@ -3,6 +3,7 @@
 use super::{CodeLine, CodeLineKind, LogEntry, Proof, ProofContent, RootException, SpanRow};
 use crate::post_mortem::CELL_SEPARATOR;
 use evidence::display::format_latency;
+use evidence::time::Micros;
 
 pub(super) const UNREADABLE: &str = "The stored response could not be read.";
 const MICROS_PER_MILLI: f64 = 1000.0;
@@ -52,7 +53,8 @@ impl CodeLine {
 impl LogEntry {
     /// The time, the level and the message.
     pub(super) fn format_head(&self) -> String {
-        let parts = [self.at.map(|at| at.clock()), self.level.clone(), Some(self.message.clone())];
+        let format_time = if self.shows_day { Micros::day_time } else { Micros::clock };
+        let parts = [self.at.map(format_time), self.level.clone(), Some(self.message.clone())];
         parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 

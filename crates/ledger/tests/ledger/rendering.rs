@@ -1,5 +1,6 @@
 //! The HTML and the Markdown of a report and of its proofs.
 
+use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{ImageUrls, ReportExport, ReportMedia};
@@ -232,4 +233,18 @@ fn customers_get_an_incident_report() {
     sample.report.title = "Incident report".into();
     assert_contains(&sample.markdown(), "# Incident report\n\n3 May 2026");
     assert_contains(&sample.html(), "<title>Incident report</title>");
+}
+
+#[test]
+fn log_entries_from_another_day_are_dated() {
+    let noon_of = |day: i64| Micros::from_secs((day - 1) * 86_400 + 43_200);
+    let date = |days: &[i64]| {
+        let entries = days.iter().map(|day| json!({ "at": noon_of(*day), "message": "full" }));
+        let mut proof = create_proof(json!({ "log": entries.collect::<Vec<_>>() }));
+        proof.date_entries(noon_of(2));
+        format!("{}: {}", proof.detail, proof.to_text())
+    };
+    assert_eq!(date(&[2]), "35 lines: 12:00:00 full");
+    assert_eq!(date(&[1]), "35 lines · On 1 Jan 1970: 12:00:00 full");
+    assert_eq!(date(&[2, 3]), "35 lines: 2 Jan 1970 12:00:00 full\n3 Jan 1970 12:00:00 full");
 }

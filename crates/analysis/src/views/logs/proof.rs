@@ -81,6 +81,7 @@ async fn show_example(
     let entry = LogEntry {
         // A pattern does not keep the time of its example.
         at: None,
+        shows_day: false,
         level: level.map(str::to_owned),
         message: row.example.lines().next().unwrap_or(&row.template).to_owned(),
         exception: find_exception(store, evidence, row).await,
