@@ -8,10 +8,16 @@ use super::promql::{Expression, Matcher, list_metrics, parse};
 use super::{capitalize, is_opaque, join_words, spell_name};
 use evidence::display::query_title;
 use evidence::query::Ask;
+use std::collections::BTreeSet;
 
 /// More would not fit a caption.
 const MAX_FILTERS: usize = 4;
 const MAX_ALTERNATIVES: usize = 3;
+/// Labels that name one machine or process, which a title keeps whatever else it leaves out.
+const INSTANCE_LABELS: [&str; 6] = ["host", "hostname", "instance", "node", "pod", "pod_name"];
+/// Labels that most of an incident's queries share, which a title leaves out first.
+const ENVIRONMENT_LABELS: [&str; 6] =
+    ["cluster", "env", "environment", "namespace", "region", "stage"];
 
 /// What [`query_title`] calls the queries of the Kafka pages, which it recognizes as a whole.
 const KAFKA_TITLES: [&str; 3] =
@@ -241,25 +247,75 @@ impl Measure<'_> {
 /// Says "filtered" for a matcher that it cannot word, so that a part is not taken for the whole.
 /// The values of `groups` need no words, because the result shows them.
 fn describe_filters(matchers: &[Matcher], groups: &[&str]) -> Vec<String> {
-    let mut filters: Vec<String> = Vec::new();
+    let mut filters: Vec<Filter> = Vec::new();
     let mut follows_method = false;
     for &matcher in matchers.iter().filter(|matcher| !selects_all(**matcher)) {
+        let importance = Importance::of(matcher.label);
         match (describe_filter(matcher), filters.last_mut()) {
             (Some(route), Some(method)) if follows_method && route.starts_with('/') => {
-                *method = format!("{method} {route}");
+                method.text = format!("{} {route}", method.text);
             }
-            (Some(filter), _) => filters.push(filter),
+            (Some(text), _) => filters.push(Filter { text, importance }),
             (None, _) if groups.contains(&matcher.label) => {}
-            (None, _) => filters.push(format!("filtered by {}", spell_name(matcher.label))),
+            (None, _) => {
+                let text = format!("filtered by {}", spell_name(matcher.label));
+                filters.push(Filter { text, importance });
+            }
         }
         follows_method = matcher.label.ends_with("method") && matcher.operator == "=";
     }
-    filters.dedup();
-    if filters.len() > MAX_FILTERS {
-        filters.truncate(MAX_FILTERS);
-        filters.push("filtered".to_owned());
+    choose_filters(filters)
+}
+
+struct Filter {
+    text: String,
+    importance: Importance,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Importance {
+    Environment,
+    Other,
+    Instance,
+}
+
+impl Importance {
+    fn of(label: &str) -> Self {
+        if INSTANCE_LABELS.contains(&label) {
+            Self::Instance
+        } else if ENVIRONMENT_LABELS.contains(&label) {
+            Self::Environment
+        } else {
+            Self::Other
+        }
     }
-    filters
+}
+
+/// Leaves out repetitions, then the least important filters from the end, until the rest fits.
+fn choose_filters(mut filters: Vec<Filter>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    filters.retain(|filter| seen.insert(filter.text.clone()));
+    let is_cut = filters.len() > MAX_FILTERS;
+    while filters.len() > MAX_FILTERS {
+        let last_first = filters.iter().enumerate().rev();
+        let Some((position, _)) = last_first.min_by_key(|(_, filter)| filter.importance) else {
+            break;
+        };
+        filters.remove(position);
+    }
+    let mut texts: Vec<String> = filters.into_iter().map(|filter| filter.text).collect();
+    if is_cut {
+        texts.push("filtered".to_owned());
+    }
+    texts
+}
+
+/// Such as `web-2` for `web-2.prod.example:8080`. An IP address stays whole.
+fn shorten_host(name: &str) -> &str {
+    match name.split_once('.') {
+        Some((host, _)) if host.starts_with(char::is_alphabetic) => host,
+        _ => name,
+    }
 }
 
 fn selects_all(matcher: Matcher) -> bool {
@@ -283,12 +339,13 @@ fn describe_condition(matcher: Matcher) -> Option<String> {
 }
 
 /// Writes `5..` as `5xx` and `a|b` as `a or b`. `None` for any other pattern.
-fn describe_value(Matcher { operator, value, .. }: Matcher) -> Option<String> {
+fn describe_value(Matcher { label, operator, value, .. }: Matcher) -> Option<String> {
     if value.is_empty() || is_opaque(value) {
         return None;
     }
     if !operator.ends_with('~') {
-        return Some(value.to_owned());
+        let is_instance = Importance::of(label) == Importance::Instance;
+        return Some(if is_instance { shorten_host(value) } else { value }.to_owned());
     }
     let describe_alternative = |pattern: &str| match pattern.as_bytes() {
         [class @ b'1'..=b'5', b'.', b'.' | b'*' | b'+'] => {

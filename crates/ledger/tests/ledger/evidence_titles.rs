@@ -36,6 +36,11 @@ fn a_metric_is_titled_with_its_aggregation_and_labels() {
                 "rate(http_requests_seconds_sum[1m]) / rate(http_requests_seconds_count[1m])",
                 "Average duration of HTTP requests",
             ),
+            (
+                r#"queue_size{app="api",area="heap",env="prod",pool="old",instance="api-02.prod.example:8080",job="api"}"#,
+                "Queue size, api, heap, old, api-02, filtered",
+            ),
+            (r#"queue_size{instance="10.0.0.7:9100"}"#, "Queue size, instance 10.0.0.7:9100"),
             ("cluster:produce_requests:rate1m", "Produce requests per second"),
             ("sum(rate(shop_orders_total[1m])) * 60", "Shop orders per minute"),
             ("max by (pod) (queue_size) >= 450", "Highest queue size, by pod, where at least 450"),
