@@ -3,6 +3,8 @@
 use super::report::Report;
 use crate::state::State;
 use crate::text::{Prose, escape_markdown};
+use pulldown_cmark::{Event, Parser, Tag};
+use std::ops::Range;
 
 /// Applies the incident's aliases to all text, including code and URLs.
 pub(super) fn apply(report: &mut Report, state: &State) {
@@ -15,13 +17,45 @@ pub(super) fn apply(report: &mut Report, state: &State) {
     aliases.retain(|(name, _)| !name.is_empty());
     // Longest first, because one name may contain another.
     aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
-    let replace = |text: &mut String| *text = replace_names(text, &aliases);
-    report.plain_texts_mut().into_iter().for_each(replace);
-    report.texts_mut().for_each(|Prose(text)| replace(text));
+    if aliases.is_empty() {
+        return;
+    }
+    for text in report.plain_texts_mut() {
+        *text = replace_names(text, &aliases);
+    }
+    for Prose(text) in report.texts_mut() {
+        *text = replace_in_markdown(text, &aliases);
+    }
 }
 
-/// Replaces whole names from left to right, without rescanning replacements.
 fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
+    replace_with(text, aliases, |alias, _| alias.to_owned())
+}
+
+/// An alias is plain text, so it is escaped. Code has no escapes, so there it only loses what would
+/// end the code.
+fn replace_in_markdown(text: &str, aliases: &[(&str, &str)]) -> String {
+    let code: Vec<Range<usize>> = Parser::new(text)
+        .into_offset_iter()
+        .filter(|(event, _)| matches!(event, Event::Code(_) | Event::Start(Tag::CodeBlock(_))))
+        .map(|(_, range)| range)
+        .collect();
+    replace_with(text, aliases, |alias, offset| {
+        if code.iter().any(|range| range.contains(&offset)) {
+            alias.replace('`', "'").replace(['\n', '\r'], " ")
+        } else {
+            escape_markdown(alias)
+        }
+    })
+}
+
+/// Replaces whole names from left to right, without rescanning replacements. `write` gets the alias
+/// and the offset of the name.
+fn replace_with(
+    text: &str,
+    aliases: &[(&str, &str)],
+    write: impl Fn(&str, usize) -> String,
+) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(character) = rest.chars().next() {
@@ -32,7 +66,7 @@ fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
             is_whole.then_some((*alias, after))
         });
         if let Some((alias, after)) = found {
-            out.push_str(alias);
+            out.push_str(&write(alias, before.len()));
             rest = after;
         } else {
             out.push(character);

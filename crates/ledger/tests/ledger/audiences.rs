@@ -232,3 +232,15 @@ fn a_question_without_an_answer_is_not_called_impossible_to_check() {
     assert_contains(&exported, "Appendix: unanswered questions and missing checks");
     assert_contains(&exported, "Not answered yet");
 }
+
+#[test]
+fn an_alias_is_plain_text() {
+    let mut fixture = fixture();
+    write(&mut fixture, Part::Summary, "On db1 we ran `ping db1`.");
+    let alias = DocumentCommand::SetAlias { name: "db1".into(), alias: "*main* [db]".into() };
+    fixture.execute(&person("carla"), Command::Document(alias));
+    assert_contains(
+        &export(&fixture, Profile::Management),
+        r"On \*main\* \[db\] we ran `ping *main* [db]`.",
+    );
+}
