@@ -105,7 +105,7 @@ fn describe_test(
 }
 
 /// A repeated test counts with its best result, as in the count on page one, or else its latest.
-fn choose_result<'a>(
+pub(super) fn choose_result<'a>(
     state: &State,
     cause: &Hypothesis,
     test: &'a Refuter,

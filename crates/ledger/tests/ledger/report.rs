@@ -372,3 +372,32 @@ fn the_findings_of_a_cause_are_not_counted_as_all_on_record() {
     fixture.record_finding("The wiki is slow.");
     assert_eq!(count_mentions(&build_internal(&fixture), "1 more finding is linked to it."), 1);
 }
+
+#[test]
+fn a_test_that_was_not_passed_is_counted_by_its_outcome() {
+    let mut fixture = Fixture::open();
+    let earlier = fixture.run_query(Outcome::Value, "1");
+    let refuters =
+        ["It is idle.", "It is empty.", "It is new."].map(|observation| NewRefuter::Ask {
+            observation: observation.into(),
+            stream: "metrics".into(),
+            component: None,
+            window: None,
+        });
+    let text = "The disk is slow.".into();
+    let propose = Command::ProposeHypothesis { hunch: None, text, refuters: refuters.into() };
+    coordinate(&mut fixture, propose);
+    let later = fixture.run_query(Outcome::Value, "2");
+    for (question, evidence) in [(QuestionId(1), later), (QuestionId(2), earlier)] {
+        let answer = Command::LookFor {
+            question,
+            observed: Observed::No,
+            evidence: vec![evidence],
+            text: "We looked.".into(),
+        };
+        fixture.execute(&person("max"), answer);
+    }
+    let expected = "Passed 1 test; 1 test only fits earlier evidence; 1 test has no result.";
+    let report = format!("{:?}", build_internal(&fixture));
+    assert!(report.contains(expected), "{report}");
+}

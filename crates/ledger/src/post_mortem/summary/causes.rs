@@ -7,10 +7,11 @@ use crate::post_mortem::format::{cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline;
+use crate::post_mortem::verdicts::choose_result;
 use crate::post_mortem::wording::{Wording, cite_remaining, count_of, join_sentences};
 use crate::rules::{
-    HypothesisState, contributing_factors, count_tests, evidence_behind, explanations,
-    is_candidate, root_causes, state_of, supporting_findings,
+    HypothesisState, TestResult, contributing_factors, evidence_behind, explanations, is_candidate,
+    root_causes, state_of, supporting_findings, test_result,
 };
 use crate::state::{Hypothesis, State};
 use crate::steps::StepRole;
@@ -168,12 +169,7 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     if steps > 1 && profile == Profile::Internal {
         remarks.push(format!("Explained in {steps} steps."));
     }
-    let tests = count_tests(state, cause);
-    remarks.push(match tests.passed {
-        0 => "It has not passed a test that could have proved it wrong.".to_owned(),
-        passed if passed == tests.total => format!("Passed {}.", count_of(passed, "test", "tests")),
-        passed => format!("Passed {passed} of {} tests.", tests.total),
-    });
+    remarks.push(describe_tests(state, cause));
     let tag = if state_of(state, cause) == HypothesisState::Contradicted {
         Some(Tag::new("Contradicted", TagTone::Bad))
     } else if is_marked {
@@ -183,6 +179,35 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     };
     let text = state_hypothesis(state, cause) + &cite([cause.id]);
     Statement { tag, remark: join_sentences(remarks), ..Statement::new(text) }
+}
+
+/// For example, `Passed 1 test; 1 test only fits earlier evidence.`
+fn describe_tests(state: &State, cause: &Hypothesis) -> String {
+    let (mut passed, mut failed, mut consistent, mut inconclusive, mut untested) = (0, 0, 0, 0, 0);
+    for test in &cause.refuters {
+        match choose_result(state, cause, test).map(|result| test_result(state, cause, result)) {
+            Some(TestResult::Passed) => passed += 1,
+            Some(TestResult::Failed) => failed += 1,
+            Some(TestResult::Consistent) => consistent += 1,
+            Some(_) => inconclusive += 1,
+            None => untested += 1,
+        }
+    }
+    let mut parts = vec![match passed {
+        0 => "It has not passed a test that could have proved it wrong".to_owned(),
+        _ => format!("Passed {}", count_of(passed, "test", "tests")),
+    }];
+    for (count, singular, plural) in [
+        (failed, "test failed", "tests failed"),
+        (consistent, "test only fits earlier evidence", "tests only fit earlier evidence"),
+        (inconclusive, "test was inconclusive", "tests were inconclusive"),
+        (untested, "test has no result", "tests have no result"),
+    ] {
+        if count > 0 {
+            parts.push(count_of(count, singular, plural));
+        }
+    }
+    format!("{}.", parts.join("; "))
 }
 
 /// For example, `3 other causes were ruled out; 1 hypothesis is still open.`
