@@ -12,7 +12,7 @@ fn classify(absence: Absence) -> (Tone, Icon, &'static str) {
         Absence::Proven { .. } => (Tone::Success, Icon::Ok, "Absence verified"),
         Absence::NoKnownEvent => (Tone::Unknown, Icon::Ask, "No control available"),
         Absence::Unproven | Absence::Partial => (Tone::Unknown, Icon::Ask, "Absence unverified"),
-        Absence::ControlFailed { .. } => (Tone::Danger, Icon::No, "Control failed"),
+        Absence::ControlFailed { .. } => (Tone::Danger, Icon::No, "Control found nothing"),
     }
 }
 

@@ -89,7 +89,7 @@ broker-logs queries broker-logs by demo-broker-logs
     lucene message.keyword:*Rolled*
 
 2026-09-10T13:47:00Z retract R-2 of F-14 by E-50
-    The line is too long for the keyword field, which is why the control also failed (E-49). A match
+    The line is too long for the keyword field, which is why the control also found nothing (E-49). A match
     query found it.
 
 2026-09-10T13:47:30Z finding F-15 answers Q-13 on E-50 E-51

@@ -92,12 +92,16 @@ pub(super) fn format_time(at: Micros) -> String {
 pub(super) fn absence_label(absence: Absence) -> String {
     let reason = match absence {
         Absence::Proven { control } => {
-            return format!("Zero verified by a control query ({control}).");
+            return format!(
+                "Zero verified: the same query found data in another window ({control})."
+            );
         }
         Absence::NoKnownEvent => "there is no known event to check it against".to_owned(),
         Absence::Unproven => "no control query was run".to_owned(),
         Absence::Partial => "the result is partial".to_owned(),
-        Absence::ControlFailed { control } => format!("the control query failed ({control})"),
+        Absence::ControlFailed { control } => {
+            format!("the control query also found nothing ({control})")
+        }
     };
     format!("Cites an unverified zero: {reason}.")
 }

@@ -86,7 +86,9 @@ impl Lint {
                 format!("{} depends on a retracted claim", place.label())
             }
             Self::AbsenceUnproven { finding, absence: Absence::ControlFailed { control } } => {
-                format!("{finding} relies on a zero whose control query failed ({control})")
+                format!(
+                    "{finding} relies on a zero whose control query also found nothing ({control})"
+                )
             }
             Self::AbsenceUnproven { finding, .. } => {
                 format!("{finding} relies on an unverified zero")

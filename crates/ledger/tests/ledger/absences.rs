@@ -4,6 +4,7 @@ use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::command::Command;
 use ledger::id::EvidenceId;
+use ledger::post_mortem::{findings_file, lint};
 use ledger::refusal::RefusalKind;
 use ledger::rules::{Absence, HypothesisState, absence_of, absence_of_finding, state_of};
 use ledger::view::evidence::evidence_page;
@@ -187,4 +188,22 @@ fn an_attempt_to_refute_counts_once_a_control_has_passed() {
     assert_eq!(state(&fixture), HypothesisState::Inconclusive);
     fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);
     assert_eq!(state(&fixture), HypothesisState::Surviving(1));
+}
+
+#[test]
+fn documents_say_what_the_other_query_found() {
+    let cite_zero = |is_control: bool, outcome| {
+        let mut fixture = Fixture::open();
+        let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
+        fixture.run_past_query(ERRORS, 9, is_control.then_some(zero), outcome);
+        fixture.execute(&person("max"), record("There were no errors.", vec![zero]));
+        let file = findings_file(&fixture.state, &"metrics".into()).expect("the stream exists");
+        let points: Vec<String> =
+            lint(&fixture.state).iter().map(ledger::post_mortem::Lint::message).collect();
+        format!("{file:?} {points:?}")
+    };
+    let unplanned = cite_zero(false, Outcome::Value);
+    assert!(unplanned.contains("the same query found data in another window (E-2)"), "{unplanned}");
+    let empty = cite_zero(true, Outcome::Zero);
+    assert_eq!(empty.matches("control query also found nothing (E-2)").count(), 2, "{empty}");
 }
