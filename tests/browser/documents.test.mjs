@@ -46,7 +46,7 @@ test("written sections replace the generated ones, and an uncited number is an o
   await chooseFromMenu(page, "Edit", "Key figures");
   await complete("Save", { "Key figures": "1,240 | Failed orders" });
   await sheet.getByRole("definition").getByText("1,240").waitFor();
-  await openPoints().getByText("Numbers without a citation").click();
+  await openPoints().getByText("Numbers that cite no evidence").click();
   await openPoints().getByRole("link", { name: /held for 54 s/ }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
 });

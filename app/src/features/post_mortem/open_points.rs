@@ -63,7 +63,7 @@ fn group_of(point: &Lint) -> &'static str {
         Lint::RestsOnFallen(_) | Lint::TextRestsOnFallen(_) | Lint::CauseRefuted(_) => {
             "Affected by a retraction or failed test"
         }
-        Lint::UncitedNumber { .. } => "Numbers without a citation",
+        Lint::UncitedNumber { .. } => "Numbers that cite no evidence",
         Lint::RelativeTime { .. } => "Relative times",
         Lint::AbsenceUnproven { .. } => "Unverified zeros",
         Lint::OpenQuestion(_) => "Open questions",

@@ -76,7 +76,7 @@ impl Lint {
     pub fn message(&self) -> String {
         match self {
             Self::UncitedNumber { place, sentence } => {
-                format!("{} states a number and cites nothing: \"{sentence}\"", place.label())
+                format!("{} states a number without citing evidence: \"{sentence}\"", place.label())
             }
             Self::RelativeTime { place, words } => {
                 format!("{} says \"{words}\", which depends on when it is read", place.label())

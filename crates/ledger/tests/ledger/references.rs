@@ -117,7 +117,7 @@ fn each_place_has_one_open_point_and_an_item_is_quoted() {
         build(&fixture, &[Appendix::OpenPoints], &numbers).open_points[..2],
         [
             "The impact has numbers that are not in its evidence: 705; it states numbers without \
-             a citation.",
+             citing evidence.",
             "Finding F-1 has numbers that are not in its evidence: 9 s. “The disk is slow.”",
         ]
     );

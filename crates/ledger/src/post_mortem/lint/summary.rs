@@ -3,7 +3,7 @@
 //! The editor lists every point, so that each can be resolved. Here, an item has one line with the
 //! start of its text, and the follow-ups are counted. For example, two uncited numbers and an
 //! absent one make the line `The impact has numbers that are not in its evidence: 705; it states
-//! numbers without a citation.`
+//! numbers without citing evidence.`
 
 use super::{Lint, Place};
 use crate::event::{IncidentState, Milestone};
@@ -75,7 +75,7 @@ fn find_place(lint: &Lint) -> Option<Place> {
 
 fn describe_fault(lint: &Lint, place: Place) -> String {
     if matches!(lint, Lint::UncitedNumber { .. }) {
-        return "states numbers without a citation".to_owned();
+        return "states numbers without citing evidence".to_owned();
     }
     // Every message starts with its place.
     let message = lint.message();
