@@ -125,8 +125,9 @@ test("text that an agent typed in another stream is not a second source", async 
   const other = connect("Helper", { incident: slug, stream: "dumps" });
   const { id: echo } = await other.call("/evidence", { title: "Leaders", text: "broker-1 is a leader" });
   const { id } = await agent.call("/findings", { text: "broker-1 is a leader.", evidence: [fetched, echo] });
-  const row = (await exportAs("internal")).split("\n").find((line) => line.startsWith(`| ${id} |`));
-  assert.doesNotMatch(row, /Supported by 2 sources/);
+  const file = await person.call(`/exports/findings/${stream}`);
+  assertIncludes(file, id);
+  assert.doesNotMatch(file.slice(file.indexOf(id)), /Draws on 2 sources/);
 });
 
 test("a bundle keeps that an agent supplied the evidence, although it has no names", async (context) => {

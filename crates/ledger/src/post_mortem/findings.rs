@@ -75,6 +75,10 @@ fn describe_finding(state: &State, impact: &RetractionImpact, finding: &Finding)
         details.extend(text.as_ref().map(|text| format!("{label}: {}", single_line(text))));
     }
     details.extend(list_caveats(state, impact, finding));
+    let sources = corroboration_of(state, finding.id.into()).sources;
+    if sources > 1 {
+        details.push(format!("Draws on {sources} sources."));
+    }
     vec![heading, prose(&finding.text), prose(format!("- {}", details.join("\n- ")))]
 }
 
@@ -134,11 +138,9 @@ pub(super) fn build_row(
 }
 
 fn list_caveats(state: &State, impact: &RetractionImpact, finding: &Finding) -> Vec<String> {
-    let sources = corroboration_of(state, finding.id.into()).sources;
     let caveats = [
         impact.for_item(finding.id.into()).map(|_| DEPENDENCY_FLAG.to_owned()),
         absence_of_finding(state, finding).map(absence_label),
-        (sources > 1).then(|| format!("Supported by {sources} sources.")),
         finding.mended.as_ref().map(describe_fix),
     ];
     caveats.into_iter().flatten().collect()

@@ -1,10 +1,11 @@
 //! Counting the independent sources for and against a claim.
 
-use crate::fixture::{Fixture, person, record};
+use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use ledger::command::{Command, NewStream};
-use ledger::event::Material;
+use ledger::event::{Material, Profile};
 use ledger::id::{EvidenceId, FindingId, StreamKey};
+use ledger::post_mortem::{Appendix, NumberPoints, build_report, findings_file};
 use ledger::rules::corroboration_of;
 
 fn add_statement(fixture: &mut Fixture, stream: &str) -> EvidenceId {
@@ -124,4 +125,21 @@ fn retracted_evidence_gives_no_support() {
         corroboration_of(&fixture.state, finding.into()).streams,
         vec![StreamKey::from("war-room")]
     );
+}
+
+#[test]
+fn the_report_does_not_count_sources_that_may_disagree() {
+    let mut fixture = Fixture::open();
+    let run = fixture.run_query(Outcome::Value, "1");
+    let statement = add_statement(&mut fixture, "war-room");
+    fixture.execute(&person("max"), record("The readings disagree.", vec![run, statement]));
+    let file = findings_file(&fixture.state, &"metrics".into()).expect("the stream exists");
+    assert!(format!("{file:?}").contains("Draws on 2 sources."));
+
+    let numbers = NumberPoints::default();
+    let report =
+        build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Findings], &numbers)
+            .expect("the incident is open");
+    let texts: String = report.texts().map(|text| text.0.as_str()).collect();
+    assert!(texts.contains("The readings disagree") && !texts.contains("2 sources"), "{texts}");
 }
