@@ -240,6 +240,7 @@ impl Rewriter<'_> {
         });
         let mut ids = list_ids(group);
         let mut kept = self.list_kept(group);
+        let mut printed = list_ids(&kept);
         let (start, end) = match aside {
             Some((start, end)) => {
                 // Citations after the last sentence need not repeat those within it.
@@ -247,6 +248,7 @@ impl Rewriter<'_> {
                 if is_closing && !end.contains(char::is_alphanumeric) {
                     kept.retain(|cited| !earlier.contains(&cited.id));
                     ids.retain(|id| !earlier.contains(id));
+                    printed.retain(|id| !earlier.contains(id));
                 }
                 (start.to_owned(), end)
             }
@@ -258,7 +260,7 @@ impl Rewriter<'_> {
                 (self.continue_sentence(before, group, scope), after)
             }
         };
-        let cautions = self.list_cautions(&ids, aside.is_none(), scope).join("; ");
+        let cautions = self.list_cautions_beside(&ids, &printed, aside.is_none(), scope).join("; ");
         let has_caution = !cautions.is_empty();
         let mut asides = vec![join_ids(kept), cautions];
         asides.retain(|aside| !aside.is_empty());

@@ -175,3 +175,27 @@ fn a_paragraph_says_once_that_its_numbers_are_not_verified() {
     );
     assert_eq!(mark_impact("Lost 11 rows."), "Lost 11 **(reported, not verified)** rows.");
 }
+
+#[test]
+fn pasted_text_is_marked_where_it_stands_for_a_finding() {
+    let mut fixture = add(Material::Paste);
+    fixture.execute(&person("max"), record("It leaks.", vec![E1]));
+    fixture.execute(&person("carla"), Command::WriteImpact { text: "Heap is full (F-1).".into() });
+    let numbers = NumberPoints::default();
+    let report =
+        build_report(&fixture.state, &names(), Profile::Internal, &[Appendix::Evidence], &numbers)
+            .expect("the incident is open");
+    let impact = report.texts().find(|text| text.0.starts_with("Heap")).expect("the impact");
+    assert_eq!(impact.0, "Heap is full (E-1) (not verified).");
+}
+
+#[test]
+fn a_statement_keeps_its_speaker_apart_from_who_recorded_it() {
+    let said_at = Fixture::open().now;
+    let statement = Material::Statement { who: "the vendor".into(), said_at, first_hand: true };
+    let (_, reference) = cite_in_report(statement);
+    assert_eq!(
+        reference.origin,
+        "Stated by the vendor on 10 Sep 13:00; recorded by an investigator"
+    );
+}

@@ -4,8 +4,9 @@
 use super::Rewriter;
 use crate::actor::Names;
 use crate::event::Profile;
-use crate::id::AnyId;
+use crate::id::{AnyId, EvidenceId};
 use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids};
+use crate::solo::is_notification;
 use crate::supply::{Delivery, Sourcing, Supplier, Supply};
 use crate::text::{Prose, citations, escape_markdown};
 
@@ -29,7 +30,30 @@ impl Rewriter<'_> {
         is_in_sentence: bool,
         scope: Scope,
     ) -> Vec<String> {
-        let mut cautions = self.describe_supplies(ids, is_in_sentence, scope);
+        self.list_cautions_beside(ids, ids, is_in_sentence, scope)
+    }
+
+    /// Like [`Self::list_cautions`], for `ids` that are replaced by the citations `printed`. Typed
+    /// evidence is marked wherever its number is printed, also in the place of a finding.
+    pub(super) fn list_cautions_beside(
+        &self,
+        ids: &[AnyId],
+        printed: &[AnyId],
+        is_in_sentence: bool,
+        scope: Scope,
+    ) -> Vec<String> {
+        // A finding passes on an agent's part even if that evidence is not among its numbers.
+        let is_by_agent = |id: &AnyId| {
+            let sourcing = self.state.find_sourcing(*id, self.names);
+            sourcing.is_some_and(|sourcing| sourcing.is_by_agent())
+        };
+        let is_reported = |id: &AnyId| match *id {
+            AnyId::EvidenceId(id) => self.is_typed(id) && !is_notification(self.state, id),
+            _ => false,
+        };
+        let marks_numbers = printed.iter().any(is_reported) && !ids.iter().any(is_by_agent);
+        let supplied = if marks_numbers { printed } else { ids };
+        let mut cautions = self.describe_supplies(supplied, is_in_sentence, scope);
         let is_named = is_in_sentence && self.name_if_retracted(ids, scope).is_some();
         if !scope.lists_retractions && !is_named {
             cautions.extend(self.describe_retracted_support(ids, scope));
@@ -171,16 +195,16 @@ impl Rewriter<'_> {
     }
 
     fn mark_briefly(&self, id: AnyId, sourcing: &Sourcing) -> &'static str {
-        let is_typed = |supply: &Supply| supply.delivery == Delivery::Typed;
         match id {
             _ if sourcing.is_by_agent() => "from an agent, not verified",
-            AnyId::EvidenceId(id)
-                if self.state.list_supplies(id, self.names).iter().any(is_typed) =>
-            {
-                "not verified"
-            }
+            AnyId::EvidenceId(id) if self.is_typed(id) => "not verified",
             _ => "supplied",
         }
+    }
+
+    fn is_typed(&self, id: EvidenceId) -> bool {
+        let supplies = self.state.list_supplies(id, self.names);
+        supplies.iter().any(|supply| supply.delivery == Delivery::Typed)
     }
 
     /// Whether a person uploaded the evidence, and its row in the appendix says so. Such a file is
