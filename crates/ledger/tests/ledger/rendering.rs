@@ -125,7 +125,7 @@ fn an_identical_proof_is_shown_once_and_then_cited() {
     let sample = Sample::with_steps(&[("First (E-9, E-2)", log.clone()), ("Second (E-9)", log)]);
     assert_contains(
         &sample.markdown(),
-        "### 1. Effect\n\nFirst [2]\n\n**Errors** · 35 lines [1]\n\n```\nERROR pool is empty\n```\n\n\
+        "### 1. Effect\n\nFirst [1, 2]\n\n**Errors** · 35 lines [1]\n\n```\nERROR pool is empty\n```\n\n\
          ### 2. Effect\n\nSecond [1]\n\n---",
     );
     assert_eq!(sample.html().matches("pool is empty").count(), 1);
@@ -247,4 +247,11 @@ fn log_entries_from_another_day_are_dated() {
     assert_eq!(date(&[2]), "35 lines: 12:00:00 full");
     assert_eq!(date(&[1]), "35 lines · On 1 Jan 1970: 12:00:00 full");
     assert_eq!(date(&[2, 3]), "35 lines: 2 Jan 1970 12:00:00 full\n3 Jan 1970 12:00:00 full");
+}
+
+#[test]
+fn a_sentence_that_cites_only_its_proof_leaves_the_number_to_it() {
+    let log = json!({ "log": [{ "level": "ERROR", "message": "pool is empty" }] });
+    let sample = Sample::with_steps(&[("First (E-9)", log)]);
+    assert_contains(&sample.markdown(), "First\n\n**Errors** · 35 lines [1]");
 }

@@ -63,8 +63,8 @@ impl<'a> Numbering<'a> {
     }
 
     /// Replaces citations with the output of `cite`. An aside loses its parentheses, and is joined
-    /// to the word before it with `space`. The last aside omits `shown`, which the proof beneath the
-    /// text cites.
+    /// to the word before it with `space`. The last aside is omitted if it cites only `shown`, which
+    /// the proof beneath the text cites.
     pub fn replace_citations(
         self,
         tokens: Vec<Token>,
@@ -77,8 +77,10 @@ impl<'a> Numbering<'a> {
             Piece::Group(group) if group.is_aside => Some(group),
             _ => None,
         });
-        if let Some(aside) = last_aside {
-            aside.evidence.retain(|id| Some(*id) != shown);
+        if let Some(aside) = last_aside
+            && aside.evidence.iter().all(|id| Some(*id) == shown)
+        {
+            aside.evidence.clear();
         }
         let mut out = Vec::with_capacity(pieces.len());
         for piece in pieces {
