@@ -110,7 +110,7 @@ test("of several whole results, the one with the claim's number is shown, as its
   const table = await search(incident, [], { total: 8358, aggregations: { by_tenant: { buckets } } });
   const proof = await incident.prove("Customers of shopj saw 567 errors.", lines, table);
   assert.deepEqual(listRows(proof).slice(1), [["shopi", "604"], ["shopj", "567"]]);
-  assert.match(proof, /2 of 12 rows/);
+  assert.match(proof, /2 of 12 rows, 8,358 matches in all · Searched 10 Sep 13:00 to 13:01/);
 });
 
 test("a table of only the most frequent values says that it is truncated", async () => {

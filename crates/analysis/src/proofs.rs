@@ -15,13 +15,15 @@ mod tables;
 mod wording;
 
 pub use files::prove_with_file;
-pub(crate) use shifts::{Shift, tabulate_shifts};
+pub(crate) use shifts::{Shift, add_windows, tabulate_shifts};
 pub(crate) use tables::{TitledTable, build_proof_table};
 pub(crate) use wording::Wording;
 
 use crate::kafka::leadership::is_broker_info;
 use crate::registry::{Analysis, Context};
 use api::analyses::Params;
+use evidence::time::Window;
+use ledger::event::{Occurred, Precision};
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent};
 use ledger::state::{Evidence, State};
@@ -33,6 +35,21 @@ pub(crate) const MAX_CITED_ROWS: usize = 3;
 /// it is newer than the finding.
 pub fn is_name_lookup(record: &Evidence) -> bool {
     is_broker_info(record)
+}
+
+/// Such as `5 Sep 13:00 to 13:10`. It has seconds unless both ends are whole minutes.
+pub fn format_window(Window { start, end }: Window) -> String {
+    let has_seconds = [start, end].iter().any(|at| at.secs() % 60 != 0);
+    let precision = if has_seconds { Precision::Second } else { Precision::Minute };
+    Occurred { until: Some(end), ..Occurred::point(start, precision) }.short()
+}
+
+/// Appends `text` to what follows the title of a proof.
+pub fn add_detail(proof: &mut Proof, text: &str) {
+    if !proof.detail.is_empty() {
+        proof.detail.push_str(" · ");
+    }
+    proof.detail.push_str(text);
 }
 
 /// The parameters that the page of the analysis `name` had when it drafted the claim's finding.

@@ -1,7 +1,7 @@
 //! The outcome of a scan of metrics, which is the first line of its stored body.
 
 use super::ScanRequest;
-use crate::proofs::Wording;
+use crate::proofs::{Wording, add_windows};
 use crate::registry::EvidenceStore;
 use crate::views::{ResultView, to_line};
 use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
@@ -156,8 +156,14 @@ impl ResultView for Report {
         cited: &CitedEvidence,
     ) -> Option<Proof> {
         let wording = Wording::of(store.state(), claim);
+        let request = ScanRequest::from_query(&store.state().find_run(cited.id)?.query);
         let cited = cited.clone();
-        store.compute(move || super::proof::prove(&self, &wording, &cited)).await.ok()?
+        let proof =
+            store.compute(move || super::proof::prove(&self, &wording, &cited)).await.ok()??;
+        Some(match request {
+            Some(request) => add_windows(proof, request.windows),
+            None => proof,
+        })
     }
 
     /// Those of the table, in words. A scan of 0.2.0 has only its table.

@@ -1,7 +1,7 @@
 //! Measurements in a baseline and in a window, from a scan or a comparison of traces.
 
-use super::{Wording, build_proof_table};
-use api::changes::{MetricShift, Signal};
+use super::{Wording, add_detail, build_proof_table, format_window};
+use api::changes::{MetricShift, Signal, Windows};
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent, TableRow};
 
@@ -90,4 +90,29 @@ pub(crate) fn tabulate_shifts(
     };
     let table = build_proof_table(&["Measurement", "Where", "Baseline", "During", "Began"], rows);
     Some(Proof::new(evidence, title, detail, ProofContent::Table(table)))
+}
+
+/// Says which times were compared, since a baseline need not have been healthy.
+pub(crate) fn add_windows(mut proof: Proof, windows: Windows) -> Proof {
+    let [baseline, incident] = [windows.baseline, windows.incident].map(format_window);
+    add_detail(&mut proof, &format!("{incident}, against a baseline of {baseline}"));
+    proof
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use evidence::time::{Micros, Window};
+
+    #[test]
+    fn a_comparison_gives_both_its_windows() {
+        let window =
+            |start, end| Window { start: Micros::from_secs(start), end: Micros::from_secs(end) };
+        let windows = Windows { baseline: window(0, 600), incident: window(630, 900) };
+        let proof = Proof::new(EvidenceId(1), String::new(), "Scan".into(), ProofContent::Outcome);
+        assert_eq!(
+            add_windows(proof, windows).detail,
+            "Scan · 1 Jan 00:10:30 to 00:15:00, against a baseline of 1 Jan 00:00 to 00:10"
+        );
+    }
 }

@@ -5,7 +5,7 @@ use super::explanation::format_micros;
 use super::outline::outline_trace;
 use super::overview::{Comparison, Selection};
 use super::signals::list_signals;
-use crate::proofs::{Shift, Wording, report_no_match, tabulate_shifts};
+use crate::proofs::{Shift, Wording, add_windows, report_no_match, tabulate_shifts};
 use api::changes::Signal;
 use evidence::display::{format_count, format_grouped};
 use evidence::traces::Trace;
@@ -73,17 +73,14 @@ pub(super) fn prove_with_comparison(
         let [baseline, window] = overview.counts;
         let detail =
             format!("{} against {baseline} in the baseline", format_count(window, "trace"));
-        return Some(Proof::new(
-            evidence,
-            COMPARISON_TITLE.to_owned(),
-            detail,
-            ProofContent::Outcome,
-        ));
+        let proof =
+            Proof::new(evidence, COMPARISON_TITLE.to_owned(), detail, ProofContent::Outcome);
+        return Some(add_windows(proof, overview.windows));
     }
     if is_drafted && has_change && shown.is_empty() {
         shown.extend(first);
     }
-    tabulate_shifts(evidence, COMPARISON_TITLE, &shown)
+    Some(add_windows(tabulate_shifts(evidence, COMPARISON_TITLE, &shown)?, overview.windows))
 }
 
 fn find_named_trace<'a>(dataset: &'a Dataset, wording: &Wording) -> Option<Trace<'a>> {

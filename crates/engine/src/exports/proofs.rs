@@ -11,8 +11,10 @@ pub(super) use documents::load_excerpts;
 use crate::Engine;
 use crate::analyses::StoredEvidence;
 use crate::parsing::{hold_memory, track_reads};
+use analysis::proofs::{add_detail, format_window};
+use analysis::views::View;
 use ledger::id::LedgerId;
-use ledger::proof::{Proof, ProofRequest, Proofs};
+use ledger::proof::{Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::incident_start;
 use ledger::state::State;
 
@@ -68,10 +70,30 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
         ProofRequest::Claim(claim) => {
             let mut proof = claims::prove_claim(context, claim).await?;
             proof.date_entries(incident_start(context.stored.state));
+            add_search_window(context.stored.state, &mut proof);
             Some(proof)
         }
         ProofRequest::KeyChart(id) => hold_memory(charts::draw_key_chart(context, *id)).await,
         ProofRequest::Effect(id) => hold_memory(charts::draw_effect(context, *id)).await,
         _ => None,
+    }
+}
+
+/// A search's counts hold only for its window. Charts and other views give their own times.
+fn add_search_window(state: &State, proof: &mut Proof) {
+    let Some(run) = state.find_run(proof.evidence) else { return };
+    let ask = &run.query.ask;
+    let has_other_view = View::find(state, proof.evidence).is_some() && ask.exploration().is_none();
+    let is_search =
+        !(ask.is_promql() || ask.is_calculation() || ask.is_timeless() || has_other_view);
+    let has_counts = matches!(
+        proof.content,
+        ProofContent::Table(_)
+            | ProofContent::Log(_)
+            | ProofContent::Outcome
+            | ProofContent::NoMatchingLines
+    );
+    if is_search && has_counts {
+        add_detail(proof, &format!("Searched {}", format_window(run.query.window)));
     }
 }
