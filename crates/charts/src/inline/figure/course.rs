@@ -1,7 +1,7 @@
 //! Assembles the figure of metrics over time. Several are stacked, on the same time axis.
 
 use super::claim::ClaimText;
-use super::description::{TimeFormat, describe_line};
+use super::description::{TimeFormat, describe_line, format_on_axis};
 use super::drawing::Drawing;
 use super::lanes::{choose_lanes, describe_lane, draw_lanes};
 use super::marks::{TimeMark, find_impact, list_marks};
@@ -12,7 +12,6 @@ use super::selection::{ShownLine, choose_lines};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use crate::model::{Line, LineKind};
-use evidence::display::format_value;
 use ledger::proof::ProofContent;
 use ledger::rules::KeyTimes;
 
@@ -169,7 +168,8 @@ impl Course {
         let measured = self.shown.iter().filter(|shown| shown.line.kind != LineKind::Reference);
         let mut sentences: Vec<String> = measured.filter_map(describe).collect();
         if let Some(threshold) = options.threshold {
-            sentences.push(format!("The alert's threshold is {}.", format_value(threshold, unit)));
+            sentences
+                .push(format!("The alert's threshold is {}.", format_on_axis(threshold, unit)));
         }
         sentences
     }

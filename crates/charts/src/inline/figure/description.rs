@@ -3,7 +3,7 @@
 use super::selection::{Change, Extremes, ShownLine};
 use crate::inline::axis::TimeAxis;
 use crate::model::Sample;
-use evidence::display::{format_count, format_value};
+use evidence::display::{format_count, format_tick, format_value};
 use evidence::reading::ShiftKind;
 use evidence::time::Micros;
 
@@ -39,6 +39,12 @@ fn to_time(millis: i64) -> Micros {
     Micros::from_secs(millis.div_euclid(1_000))
 }
 
+/// A value of a line. An axis never turns seconds into minutes or hours, so neither does this.
+pub(super) fn format_on_axis(value: f64, unit: &str) -> String {
+    let is_time = matches!(unit, "s" | "ms" | "µs" | "ns");
+    if is_time && value != 0.0 { format_tick(value, unit) } else { format_value(value, unit) }
+}
+
 /// `None` without samples.
 pub(super) fn describe_line(
     shown: &ShownLine,
@@ -51,9 +57,9 @@ pub(super) fn describe_line(
     let first = shown.line.samples().next()?;
     let last = shown.line.samples().next_back()?;
     let [low, high] =
-        [extremes.lowest, extremes.highest].map(|(_, value)| format_value(value, unit));
+        [extremes.lowest, extremes.highest].map(|(_, value)| format_on_axis(value, unit));
     let format_sample =
-        |(at, value): Sample| format!("{} at {}", format_value(value, unit), times.format(at));
+        |(at, value): Sample| format!("{} at {}", format_on_axis(value, unit), times.format(at));
     if first.0 == last.0 {
         return Some(format!("{name} was {}.", format_sample(first)));
     }
@@ -64,11 +70,11 @@ pub(super) fn describe_line(
     } else if shown.is_subject {
         let change = shown.change.map(|change| describe_change(change, times)).unwrap_or_default();
         // The first and the last value are given anyway.
-        let mut given = vec![format_value(first.1, unit), format_value(last.1, unit)];
+        let mut given = vec![format_on_axis(first.1, unit), format_on_axis(last.1, unit)];
         let mut parts = Vec::new();
         let named = [("had a high of", extremes.highest), ("had a low of", extremes.lowest)];
         for (verb, sample) in named.into_iter().chain(shown.dots.iter().map(|dot| ("was", *dot))) {
-            let value = format_value(sample.1, unit);
+            let value = format_on_axis(sample.1, unit);
             if !given.contains(&value) {
                 given.push(value);
                 parts.push(format!("{verb} {}, ", format_sample(sample)));

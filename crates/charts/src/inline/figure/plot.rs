@@ -1,5 +1,6 @@
 //! Draws lines over time, with their shades, levels, marks and labels.
 
+use super::description::format_on_axis;
 use super::drawing::{Drawing, draw_stroke, escape_text, stretch_paths};
 use super::labels::{Label, Layout, Outline, Position};
 use super::marks::{TimeMark, name_marks};
@@ -8,7 +9,7 @@ use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten, strip_share
 use crate::inline::range_with_zero;
 use crate::inline::time::{choose_ticks, find_extremes};
 use crate::model::{LineKind, Sample};
-use evidence::display::{format_rounded, format_tick, format_value};
+use evidence::display::{format_rounded, format_tick};
 use evidence::units::Unit;
 use std::collections::BTreeSet;
 
@@ -224,7 +225,7 @@ impl LinePlot<'_> {
         let mut layout = Layout::new(width, TOP, scale.bottom, outlines, &rules);
         for shown in self.lines {
             for dot in &shown.dots {
-                let text = format_value(dot.1, self.unit);
+                let text = format_on_axis(dot.1, self.unit);
                 let label = Label { text: &text, ink: &shown.line.colour, is_bold: true };
                 layout.place_at_dot(&label, self.locate(*dot, scale));
             }

@@ -2,7 +2,8 @@
 //!
 //! It starts a little before the first thing of interest: a key time of the incident, the change of a
 //! subject, or a cited extreme. Once the incident is over, it ends a little after the last. A key time
-//! just outside the data stays in view, and so does the stop of data that ends early.
+//! just outside the data stays in view, and so does the stop of data that ends early. Without a trigger or
+//! an onset, it is not known which data is normal, so all of it is kept.
 //!
 //! For example, a query covers 01:00 to 03:32, and the trigger is at 03:22. The ten minutes from there
 //! get a lead of two, so the figure starts at 03:20.
@@ -50,7 +51,8 @@ pub(super) fn choose_range(
     let key_times: Vec<i64> = list_key_times(times).filter(|at| reach.contains(at)).collect();
     let mut range = data;
     let is_in_data = |at: &i64| (data.start..data.end).contains(at);
-    if key_times.iter().any(is_in_data) {
+    let is_start_known = times.trigger.or(times.impact_began).is_some();
+    if is_start_known && key_times.iter().any(is_in_data) {
         let of_lines = shown.iter().flat_map(|one| list_moments(one, data));
         let moments: Vec<i64> = key_times.iter().copied().chain(of_lines).collect();
         let first = *moments.iter().min()?;
