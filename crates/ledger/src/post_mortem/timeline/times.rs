@@ -24,7 +24,13 @@ impl TimeFormat {
     }
 
     pub fn format(&self, occurred: Occurred) -> String {
-        let mut text = occurred.short();
+        // Without its seconds, it would seem to be listed after later entries of the same minute.
+        let has_seconds = occurred.at.secs() % 60 != 0;
+        let mut text = if occurred.precision == Precision::About && has_seconds && !occurred.open {
+            format!("about {}", Occurred { precision: Precision::Second, ..occurred }.short())
+        } else {
+            occurred.short()
+        };
         if let Some((from, to)) = text.split_once(" to ") {
             text = join_range(from, to);
         }

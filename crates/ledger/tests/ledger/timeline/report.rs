@@ -224,3 +224,19 @@ fn a_range_is_written_compactly() {
         assert_eq!(time.expect("a row").time, expected);
     }
 }
+
+#[test]
+fn an_approximate_time_keeps_the_seconds_that_were_recorded() {
+    let mut fixture = Fixture::open();
+    for secs in [90, 120] {
+        let occurred = Occurred::point(after_trigger(secs), Precision::About);
+        add_entry(&mut fixture, NewMoment::at(occurred, "The pool drains"));
+    }
+    let mut times = Vec::new();
+    for content in list_content(&fixture) {
+        if let Content::Timeline(rows) = content {
+            times.extend(rows.into_iter().map(|row| row.time));
+        }
+    }
+    assert_eq!(times[..2], ["about 12:51:30", "about 12:52"]);
+}
