@@ -57,8 +57,8 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1)]
     appendices: Option<Vec<Appendix>>,
     /// Name shown as the exporter below the open points
-    #[arg(long, value_name = "NAME", default_value = "the command line")]
-    by: String,
+    #[arg(long, value_name = "NAME")]
+    by: Option<String>,
 }
 
 /// Mirrors [`Profile`], because `ledger` does not depend on clap.
@@ -132,8 +132,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             let engine = build_engine(&storage, &context).await?;
             let report = engine.build_report(&ledger, &state, profile, &appendices).await;
             let report = report.map_err(|_| unreadable())?;
+            let exporter = arguments.by.as_deref().unwrap_or_default();
             let content =
-                engine.render_report(&ledger, &state, &report, format, &arguments.by, &head).await;
+                engine.render_report(&ledger, &state, &report, format, exporter, &head).await;
             let hint = "Check the evidence store, then run the command again.";
             let content = content.map_err(|error| CliError::new(&context, &error, hint))?;
             if let Some(warning) = CustomerStatus::find_export_warning(&state, profile) {
