@@ -14,6 +14,7 @@ use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
 use futures::{StreamExt, TryStreamExt};
 use ledger::event::{MomentKind, Profile};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+use ledger::post_mortem::Appendix;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
@@ -120,6 +121,9 @@ pub(super) struct ExportParams {
     #[serde(default)]
     #[param(inline)]
     format: Format,
+    /// Appendices of the internal version, separated by commas: `timeline`, `hypotheses`, `findings`,
+    /// `actions`, `note`, `evidence`, `uncited-evidence`, `open-points`. An empty value selects none.
+    appendices: Option<String>,
 }
 
 #[derive(Default, Deserialize, ToSchema)]
@@ -142,8 +146,8 @@ enum Format {
 
 /// Export the post-mortem
 ///
-/// The internal version has the appendices of findings, evidence and open points. The customer
-/// version has only the text that a person has accepted on the Post-mortem page.
+/// By default, the internal version has the appendices of findings, evidence and open points. The
+/// customer version has only the text that a person has accepted on the Post-mortem page.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents/{incident}/exports/post-mortem",
@@ -174,7 +178,10 @@ pub(super) async fn export_post_mortem(
         Format::Html => (ExportFormat::Html, "text/html; charset=utf-8"),
         Format::Tar => (ExportFormat::Archive, "application/x-tar"),
     };
-    let request = ExportRequest::new(profile, format);
+    let mut request = ExportRequest::new(profile, format);
+    if let Some(list) = &params.appendices {
+        request = request.with_appendices(Appendix::parse_list(list).map_err(Problem::invalid)?);
+    }
     let file = caller.engine.export_post_mortem_file(&caller.session, &slug, &request).await?;
     let warning = file.warning.map(|warning| [(ExportedFile::WARNING_HEADER, warning)]);
     Ok((warning, respond(media_type, file.content)).into_response())
