@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../browser/agents.mjs";
 import { readFixture, succeed, unpackFixture } from "../browser/released.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
+import { openCase } from "./proof.mjs";
 
 const WARNING = /nearly empty, because no text has been accepted/;
 
@@ -36,6 +38,11 @@ async function importBundle(slug, content) {
   succeed(["import", file, "--data", room.data]);
   return connect(slug);
 }
+
+/** The numbers from `first` to `last`. */
+const range = (first, last) => Array.from({ length: last - first + 1 }, (_, index) => first + index);
+/** The distinct numbers that the group of `pattern` matches, sorted. */
+const findNumbers = (text, pattern) => [...new Set([...text.matchAll(pattern)].map((match) => Number(match[1])))].sort((a, b) => a - b);
 
 test("the draft for customers has the impact, its times and the status, and nothing internal", async () => {
   const { send, preview } = await openIncident("rating-service is down");
@@ -156,6 +163,31 @@ test("an internal version of release 0.1.0 still has all its appendices", async 
     "No blocked threads", "First note", "a80328ea8153", "ERROR stalled", "team: kafka",
   ];
   assert.deepEqual(expected.filter((part) => !text.includes(part)), []);
+
+  assert.match(text, /\| E-1 \| `a80328ea8153` \| `1 to 7` \|/);
+  assert.match(text, /\| E-14 \| `ed1699f5a507` \| `After A-1` \|/);
+  assert.match(await read("version=1", "html"), /Result: 1 to 7/);
+  assert.doesNotMatch(await read(""), /\| SHA-256 \| Result \|/);
+});
+
+test("an internal version of an earlier release still has every cited line, and 60 lines of a pasted text", async () => {
+  const bundle = gunzipSync(await readFile(new URL("../samples/versions/long-quotes.bundle.json.gz", import.meta.url)));
+  const { send, read } = await importBundle("one-claim", bundle);
+  // What the server that published it exported.
+  for (const format of ["md", "html"]) {
+    const text = await read("version=1", format);
+    assert.deepEqual(findNumbers(text, /order (\d+) timed out/g), range(3, 14));
+    assert.deepEqual(findNumbers(text, /limit_(\d+) = 4/g), range(5, 24));
+    assert.deepEqual(findNumbers(text, /pool_(\d+)=full/g), range(1, 60));
+    assert.deepEqual(findNumbers(text, /Caller (\d+) cannot pay/g), range(1, 15));
+    assert.deepEqual(text.match(/queue_\w/g), ["queue_a", "queue_b", "queue_c", "queue_d"]);
+    assert.equal(text.match(/pool_1=full/g).length, 1);
+  }
+
+  await send("publish", { profile: "internal", why: "Again." });
+  const current = await read("version=2");
+  assert.equal(findNumbers(current, /order (\d+) timed out/g).length, 3);
+  assert.deepEqual(findNumbers(current, /pool_(\d+)=full/g), range(1, 20));
 });
 
 test("a customer version of an earlier release still has its text and times", async (t) => {
@@ -166,4 +198,43 @@ test("a customer version of an earlier release still has its text and times", as
   const text = await (await importBundle("seat-maps-fail", bundle)).read("version=1");
   assert.match(text, /Seat maps loaded slowly[^]*Impact began[^]*Some seat maps loaded slowly or not at all\.[^]*We corrected the fault\./);
   assert.doesNotMatch(text, /no booking was lost|SEV \d/);
+});
+
+test("a script can choose the appendices", async () => {
+  const { slug, send } = await openIncident("Chosen by a script");
+  await send("write-impact", { text: "250 orders were late." });
+  await send("write-paragraph", { text: "Somebody blames the disks." });
+  const rest = restClient(room.address, token, `/incidents/${slug}/exports/post-mortem`);
+  const usual = await rest.call("");
+  assert.match(usual, /Appendix: open points/);
+  assert.doesNotMatch(usual, /blames the disks/);
+  assert.match(await rest.call("?appendices=evidence,note"), /blames the disks/);
+  assert.doesNotMatch(await rest.call("?appendices="), /Appendix/);
+  assert.doesNotMatch(await rest.call("?audience=management&appendices=note"), /blames the disks/);
+
+  const refused = await rest.send("?appendices=notes");
+  assert.equal(refused.status, 422);
+  assert.match(refused.body.detail, /"notes" is not an appendix \(timeline, /);
+});
+
+test("the command line names an exporter only if it is given one", async () => {
+  const { slug, send } = await openIncident("Exporter");
+  // The exporter is named only below open points, such as a number without a citation.
+  await send("write-impact", { text: "250 orders were late." });
+  const exportWith = (...flags) => succeed(["export", slug, "--data", room.data, ...flags]).stdout;
+  assert.doesNotMatch(exportWith(), /Exported by/);
+  assert.match(exportWith("--by", "Ada"), /Exported by Ada\./);
+});
+
+test("the attachments have the start of a pasted text, unless a step shows that text", async () => {
+  const { call, paste, prove } = await openCase(room, token, "prometheus");
+  const pools = await paste(range(1, 30).map((number) => `pool_${number}=${number === 25 ? "exhausted" : "idle"}`).join("\n"));
+  const settings = await paste(range(1, 30).map((number) => (number % 3 === 0 ? "" : `setting_${number}=on`)).join("\n"));
+  assert.match(await prove("Only pool_25 is exhausted.", settings, pools), /pool_25=exhausted/);
+
+  const report = await call("/exports/post-mortem");
+  const attachments = report.split(/^## /m).find((section) => section.startsWith("Appendix: attachments"));
+  assert.doesNotMatch(attachments, /pool_|…/);
+  assert.match(attachments, /First 20 lines/);
+  assert.deepEqual(findNumbers(attachments, /^ ?(\d+):/gm), range(1, 20));
 });

@@ -2,7 +2,8 @@
 //!
 //! Lines that the author picked are shown. Of a result that is cited whole, `chooser` takes the lines
 //! that hold the claim's numbers and distinctive words. If none does, a result that fits is shown
-//! whole, and of any other only the size is given.
+//! whole, and of any other only the size is given. A *quote* chooses nothing: it has the picked lines,
+//! or the start of a text, in order and up to a limit of its own.
 //!
 //! For example, `705 requests timed out after 4000 ms` cites 100 log lines. The excerpt is the first
 //! line that says `did not answer within 4000 ms`, with the count of those like it.
@@ -21,6 +22,7 @@ pub use logs::{excerpt_hits, excerpt_log_file};
 pub use tables::{crop_table, excerpt_table};
 pub use text::{excerpt_list, excerpt_rows, excerpt_text_file};
 
+use crate::numbers::terms::TermSet;
 use evidence::display::{format_count, format_grouped};
 use evidence::time::Micros;
 use ledger::proof::ProofContent;
@@ -32,6 +34,8 @@ pub struct Selection {
     /// Sorted. Empty if the whole result is cited.
     picked: Vec<u32>,
     at: Option<Micros>,
+    /// The most lines of a quote. `None` if the lines are chosen.
+    quoted_lines: Option<usize>,
 }
 
 impl Selection {
@@ -40,7 +44,13 @@ impl Selection {
         let mut picked = picked.to_vec();
         picked.sort_unstable();
         picked.dedup();
-        Self { terms, picked, at }
+        Self { terms, picked, at, quoted_lines: None }
+    }
+
+    /// Asks for a quote of up to `limit` lines.
+    #[must_use]
+    pub fn quote(self, limit: usize) -> Self {
+        Self { quoted_lines: Some(limit), ..self }
     }
 
     pub fn terms(&self) -> &ClaimTerms {
@@ -57,6 +67,26 @@ impl Selection {
 
     fn is_picked(&self, number: u32) -> bool {
         self.picked.binary_search(&number).is_ok()
+    }
+
+    fn is_quote(&self) -> bool {
+        self.quoted_lines.is_some()
+    }
+
+    /// The first of `picked` for a quote, and otherwise the best, up to `limit`.
+    fn keep_picked<T>(
+        &self,
+        mut picked: Vec<T>,
+        limit: usize,
+        find_terms: impl Fn(&T) -> TermSet,
+    ) -> Vec<T> {
+        match self.quoted_lines {
+            Some(quoted_lines) => {
+                picked.truncate(quoted_lines);
+                picked
+            }
+            None => chooser::keep_best(&self.terms, picked, limit, find_terms),
+        }
     }
 }
 

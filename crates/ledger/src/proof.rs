@@ -43,6 +43,17 @@ pub struct Claim {
     pub evidence: Vec<CitedEvidence>,
     /// When it happened.
     pub at: Option<Micros>,
+    /// If set, no lines are chosen. The proof quotes the first evidence in order, up to this many
+    /// lines: the cited ones, or else the start of a text.
+    #[serde(default)]
+    pub quoted_lines: Option<usize>,
+}
+
+impl Claim {
+    /// For evidence that is shown for its own sake.
+    pub(crate) fn of_evidence(id: EvidenceId) -> Self {
+        Self { evidence: vec![CitedEvidence { id, lines: Vec::new() }], ..Self::default() }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -50,6 +61,12 @@ pub struct CitedEvidence {
     pub id: EvidenceId,
     /// Empty if the whole result is cited.
     pub lines: Vec<u32>,
+}
+
+impl CitedEvidence {
+    pub fn new(id: EvidenceId, lines: Vec<u32>) -> Self {
+        Self { id, lines }
+    }
 }
 
 /// All its text is plain, and is escaped when it is rendered.
@@ -103,6 +120,12 @@ pub struct ChartProof {
     pub description: String,
 }
 
+impl ChartProof {
+    pub fn new(html: String, svg: String, description: String) -> Self {
+        Self { html, svg, description }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CodeLine {
     /// Its number in the file.
@@ -110,6 +133,12 @@ pub struct CodeLine {
     pub kind: CodeLineKind,
     pub text: String,
     pub is_cited: bool,
+}
+
+impl CodeLine {
+    pub fn new(number: Option<u32>, kind: CodeLineKind, text: String, is_cited: bool) -> Self {
+        Self { number, kind, text, is_cited }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,6 +163,17 @@ pub struct LogEntry {
     pub exception: Option<RootException>,
 }
 
+impl LogEntry {
+    pub fn new(
+        at: Option<Micros>,
+        level: Option<String>,
+        message: String,
+        exception: Option<RootException>,
+    ) -> Self {
+        Self { at, level, message, exception, shows_day: false }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RootException {
     /// Its type, without the package.
@@ -141,6 +181,12 @@ pub struct RootException {
     pub message: String,
     /// The first frame that is not in a library, such as `Tariffs.baseCents(Tariffs.java:25)`.
     pub frame: Option<String>,
+}
+
+impl RootException {
+    pub fn new(name: String, message: String, frame: Option<String>) -> Self {
+        Self { name, message, frame }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -153,6 +199,19 @@ pub struct SpanRow {
     /// Unset if its end was not recorded. Its interval then ends with the work below it.
     pub has_end: bool,
     pub marks: Vec<SpanMark>,
+}
+
+impl SpanRow {
+    pub fn new(
+        depth: usize,
+        service: String,
+        operation: String,
+        interval: Interval,
+        has_end: bool,
+        marks: Vec<SpanMark>,
+    ) -> Self {
+        Self { depth, service, operation, interval, has_end, marks }
+    }
 }
 
 /// In microseconds since the start of the trace.
@@ -170,6 +229,12 @@ pub struct SpanMark {
     pub is_failure: bool,
 }
 
+impl SpanMark {
+    pub fn new(interval: Interval, label: String, is_failure: bool) -> Self {
+        Self { interval, label, is_failure }
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TableProof {
     pub columns: Vec<String>,
@@ -177,6 +242,10 @@ pub struct TableProof {
 }
 
 impl TableProof {
+    pub fn new(columns: Vec<String>, rows: Vec<TableRow>) -> Self {
+        Self { columns, rows }
+    }
+
     /// A cited row stands out only beside one that is shown for comparison.
     fn stresses(&self, row: &TableRow) -> bool {
         row.is_cited && self.rows.iter().any(|other| !other.is_cited)
@@ -188,4 +257,10 @@ pub struct TableRow {
     pub cells: Vec<String>,
     /// Unset for a row that is shown for comparison.
     pub is_cited: bool,
+}
+
+impl TableRow {
+    pub fn new(cells: Vec<String>, is_cited: bool) -> Self {
+        Self { cells, is_cited }
+    }
 }

@@ -63,7 +63,9 @@ pub use ruling::{
     Dismissal, DismissalKind, SupportConflict, find_dismissal, find_reopening,
     find_support_conflict, list_support_conflicts, ruled_out_at,
 };
-pub(crate) use support::{evidence_behind, findings_of, list_linked_support, supporting_findings};
+pub(crate) use support::{
+    evidence_behind, findings_of, list_linked_support, supporting_evidence, supporting_findings,
+};
 pub use support::{explanations, other_results, supporting_results, symptom_results};
 pub use team::{can_start_solo, streams_to_release};
 pub(crate) use test_result::predates;

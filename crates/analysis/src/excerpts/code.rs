@@ -7,7 +7,7 @@
 //! For example, `The cache is keyed on the request` cites a commit that changes `pom.xml` and
 //! `Cache.java`. The run around `cache.put(request, card)` holds two words, and none in `pom.xml` does.
 
-use super::chooser::{Rarity, choose_positions, keep_best};
+use super::chooser::{Rarity, choose_positions};
 use super::{Excerpt, Selection, describe_count, describe_part};
 use crate::numbers::terms::{ClaimTerms, TermSet};
 use evidence::display::shorten;
@@ -131,14 +131,21 @@ fn excerpt_picked(rows: &[Row], selection: &Selection, context: usize) -> Option
     let count = picked.len();
     picked.first()?;
     let is_blank = |position: &usize| rows.get(*position).is_some_and(Row::is_blank);
-    if count > MAX_LINES && !picked.iter().all(is_blank) {
+    if count > MAX_LINES && !selection.is_quote() && !picked.iter().all(is_blank) {
         picked.retain(|position| !is_blank(position));
     }
-    let marked = keep_best(terms, picked, MAX_LINES, |position| {
+    let marked = selection.keep_picked(picked, MAX_LINES, |position| {
         rows.get(*position).map(|row| row.find_terms(terms)).unwrap_or_default()
     });
     let shown = add_context(rows, &marked, context);
     Some(build(rows, &shown, &marked, describe_part(marked.len(), count, "cited line")))
+}
+
+/// All of `rows`, without the blank ones at either end. `None` if there are no others.
+pub(super) fn excerpt_all(rows: &[Row], detail: String) -> Option<Excerpt> {
+    let filled = list_positions(rows, |row| !row.is_blank());
+    let shown = (*filled.first()?..=*filled.last()?).collect();
+    Some(build(rows, &shown, &[], detail))
 }
 
 fn list_positions(rows: &[Row], is_wanted: impl Fn(&Row) -> bool) -> Vec<usize> {

@@ -5,7 +5,7 @@
 //! quotes. For example, `Quotes failed with status 500` cites 100 lines `request completed`. The 35
 //! with `status=500` are alike, and the excerpt is the first of them.
 
-use super::chooser::{Chooser, keep_best};
+use super::chooser::Chooser;
 use super::{Excerpt, Selection, describe_count, describe_part, join_details};
 use crate::Options;
 use crate::input::Input;
@@ -30,6 +30,8 @@ const MAX_MESSAGE_CHARS: usize = 300;
 /// A message above its exception gets one printed line, because it mostly repeats the wrappers.
 const MAX_LEAD_CHARS: usize = 80;
 const MAX_FIELDS: usize = 5;
+/// A quote also has the fields that the claim does not mention. These fill about two printed lines.
+const MAX_QUOTE_FIELDS: usize = 12;
 /// A longer value is no name or number that a claim would repeat.
 const MAX_FIELD_BYTES: usize = 100;
 /// This many lines of a file take a few seconds, which a page can still wait for.
@@ -86,7 +88,8 @@ fn join_hits(mut hits: Vec<Line>, roles: &Roles, selection: &Selection) -> Vec<L
     joined
 }
 
-/// `None` if the file is not a log, or a picked line does not start an entry.
+/// `None` if the file is not a log, a picked line does not start an entry, or the start of the file is
+/// to be quoted as it is.
 ///
 /// # Errors
 /// Fails only if `source` does.
@@ -95,6 +98,9 @@ pub fn excerpt_log_file(
     options: &Options,
     selection: &Selection,
 ) -> io::Result<Option<Excerpt>> {
+    if selection.is_quote() && selection.is_whole() {
+        return Ok(None);
+    }
     let mut input = Input::open(source, options)?;
     let layout = Layout::decide(&mut input)?;
     let has_records = layout.has_records();
@@ -218,15 +224,18 @@ impl<'a> Collector<'a> {
     fn read(&mut self, line: &LogLine) -> Candidate {
         let terms = &self.selection.terms;
         let exception = find_root_exception(line, self.roles);
-        let max_chars = if exception.is_some() { MAX_LEAD_CHARS } else { MAX_MESSAGE_CHARS };
+        let is_quote = self.selection.is_quote();
+        let max_chars =
+            if exception.is_some() && !is_quote { MAX_LEAD_CHARS } else { MAX_MESSAGE_CHARS };
         let mut message = shorten(before(line.message.trim_start(), "\n"), max_chars);
         let is_quoted = |(name, value): &&(String, String)| {
             value.len() <= MAX_FIELD_BYTES
-                && terms.quotes_field(name, value)
+                && (is_quote || terms.quotes_field(name, value))
                 && !message.contains(value.as_str())
                 && !is_context_field(name, self.roles)
         };
-        let quoted: Vec<_> = line.fields.iter().filter(is_quoted).take(MAX_FIELDS).collect();
+        let max_fields = if is_quote { MAX_QUOTE_FIELDS } else { MAX_FIELDS };
+        let quoted: Vec<_> = line.fields.iter().filter(is_quoted).take(max_fields).collect();
         let mut hasher = DefaultHasher::new();
         (&quoted, record::find(line, self.roles, FieldRole::HttpStatus)).hash(&mut hasher);
         for (name, value) in quoted {
@@ -272,7 +281,8 @@ impl<'a> Collector<'a> {
         listed.first()?;
         let mut shown = chooser.choose(MAX_ENTRIES);
         if picked > 0 || (shown.is_empty() && (count <= MAX_ENTRIES || terms.is_empty())) {
-            shown = keep_best(terms, drop_repeats(listed), MAX_ENTRIES, |candidate| candidate.held);
+            let listed = if selection.is_quote() { listed } else { drop_repeats(listed) };
+            shown = selection.keep_picked(listed, MAX_ENTRIES, |candidate| candidate.held);
         }
         shown.sort_by_key(|candidate| (candidate.entry.at, candidate.index));
         let is_complete = limit.is_none() && tallies.len() < MAX_KINDS;

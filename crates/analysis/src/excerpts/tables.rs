@@ -1,6 +1,6 @@
 //! Excerpts of tables: the cited rows and one to compare, in at most five columns.
 
-use super::chooser::{choose_positions, keep_best};
+use super::chooser::choose_positions;
 use super::{ClaimTerms, Excerpt, Selection, describe_count, describe_part, join_details};
 use evidence::display::{format_grouped, format_rounded, shorten};
 use evidence::reading::{Cell, Column, ColumnRole, Table, Total};
@@ -13,6 +13,8 @@ const MAX_CITED_ROWS: usize = 4;
 /// A table of this size takes no more room than the cited rows and the one to compare.
 const MAX_WHOLE_ROWS: usize = MAX_CITED_ROWS + 1;
 const MAX_COLUMNS: usize = 5;
+/// A quote may wrap its cells to keep more of a row.
+const MAX_QUOTE_COLUMNS: usize = 8;
 /// Leaves two columns for values.
 const MAX_KEY_COLUMNS: usize = 3;
 const MAX_CELL_CHARS: usize = 120;
@@ -30,7 +32,8 @@ pub(super) struct Candidate {
 /// Keeps the cited rows, or else those that the claim is about, and one to compare. `None` if none
 /// matches and the table is too large to show whole.
 pub fn crop_table(table: TableProof, terms: &ClaimTerms) -> Option<TableProof> {
-    crop(Candidate { table, keys: vec![0], hidden: Vec::new(), noun: "row" }, terms)
+    let candidate = Candidate { table, keys: vec![0], hidden: Vec::new(), noun: "row" };
+    crop(candidate, &Selection::new(terms.clone(), &[], None))
 }
 
 /// `None` if the picked rows do not exist.
@@ -52,7 +55,7 @@ pub(super) fn choose_from_table(candidate: Candidate, selection: &Selection) -> 
     if size == 0 || (picked == 0 && !selection.is_whole()) {
         return None;
     }
-    let Some(table) = crop(candidate, &selection.terms) else {
+    let Some(table) = crop(candidate, selection) else {
         return Some(Excerpt::without_match(describe_count(size, noun)));
     };
     let detail = if picked > count_cited(&table) {
@@ -67,7 +70,8 @@ fn count_cited(table: &TableProof) -> usize {
     table.rows.iter().filter(|row| row.is_cited).count()
 }
 
-fn crop(candidate: Candidate, terms: &ClaimTerms) -> Option<TableProof> {
+fn crop(candidate: Candidate, selection: &Selection) -> Option<TableProof> {
+    let terms = &selection.terms;
     let Candidate { table: TableProof { columns, rows }, keys, hidden, .. } = candidate;
     let find_terms = |position: usize| {
         let cells = rows.get(position).into_iter().flat_map(|row| &row.cells);
@@ -80,7 +84,7 @@ fn crop(candidate: Candidate, terms: &ClaimTerms) -> Option<TableProof> {
     let cited = if is_whole {
         choose_positions(terms, (0..rows.len()).map(find_terms), MAX_CITED_ROWS)
     } else {
-        keep_best(terms, picked, MAX_CITED_ROWS, |position| find_terms(*position))
+        selection.keep_picked(picked, MAX_CITED_ROWS, |position| find_terms(*position))
     };
     let mut shown = cited.clone();
     if is_whole && (rows.len() <= MAX_WHOLE_ROWS || terms.is_empty()) {
@@ -94,7 +98,7 @@ fn crop(candidate: Candidate, terms: &ClaimTerms) -> Option<TableProof> {
         Some(TableRow { is_cited: cited.contains(position), ..rows.get(*position)?.clone() })
     };
     let rows = shown.iter().filter_map(to_row).collect();
-    Some(crop_columns(TableProof { columns, rows }, &keys, terms))
+    Some(crop_columns(TableProof { columns, rows }, &keys, selection))
 }
 
 /// The row nearest to the first cited one that fills the same columns.
@@ -110,7 +114,8 @@ fn find_comparison(rows: &[TableRow], cited: &[usize]) -> Option<usize> {
 }
 
 /// Drops empty columns. Keeps the keys, then the columns with most of the claim, then the first.
-fn crop_columns(table: TableProof, keys: &[usize], terms: &ClaimTerms) -> TableProof {
+fn crop_columns(table: TableProof, keys: &[usize], selection: &Selection) -> TableProof {
+    let terms = &selection.terms;
     let cells_of = |column: usize| table.rows.iter().filter_map(move |row| row.cells.get(column));
     let mut kept: Vec<usize> = (0..table.columns.len())
         .filter(|column| cells_of(*column).any(|cell| !cell.is_empty()))
@@ -123,7 +128,7 @@ fn crop_columns(table: TableProof, keys: &[usize], terms: &ClaimTerms) -> TableP
         let has_term = cells_of(*column).chain(table.columns.get(*column)).any(is_matched);
         Reverse((keys.contains(column), numbers, has_term))
     });
-    kept.truncate(MAX_COLUMNS);
+    kept.truncate(if selection.is_quote() { MAX_QUOTE_COLUMNS } else { MAX_COLUMNS });
     kept.sort_unstable();
     let select = |cells: &[String]| {
         kept.iter().map(|column| cells.get(*column).cloned().unwrap_or_default()).collect()

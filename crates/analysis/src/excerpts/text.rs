@@ -1,6 +1,6 @@
 //! Excerpts of files and pasted texts that are not logs, and of plain lists.
 
-use super::code::{Row, excerpt_items, excerpt_passage};
+use super::code::{Row, excerpt_all, excerpt_items, excerpt_passage};
 use super::{ClaimTerms, Excerpt, Selection, describe_count, describe_part};
 use crate::Options;
 use crate::input::Input;
@@ -35,6 +35,11 @@ pub fn excerpt_text_file(
     selection: &Selection,
     is_reported: bool,
 ) -> io::Result<Option<Excerpt>> {
+    if let Some(limit) = selection.quoted_lines
+        && selection.is_whole()
+    {
+        return quote_start(source, options, limit, is_reported);
+    }
     let mut input = Input::open_verbatim(source, options)?;
     let last_needed = match selection.picked.last() {
         Some(last) => last.saturating_add(MARGIN_LINES),
@@ -80,6 +85,43 @@ pub fn excerpt_text_file(
         excerpt.detail = format!("Only the first {searched} were searched");
     }
     Ok(excerpt)
+}
+
+/// The first `limit` lines. `None` if they are blank.
+fn quote_start(
+    source: &mut dyn Read,
+    options: &Options,
+    limit: usize,
+    is_reported: bool,
+) -> io::Result<Option<Excerpt>> {
+    let mut input = Input::open_verbatim(source, options)?;
+    let mut rows = Vec::new();
+    let mut paragraphs = Vec::new();
+    let mut is_all_prose = is_reported;
+    let mut is_cut = false;
+    let mut has_more = true;
+    while has_more && !is_cut {
+        has_more = input.read_chunk(|line| {
+            let text = line.text.trim();
+            if rows.len() >= limit {
+                is_cut |= !text.is_empty();
+                return Ok(());
+            }
+            rows.push(Row::new(line.number, line.text));
+            is_all_prose &= is_prose(line.text);
+            if !text.is_empty() {
+                paragraphs.push(shorten(text, MAX_QUOTED_CHARS));
+            }
+            Ok(())
+        })?;
+    }
+    let detail =
+        if is_cut { format!("First {}", describe_count(limit, "line")) } else { String::new() };
+    if is_all_prose && !paragraphs.is_empty() {
+        return Ok(Some(Excerpt::new(detail, ProofContent::Reported(paragraphs))));
+    }
+    adopt_line_numbers(&mut rows);
+    Ok(excerpt_all(&rows, detail))
 }
 
 /// A listing of `cat -n` or `nl` starts each line with its number in the file, which then replaces
@@ -128,6 +170,12 @@ fn excerpt_prose(mut lines: Vec<(u32, String)>, selection: &Selection) -> Option
     });
     lines.first()?;
     let mut texts: Vec<String> = lines.into_iter().map(|(_, text)| text).collect();
+    if let Some(limit) = selection.quoted_lines {
+        let quoted: Vec<String> =
+            texts.iter().take(limit).map(|text| shorten(text, MAX_QUOTED_CHARS)).collect();
+        let detail = describe_part(quoted.len(), texts.len(), "cited line");
+        return Some(Excerpt::new(detail, ProofContent::Reported(quoted)));
+    }
     let length: usize = texts.iter().map(|text| text.chars().count()).sum();
     if texts.len() <= MAX_QUOTED_LINES && length <= MAX_QUOTED_CHARS {
         return Some(Excerpt::new(String::new(), ProofContent::Reported(texts)));
@@ -245,6 +293,12 @@ pub fn excerpt_rows(lines: &[Line], selection: &Selection) -> Option<Excerpt> {
     };
     let rows: Vec<Row> = lines.iter().map(to_row).collect();
     // A view may number what it quotes in its own way.
-    let all = Selection::new(ClaimTerms::default(), &[], None);
+    let all = match selection.quoted_lines {
+        Some(limit) => {
+            let numbers: Vec<u32> = rows.iter().map(|row| row.index).collect();
+            Selection::new(ClaimTerms::default(), &numbers, None).quote(limit)
+        }
+        None => Selection::new(ClaimTerms::default(), &[], None),
+    };
     excerpt_items(&rows, selection, "row").or_else(|| excerpt_items(&rows, &all, "line"))
 }

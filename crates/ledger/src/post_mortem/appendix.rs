@@ -1,7 +1,7 @@
 //! The optional parts of the internal post-mortem.
 
 use super::format::{format_time, single_line};
-use super::report::{Content, Placement, ReportSection};
+use super::report::{Content, PlacedProof, Placement, ReportSection};
 use super::sections::{prose, prose_blocks, section};
 use super::wording::Wording;
 use super::{Block, RETRACTIONS, Section, closing, figures, findings};
@@ -9,7 +9,7 @@ use super::{investigation, material_of, note, references, timeline};
 use crate::actor::Names;
 use crate::event::{Attribute, Material, Part, Profile};
 use crate::id::{AnyId, EvidenceId};
-use crate::proof::{CitedEvidence, Claim, ProofRequest};
+use crate::proof::{Claim, ProofRequest};
 use crate::state::State;
 use crate::text::{citations, escape_markdown, images};
 use serde::{Deserialize, Serialize};
@@ -104,6 +104,8 @@ impl Appendix {
 
 /// The anchor of the table of references.
 pub(super) const EVIDENCE: &str = "evidence";
+/// About a third of a printed page.
+const MAX_PASTED_LINES: usize = 20;
 
 /// The heading of `section` continues "Appendix: ".
 pub(super) fn to_appendix(section: Section) -> ReportSection {
@@ -213,6 +215,7 @@ fn list_cited(sections: &[ReportSection]) -> BTreeSet<AnyId> {
 }
 
 /// A proof for each piece of unretracted evidence that the `earlier` sections are not sure to show.
+/// Which of its evidence a step shows is known only later, so these proofs are fallbacks.
 fn show_evidence(
     state: &State,
     names: &Names,
@@ -232,9 +235,13 @@ fn show_evidence(
     }
     let new = ids.into_iter().filter(|id| state.retraction_of(*id).is_none() && shown.insert(*id));
     let show = |id| {
-        let evidence = vec![CitedEvidence { id, lines: Vec::new() }];
-        let request = ProofRequest::Claim(Claim { evidence, ..Claim::default() });
-        Content::Proof(references::place_proof(state, names, Profile::Internal, request))
+        let mut claim = Claim::of_evidence(id);
+        if matches!(material_of(state, id), Some(Material::Paste)) {
+            claim.quoted_lines = Some(MAX_PASTED_LINES);
+        }
+        let request = ProofRequest::Claim(claim);
+        let placed = references::place_proof(state, names, Profile::Internal, request);
+        Content::Proof(PlacedProof { is_fallback: true, ..placed })
     };
     new.map(show).collect()
 }

@@ -100,16 +100,27 @@ fn describe_material(material: &Material) -> String {
 
 /// The result of a query as Markdown; empty for other evidence.
 pub(super) fn describe_outcome(state: &State, record: &Evidence) -> String {
-    // The action's verdict compares medians, which a headline about one point could contradict.
-    let measurement = state.actions.values().find_map(|action| {
+    // A code span keeps the source's text from being read as links or citations.
+    name_measurement(state, record).unwrap_or_else(|| code_span(&phrase_result(state, record)))
+}
+
+/// [`describe_outcome`] as plain text.
+pub(super) fn describe_plain_outcome(state: &State, record: &Evidence) -> String {
+    name_measurement(state, record).unwrap_or_else(|| phrase_result(state, record))
+}
+
+/// Stands for the result, because the action's verdict compares medians, which a headline about one
+/// point could contradict.
+fn name_measurement(state: &State, record: &Evidence) -> Option<String> {
+    state.actions.values().find_map(|action| {
         let (_, before, after) = action.measured.as_ref()?;
         let mut sides = [("Before", before), ("After", after)].into_iter();
         let (side, _) = sides.find(|(_, side)| side.evidence == record.id)?;
         Some(format!("{side} {}", action.id))
-    });
-    if let Some(side) = measurement {
-        return side;
-    }
+    })
+}
+
+fn phrase_result(state: &State, record: &Evidence) -> String {
     let result = describe_result(state, record);
     let mut text = match &result.sign {
         ResultKind::Value => result.headline.rounded().phrase(),
@@ -126,6 +137,5 @@ pub(super) fn describe_outcome(state: &State, record: &Evidence) -> String {
     if !result.missing.is_empty() {
         text = format!("{}, partial: {}", text.trim(), result.missing.join("; "));
     }
-    // A code span keeps the source's text from being read as links or citations.
-    code_span(text.trim())
+    text.trim().to_owned()
 }

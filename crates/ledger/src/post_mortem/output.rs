@@ -54,14 +54,16 @@ impl Report {
     pub fn list_chart_files<'a>(&self, proofs: &'a Proofs) -> Vec<(String, &'a str)> {
         let mut files: Vec<(String, &str)> = Vec::new();
         let mut counts: BTreeMap<AnyId, usize> = BTreeMap::new();
-        for request in self.list_proof_requests() {
-            let Some(proof) = proofs.get(&request) else { continue };
+        let mut supply = ProofSupply::new(proofs);
+        let placed = self.sections.iter().flat_map(ReportSection::proofs);
+        for ShownProof { request, .. } in placed.filter_map(|placed| supply.take(Some(placed))) {
+            let Some(proof) = proofs.get(request) else { continue };
             let ProofContent::Chart(chart) = &proof.content else { continue };
             if chart.svg.is_empty() || files.iter().any(|(_, svg)| *svg == chart.svg) {
                 continue;
             }
             let subject = match request {
-                ProofRequest::Effect(action) => action.into(),
+                ProofRequest::Effect(action) => AnyId::from(*action),
                 ProofRequest::Claim(_) | ProofRequest::KeyChart(_) => proof.evidence.into(),
             };
             let count = counts.entry(subject).or_default();
@@ -124,9 +126,10 @@ impl<'a> ProofSupply<'a> {
     }
 
     pub fn take(&mut self, placed: Option<&'a PlacedProof>) -> Option<ShownProof<'a>> {
-        let PlacedProof { request, cautions } = placed?;
+        let PlacedProof { request, cautions, is_fallback } = placed?;
         let proof = self.proofs.get(request)?;
-        if self.shown.contains(&proof) {
+        let has_evidence = self.shown.iter().any(|shown| shown.evidence == proof.evidence);
+        if self.shown.contains(&proof) || (*is_fallback && has_evidence) {
             return None;
         }
         self.shown.push(proof);

@@ -5,6 +5,7 @@
 //! earlier release, and gets back the content that today's report leaves out.
 
 mod earlier;
+mod earlier_evidence;
 
 use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};
@@ -55,8 +56,12 @@ pub fn build_version(
     let mut report =
         profile::build_report_with(state, names, version.profile, appendices, numbers, restore)?;
     earlier::remove_repeated_summary(&mut report.sections);
-    if version.profile == Profile::Customer && is_from_earlier_release(state) {
-        report.facts.extend(earlier::describe_onset(state));
+    if is_from_earlier_release(state) {
+        earlier_evidence::lengthen_quotes(&mut report);
+        earlier_evidence::complete_references(&mut report, state, names);
+        if version.profile == Profile::Customer {
+            report.facts.extend(earlier::describe_onset(state));
+        }
     }
     // A state that ends with the publishing of the previous version is marked as that version.
     report.facts.retain(|(name, _)| !name.starts_with("Version "));

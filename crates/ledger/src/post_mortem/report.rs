@@ -170,6 +170,9 @@ pub struct PlacedProof {
     pub request: ProofRequest,
     /// Shown if the proof turns out to be of that evidence.
     pub cautions: Vec<EvidenceCaution>,
+    /// If set, it is left out when an earlier proof turns out to be of the same evidence.
+    #[serde(default)]
+    pub is_fallback: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -235,6 +238,9 @@ pub struct Reference {
     /// The source and the window, or who supplied it.
     pub origin: String,
     pub query: String,
+    /// Such as "203 hits". Only a version from an earlier release has it.
+    #[serde(default)]
+    pub result: String,
     /// The start of the response's SHA-256, in hexadecimal.
     pub hash: String,
     pub tags: Vec<Tag>,

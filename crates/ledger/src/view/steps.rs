@@ -69,6 +69,7 @@ impl StepRow {
             finding: self.finding.filter(|id| self.source == Some((*id).into())),
             evidence: to_cited_evidence(self.evidence.clone()),
             at: self.occurred.map(|occurred| occurred.at),
+            quoted_lines: None,
         })
     }
 }
@@ -79,7 +80,7 @@ pub fn claim_of_finding(state: &State, finding: &Finding) -> Claim {
 
 pub(crate) fn claim_of_text(state: &State, text: &str, cites: &[Cite]) -> Claim {
     let evidence = to_cited_evidence(list_evidence(state, text, cites));
-    Claim { text: text.to_owned(), finding: None, evidence, at: None }
+    Claim { text: text.to_owned(), evidence, ..Claim::default() }
 }
 
 fn to_cited_evidence(evidence: Vec<(EvidenceId, Vec<u32>)>) -> Vec<CitedEvidence> {

@@ -34,6 +34,9 @@ struct Rank {
 }
 
 pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
+    if let Some(proof) = hold_memory(quote(context, claim)).await {
+        return Some(proof);
+    }
     if let Some(proof) = hold_memory(analyses::prove_with_analysis(context, claim)).await {
         return Some(proof);
     }
@@ -56,6 +59,20 @@ pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Opt
         }
     }
     best.map(|(_, proof)| proof)
+}
+
+/// `None` unless the claim asks for a quote, and its evidence has those lines.
+async fn quote(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
+    let limit = claim.quoted_lines?;
+    let cited = claim.evidence.first()?;
+    // A text that has a view, such as a pasted trace, is read through that.
+    if cited.lines.is_empty() && context.stored.state.find_file_view(cited.id).is_some() {
+        return None;
+    }
+    let selection = Selection::new(ClaimTerms::new(&claim.text), &cited.lines, claim.at);
+    let lines =
+        Box::pin(prove_with_lines(context.stored, cited.id, selection.quote(limit))).await?;
+    Some(lines.proof)
 }
 
 fn rank_proof(proof: &Proof, cited: &CitedEvidence, terms: &ClaimTerms) -> Rank {

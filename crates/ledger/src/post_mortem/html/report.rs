@@ -296,8 +296,12 @@ impl<'a> ReportWriter<'a> {
             Some(_) => format!("<a {}>{id}</a>", self.writer.link_to(id.into())),
             None => id.to_string(),
         };
+        let result = match reference.result.as_str() {
+            "" => String::new(),
+            result => format!("<div>Result: {}</div>", escape_html(result)),
+        };
         format!(
-            "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}</td><td>{item}</td>\
+            "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}{result}</td><td>{item}</td>\
              <td>{}</td></tr>\n",
             escape_html(&reference.title),
             render_meta(&reference.origin),

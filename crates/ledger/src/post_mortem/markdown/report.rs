@@ -113,13 +113,7 @@ impl<'a> ReportWriter<'a> {
                     rows.iter().map(|row| self.render_timeline_row(row)).collect();
                 rows.join("\n").trim_end().to_owned()
             }
-            Content::References => {
-                let rows = (1..).zip(&self.report.references);
-                markdown_table(
-                    &["No.", "Title", "Source", "Query", "ID", "SHA-256"],
-                    rows.map(|(number, reference)| render_reference(number, reference)),
-                )
-            }
+            Content::References => render_reference_table(&self.report.references),
         }
     }
 
@@ -217,14 +211,34 @@ impl<'a> ReportWriter<'a> {
     }
 }
 
+fn render_reference_table(references: &[Reference]) -> String {
+    let has_results = references.iter().any(|reference| !reference.result.is_empty());
+    let mut columns = vec!["No.", "Title", "Source", "Query", "ID", "SHA-256"];
+    if has_results {
+        columns.push("Result");
+    }
+    let rows = (1..).zip(references).map(|(number, reference)| {
+        let mut cells = render_reference(number, reference);
+        if has_results {
+            cells.push(render_code_cell(&reference.result));
+        }
+        cells
+    });
+    markdown_table(&columns, rows)
+}
+
+/// Escapes pipes, which end a cell even inside a code span.
+fn render_code_cell(text: &str) -> String {
+    code_span(text).replace('|', "\\|")
+}
+
 fn render_reference(number: usize, reference: &Reference) -> Vec<String> {
     let title = escape_markdown(&reference.title);
     vec![
         format!("[{number}]"),
         join_words(&[&title, &render_tags(&reference.tags)], " "),
         escape_markdown(&reference.origin),
-        // A pipe ends a cell even inside a code span.
-        code_span(&reference.query).replace('|', "\\|"),
+        render_code_cell(&reference.query),
         reference.evidence.to_string(),
         code_span(&reference.hash),
     ]

@@ -1,22 +1,20 @@
 //! What the versions that earlier releases published contain, and today's report does not. Their
 //! readers have signed these words, so they must not be reworded.
 
+use super::earlier_evidence::prove_findings;
 use crate::actor::Names;
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::post_mortem::account::quote_step;
-use crate::post_mortem::findings::active_findings;
 use crate::post_mortem::format::{DEPENDENCY_FLAG, single_line};
-use crate::post_mortem::references::place_proof;
-use crate::post_mortem::report::{Content, Placement, ReportSection};
+use crate::post_mortem::report::{Placement, ReportSection};
 use crate::post_mortem::sections::{prose, section, table};
 use crate::post_mortem::wording::Wording;
 use crate::post_mortem::{Appendix, Block, section_text};
-use crate::proof::{Claim, ProofRequest};
 use crate::rules::{explanations, milestone_times, state_since};
 use crate::state::{Incident, Moment, State};
 use crate::text::escape_markdown;
 use crate::timeline::format_occurred;
-use crate::view::steps::{claim_of_finding, list_steps};
+use crate::view::steps::list_steps;
 use evidence::display::format_duration;
 use evidence::time::Micros;
 
@@ -30,9 +28,6 @@ pub(super) const DEFAULT_APPENDICES: [Appendix; 7] = [
     Appendix::OpenPoints,
 ];
 const SUMMARY: &str = "earlier-summary";
-/// How many pieces of evidence those releases showed.
-const MAX_PROOFS: usize = 60;
-const MAX_PROOFS_PER_FINDING: usize = 3;
 /// How many pinned entries those releases listed between the milestones.
 const MAX_HIGHLIGHTS: usize = 6;
 
@@ -56,22 +51,6 @@ pub(super) fn list_sections(
     };
     let filled = sections.into_iter().filter(|section| !section.blocks.is_empty());
     filled.map(|section| ReportSection::from_blocks(section, Placement::PageOne)).collect()
-}
-
-/// The evidence that stood beneath the findings. What the steps show is not printed again.
-fn prove_findings(state: &State, names: &Names) -> ReportSection {
-    let mut claims = Vec::new();
-    for finding in active_findings(state) {
-        let whole = claim_of_finding(state, finding);
-        for cited in whole.evidence.iter().take(MAX_PROOFS_PER_FINDING) {
-            claims.push(Claim { evidence: vec![cited.clone()], ..whole.clone() });
-        }
-    }
-    let proofs = claims.into_iter().take(MAX_PROOFS).map(|claim| {
-        Content::Proof(place_proof(state, names, Profile::Internal, ProofRequest::Claim(claim)))
-    });
-    let heading = "Appendix: evidence of the findings";
-    ReportSection::new("findings-evidence", heading, Placement::Appendix, proofs.collect())
 }
 
 /// Removes the restored summary if today's page one has it too.

@@ -40,7 +40,7 @@ pub(in crate::post_mortem) fn place_proof(
         cautions
             .extend(tag_result(state, record).into_iter().map(|tag| caution(tag, String::new())));
     }
-    PlacedProof { request, cautions }
+    PlacedProof { request, cautions, is_fallback: false }
 }
 
 pub(in crate::post_mortem) fn build_reference(
@@ -66,6 +66,7 @@ pub(in crate::post_mortem) fn build_reference(
         title,
         origin,
         query: shorten(&query, MAX_QUERY_CHARS),
+        result: String::new(),
         hash: digest.unwrap_or_default().to_owned(),
         tags: supply.into_iter().chain(tag_result(state, record)).collect(),
     }
