@@ -162,7 +162,21 @@ test("a whole commit is quoted from the hunk that the claim is about, without it
   assert.doesNotMatch(proof, /schema\.sql|@@|b70c870/);
 });
 
-test("so is a pasted diff", async () => {
+test("a commit without the claim's words is shown by its main hunk, with the lines between its changes", async () => {
+  const proof = await proveWithGit("show b70c870", "Something leaks.");
+  const lines = listFenced(proof).map((line) => line.replace(/^[-+ ]*\d+: +/, ""));
+  assert.ok(lines.includes("const conn = await db.connect();") && lines.includes("try {"), proof);
+  assert.doesNotMatch(proof, /schema\.sql/);
+});
+
+test("a file is named with its service", async () => {
+  const incident = await openCase(room, token, "logs");
+  const path = "services/billing/src/main/Cards.java";
+  const diff = `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n@@ -0,0 +1,1 @@\n+Map cache = new ConcurrentHashMap();\n`;
+  assert.match(await incident.prove("The cache is a ConcurrentHashMap.", await incident.paste(diff)), /· billing\/…\/Cards\.java/);
+});
+
+test("a pasted diff is quoted from the hunk that the claim is about", async () => {
   const incident = await openCase(room, token, "logs");
   const toDiff = (path, lines) => `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n@@ -0,0 +1,${lines.length} @@\n${lines.map((line) => `+${line}\n`).join("")}`;
   const diff = toDiff("pom.xml", list(9, (index) => `<module>part${index}</module>`)) + toDiff("src/Cards.java", ["class Cards {", "  Map cache = new ConcurrentHashMap();", "}"]);

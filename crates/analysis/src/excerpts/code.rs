@@ -2,7 +2,8 @@
 //!
 //! Each run of eight lines in a hunk or file is scored by the terms that it holds, and a term counts
 //! half in a line that a diff leaves unchanged. In the best run, the lines that add enough are
-//! marked, and the lines next to them fill the excerpt.
+//! marked, and the lines next to them fill the excerpt. If no run is relevant, a short diff is shown
+//! whole if its context fits too, and otherwise by its main run of changes.
 //!
 //! For example, `The cache is keyed on the request` cites a commit that changes `pom.xml` and
 //! `Cache.java`. The run around `cache.put(request, card)` holds two words, and none in `pom.xml` does.
@@ -12,6 +13,7 @@ use super::{Excerpt, Selection, describe_count, describe_part};
 use crate::numbers::terms::{ClaimTerms, TermSet};
 use evidence::display::shorten;
 use ledger::proof::{CodeLine, CodeLineKind, ProofContent};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
@@ -21,6 +23,11 @@ const MAX_LINES: usize = 8;
 const MAX_CONTEXT_LINES: usize = 2;
 const MAX_LINE_CHARS: usize = 300;
 const UNCHANGED_SHARE: f64 = 0.5;
+/// Folders that do not say which service or part a file belongs to.
+const GENERIC_FOLDERS: [&str; 18] = [
+    "", ".", "app", "apps", "cmd", "com", "crates", "internal", "java", "kotlin", "lib", "libs",
+    "main", "modules", "org", "packages", "services", "src",
+];
 
 pub(super) struct Row {
     /// The number by which it is cited.
@@ -70,6 +77,18 @@ impl Row {
         self.path.rsplit('/').next().unwrap_or_default()
     }
 
+    /// Such as `billing/…/Card.java` for `services/billing/src/Card.java`.
+    fn label_file(&self) -> String {
+        let name = self.file_name();
+        let folders = self.path.rsplit_once('/').map_or("", |(folders, _)| folders);
+        let mut folders = folders.split('/').skip_while(|folder| GENERIC_FOLDERS.contains(folder));
+        match (folders.next(), folders.next()) {
+            (Some(top), Some(_)) => format!("{top}/…/{name}"),
+            (Some(top), None) => format!("{top}/{name}"),
+            (None, _) => name.to_owned(),
+        }
+    }
+
     fn find_terms(&self, terms: &ClaimTerms) -> TermSet {
         let named = self.number.map(|number| terms.find_line_number(number));
         terms.find(&self.text) | named.unwrap_or_default()
@@ -94,6 +113,8 @@ pub(super) fn excerpt_passage(rows: &[Row], selection: &Selection) -> Option<Exc
         && (is_diff || !fits)
     {
         add_context(rows, &Vec::from_iter(first..=last), MAX_CONTEXT_LINES)
+    } else if is_diff && (fits || selection.terms.is_empty()) && !fits_with_context(rows) {
+        add_context(rows, &choose_main_changes(rows, &selection.terms), MAX_CONTEXT_LINES)
     } else if fits || selection.terms.is_empty() {
         let start: Vec<usize> = content.iter().copied().take(MAX_LINES).collect();
         add_context(rows, &start, usize::from(is_diff))
@@ -104,6 +125,37 @@ pub(super) fn excerpt_passage(rows: &[Row], selection: &Selection) -> Option<Exc
     let is_all = shown_content == content.len();
     let part = if is_all { String::new() } else { describe_part(shown_content, size, noun) };
     Some(build(rows, &shown, &marked, part))
+}
+
+/// Whether there is room for every changed line and its neighbours.
+fn fits_with_context(rows: &[Row]) -> bool {
+    let mut needed = BTreeSet::new();
+    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.is_changed()) {
+        let is_in_block =
+            |near: &usize| rows.get(*near).is_some_and(|near| near.block == row.block);
+        needed.extend((position.saturating_sub(1)..=position + 1).filter(is_in_block));
+    }
+    needed.len() <= MAX_LINES
+}
+
+/// The run whose changed lines hold most terms, or else are most numerous, from its first change to
+/// its last.
+fn choose_main_changes(rows: &[Row], terms: &ClaimTerms) -> Vec<usize> {
+    let rank_run = |(first, start): (usize, &Row)| {
+        let run = rows.iter().enumerate().skip(first).take(MAX_LINES);
+        let changes = run.filter(|(_, row)| row.block == start.block && row.is_changed());
+        let mut held = TermSet::default();
+        let mut count = 0_usize;
+        let mut last = first;
+        for (position, row) in changes {
+            held |= row.find_terms(terms);
+            count += 1;
+            last = position;
+        }
+        (Reverse((held.positions().count(), count)), first..=last)
+    };
+    let runs = rows.iter().enumerate().filter(|(_, row)| row.is_changed()).map(rank_run);
+    runs.min_by_key(|(rank, _)| *rank).map(|(_, run)| run.collect()).unwrap_or_default()
 }
 
 /// Of lines that stand alone, such as the matches of a search.
@@ -249,10 +301,10 @@ fn build(rows: &[Row], shown: &BTreeSet<usize>, marked: &[usize], part: String) 
         let starts_file = previous.is_none_or(|(_, above)| above.path != row.path);
         if has_several_files && starts_file && !row.path.is_empty() {
             let is_namesake =
-                |other: &Row| other.path != row.path && other.file_name() == row.file_name();
+                |other: &Row| other.path != row.path && other.label_file() == row.label_file();
             let is_ambiguous = shown.iter().any(|(_, other)| is_namesake(other));
-            let name = if is_ambiguous { &row.path } else { row.file_name() };
-            lines.push(divider(CodeLineKind::FileName, name));
+            let name = if is_ambiguous { row.path.to_string() } else { row.label_file() };
+            lines.push(divider(CodeLineKind::FileName, &name));
         } else if previous.is_some_and(|(at, above)| at + 1 < position || above.block != row.block)
         {
             lines.push(divider(CodeLineKind::Gap, ""));
@@ -266,7 +318,7 @@ fn build(rows: &[Row], shown: &BTreeSet<usize>, marked: &[usize], part: String) 
         previous = Some((position, row));
     }
     let file = match shown.first() {
-        Some((_, row)) if !has_several_files => row.file_name().to_owned(),
+        Some((_, row)) if !has_several_files => row.label_file(),
         _ => String::new(),
     };
     Excerpt { file, ..Excerpt::new(part, ProofContent::Code(lines)) }
