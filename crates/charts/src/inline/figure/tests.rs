@@ -286,3 +286,21 @@ fn an_effect_has_its_verdict_its_medians_and_its_windows() {
     assert!(html.contains("70 s before and after"), "{html}");
     assert!(["Before", "After", "Fix"].iter().all(|text| list_texts(&svg).contains(text)), "{svg}");
 }
+
+#[test]
+fn an_alert_alone_crops_no_data() {
+    let all = [series(&[], levels(&[(73.0, 3), (100.0, 27), (0.0, 30)]))];
+    let mut options = FigureOptions { is_key_chart: true, ..claim("") };
+    options.times.alert = Some(at(360));
+    let figure = draw("orders", "", &all, &options);
+    let description = &chart(&figure).description;
+    assert!(description.starts_with("The value was 73 at 03:00:00"), "{description}");
+}
+
+#[test]
+fn a_marked_value_has_the_unit_of_its_axis() {
+    let all = [series(&[], (1..=11).map(|step| 1.0 + 30.0 * f64::from(step)))];
+    let figure = draw("age_seconds", "s", &all, &claim("The oldest reached 331 s."));
+    let ChartProof { svg, description, .. } = chart(&figure);
+    assert!(list_texts(svg).contains(&"331 s") && description.contains("331 s"), "{description}");
+}
