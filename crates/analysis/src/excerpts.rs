@@ -34,6 +34,7 @@ pub struct Selection {
     /// Sorted. Empty if the whole result is cited.
     picked: Vec<u32>,
     at: Option<Micros>,
+    incident_start: Option<Micros>,
     /// The most lines of a quote. `None` if the lines are chosen.
     quoted_lines: Option<usize>,
 }
@@ -44,13 +45,19 @@ impl Selection {
         let mut picked = picked.to_vec();
         picked.sort_unstable();
         picked.dedup();
-        Self { terms, picked, at, quoted_lines: None }
+        Self { terms, picked, incident_start: None, at, quoted_lines: None }
     }
 
     /// Asks for a quote of up to `limit` lines.
     #[must_use]
     pub fn quote(self, limit: usize) -> Self {
         Self { quoted_lines: Some(limit), ..self }
+    }
+
+    /// A table then gives the date of times that are from another day.
+    #[must_use]
+    pub fn with_incident_start(self, start: Micros) -> Self {
+        Self { incident_start: Some(start), ..self }
     }
 
     pub fn terms(&self) -> &ClaimTerms {

@@ -57,6 +57,7 @@ impl Claim {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct CitedEvidence {
     pub id: EvidenceId,
     /// Empty if the whole result is cited.
@@ -85,6 +86,22 @@ impl Proof {
     pub fn new(evidence: EvidenceId, title: String, detail: String, content: ProofContent) -> Self {
         Self { evidence, title, detail, content }
     }
+
+    /// Dates log entries that are not from the day of `incident_start`, which a report's header
+    /// gives. A day that they share goes in the detail.
+    pub fn date_entries(&mut self, incident_start: Micros) {
+        let ProofContent::Log(entries) = &mut self.content else { return };
+        let mut days = entries.iter().filter_map(|entry| entry.at).map(Micros::day);
+        let Some(day) = days.next() else { return };
+        if days.any(|other| other != day) {
+            for entry in entries {
+                entry.shows_day = true;
+            }
+        } else if day != incident_start.day() {
+            let separator = if self.detail.is_empty() { "" } else { " · " };
+            self.detail = format!("{}{separator}On {day}", self.detail);
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -111,6 +128,7 @@ pub enum ProofContent {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct ChartProof {
     /// Markup with all user text escaped. It needs the charts' style sheet, and no script.
     pub html: String,
@@ -127,6 +145,7 @@ impl ChartProof {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct CodeLine {
     /// Its number in the file.
     pub number: Option<u32>,
@@ -155,8 +174,12 @@ pub enum CodeLineKind {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct LogEntry {
     pub at: Option<Micros>,
+    /// Whether the time is written with its day.
+    #[serde(default)]
+    pub shows_day: bool,
     pub level: Option<String>,
     /// One line, followed by those fields that the claim quotes.
     pub message: String,
@@ -175,6 +198,7 @@ impl LogEntry {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct RootException {
     /// Its type, without the package.
     pub name: String,
@@ -190,6 +214,7 @@ impl RootException {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct SpanRow {
     /// Zero for the first row.
     pub depth: usize,
@@ -222,6 +247,7 @@ pub struct Interval {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct SpanMark {
     pub interval: Interval,
     /// Such as "Waiting 5.3 s" or "Failed here".
@@ -236,6 +262,7 @@ impl SpanMark {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct TableProof {
     pub columns: Vec<String>,
     pub rows: Vec<TableRow>,
@@ -253,6 +280,7 @@ impl TableProof {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct TableRow {
     pub cells: Vec<String>,
     /// Unset for a row that is shown for comparison.

@@ -77,8 +77,5 @@ impl Row<'_> {
 
 fn describe_event(event: &Event) -> TableRow {
     let Event { title, at, before, after, .. } = event;
-    TableRow {
-        cells: vec![title.clone(), at.day_time(), before.clone(), after.clone()],
-        is_cited: true,
-    }
+    TableRow::new(vec![title.clone(), at.day_time(), before.clone(), after.clone()], true)
 }

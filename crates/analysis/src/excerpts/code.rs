@@ -293,8 +293,7 @@ fn build(rows: &[Row], shown: &BTreeSet<usize>, marked: &[usize], part: String) 
         shown.iter().filter_map(|position| Some((*position, rows.get(*position)?))).collect();
     let has_several_files =
         shown.windows(2).any(|pair| matches!(pair, [a, b] if a.1.path != b.1.path));
-    let divider =
-        |kind, text: &str| CodeLine { number: None, kind, text: text.to_owned(), is_cited: false };
+    let divider = |kind, text: &str| CodeLine::new(None, kind, text.to_owned(), false);
     let mut lines = Vec::new();
     let mut previous: Option<(usize, &Row)> = None;
     for &(position, row) in &shown {
@@ -309,12 +308,12 @@ fn build(rows: &[Row], shown: &BTreeSet<usize>, marked: &[usize], part: String) 
         {
             lines.push(divider(CodeLineKind::Gap, ""));
         }
-        lines.push(CodeLine {
-            number: row.number,
-            kind: row.kind,
-            text: row.text.clone(),
-            is_cited: marked.contains(&position),
-        });
+        lines.push(CodeLine::new(
+            row.number,
+            row.kind,
+            row.text.clone(),
+            marked.contains(&position),
+        ));
         previous = Some((position, row));
     }
     let file = match shown.first() {

@@ -106,18 +106,20 @@ fn list_rows(lines: &[Line], is_wanted: impl Fn(&Line) -> bool) -> Vec<Row> {
 }
 
 fn excerpt_commits(commits: &[&Line], selection: &Selection) -> Option<Excerpt> {
-    let to_row = |commit: &&Line| TableRow {
-        cells: vec![
-            shorten(&commit.message, MAX_SUBJECT_CHARS),
-            commit.at.map(Micros::short).unwrap_or_default(),
-            name_release(commit).unwrap_or_default().to_owned(),
-        ],
-        is_cited: selection.is_picked(commit.index),
+    let to_row = |commit: &&Line| {
+        TableRow::new(
+            vec![
+                shorten(&commit.message, MAX_SUBJECT_CHARS),
+                commit.at.map(Micros::short).unwrap_or_default(),
+                name_release(commit).unwrap_or_default().to_owned(),
+            ],
+            selection.is_picked(commit.index),
+        )
     };
-    let table = TableProof {
-        columns: ["Commit", "Committed", "Tag or branch"].map(str::to_owned).to_vec(),
-        rows: commits.iter().map(to_row).collect(),
-    };
+    let table = TableProof::new(
+        ["Commit", "Committed", "Tag or branch"].map(str::to_owned).to_vec(),
+        commits.iter().map(to_row).collect(),
+    );
     // A claim often names a commit by its hash or its file, neither of which is shown.
     let hidden = commits.iter().map(|commit| {
         [field::COMMIT, field::FILES]

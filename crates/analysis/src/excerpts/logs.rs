@@ -251,12 +251,12 @@ impl<'a> Collector<'a> {
         let slot = self.miner.add(&patterns::Entry::of_line(line));
         Candidate {
             index: line.id.index,
-            entry: LogEntry {
-                at: line.at,
-                level: level.map(|level| level.to_uppercase()),
+            entry: LogEntry::new(
+                line.at,
+                level.map(|level| level.to_uppercase()),
                 message,
                 exception,
-            },
+            ),
             held,
             kind: Kind { slot, values: hasher.finish() },
         }

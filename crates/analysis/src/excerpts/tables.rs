@@ -72,7 +72,7 @@ fn count_cited(table: &TableProof) -> usize {
 
 fn crop(candidate: Candidate, selection: &Selection) -> Option<TableProof> {
     let terms = &selection.terms;
-    let Candidate { table: TableProof { columns, rows }, keys, hidden, .. } = candidate;
+    let Candidate { table: TableProof { columns, rows, .. }, keys, hidden, .. } = candidate;
     let find_terms = |position: usize| {
         let cells = rows.get(position).into_iter().flat_map(|row| &row.cells);
         let held = cells.chain(hidden.get(position)).map(|text| terms.find(text));
@@ -95,10 +95,10 @@ fn crop(candidate: Candidate, selection: &Selection) -> Option<TableProof> {
         shown.sort_unstable();
     }
     let to_row = |position: &usize| {
-        Some(TableRow { is_cited: cited.contains(position), ..rows.get(*position)?.clone() })
+        Some(TableRow::new(rows.get(*position)?.cells.clone(), cited.contains(position)))
     };
     let rows = shown.iter().filter_map(to_row).collect();
-    Some(crop_columns(TableProof { columns, rows }, &keys, selection))
+    Some(crop_columns(TableProof::new(columns, rows), &keys, selection))
 }
 
 /// The row nearest to the first cited one that fills the same columns.
@@ -133,8 +133,8 @@ fn crop_columns(table: TableProof, keys: &[usize], selection: &Selection) -> Tab
     let select = |cells: &[String]| {
         kept.iter().map(|column| cells.get(*column).cloned().unwrap_or_default()).collect()
     };
-    let crop_row = |row: &TableRow| TableRow { cells: select(&row.cells), is_cited: row.is_cited };
-    TableProof { columns: select(&table.columns), rows: table.rows.iter().map(crop_row).collect() }
+    let crop_row = |row: &TableRow| TableRow::new(select(&row.cells), row.is_cited);
+    TableProof::new(select(&table.columns), table.rows.iter().map(crop_row).collect())
 }
 
 fn format_table(table: &Table, selection: &Selection) -> Candidate {
@@ -142,19 +142,21 @@ fn format_table(table: &Table, selection: &Selection) -> Candidate {
         Cell::Time(at) => Some(at.day()),
         _ => None,
     });
-    let first_day = days.next();
-    let is_one_day = days.all(|day| Some(&day) == first_day.as_ref());
+    let known_day = selection.incident_start.map(Micros::day).or_else(|| days.next());
+    let is_one_day = days.all(|day| Some(&day) == known_day.as_ref());
     let format_time = if is_one_day { Micros::clock } else { Micros::day_time };
-    let to_row = |(number, cells): (u32, &Vec<Cell>)| TableRow {
-        cells: (cells.iter().zip(&table.columns))
-            .map(|(cell, column)| format_cell(cell, column, format_time))
-            .collect(),
-        is_cited: selection.is_picked(number),
+    let to_row = |(number, cells): (u32, &Vec<Cell>)| {
+        TableRow::new(
+            (cells.iter().zip(&table.columns))
+                .map(|(cell, column)| format_cell(cell, column, format_time))
+                .collect(),
+            selection.is_picked(number),
+        )
     };
-    let mut formatted = TableProof {
-        columns: table.columns.iter().map(|column| name_column(&column.name)).collect(),
-        rows: (1..).zip(&table.rows).map(to_row).collect(),
-    };
+    let mut formatted = TableProof::new(
+        table.columns.iter().map(|column| name_column(&column.name)).collect(),
+        (1..).zip(&table.rows).map(to_row).collect(),
+    );
     show_nanoseconds_as_milliseconds(&mut formatted, table);
     let list_columns = |role: ColumnRole| -> Vec<usize> {
         let columns = table.columns.iter().enumerate().filter(|(_, column)| column.role == role);
@@ -234,8 +236,18 @@ fn name_column(path: &str) -> String {
     shorten(&name.strip_prefix("by_").unwrap_or(&name).replace('_', " "), MAX_CELL_CHARS)
 }
 
+/// A key such as `duration_ms` is an amount, unlike a year or the number of a broker.
+fn has_unit(column: &str) -> bool {
+    const UNITS: [&str; 9] =
+        ["bytes", "kb", "mb", "micros", "millis", "ms", "nanos", "seconds", "secs"];
+    let last_word = column.rsplit(['.', '_', '-', ' ']).next().unwrap_or(column);
+    UNITS.iter().any(|unit| unit.eq_ignore_ascii_case(last_word))
+}
+
 fn format_cell(cell: &Cell, column: &Column, format_time: fn(Micros) -> String) -> String {
-    let is_name = || column.role == ColumnRole::Key || is_identifier(&column.name);
+    let is_name = || {
+        (column.role == ColumnRole::Key && !has_unit(&column.name)) || is_identifier(&column.name)
+    };
     match cell {
         // Search engines write large values as `2.234E9`, and with rounding errors.
         Cell::Number(number) if number.text().contains('.') => format_rounded(number.value()),

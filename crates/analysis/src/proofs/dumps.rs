@@ -134,7 +134,7 @@ fn describe_lock(CitedDump { file, dump, .. }: &CitedDump<'_>, label: String) ->
     let Some(lock) = lock.filter(|lock| !lock.id.is_empty()) else {
         let waiting = if shows_locks { "None" } else { "Unknown" };
         let cells = vec![label, waiting.to_owned(), String::new(), String::new()];
-        return TableRow { cells, is_cited: false };
+        return TableRow::new(cells, false);
     };
     let waiting_in = dump.build_details(*file).waiters.as_ref().and_then(find_marked_frame);
     let cells = vec![
@@ -143,7 +143,7 @@ fn describe_lock(CitedDump { file, dump, .. }: &CitedDump<'_>, label: String) ->
         waiting_in.unwrap_or_default(),
         lock.holder_frame.unwrap_or_default(),
     ];
-    TableRow { cells, is_cited: true }
+    TableRow::new(cells, true)
 }
 
 fn count_waiters(lock: &LockSummary) -> String {
@@ -162,7 +162,7 @@ fn find_marked_frame(stack: &MarkedStack) -> Option<String> {
 fn tabulate_deadlocks(cited: &CitedDump<'_>) -> Option<TitledTable> {
     let to_row = |threads: Vec<String>| {
         let size = format!("Deadlock of {}", format_count(threads.len(), "thread"));
-        TableRow { cells: vec![size, threads.join(", ")], is_cited: false }
+        TableRow::new(vec![size, threads.join(", ")], false)
     };
     let deadlocks = cited.dump.build_card(cited.file).deadlocks;
     title_rows("Deadlocks", &["Size", "Threads"], deadlocks.into_iter().map(to_row).collect())
@@ -178,7 +178,7 @@ fn tabulate_stacks(cited: &CitedDump<'_>) -> Option<TitledTable> {
         };
         let example = stack.names.into_iter().next().unwrap_or_default();
         let count = format_grouped(stack.count as u64);
-        TableRow { cells: vec![stack.title, state.to_owned(), count, example], is_cited: false }
+        TableRow::new(vec![stack.title, state.to_owned(), count, example], false)
     };
     let rows = cited.dump.build_details(cited.file).stacks.into_iter().map(to_row).collect();
     title_rows("Threads with the same stack", &["In", "State", "Threads", "Example"], rows)

@@ -69,7 +69,7 @@ fn build_row(title: &str, place: String, shift: &MetricShift, is_cited: bool) ->
     let began = shift.began.filter(|_| is_cited).map(|at| at.clock()).unwrap_or_default();
     let before = shift.before_text.clone();
     let during = shift.after_text.clone();
-    TableRow { cells: vec![title.to_owned(), place, before, during, began], is_cited }
+    TableRow::new(vec![title.to_owned(), place, before, during, began], is_cited)
 }
 
 /// A single shift gives the proof its title, and is compared with its peers. `origin` names the page.

@@ -31,11 +31,11 @@ impl TitledTable {
             let cells = kept.iter().map(|(index, column)| {
                 row.get(*index).map(|cell| format_cell(cell, column.role)).unwrap_or_default()
             });
-            TableRow { cells: cells.collect(), is_cited: false }
+            TableRow::new(cells.collect(), false)
         };
         let columns = kept.iter().map(|(_, column)| column.name.clone()).collect();
         let rows = table.rows.iter().map(convert).collect();
-        Self { title: title.to_owned(), table: TableProof { columns, rows } }
+        Self { title: title.to_owned(), table: TableProof::new(columns, rows) }
     }
 
     /// The index of the table with the row that matches best. A title counts as part of each row.
@@ -58,15 +58,15 @@ pub(crate) fn build_proof_table(columns: &[&str], rows: Vec<TableRow>) -> TableP
         rows.iter().any(|row| row.cells.get(*index).is_some_and(|cell| !cell.is_empty()))
     };
     let kept: Vec<usize> = (0..columns.len()).filter(is_used).collect();
-    let convert = |TableRow { cells, is_cited }| {
+    let convert = |TableRow { cells, is_cited, .. }| {
         let cells = kept.iter().filter_map(|index| cells.get(*index));
-        TableRow { cells: cells.map(|cell| shorten_cell(cell)).collect(), is_cited }
+        TableRow::new(cells.map(|cell| shorten_cell(cell)).collect(), is_cited)
     };
     let names = kept.iter().filter_map(|index| columns.get(*index));
-    TableProof {
-        columns: names.map(|name| (*name).to_owned()).collect(),
-        rows: rows.into_iter().map(convert).collect(),
-    }
+    TableProof::new(
+        names.map(|name| (*name).to_owned()).collect(),
+        rows.into_iter().map(convert).collect(),
+    )
 }
 
 fn shorten_cell(text: &str) -> String {

@@ -95,14 +95,14 @@ impl<'t, 'a> Outline<'t, 'a> {
         let span = trace.spans.get(index)?;
         let ancestors = std::iter::successors(span.parent, |above| trace.spans.get(*above)?.parent);
         let interval = self.convert(timeline.place(index).interval);
-        Some(SpanRow {
-            depth: ancestors.filter(|above| shown.contains(above)).count(),
-            service: span.service.to_owned(),
-            operation: shorten(&name_span(trace, span), MAX_NAME_CHARS),
+        Some(SpanRow::new(
+            ancestors.filter(|above| shown.contains(above)).count(),
+            span.service.to_owned(),
+            shorten(&name_span(trace, span), MAX_NAME_CHARS),
             interval,
-            has_end: span.has_end,
-            marks: self.list_marks(index, interval),
-        })
+            span.has_end,
+            self.list_marks(index, interval),
+        ))
     }
 
     /// Two marks would overlap, so a span that failed and has the longest step gets one for both.
@@ -115,7 +115,7 @@ impl<'t, 'a> Outline<'t, 'a> {
             None if is_failure => (whole, "Failed here".to_owned()),
             None => return Vec::new(),
         };
-        vec![SpanMark { interval, label, is_failure }]
+        vec![SpanMark::new(interval, label, is_failure)]
     }
 
     /// The longest stretch of a part.

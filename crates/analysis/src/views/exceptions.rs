@@ -39,11 +39,11 @@ pub(super) fn describe_exception(line: &LogLine, roles: &Roles) -> Option<String
 /// An attached error without a stack trace has only a message.
 pub(crate) fn find_root_exception(line: &LogLine, roles: &Roles) -> Option<RootException> {
     if let Some(cause) = find_cause(line, roles) {
-        return Some(RootException {
-            name: shorten(&describe_briefly(cause.exception, ""), MAX_NAME_CHARS),
-            message: shorten(cause.message, MAX_MESSAGE_CHARS),
-            frame: describe_frame(cause).map(|frame| shorten(&frame, MAX_NAME_CHARS)),
-        });
+        return Some(RootException::new(
+            shorten(&describe_briefly(cause.exception, ""), MAX_NAME_CHARS),
+            shorten(cause.message, MAX_MESSAGE_CHARS),
+            describe_frame(cause).map(|frame| shorten(&frame, MAX_NAME_CHARS)),
+        ));
     }
     let attached = || record::find_cause(line).map(|(_, message)| before(message, "\n"));
     let message = find_first_line(line, roles).or_else(attached)?;
@@ -51,7 +51,7 @@ pub(crate) fn find_root_exception(line: &LogLine, roles: &Roles) -> Option<RootE
         return None;
     }
     let message = shorten(message, MAX_MESSAGE_CHARS);
-    Some(RootException { name: String::new(), message, frame: None })
+    Some(RootException::new(String::new(), message, None))
 }
 
 /// Such as `Tariffs.baseCents(Tariffs.java:25)`.

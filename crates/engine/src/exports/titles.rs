@@ -31,6 +31,6 @@ impl Engine {
 
 fn request_whole(id: EvidenceId) -> ProofRequest {
     let mut claim = Claim::default();
-    claim.evidence = vec![CitedEvidence { id, lines: Vec::new() }];
+    claim.evidence = vec![CitedEvidence::new(id, Vec::new())];
     ProofRequest::Claim(claim)
 }

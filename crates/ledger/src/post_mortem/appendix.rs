@@ -146,7 +146,7 @@ fn build_findings(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
         section(choose_anchor(state, Part::Findings, "other-findings"), "other findings", others),
         section(
             choose_anchor(state, Part::NotKnown, "unanswered"),
-            "what could not be checked",
+            "unanswered questions and missing checks",
             unknowns,
         ),
     ]

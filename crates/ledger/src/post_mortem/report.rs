@@ -173,6 +173,17 @@ pub struct PlacedProof {
     /// If set, it is left out when an earlier proof turns out to be of the same evidence.
     #[serde(default)]
     pub is_fallback: bool,
+    /// Set if it stands beneath no step, because the hypothesis itself cites the evidence.
+    #[serde(default)]
+    pub is_of_hypothesis: bool,
+}
+
+impl PlacedProof {
+    /// Explains a proof that stands beneath no statement. It is part of the caption, so that no page
+    /// break separates the two. May be empty.
+    pub(crate) fn explain_place(&self) -> &'static str {
+        if self.is_of_hypothesis { "Cited by the hypothesis itself" } else { "" }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

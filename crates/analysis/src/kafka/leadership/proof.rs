@@ -61,7 +61,7 @@ impl Analysis {
         {
             let svg = self.draw_proof_lanes()?;
             let html = format!("<div class=\"figure-drawing\">{svg}</div>");
-            let chart = ChartProof { html, svg, description: history.describe() };
+            let chart = ChartProof::new(html, svg, history.describe());
             let title = self.add_topics("Partitions led over time");
             return Some(Proof::new(id, title, String::new(), ProofContent::Chart(chart)));
         }

@@ -125,7 +125,7 @@ fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
             cells.push(format_median(&cell.incident, *permille));
         }
         let is_cited = matches!(cell.verdict, Verdict::First | Verdict::Agrees | Verdict::Further);
-        Some(TableRow { cells, is_cited })
+        Some(TableRow::new(cells, is_cited))
     };
     let timed = row.cells.iter().filter(|cell| !cell.incident.is_empty());
     let columns: Vec<&str> = columns.iter().map(String::as_str).collect();

@@ -44,7 +44,7 @@ pub(super) async fn prove_with_patterns(
                 let baseline =
                     if has_baseline { row.baseline.format_count() } else { String::new() };
                 let cells = vec![name_pattern(row), baseline, row.current.format_count()];
-                TableRow { cells, is_cited: true }
+                TableRow::new(cells, true)
             };
             let rows = several.iter().map(to_row).collect();
             let table = build_proof_table(&["Pattern", "Baseline", "Lines"], rows);
@@ -78,14 +78,13 @@ async fn show_example(
         [service] => format!("{noun} from {service}"),
         _ => noun.to_owned(),
     };
-    let entry = LogEntry {
-        // A pattern does not keep the time of its example.
-        at: None,
-        shows_day: false,
-        level: level.map(str::to_owned),
-        message: row.example.lines().next().unwrap_or(&row.template).to_owned(),
-        exception: find_exception(store, evidence, row).await,
-    };
+    // A pattern does not keep the time of its example.
+    let entry = LogEntry::new(
+        None,
+        level.map(str::to_owned),
+        row.example.lines().next().unwrap_or(&row.template).to_owned(),
+        find_exception(store, evidence, row).await,
+    );
     Proof::new(evidence, title, describe_counts(row, has_baseline), ProofContent::Log(vec![entry]))
 }
 
@@ -107,7 +106,7 @@ async fn find_exception(
         return None;
     }
     let frame = Some(describe_briefly("", &row.frame)).filter(|frame| !frame.is_empty());
-    Some(RootException { name: describe_briefly(&class, ""), message, frame })
+    Some(RootException::new(describe_briefly(&class, ""), message, frame))
 }
 
 /// Such as `35 like it, 03:28:30 to 03:29:31; 0 in the baseline`.
@@ -141,7 +140,7 @@ pub(super) fn prove_with_fields(
         return report_no_match(cited.id, FIELDS_TITLE, format_count(values.len(), "value"));
     }
     let rows = chosen.iter().filter_map(|index| values.get(*index));
-    let rows = rows.map(|cells| TableRow { cells: cells.clone(), is_cited: true }).collect();
+    let rows = rows.map(|cells| TableRow::new(cells.clone(), true)).collect();
     let table = build_proof_table(&["Field", &view.selection_label, &view.others_label], rows);
     let is_sampled = [view.selection, view.others].iter().any(|size| size.sampled < size.total);
     let detail = if is_sampled { "Shares of sampled lines" } else { "Shares of lines" };

@@ -44,7 +44,7 @@ impl Drawing {
     }
 
     pub fn into_chart(self, description: String) -> ChartProof {
-        ChartProof { html: self.to_html(&description), svg: self.to_file(), description }
+        ChartProof::new(self.to_html(&description), self.to_file(), description)
     }
 
     pub fn to_html(&self, description: &str) -> String {

@@ -100,7 +100,7 @@ impl<'a> EffectFigure<'a> {
             file.append(&drawing);
             sentences.push(sentence);
         }
-        Some(ChartProof { html, svg: file.to_file(), description: sentences.join(" ") })
+        Some(ChartProof::new(html, file.to_file(), sentences.join(" ")))
     }
 
     fn list_spans(&self) -> [TimeAxis; 2] {

@@ -59,7 +59,7 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
             title = title_query(ask);
         }
     } else {
-        let cited = CitedEvidence { id, lines: Vec::new() };
+        let cited = CitedEvidence::new(id, Vec::new());
         if let Some(proof) = Box::pin(prove_with_view(context, &Claim::default(), &cited)).await {
             return Some(proof);
         }

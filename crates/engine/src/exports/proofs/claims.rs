@@ -14,6 +14,7 @@ use analysis::excerpts::{ClaimTerms, Selection};
 use api::error::ApiError;
 use evidence::reading::Outcome;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
+use ledger::rules::incident_start;
 
 /// Each candidate parses a response, and the most specific ones come first.
 const MAX_CANDIDATES: usize = 8;
@@ -49,7 +50,8 @@ pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Opt
         if has_picked && cited.lines.is_empty() {
             break;
         }
-        let selection = Selection::new(terms.clone(), &cited.lines, claim.at);
+        let selection = Selection::new(terms.clone(), &cited.lines, claim.at)
+            .with_incident_start(incident_start(context.stored.state));
         let Some(proof) = hold_memory(prove_with(context, claim, cited, selection)).await else {
             continue;
         };
@@ -69,7 +71,8 @@ async fn quote(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
     if cited.lines.is_empty() && context.stored.state.find_file_view(cited.id).is_some() {
         return None;
     }
-    let selection = Selection::new(ClaimTerms::new(&claim.text), &cited.lines, claim.at);
+    let selection = Selection::new(ClaimTerms::new(&claim.text), &cited.lines, claim.at)
+        .with_incident_start(incident_start(context.stored.state));
     let lines =
         Box::pin(prove_with_lines(context.stored, cited.id, selection.quote(limit))).await?;
     Some(lines.proof)

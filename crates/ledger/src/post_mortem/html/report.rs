@@ -38,12 +38,12 @@ impl Report {
         let article = writer.render();
         let footer = writer.render_footer(export);
         let body = format!("<main class=\"sheet report\">\n{article}{footer}</main>\n");
-        render_file(&self.title, style, &body)
+        render_file(self.name_kind(), &self.title, style, &body)
     }
 
     /// The `style` attribute of the root element that puts the title on each printed page.
     pub fn to_page_style(&self) -> String {
-        format_page_style(&self.title)
+        format_page_style(self.name_kind(), &self.title)
     }
 }
 
@@ -86,8 +86,12 @@ impl<'a> ReportWriter<'a> {
 
     fn render_header(&self) -> String {
         let Report { title, date, facts, .. } = self.report;
+        let kind = match self.report.name_kind() {
+            "" => String::new(),
+            kind => format!("<b>{kind}</b> · "),
+        };
         let date =
-            if date.is_empty() { String::new() } else { format!(" · {}", escape_html(date)) };
+            if date.is_empty() { String::new() } else { format!("{} · ", escape_html(date)) };
         let class = if is_wordy(self.report) { " class=\"is-wordy\"" } else { "" };
         let mut tags = Vec::new();
         let mut others = Vec::new();
@@ -99,7 +103,7 @@ impl<'a> ReportWriter<'a> {
             }
         }
         format!(
-            "<header{class}><p class=\"kicker\"><b>Post-mortem</b>{date} · Times are UTC</p>\n{}\
+            "<header{class}><p class=\"kicker\">{kind}{date}Times are UTC</p>\n{}\
              <p class=\"sheet-facts\">{}{}</p></header>\n",
             self.writer.wrap_heading(0, "sheet-title", &render_title(title)),
             tags.join("\n"),

@@ -40,7 +40,7 @@ impl Report {
 }
 
 fn render_header(report: &Report) -> String {
-    let kicker = join_words(&["Post-mortem", &report.date, "Times are UTC"], " · ");
+    let kicker = join_words(&[report.name_kind(), &report.date, "Times are UTC"], " · ");
     let facts: Vec<String> =
         report.facts.iter().map(|(name, value)| join_words(&[name, value], ": ")).collect();
     let title = format!("# {}", escape_markdown(&report.title));
@@ -130,11 +130,15 @@ impl<'a> ReportWriter<'a> {
 
     fn render_step(&mut self, number: usize, step: &'a ReportStep) -> String {
         let shown = self.proofs.take(step.proof.as_ref());
-        let heading = escape_markdown(&join_words(&[&step.role, &step.time], ", "));
+        let name = match step.role.as_str() {
+            "" => format!("Step {number}"),
+            role => format!("{number}. {}", escape_markdown(role)),
+        };
+        let heading = join_words(&[&name, &escape_markdown(&step.time)], ", ");
         let mut tokens = tokenize(&step.text.0);
         append_tags(&mut tokens, &step.tags);
         let mut blocks = vec![
-            format!("### {number}. {heading}"),
+            format!("### {heading}"),
             self.writer.render_tokens(tokens, shown.as_ref().map(|shown| shown.proof.evidence)),
             self.render_proof(shown),
         ];
