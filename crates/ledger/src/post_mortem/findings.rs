@@ -156,8 +156,11 @@ fn describe_fix(fix: &Fix) -> String {
 }
 
 pub(super) fn list_unknowns(state: &State) -> Vec<Block> {
-    let questions =
-        state.questions.values().filter_map(|question| describe_unanswered(state, question));
+    let questions = state.questions.values().filter_map(|question| {
+        let [id, text, status] = describe_unanswered(state, question)?;
+        let purpose = question.refutes.map(|tested| format!("Test of {tested}. "));
+        Some([id, purpose.unwrap_or_default() + &text, status])
+    });
     let gaps = active_findings(state).filter_map(|finding| {
         Some([
             finding.id.to_string(),

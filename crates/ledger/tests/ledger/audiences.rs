@@ -231,6 +231,7 @@ fn a_question_without_an_answer_is_not_called_impossible_to_check() {
     let exported = render(build(&fixture.state, Profile::Internal, &[Appendix::Findings]));
     assert_contains(&exported, "Appendix: unanswered questions and missing checks");
     assert_contains(&exported, "Not answered yet");
+    assert_contains(&exported, "Test of “The release broke db");
 }
 
 #[test]
