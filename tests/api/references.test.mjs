@@ -14,7 +14,7 @@ for (const name of ["connection-leak", "slow-tenant"]) {
     const data = await scratchFolder(context);
     const file = join(data, "bundle.json");
     await writeFile(file, gunzipSync(await readFile(new URL(`../samples/shop/records/${name}.bundle.json.gz`, import.meta.url))));
-    assert.equal(inquest(["import", file, "--data", data]).status, 0);
+    assert.equal(inquest(["import", file, "--data", data, "--as", name]).status, 0);
     const { stdout } = inquest(["export", name, "--data", data, "--appendices", "evidence,uncited-evidence"]);
 
     const [account] = stdout.split("\n## Appendix");

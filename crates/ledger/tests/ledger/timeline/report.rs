@@ -130,6 +130,7 @@ fn the_timeline_has_changes_alerts_milestones_and_actions_in_order() {
 #[test]
 fn entries_that_do_not_fit_are_counted_and_changes_come_first() {
     let mut fixture = Fixture::open();
+    fixture.advance_secs(86_400);
     for index in 0..20 {
         let alert = entry_at(600 + index, &format!("Alert number {index}"));
         add_entry(&mut fixture, NewMoment { kind: MomentKind::Alert, ..alert });
@@ -214,6 +215,7 @@ fn a_range_is_written_compactly() {
         (-48 * HOUR, -24 * HOUR, Precision::Minute, "8 Sep 13:00 – 9 Sep 13:00"),
     ] {
         let mut fixture = Fixture::open();
+        fixture.advance_secs(86_400);
         let start = Occurred::point(START.plus_secs(from), precision);
         let range = Occurred { until: Some(START.plus_secs(until)), ..start };
         add_entry(&mut fixture, NewMoment::at(range, "Errors"));
