@@ -80,7 +80,8 @@ fn list_claims(state: &State) -> Vec<Claim> {
     claims
 }
 
-/// One claim for each piece of evidence that was shown, and none twice.
+/// One claim for each piece of evidence that was shown, and none twice. Evidence whose lines have
+/// been quoted is not also shown whole.
 fn split_by_evidence(state: &State, claims: &[Claim]) -> Vec<Claim> {
     let mut parts = Vec::new();
     let mut shown: BTreeSet<&CitedEvidence> = BTreeSet::new();
@@ -90,13 +91,14 @@ fn split_by_evidence(state: &State, claims: &[Claim]) -> Vec<Claim> {
         let narrow =
             |cited: &CitedEvidence| Claim { evidence: vec![cited.clone()], ..claim.clone() };
         let new = claim.evidence.iter().filter(|cited| !shown.contains(cited));
-        let (whole, picked): (Vec<&CitedEvidence>, Vec<&CitedEvidence>) =
+        let (mut whole, picked): (Vec<&CitedEvidence>, Vec<&CitedEvidence>) =
             new.partition(|cited| cited.lines.is_empty());
         if !picked.is_empty() && quoting_claims < MAX_FIGURES {
             quoting_claims += 1;
             parts.extend(picked.iter().map(|cited| quote(narrow(cited))));
             shown.extend(picked);
         }
+        whole.retain(|cited| shown.iter().all(|known| known.id != cited.id));
         let room = MAX_WHOLE_RESULTS_PER_CLAIM.min(MAX_FIGURES - whole_results);
         for cited in whole.into_iter().take(room) {
             whole_results += 1;
