@@ -37,7 +37,7 @@ impl Report {
         let mut writer = ReportWriter::new(self, media, None);
         let article = writer.render();
         let footer = writer.render_footer(export);
-        let body = format!("<main class=\"sheet report\">\n{article}{footer}</main>\n");
+        let body = format!("<main class=\"sheet report\">\n{article}</main>\n{footer}");
         render_file(self.name_kind(), &self.title, style, &body)
     }
 
