@@ -68,7 +68,9 @@ test("code, screenshots and pasted texts reach the preview and the internal expo
 test("a follow-up is added, assigned and completed", async () => {
   await follow("Add follow-up");
   await complete("Add", { Task: "Limit the fetch sessions." });
-  await sheet.getByText("U-1 has no owner, no due date, no ticket").waitFor();
+  for (const field of ["owner", "due date"]) await sheet.getByText(`One open follow-up has no ${field}.`).waitFor();
+  await openPoints().getByText("Incomplete follow-ups").click();
+  await openPoints().getByText("U-1 has no owner, no due date, no ticket").waitFor();
   await chooseFromMenu(page, "Actions for U-1", "Edit");
   await dialog(page).getByLabel("Priority").selectOption("P1");
   await complete("Save", { Owner: "Platform", Due: "2027-03-24", "Ticket URL": "https://tickets.example.org/7" });
@@ -111,7 +113,7 @@ test("the customer draft is shown at once, cannot be exported, and is accepted i
 test("an accepted text stays, and a new draft is offered, when the impact changes", async () => {
   await send("write-impact", { text: "Orders on broker-1 were lost." });
   await follow("Review a new draft");
-  assert.match(await dialog(page).getByLabel("Text", { exact: true }).inputValue(), /were lost/);
+  assert.match(await dialog(page).getByRole("textbox", { name: /^Text / }).inputValue(), /were lost/);
   await page.keyboard.press("Escape");
   await sheet.getByText("Orders on one server were late.").waitFor();
 });
