@@ -407,7 +407,12 @@ fn find_spike<'a>(samples: &[Sample<'a>]) -> Option<Shift<'a>> {
     if !is_clear {
         return None;
     }
-    // Of several spikes the first is dated, which need not be the highest.
+    // Of several spikes the first is dated, unless it reaches only half of the height that is reported.
+    let first_tall = samples
+        .iter()
+        .position(|sample| is_high(sample) && 2.0 * distance(sample) > distance(peak))?;
+    let last_low = samples.get(..first_tall)?.iter().rposition(|sample| !is_high(sample));
+    let first_high = last_low.map_or(0, |index| index + 1);
     let first_spike = samples.iter().skip(first_high).take_while(|sample| is_high(sample));
     let target = first_spike.max_by(|a, b| distance(a).total_cmp(&distance(b)))?.value;
     let (start, lasting_kind) =
