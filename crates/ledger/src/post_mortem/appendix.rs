@@ -68,7 +68,7 @@ impl Appendix {
 
     fn names(self) -> (&'static str, &'static str) {
         match self {
-            Self::Timeline => ("timeline", "Timeline"),
+            Self::Timeline => ("timeline", "Full timeline"),
             Self::Hypotheses => ("hypotheses", "Hypotheses and retractions"),
             Self::Findings => ("findings", "Findings"),
             Self::Actions => ("actions", "Actions and charts"),
