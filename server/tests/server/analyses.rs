@@ -223,7 +223,8 @@ async fn a_finding_on_its_query_is_proved_by_its_table() {
 
     let export = fixture.get(&format!("{base}/exports/post-mortem?format=markdown"));
     let document = read_text(export.bearer_auth(&token), StatusCode::OK).await;
-    assert_contains(&document, &["**Down** · Targets down", "| web-2 |"]);
+    assert!(document.contains("**Down** · Targets down"), "{document}");
+    assert!(document.contains("web-2") && !document.contains("web-1"), "{document}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
