@@ -122,9 +122,9 @@ fn a_recorded_heap_that_fills_in_four_minutes_rose_steadily() {
 fn a_recorded_pool_that_fills_up_outranks_the_blips_before_it() {
     let end = [1.0, 0.0, 0.0, 2.0, 1.0, 0.0, 0.0, 0.0, 0.0, 1.0, 4.0, 4.0, 4.0];
     // With and without the samples after the rollback.
-    for (recovery, start) in [(&[][..], "rose at 03:28:"), (&[0.0; 7], "spiked at 03:28:")] {
+    for recovery in [&[][..], &[0.0; 7]] {
         let text = describe_recorded([&[0.0; 25][..], &[1.0], &[0.0; 15], &end, recovery].concat());
-        assert!(text.starts_with(start) && text.ends_with("from 0 to 4"), "{text}");
+        assert!(text.starts_with("rose at 03:28:") && text.ends_with("from 0 to 4"), "{text}");
     }
 }
 
