@@ -90,7 +90,7 @@ test("each citation quotes the row that carries it", async (t) => {
     await rest.call("/findings", { stream: "logs", text: `Step ${position} is in ${cite}.`, evidence: [cite.split(":")[0]], meaning: "effect", hypothesis });
   }
   const parts = (await read("post-mortem.md")).replaceAll("\\", "").split(/^#+ /m);
-  const findStep = (position) => parts.find((part) => new RegExp(`^\\d+\\. .*\\s+Step ${position} is in`).test(part));
+  const findStep = (position) => parts.find((part) => new RegExp(`^(Step )?\\d+\\b.*\\s+Step ${position} is in`).test(part));
   for (const [position, [cite, expected]] of rows.entries()) assert.ok(findStep(position).includes(expected), `${cite} ${expected}: ${findStep(position)}`);
   // The other row of the table is there only to compare.
   const last = findStep(rows.length - 1);

@@ -33,24 +33,48 @@ pub async fn load_steps(
     let state = super::load_snapshot(&slug, at).await?.state;
     let id = if id.is_empty() { main_hypothesis(&state).map(String::from) } else { Some(id) };
     let Some(id) = id else { return Ok(None) };
-    Ok(Some(read_steps(slug, id, at).await?.view))
+    Ok(Some(draw_steps(&slug, &id, at).await?.view))
 }
 
-/// The steps with their evidence.
+/// The steps with their evidence. Each current step also quotes the lines that it picks, which the
+/// pages leave to its proof.
 #[server(prefix = "/rpc", endpoint = "steps", input = GetUrl, output = Text)]
 pub async fn read_steps(
     slug: Slug,
     id: String,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<StepsView>, ApiError> {
+    use ledger::post_mortem::render_excerpt;
+
+    let mut page = draw_steps(&slug, &id, at).await?;
+    if at.is_some() || !page.view.is_written {
+        return Ok(page);
+    }
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let excerpts = backend.load_post_mortem_excerpts(&session, &slug).await?;
+    for step in &mut page.view.steps {
+        let picked = step.evidence.iter().filter(|(_, lines)| !lines.is_empty());
+        let quoted =
+            picked.filter_map(|(id, _)| excerpts.iter().find(|(item, _)| *item == (*id).into()));
+        step.proof.extend(quoted.map(|(_, text)| render_excerpt(text)));
+    }
+    Ok(page)
+}
+
+#[cfg(feature = "ssr")]
+async fn draw_steps(
+    slug: &Slug,
+    id: &str,
+    at: Option<Micros>,
+) -> Result<Page<StepsView>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, slug, at).await?;
     let state = &snapshot.state;
     let id: HypothesisId = id.parse().map_err(|_| ApiError::Missing)?;
     let view = if state.steps(id).is_empty() {
         steps_view(state, id).ok_or(ApiError::Missing)?
     } else {
-        backend.draw_steps(&session, &slug, state, id, ProofSize::Full).await?
+        backend.draw_steps(&session, slug, state, id, ProofSize::Full).await?
     };
     Ok(Page { frame: snapshot.frame, view })
 }

@@ -12,6 +12,7 @@ pub use post_mortem::{ExportRequest, ExportedFile};
 pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;
+use crate::analyses::StoredEvidence;
 use crate::numbers::MAX_EXPORT_WAIT;
 use crate::parsing::require_reads;
 use api::backend::Session;
@@ -19,7 +20,6 @@ use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
 use api::services::Exports;
 use async_trait::async_trait;
-use futures::FutureExt;
 use ledger::actor::Names;
 use ledger::event::Profile;
 use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
@@ -95,7 +95,7 @@ impl Engine {
             .ok_or(ApiError::Missing)
     }
 
-    /// The lines, rows and pasted texts that the internal post-mortem quotes.
+    /// The lines, rows and pasted texts that the internal post-mortem quotes, and all picked lines.
     pub async fn list_post_mortem_excerpts(
         &self,
         session: &Session,
@@ -103,8 +103,15 @@ impl Engine {
     ) -> Result<BTreeMap<AnyId, String>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let document = build(&state, Profile::Internal, &Appendix::ALL).ok_or(ApiError::Missing)?;
-        let excerpts = proofs::load_excerpts(self.bodies.as_ref(), &ledger, &state, &document);
-        require_reads(excerpts.map(Ok)).await
+        let bodies = self.bodies.as_ref();
+        require_reads(async {
+            let mut excerpts = proofs::load_excerpts(bodies, &ledger, &state, &document).await;
+            let stored = StoredEvidence { bodies, ledger: &ledger, state: &state };
+            let cited = proofs::quote_cited_lines(stored).await;
+            excerpts.extend(cited.into_iter().map(|(id, lines)| (AnyId::from(id), lines)));
+            Ok(excerpts)
+        })
+        .await
     }
 
     /// A stream's findings with their queries, as Markdown.

@@ -146,8 +146,8 @@ enum Format {
 
 /// Export the post-mortem
 ///
-/// By default, the internal version has the appendices of findings, evidence and open points. The
-/// customer version has only the text that a person has accepted on the Post-mortem page.
+/// By default, the internal version has the appendices of findings, evidence and open points, and
+/// its Markdown ends with all cited lines. The customer version has only the text that a person has accepted on the Post-mortem page.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents/{incident}/exports/post-mortem",
@@ -178,10 +178,13 @@ pub(super) async fn export_post_mortem(
         Format::Html => (ExportFormat::Html, "text/html; charset=utf-8"),
         Format::Tar => (ExportFormat::Archive, "application/x-tar"),
     };
-    let mut request = ExportRequest::new(profile, format);
-    if let Some(list) = &params.appendices {
-        request = request.with_appendices(Appendix::parse_list(list).map_err(Problem::invalid)?);
-    }
+    let request = ExportRequest::new(profile, format);
+    let request = match &params.appendices {
+        Some(list) => {
+            request.with_appendices(Appendix::parse_list(list).map_err(Problem::invalid)?)
+        }
+        None => request.with_cited_lines(),
+    };
     let file = caller.engine.export_post_mortem_file(&caller.session, &slug, &request).await?;
     let warning = file.warning.map(|warning| [(ExportedFile::WARNING_HEADER, warning)]);
     Ok((warning, respond(media_type, file.content)).into_response())

@@ -1,5 +1,8 @@
 //! Chooses the version of the post-mortem that a request asks for, and exports it.
 
+use super::proofs::{quote_cited_lines, write_cited_lines};
+use crate::analyses::StoredEvidence;
+use crate::parsing::require_reads;
 use super::ExportFormat;
 use crate::backend::signed_in;
 use crate::numbers::MAX_EXPORT_WAIT;
@@ -26,6 +29,7 @@ pub struct ExportRequest {
     /// Exports the incident as of this sequence number.
     pub upto: Option<u64>,
     has_chosen_appendices: bool,
+    has_cited_lines: bool,
 }
 
 impl ExportRequest {
@@ -38,6 +42,7 @@ impl ExportRequest {
             version: None,
             upto: None,
             has_chosen_appendices: false,
+            has_cited_lines: false,
         }
     }
 
@@ -45,6 +50,12 @@ impl ExportRequest {
     #[must_use]
     pub fn with_appendices(self, appendices: Vec<Appendix>) -> Self {
         Self { appendices, has_chosen_appendices: true, ..self }
+    }
+
+    /// Ends the internal Markdown with every line that a finding or a step picks.
+    #[must_use]
+    pub fn with_cited_lines(self) -> Self {
+        Self { has_cited_lines: true, ..self }
     }
 
     fn keeps_published_appendices(&self) -> bool {
@@ -115,8 +126,17 @@ impl Engine {
             Profile::Management | Profile::Customer => String::new(),
         };
         let exporter = &signed_in(session)?.name.name;
-        let content =
+        let mut content =
             self.render_report(&ledger, &state, &report, request.format, exporter, &head).await?;
+        if request.has_cited_lines
+            && profile == Profile::Internal
+            && request.format == ExportFormat::Markdown
+        {
+            let stored =
+                StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+            let quotes = require_reads(async { Ok(quote_cited_lines(stored).await) }).await?;
+            content.extend(write_cited_lines(&quotes).into_bytes());
+        }
         self.audit_export(session, slug, &format!("Post-mortem ({profile:?})")).await?;
         Ok(ExportedFile {
             name: name_file(slug, &state, profile, request.version),

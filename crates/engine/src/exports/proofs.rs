@@ -3,9 +3,11 @@
 mod analyses;
 mod charts;
 mod claims;
+mod cited_lines;
 mod documents;
 mod excerpts;
 
+pub(super) use cited_lines::{quote_cited_lines, write_cited_lines};
 pub(super) use documents::load_excerpts;
 
 use crate::Engine;

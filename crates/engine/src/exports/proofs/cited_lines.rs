@@ -1,0 +1,108 @@
+//! Every line that a finding or a step picks, with its number and its fields.
+//!
+//! A report shows one proof for each step. Released routes gave all of these lines, so they still do.
+
+use super::excerpts::prove_with_lines;
+use crate::analyses::StoredEvidence;
+use crate::exports::charts::parse_evidence;
+use crate::parsing::hold_memory;
+use crate::queries::results::{parse_hidden_hits, parse_response};
+use analysis::excerpts::{ClaimTerms, Selection};
+use analysis::views::{self, View};
+use evidence::display::shorten;
+use evidence::reading::{Data, Line};
+use ledger::id::EvidenceId;
+use ledger::rules::explanations;
+use ledger::state::State;
+use ledger::text::printable;
+use ledger::view::steps::{StepRow, claim_of_finding, steps_view};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Each result costs a parse. The released routes had a limit of the same order.
+const MAX_RESULTS: usize = 180;
+const MAX_LINES_PER_RESULT: usize = 60;
+/// Room for a log line with its fields.
+const MAX_LINE_CHARS: usize = 400;
+
+/// Evidence that was redacted, or has no such lines, is left out.
+pub(in crate::exports) async fn quote_cited_lines(
+    stored: StoredEvidence<'_>,
+) -> BTreeMap<EvidenceId, String> {
+    let mut quotes = BTreeMap::new();
+    for (id, lines) in list_picked(stored.state).into_iter().take(MAX_RESULTS) {
+        let lines: Vec<u32> = lines.into_iter().take(MAX_LINES_PER_RESULT).collect();
+        if let Some(quote) = hold_memory(Box::pin(quote(stored, id, lines))).await {
+            quotes.insert(id, quote);
+        }
+    }
+    quotes
+}
+
+/// The quotes as a Markdown appendix; empty without any. Indented code cannot be closed by its text.
+pub(in crate::exports) fn write_cited_lines(quotes: &BTreeMap<EvidenceId, String>) -> String {
+    let mut markdown = String::new();
+    for (id, quote) in quotes {
+        markdown.push_str(&format!("\n{id}\n\n"));
+        for line in quote.lines() {
+            markdown.push_str(&format!("    {}\n", printable(line).collect::<String>()));
+        }
+    }
+    if markdown.is_empty() { markdown } else { format!("\n## Appendix: cited lines\n{markdown}") }
+}
+
+fn list_picked(state: &State) -> BTreeMap<EvidenceId, BTreeSet<u32>> {
+    let findings = state.findings.values().filter(|found| state.retraction_of(found.id).is_none());
+    let mut claims: Vec<_> = findings.map(|finding| claim_of_finding(state, finding)).collect();
+    for view in explanations(state).into_iter().filter_map(|cause| steps_view(state, cause.id)) {
+        claims.extend(view.steps.iter().filter_map(StepRow::claim));
+    }
+    let mut picked = BTreeMap::<EvidenceId, BTreeSet<u32>>::new();
+    for cited in claims.into_iter().flat_map(|claim| claim.evidence) {
+        if !cited.lines.is_empty() {
+            picked.entry(cited.id).or_default().extend(cited.lines);
+        }
+    }
+    picked
+}
+
+/// Prefers the rows of the result's own view, then the hits of a search, then its proof.
+async fn quote(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>) -> Option<String> {
+    let view = View::find(stored.state, id).filter(View::is_citable);
+    let payload = views::load(&stored, view).await.ok()?;
+    let mut lines = payload.map(|payload| payload.quote(&numbers)).unwrap_or_default();
+    if view.is_none() && stored.state.find_run(id).is_some() {
+        lines = read_hits(stored, id, numbers.clone()).await;
+    }
+    if !lines.is_empty() {
+        return Some(lines.iter().map(format_line).collect::<Vec<_>>().join("\n"));
+    }
+    let selection = Selection::new(ClaimTerms::default(), &numbers, None);
+    let quoted = prove_with_lines(stored, id, selection.quote(MAX_LINES_PER_RESULT)).await?;
+    Some(quoted.proof.to_text())
+}
+
+async fn read_hits(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>) -> Vec<Line> {
+    let StoredEvidence { bodies, ledger, state } = stored;
+    let hits = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+        let (_, reading) = parse_response(record, bytes)?;
+        let reading = parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading);
+        let Data::Lines { lines, .. } = reading.data else { return None };
+        let cited = lines.into_iter().filter(|line| numbers.contains(&line.index));
+        Some(cited.map(|line| views::summarize_line(record, line, true)).collect::<Vec<_>>())
+    });
+    // The proof that takes their place says if the response could not be read.
+    hits.await.unwrap_or_default()
+}
+
+fn format_line(line: &Line) -> String {
+    // Text about a whole result is no row.
+    let number = if line.index == 0 { String::new() } else { format!("{}: ", line.index) };
+    let time = line.at.map(|at| format!("{} ", at.clock())).unwrap_or_default();
+    let mut text = format!("{number}{time}{}", line.message);
+    for (name, value) in &line.fields {
+        if !line.message.contains(value) {
+            text.push_str(&format!(" {name}={value}"));
+        }
+    }
+    shorten(&text.replace('\n', " "), MAX_LINE_CHARS)
+}
