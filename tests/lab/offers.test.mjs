@@ -87,7 +87,9 @@ test("each citation quotes the row that carries it", async (t) => {
   for (const [position, [cite, expected]] of rows.entries()) {
     assert.match(String(cite), /^E-\d+:\d+$/, expected);
     const hypothesis = position === 0 ? "Payments fail" : "H-1";
-    await rest.call("/findings", { stream: "logs", text: `Step ${position} is in ${cite}.`, evidence: [cite.split(":")[0]], meaning: "effect", hypothesis });
+    // Without a cause the hypothesis would not lead, and the report would not show its steps.
+    const meaning = position === 0 ? "cause" : "effect";
+    await rest.call("/findings", { stream: "logs", text: `Step ${position} is in ${cite}.`, evidence: [cite.split(":")[0]], meaning, hypothesis });
   }
   const parts = (await read("post-mortem.md")).replaceAll("\\", "").split(/^#+ /m);
   const findStep = (position) => parts.find((part) => new RegExp(`^(Step )?\\d+\\b.*\\s+Step ${position} is in`).test(part));
