@@ -1,11 +1,11 @@
 //! Chooses the version of the post-mortem that a request asks for, and exports it.
 
+use super::ExportFormat;
 use super::proofs::{quote_cited_lines, write_cited_lines};
 use crate::analyses::StoredEvidence;
-use crate::parsing::require_reads;
-use super::ExportFormat;
 use crate::backend::signed_in;
 use crate::numbers::MAX_EXPORT_WAIT;
+use crate::parsing::require_reads;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

@@ -2,8 +2,8 @@
 
 mod analyses;
 mod charts;
-mod claims;
 mod cited_lines;
+mod claims;
 mod documents;
 mod excerpts;
 
