@@ -30,8 +30,11 @@ use axum::{Extension, Router, middleware};
 use engine::Engine;
 use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
-use leptos_axum::{LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context};
+use leptos_axum::{
+    AxumRouteListing, LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context,
+};
 use sources::config::AutomationConfig;
+use std::sync::OnceLock;
 use tokio::sync::watch;
 use tower_http::CompressionLevel;
 use tower_http::compression::{CompressionLayer, DefaultPredicate, Predicate};
@@ -70,6 +73,14 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
     build_router(engine, &AutomationConfig::default(), None, stopped)
 }
 
+/// Lists the pages only once in a process. While Leptos lists them, a resource that starts in any
+/// thread never loads, so a request to another router would hang.
+fn list_pages(context: impl Fn() + Clone + Send + 'static) -> Vec<AxumRouteListing> {
+    static PAGES: OnceLock<Vec<AxumRouteListing>> = OnceLock::new();
+    let list = || generate_route_list_with_exclusions_and_ssg_and_context(App, None, context).0;
+    PAGES.get_or_init(list).clone()
+}
+
 pub(crate) fn build_router(
     engine: Engine,
     config: &AutomationConfig,
@@ -98,8 +109,7 @@ pub(crate) fn build_router(
         crate::compat::provide_released_backend(&engine);
         provide_context(parts.clone());
     };
-    let (pages, _) =
-        generate_route_list_with_exclusions_and_ssg_and_context(App, None, context.clone());
+    let pages = list_pages(context.clone());
 
     let document = {
         let (leptos, build) = (leptos.clone(), engine_build);

@@ -21,6 +21,7 @@ use sources::Sources;
 use sources::clock::Clock;
 use sources::config::Config;
 use std::sync::Arc;
+use std::time::Duration;
 use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
@@ -74,6 +75,8 @@ impl Analysis for TargetsDown {
 const HEADLINE: &str = "1 of 2 targets are down.";
 const FROM: &str = "2026-09-10T13:00:00Z";
 const TO: &str = "2026-09-10T13:10:00Z";
+/// Turns a hang into a failure, even on a busy machine.
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A solo incident with the stream `metrics`, on a server with the analysis.
 struct Fixture {
@@ -136,7 +139,7 @@ impl Fixture {
         let slug = engine.create_incident(&session, ids::command(), incident).await.unwrap();
         let (stop, stopped) = watch::channel(false);
         let url = serve(server::http::router(engine.clone(), stopped)).await;
-        let client = reqwest::Client::builder().no_proxy().build().unwrap();
+        let client = reqwest::Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
         Self { engine, session, slug, url, client, _keep: (folder, stop) }
     }
 
@@ -197,7 +200,7 @@ async fn its_page_runs_the_queries_and_shows_the_result() {
     read_text(submit.header("cookie", &cookie), StatusCode::OK).await;
     let ledger = engine.ledger_at(slug).await.unwrap();
     let has_answer = |state: &State| state.evidence.values().any(|one| query_of(one).is_some());
-    let deadline = tokio::time::sleep(std::time::Duration::from_secs(60));
+    let deadline = tokio::time::sleep(TIMEOUT);
     engine.wait_until(&ledger, &has_answer, deadline).await.unwrap();
 
     let html = read_text(load(&format!("{page}?label=zone")), StatusCode::OK).await;
