@@ -126,8 +126,7 @@ async function measureDownload(room, report) {
     const [after, large] = [await measureOpeningData(browser, room), await measureState(room)];
     const sizes = `${(after / 1000).toFixed(0)} and ${(before / 1000).toFixed(0)} kB uncompressed`;
     report(`data to open an incident, 5,000 against 500 queries (${sizes})`, after / before, "times", "<= 1.5", after <= 1.5 * before);
-    const states = `${large.toFixed(0)} and ${small.toFixed(0)} kB`;
-    report(`state at the first live event, 5,000 against 500 queries (${states})`, large / small, "times", "<= 2", large <= 2 * small);
+    report(`state at the first live event with 5,000 queries (${small.toFixed(0)} kB with 500)`, large, "kB", "< 500", large < 500);
   } finally {
     await browser.close();
   }
