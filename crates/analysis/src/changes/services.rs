@@ -55,7 +55,7 @@ pub(super) fn build(mut findings: Findings, times: Times) -> ServicesView {
         signal.is_share = signal.shift.after_text.ends_with('%');
         signal.text = word_stored_signal(signal);
     }
-    course::add_courses(&mut findings.signals, times.windows.baseline.end);
+    course::add_courses(&mut findings.signals, &findings.events, times.windows.baseline.end);
     let rows = Rows::gather(&findings, times);
     let mut view = ServicesView::default();
     edges::add_edges(&mut view, &findings.signals);

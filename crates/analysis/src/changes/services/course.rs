@@ -6,7 +6,7 @@
 //! So the signal loses that comparison, and its sentence names `db-01` and ends with "until 10:02".
 
 use super::row::has_moved;
-use api::changes::{MetricShift, Signal, SignalKind};
+use api::changes::{Event, EventKind, MetricShift, Signal, SignalKind};
 use evidence::time::Micros;
 
 /// What is left of a change once it is over, allowing for noise.
@@ -16,11 +16,13 @@ const PEER_SHARE: f64 = 0.5;
 
 /// The metric that is 0 while an instance does not answer scrapes.
 const SCRAPE_METRIC: &str = "up";
+/// A query can go on counting a series for this long after its last sample.
+const LOOKBACK_SECS: i64 = 300;
 
-pub(super) fn add_courses(signals: &mut [Signal], baseline_end: Micros) {
+pub(super) fn add_courses(signals: &mut [Signal], events: &[Event], baseline_end: Micros) {
     let outages: Vec<Signal> = signals.iter().filter(|signal| is_outage(signal)).cloned().collect();
     for signal in signals {
-        add_course(signal, &outages, baseline_end);
+        add_course(signal, &outages, events, baseline_end);
     }
 }
 
@@ -30,8 +32,8 @@ fn is_outage(signal: &Signal) -> bool {
 
 /// A service's figures look normal once its failing instance is no longer scraped. So an end counts
 /// only from when the instances that measure the signal answer again.
-fn find_end(signal: &Signal, outages: &[Signal]) -> Option<Micros> {
-    let mut end = find_recovery(signal)?;
+fn find_end(signal: &Signal, outages: &[Signal], events: &[Event]) -> Option<Micros> {
+    let mut end = find_recovery(signal, events)?;
     for outage in outages.iter().filter(|outage| outage.service == signal.service) {
         let is_of_other_instance = signal.callee.is_none()
             && signal.instance.is_some()
@@ -40,17 +42,17 @@ fn find_end(signal: &Signal, outages: &[Signal]) -> Option<Micros> {
         let points = &outage.shift.points;
         let at_end = points.iter().find(|(at, _)| *at >= end).or(points.last());
         if !is_of_other_instance && at_end.is_some_and(|(_, down)| *down > 0.0) {
-            end = end.max(find_recovery(outage)?);
+            end = end.max(find_recovery(outage, events)?);
         }
     }
     Some(end)
 }
 
-fn add_course(signal: &mut Signal, outages: &[Signal], baseline_end: Micros) {
+fn add_course(signal: &mut Signal, outages: &[Signal], events: &[Event], baseline_end: Micros) {
     if !has_moved(signal) {
         return;
     }
-    signal.ended = find_end(signal, outages);
+    signal.ended = find_end(signal, outages, events);
     if let Some(peers) = &signal.peers
         && have_peers_moved(signal, peers, baseline_end)
     {
@@ -66,7 +68,7 @@ fn find_usual(kind: SignalKind, shift: &MetricShift) -> Option<f64> {
 }
 
 /// The time from which it stays nearly at its usual level, or on the other side of it.
-fn find_recovery(signal: &Signal) -> Option<Micros> {
+fn find_recovery(signal: &Signal, events: &[Event]) -> Option<Micros> {
     let usual = find_usual(signal.kind, &signal.shift)?;
     let change = signal.shift.after? - usual;
     if !change.is_normal() {
@@ -75,7 +77,29 @@ fn find_recovery(signal: &Signal) -> Option<Micros> {
     let latest_first = signal.shift.points.iter().rev();
     let (at, _) =
         latest_first.take_while(|(_, value)| (value - usual) / change < RECOVERED_SHARE).last()?;
-    Some(*at)
+    if ends_with_lost_instance(signal, *at, events) { None } else { Some(*at) }
+}
+
+/// Whether an instance left service discovery just before `end`, and none replaced it. Its series
+/// then drop out of the signal's query, which says nothing about a recovery.
+fn ends_with_lost_instance(signal: &Signal, end: Micros, events: &[Event]) -> bool {
+    if !matches!(signal.kind, SignalKind::Down | SignalKind::Errors | SignalKind::Latency) {
+        return false;
+    }
+    let list = |kind: EventKind| {
+        events.iter().filter(move |event| event.kind == kind && event.subject == signal.service)
+    };
+    let last_moved = signal.shift.points.iter().map(|(at, _)| *at).rfind(|at| *at < end);
+    let from = last_moved.unwrap_or(end).plus_secs(-LOOKBACK_SECS);
+    // An instance that left before the trouble began did not have it.
+    let from = signal.shift.began.map_or(from, |began| began.max(from));
+    let instance = signal.instance.as_deref().filter(|_| signal.callee.is_none());
+    list(EventKind::TargetVanished).any(|loss| {
+        let earliest = loss.at.plus_secs(-loss.uncertainty_secs);
+        let is_own = instance.is_none_or(|name| loss.detail.split(", ").any(|lost| lost == name));
+        let is_replaced = list(EventKind::TargetAppeared).any(|gain| gain.at >= from);
+        (from..=end).contains(&earliest) && is_own && !is_replaced
+    })
 }
 
 fn have_peers_moved(signal: &Signal, peers: &MetricShift, baseline_end: Micros) -> bool {

@@ -446,6 +446,35 @@ fn nothing_ends_while_an_instance_that_measures_it_is_not_scraped() {
 }
 
 #[test]
+fn an_instance_that_leaves_discovery_is_no_recovery() {
+    use EventKind::{TargetAppeared, TargetVanished};
+    let event = |kind: EventKind, service: &str, secs: i64| Event {
+        kind,
+        detail: "web-02".to_owned(),
+        ..deploy(service, secs)
+    };
+    let has_ended = |signal: &Signal, events: &[Event]| {
+        let mut signals = [since(0, ended(signal.clone()))];
+        course::add_courses(&mut signals, events, at(-120));
+        signals[0].ended.is_some()
+    };
+    let lost = [event(TargetVanished, "web", 280)];
+    let replaced = [event(TargetVanished, "web", 280), event(TargetAppeared, "web", 270)];
+    for kind in [SignalKind::Down, Errors] {
+        let mut failing = signal("web", kind, 3.0);
+        assert!(!has_ended(&failing, &lost));
+        assert!(has_ended(&failing, &replaced));
+        for (service, secs) in [("mail", 280), ("web", -30), ("web", 330)] {
+            assert!(has_ended(&failing, &[event(TargetVanished, service, secs)]));
+        }
+        failing.instance = Some("web-02".to_owned());
+        assert!(!has_ended(&failing, &lost));
+        failing.instance = Some("web-01".to_owned());
+        assert!(has_ended(&failing, &lost));
+    }
+}
+
+#[test]
 fn an_edge_has_ended_when_all_that_stood_out_has() {
     let has_ended = |signals: Vec<Signal>| view(find(signals)).edges[0].has_ended;
     let errors = ended(call("web", "db", Errors, 3.0));
