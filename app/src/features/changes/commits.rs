@@ -117,7 +117,9 @@ fn render_list(leads: Leads, query: CommitQuery, id: EvidenceId) -> AnyView {
             let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
             let label = if line.message.is_empty() { hash } else { &line.message };
             let link = links.render(format!("show {hash}"), None, label.to_owned());
-            view! { <li><code>{hash.to_owned()}</code> " " {link}</li> }
+            let mark =
+                if line.find_field(field::SIDE) == Some("left") { " (removed) " } else { " " };
+            view! { <li><code>{hash.to_owned()}</code> {mark} {link}</li> }
         });
         view! { <h4>{heading} {id_chip(id)}</h4> <ul class="commit-list">{items.collect_view()}</ul> {more} }
             .into_any()

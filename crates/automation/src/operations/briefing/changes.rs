@@ -8,7 +8,7 @@ use api::records::{RunForm, RunStarted};
 use engine::hold_memory;
 use evidence::code::{abbreviate, field};
 use evidence::display::shorten;
-use evidence::reading::Data;
+use evidence::reading::{Data, Line};
 use ledger::event::IncidentState;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::State;
@@ -43,7 +43,7 @@ pub(super) struct RecentChange {
     after: Option<String>,
     cite: Option<String>,
     /// The commits between the two versions, newest first, each as its citation, hash and subject.
-    /// For a rollback, those that it removed.
+    /// `(removed)` marks those that the deploy took out, as a rollback does.
     commits: Option<Vec<String>>,
     /// The evidence that lists all commits, if it has more, such as those of other services.
     all_commits: Option<String>,
@@ -106,16 +106,24 @@ async fn read_commits(context: &Context, deploy: &Event) -> Option<CommitList> {
     let summary = state.evidence.get(&evidence)?.summary()?;
     let is_complete = summary.truncated.is_none() && summary.missing.is_empty();
     let service = deploy.subject.clone();
+    let query = state.evidence.get(&evidence)?.run()?.query.ask.text();
+    let is_reversed = deploy.write_commit_query()? != query;
     let list = move |data: Data| {
         let lines = if let Data::Lines { lines, .. } = data { lines } else { Vec::new() };
-        let own = keep_own_commits(&lines, &service).into_iter().map(|line| {
-            let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
-            let subject = shorten(&line.message, MAX_SUBJECT_CHARS);
-            format!("{evidence}:{} {hash} {subject}", line.index)
-        });
+        let own = keep_own_commits(&lines, &service)
+            .into_iter()
+            .map(|line| describe_commit(evidence, line, is_reversed));
         CommitList { evidence, own: own.collect(), total: lines.len(), is_complete }
     };
     hold_memory(context.engine().reduce_response(ledger, state, evidence, list)).await.ok()?
+}
+
+/// A reversed list is that of the opposite deploy, so its right end is the version that was replaced.
+fn describe_commit(evidence: EvidenceId, line: &Line, is_reversed: bool) -> String {
+    let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
+    let replaced = if is_reversed { "right" } else { "left" };
+    let mark = if line.find_field(field::SIDE) == Some(replaced) { " (removed)" } else { "" };
+    format!("{evidence}:{} {hash}{mark} {}", line.index, shorten(&line.message, MAX_SUBJECT_CHARS))
 }
 
 /// The most relevant `max_changes`, in the order of time. They share `max_commits` by relevance.
@@ -236,4 +244,28 @@ fn choose_code_stream(context: &Context, service: &str) -> Option<(StreamKey, St
         let language = descriptor.languages.first()?.key.clone();
         descriptor.has_code().then(|| (stream.key.clone(), language))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{EvidenceId, Line, describe_commit, field};
+
+    #[test]
+    fn a_commit_that_only_the_replaced_version_has_is_removed() {
+        let describe = |side: &str, is_reversed: bool| {
+            let fields = [(field::COMMIT, "b70c870"), (field::SIDE, side)];
+            let line = Line {
+                index: 1,
+                at: None,
+                message: "Shrink the pool".to_owned(),
+                fields: fields.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(),
+                origin: (String::new(), String::new()),
+            };
+            describe_commit(EvidenceId(4), &line, is_reversed)
+        };
+        for (old, new, is_reversed) in [("left", "right", false), ("right", "left", true)] {
+            assert_eq!(describe(old, is_reversed), "E-4:1 b70c870 (removed) Shrink the pool");
+            assert_eq!(describe(new, is_reversed), "E-4:1 b70c870 Shrink the pool");
+        }
+    }
 }

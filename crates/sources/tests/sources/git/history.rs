@@ -74,3 +74,20 @@ async fn the_history_of_a_shallow_repository_is_partial_until_it_is_deepened() {
     assert_eq!(code.read("blame v2 a").await.missing, [""; 0]);
     assert_eq!(code.read_lines("blame v2 a").await[0].find_field(field::SUBJECT), Some("Guilty"));
 }
+
+#[tokio::test]
+async fn a_range_with_three_dots_says_which_end_has_each_commit() {
+    let origin = TempDir::new().unwrap();
+    commit(origin.path(), "Start", &[("a", "1\n")]);
+    commit(origin.path(), "Guilty", &[("a", "2\n")]);
+    let code = Code::new(origin.path().to_str().unwrap(), "");
+    for (text, side) in [
+        ("log HEAD...HEAD~1", Some("left")),
+        ("log HEAD~1...HEAD", Some("right")),
+        ("log HEAD~1..HEAD", None),
+    ] {
+        let lines = code.read_lines(text).await;
+        assert_eq!((lines.len(), lines[0].find_field(field::SIDE)), (1, side), "{text}");
+        assert!(evidence::code::is_hash(lines[0].find_field(field::COMMIT).unwrap()), "{text}");
+    }
+}

@@ -35,7 +35,9 @@ pub(super) async fn read(
         }
     }
     let limit = format!("--max-count={}", command.limit.unwrap_or(DEFAULT_COMMITS + 1));
-    let mut options = vec!["log", "--name-only", COMMIT_FORMAT, &limit];
+    // `%m` is `<` or `>`, for the end of the range that has the commit.
+    let format = COMMIT_FORMAT.replace("%H", if command.is_symmetric { "%m%H" } else { "%H" });
+    let mut options = vec!["log", "--name-only", &format, &limit];
     options.extend(DIFF_OPTIONS);
     options.extend(command.options.iter().chain(&selection).map(String::as_str));
     let (options, paths) = (options.as_slice(), list_paths(command));

@@ -14,6 +14,8 @@ const REDUNDANT: [&str; 5] = ["index ", "--- ", "+++ ", "similarity index ", "re
 
 struct Commit<'a> {
     hash: &'a str,
+    /// Empty outside `log A...B`.
+    side: &'static str,
     at: Micros,
     author: &'a str,
     refs: &'a str,
@@ -24,7 +26,19 @@ impl<'a> Commit<'a> {
     fn parse(text: &'a str) -> Option<Self> {
         let mut parts = text.strip_prefix("commit ")?.splitn(5, '\t');
         let (hash, at) = (parts.next()?, Micros::from_secs(parts.next()?.parse().ok()?));
-        Some(Self { hash, at, author: parts.next()?, refs: parts.next()?, subject: parts.next()? })
+        let (side, hash) = match hash.split_at_checked(1) {
+            Some(("<", hash)) => ("left", hash),
+            Some((">", hash)) => ("right", hash),
+            _ => ("", hash),
+        };
+        Some(Self {
+            hash,
+            side,
+            at,
+            author: parts.next()?,
+            refs: parts.next()?,
+            subject: parts.next()?,
+        })
     }
 
     fn push<'l>(&self, listing: &'l mut Listing) -> Option<&'l mut Line> {
@@ -35,6 +49,7 @@ impl<'a> Commit<'a> {
         add_field(line, field::COMMIT, self.hash);
         add_field(line, field::AUTHOR, self.author);
         add_field(line, field::REFS, self.refs.replace("HEAD -> ", "").replace("tag: ", ""));
+        add_field(line, field::SIDE, self.side);
         Some(line)
     }
 }
