@@ -30,7 +30,7 @@ pub(crate) use entry::Entry;
 pub(crate) use layout::{Layout, find_record_indentation};
 pub(crate) use logfmt::Pairs;
 pub(crate) use split::{Part, PartKind, Splitter, is_untimed_entry, strip_uptime};
-pub(crate) use traces::{identify_fragments, is_trace_fragment, join_traces};
+pub(crate) use traces::{identify_fragments, is_stream_field, is_trace_fragment, join_traces};
 
 use crate::patterns::Header;
 use crate::readers::log::Level;

@@ -358,6 +358,10 @@ fn sanitize_url(text: &str) -> String {
 
 /// Collapses the text to one line and truncates it.
 fn shorten(text: &str) -> String {
+    // This is called for the name of every field, and most are one short word.
+    if text.len() <= MAX_TEXT_CHARS && text.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return text.to_owned();
+    }
     let collapsed = text.split_whitespace().take(MAX_TEXT_CHARS).collect::<Vec<_>>().join(" ");
     crate::display::shorten(&collapsed, MAX_TEXT_CHARS)
 }

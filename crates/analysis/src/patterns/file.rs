@@ -1,6 +1,6 @@
 //! Mines the patterns of a file.
 
-use super::lines::{FileMiner, LineSlots};
+use super::lines::{FileMiner, LineSlots, PatternFields};
 use super::{Miner, PatternId, Patterns, Slot};
 use crate::input::{Input, Line};
 use crate::record::{Entry, EntryReader, Layout};
@@ -20,7 +20,7 @@ pub fn analyze_with_patterns(
     let mut file = FileMiner::new(miner);
     let mut mine = |mut entry| _ = file.add(&mut entry);
     let mut input = Input::open(source, options)?;
-    let mut entries = EntryReader::new(Layout::decide(&mut input)?, &mut mine).expect_reads();
+    let mut entries = start_reader(&mut input, &mut mine)?;
     // The analysis reports the skipped lines and the warnings.
     let mut observer = |line: &Line<'_>| _ = entries.read_line(line);
     let analysis = crate::readers::analyze_input(reader, input.with_observer(&mut observer))?;
@@ -43,8 +43,7 @@ pub fn list_pattern_ids(source: &mut dyn Read, options: &Options) -> io::Result<
         let slot = file.add(&mut entry);
         slots.add(&entry, slot);
     };
-    let layout = Layout::decide(&mut input)?;
-    EntryReader::new(layout, &mut mine).expect_reads().read_input(&mut input, &|_| false)?;
+    start_reader(&mut input, &mut mine)?.read_input(&mut input, &|_| false)?;
     let (report, warnings) = input.finish();
     Ok(PatternIds {
         is_binary: report.is_binary(),
@@ -52,6 +51,14 @@ pub fn list_pattern_ids(source: &mut dyn Read, options: &Options) -> io::Result<
         patterns: file.miner.finish(),
         slots: slots.finish(report.lines),
     })
+}
+
+fn start_reader<'a>(
+    input: &mut Input<'_>,
+    mine: &'a mut dyn FnMut(Entry),
+) -> io::Result<EntryReader<'a>> {
+    let reader = EntryReader::new(Layout::decide(input)?, mine);
+    Ok(reader.expect_reads(Some(PatternFields::default())))
 }
 
 /// The pattern of each line of a file.

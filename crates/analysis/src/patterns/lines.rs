@@ -53,27 +53,29 @@ impl FileMiner {
 }
 
 /// Reads entries without the fields that no pattern depends on.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct PatternFields {
-    /// Whether a field has one of the [`ROLES`]. Finding that out again for each entry would take
-    /// longer than the mining.
-    has_role: HashMap<String, bool>,
+    /// Whether each name so far is needed. Finding that out again for each entry would take longer
+    /// than the mining.
+    known: HashMap<String, bool>,
 }
 
 impl PatternFields {
     pub fn read(&mut self, entry: &mut record::Entry, evidence: EvidenceId) -> LogLine {
-        entry.read_with(evidence, &mut |name| self.is_wanted(name))
+        entry.read_with(evidence, &mut |name| self.has(name))
     }
 
-    fn is_wanted(&mut self, name: &str) -> bool {
-        if let Some(has_role) = self.has_role.get(name) {
-            return *has_role;
+    /// Whether a field has one of the [`ROLES`], or decides which entry a stack trace is joined to.
+    pub fn has(&mut self, name: &str) -> bool {
+        if let Some(is_needed) = self.known.get(name) {
+            return *is_needed;
         }
-        let has_role = ROLES.iter().any(|role| role.rank(name).is_some());
-        if self.has_role.len() < MAX_KNOWN_NAMES && name.len() <= MAX_KNOWN_NAME_BYTES {
-            self.has_role.insert(name.to_owned(), has_role);
+        let is_needed =
+            ROLES.iter().any(|role| role.rank(name).is_some()) || record::is_stream_field(name);
+        if self.known.len() < MAX_KNOWN_NAMES && name.len() <= MAX_KNOWN_NAME_BYTES {
+            self.known.insert(name.to_owned(), is_needed);
         }
-        has_role
+        is_needed
     }
 }
 

@@ -10,6 +10,7 @@ use super::layout::{Form, Layout};
 use super::split::{Part, PartKind, Splitter};
 use super::traces::join_file_traces;
 use crate::input::{Input, Line};
+use crate::patterns::PatternFields;
 use crate::readers::log::Level;
 use api::explore::LogLine;
 use evidence::time::Micros;
@@ -45,6 +46,8 @@ pub(crate) struct EntryReader<'a> {
     /// The last time so far, which an entry without one inherits.
     at: Option<Micros>,
     expects_reads: bool,
+    /// The fields that those reads need. `None` stands for all.
+    only: Option<PatternFields>,
 }
 
 impl<'a> EntryReader<'a> {
@@ -65,13 +68,15 @@ impl<'a> EntryReader<'a> {
             batch_bytes: 0,
             at: None,
             expects_reads: false,
+            only: None,
         }
     }
 
     /// For a visitor that calls [`Entry::read`] on every entry. The fields of a record are then
     /// copied while it is parsed, which saves parsing it twice, but its row would lack the origin.
-    pub fn expect_reads(self) -> Self {
-        Self { expects_reads: true, ..self }
+    /// With `only`, the other fields are not copied.
+    pub fn expect_reads(self, only: Option<PatternFields>) -> Self {
+        Self { expects_reads: true, only, ..self }
     }
 
     /// Reads the unread text, as [`visit_entries`] describes.
@@ -144,7 +149,14 @@ impl<'a> EntryReader<'a> {
         let keeps_line = records.len() == 1 && !self.expects_reads;
         for record in &records {
             let part = self.splitter.read_record(line, record);
-            self.start(Entry::of_record(line, record, keeps_line, part, &self.splitter));
+            let entry = if keeps_line {
+                Entry::of_record_line(line, part, &self.splitter)
+            } else {
+                let only = &mut self.only;
+                let mut is_wanted = |name: &str| only.as_mut().is_none_or(|only| only.has(name));
+                Entry::of_record(line, record, &mut is_wanted, part, &self.splitter)
+            };
+            self.start(entry);
         }
         if !records.is_empty() {
             return Ok(self.at);

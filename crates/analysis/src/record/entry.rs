@@ -51,7 +51,7 @@ enum Source {
     Record(String),
     /// A record that is sure to be read, or one of several in a line that is too long to be kept
     /// for each.
-    Parsed(Box<reading::Line>),
+    Parsed(Text),
 }
 
 impl Entry {
@@ -59,20 +59,20 @@ impl Entry {
         Self::new(line, part, splitter, Source::of_text(line))
     }
 
-    /// With `keeps_line`, the line must have no other records, and is parsed again if it is read.
-    pub fn of_record(
+    /// The line must have one record. It is parsed again if it is read.
+    pub(super) fn of_record_line(line: &Line<'_>, part: Part, splitter: &Splitter) -> Self {
+        Self::new(line, part, splitter, Source::Record(line.text.to_owned()))
+    }
+
+    /// Copies the message and the wanted fields now. No later read gets the other fields.
+    pub(super) fn of_record(
         line: &Line<'_>,
         record: &LogRecord<'_>,
-        keeps_line: bool,
+        is_wanted: FieldFilter<'_>,
         part: Part,
         splitter: &Splitter,
     ) -> Self {
-        let source = if keeps_line {
-            Source::Record(line.text.to_owned())
-        } else {
-            Source::Parsed(Box::new(record.to_full_line(line.number)))
-        };
-        Self::new(line, part, splitter, source)
+        Self::new(line, part, splitter, Source::Parsed(copy_record(record, is_wanted)))
     }
 
     fn new(line: &Line<'_>, part: Part, splitter: &Splitter, source: Source) -> Self {
@@ -122,19 +122,15 @@ impl Entry {
                 self.read_text(evidence, line, content.clone(), is_wanted)
             }
             Source::Record(ref line) => {
-                let record = self.parser.parse_json(line).pop();
-                let record = record.map(|record| record.to_full_line(self.number));
-                self.read_record(
-                    evidence,
-                    record.unwrap_or_else(|| self.to_document(line)),
-                    is_wanted,
-                )
+                let record = match self.parser.parse_json(line).pop() {
+                    Some(record) => copy_record(&record, is_wanted),
+                    None => copy_object(line),
+                };
+                self.read_record(evidence, record)
             }
             Source::Parsed(ref mut record) => {
-                let message = std::mem::take(&mut record.message);
-                let fields = std::mem::take(&mut record.fields);
-                let record = reading::Line { message, fields, ..self.to_document("") };
-                self.read_record(evidence, record, is_wanted)
+                let record = std::mem::take(record);
+                self.read_record(evidence, record)
             }
         };
         line.message.push_str(&self.below);
@@ -155,7 +151,7 @@ impl Entry {
         fields.retain(|(_, value)| !value.is_empty());
         let is_new = |(name, _): &(String, String)| name != LEVEL_FIELD && name != ORIGINAL_FIELD;
         fields.extend(line.fields.into_iter().filter(is_new));
-        reading::Line { fields, message: line.message, ..self.to_document("") }
+        self.to_document(Text { message: line.message, fields })
     }
 
     /// Joins the first two lines, if a terminal has wrapped the first before its message began.
@@ -177,17 +173,7 @@ impl Entry {
         }
     }
 
-    fn read_record(
-        &self,
-        evidence: EvidenceId,
-        mut record: reading::Line,
-        is_wanted: FieldFilter<'_>,
-    ) -> LogLine {
-        record.message = clean_carried_text(record.message);
-        // A record without a message gets one from all its fields.
-        if !record.message.is_empty() && !is_json_object(&record.message) {
-            record.fields.retain(|(name, _)| name == LEVEL_FIELD || is_wanted(name));
-        }
+    fn read_record(&self, evidence: EvidenceId, record: Text) -> LogLine {
         let mut line = read_line(evidence, self.complete(record), &Roles::default());
         // A file can be searched by the fields inside the message, so they need no prefix.
         for (name, _) in &mut line.fields {
@@ -214,48 +200,47 @@ impl Entry {
         let header = find_header(line, content, self.level);
         let body = line.get(header.length..).unwrap_or_default();
         if is_json_object(body) {
-            let record = self.read_record(evidence, self.to_document(body), is_wanted);
+            let record = self.read_record(evidence, copy_object(body));
             // Below a logger's header, an object without a message is the message.
             if header.level.is_none() || find_message_field(&record, &Roles::default()).is_some() {
                 return record;
             }
         }
         let is_in_trace = self.is_fragment && self.level.is_none() && is_trace_fragment(content);
-        let Text { message, mut fields } = if is_in_trace {
+        let mut text = if is_in_trace {
             let fields = Vec::from_iter(find_program_field(line, header));
             Text { message: content.to_owned(), fields }
         } else {
             read_text(line, header, is_wanted)
         };
         if is_wanted(ORIGINAL_FIELD) {
-            fields.push((ORIGINAL_FIELD.to_owned(), original.to_owned()));
+            text.fields.push((ORIGINAL_FIELD.to_owned(), original.to_owned()));
         }
-        let document = reading::Line { message, fields, ..self.to_document("") };
-        let line = to_line(evidence, self.complete(document), &Roles::default());
+        let line = to_line(evidence, self.complete(text), &Roles::default());
         // The level of a text gets its usual name, however a pair spells it.
         LogLine { level: String::new(), ..line }
     }
 
-    fn to_document(&self, message: &str) -> reading::Line {
+    fn to_document(&self, Text { message, fields }: Text) -> reading::Line {
         reading::Line {
             index: self.number,
             at: self.at,
-            message: message.to_owned(),
-            fields: Vec::new(),
+            message,
+            fields,
             origin: Default::default(),
         }
     }
 
     /// Adds the common labels and the time, and applies the limits on fields.
-    fn complete(&self, mut document: reading::Line) -> reading::Line {
-        document.fields.extend_from_slice(&self.labels);
-        document.fields.retain_mut(|(name, value)| {
+    fn complete(&self, mut text: Text) -> reading::Line {
+        text.fields.extend_from_slice(&self.labels);
+        text.fields.retain_mut(|(name, value)| {
             if value.starts_with('[') && value.trim_end().ends_with(']') {
                 value.truncate(value.floor_char_boundary(MAX_ARRAY_BYTES));
             }
             name.len() <= MAX_NAME_BYTES
         });
-        reading::Line { at: self.at, ..document }
+        self.to_document(text)
     }
 }
 
@@ -263,6 +248,19 @@ impl Source {
     fn of_text(line: &Line<'_>) -> Self {
         Self::Text { line: line.text.to_owned(), content: line.locate_content() }
     }
+}
+
+fn copy_record(record: &LogRecord<'_>, is_wanted: FieldFilter<'_>) -> Text {
+    let message = clean_carried_text(record.read_text().into_owned());
+    // A record without a message gets one from all its fields.
+    let needs_all = message.is_empty() || is_json_object(&message);
+    let fields = record.select_fields(&mut |name| needs_all || is_wanted(name));
+    Text { message, fields }
+}
+
+/// For a JSON object that is no record, because it has no time.
+fn copy_object(object: &str) -> Text {
+    Text { message: clean_carried_text(object.to_owned()), fields: Vec::new() }
 }
 
 /// Finds the end of everything before the message: a collector's prefix, a syslog header and the

@@ -18,6 +18,7 @@ const TRACE_ID_DIGITS: usize = 32;
 /// Says by its name whether a field is to be read.
 pub(crate) type FieldFilter<'a> = &'a mut dyn FnMut(&str) -> bool;
 
+#[derive(Default)]
 pub(super) struct Text {
     pub message: String,
     pub fields: Vec<(String, String)>,

@@ -121,11 +121,15 @@ fn has_level(line: &LogLine) -> bool {
     Level::parse_value(&line.level).is_some()
 }
 
+/// Whether a field tells standard output from standard error.
+pub(crate) fn is_stream_field(name: &str) -> bool {
+    name == "stream" || name.ends_with("iostream")
+}
+
 /// The pod or host, the service and the stream.
 fn identify_writer(line: &LogLine, roles: &Roles) -> [String; 3] {
     let origin = roles.find(FieldRole::Origin, &line.fields).map_or("", |(_, origin)| origin);
-    let stream =
-        line.fields.iter().find(|(name, _)| name == "stream" || name.ends_with("iostream"));
+    let stream = line.fields.iter().find(|(name, _)| is_stream_field(name));
     [origin, line.service.as_str(), stream.map_or("", |(_, name)| name.as_str())].map(str::to_owned)
 }
 

@@ -113,6 +113,20 @@ fn a_trace_in_one_record_for_each_line_is_one_pattern() {
 }
 
 #[test]
+fn a_trace_joins_the_error_of_its_own_stream_in_a_pattern() {
+    let ship = |(stream, text): (&str, &str)| {
+        format!("{}\n", json!({ "ts": 1_775_549_400, "stream": stream, "log": text }))
+    };
+    let records = [
+        ("stderr", "ERROR no fare"),
+        ("stdout", "INFO sailing booked"),
+        ("stderr", "java.io.IOException: reset"),
+        ("stderr", "\tat ferry.Fares.load(Fares.java:12)"),
+    ];
+    assert_eq!(list_patterns(&records.map(ship).concat()), ["1 no fare", "1 sailing booked"]);
+}
+
+#[test]
 fn a_status_code_is_found_anywhere_in_an_access_log() {
     for format in [
         "2026-04-07T08:10:00 192.0.2.10:8080 STATUS GET /sailings HTTP/1.1 SIZE",

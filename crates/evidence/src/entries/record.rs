@@ -17,6 +17,8 @@ const MAX_RESOURCE_BYTES: usize = 4_096;
 
 /// Copies a value, whole or in part.
 type CopyText = fn(&str) -> String;
+/// Says by its name whether a field is to be copied.
+type FieldFilter<'a> = &'a mut dyn FnMut(&str) -> bool;
 
 /// One event of a JSON log.
 #[derive(Clone, Debug)]
@@ -100,7 +102,7 @@ impl<'a> LogRecord<'a> {
     }
 
     /// The message as it is written, which may be another record.
-    fn read_text(&self) -> Cow<'a, str> {
+    pub fn read_text(&self) -> Cow<'a, str> {
         match self.loki {
             Some((_, text)) => Cow::Borrowed(text),
             None => self.members.message.map(|message| to_text(message.value)).unwrap_or_default(),
@@ -136,20 +138,24 @@ impl<'a> LogRecord<'a> {
         self.build_line(index, self.read_text().into_owned(), str::to_owned)
     }
 
+    /// The level, and those fields of [`to_full_line`](Self::to_full_line) that are wanted.
+    pub fn select_fields(&self, is_wanted: FieldFilter<'_>) -> Vec<(String, String)> {
+        self.list_level_and_fields(str::to_owned, is_wanted)
+    }
+
     fn build_line(&self, index: u32, message: String, copy: CopyText) -> Line {
-        let level = self.level.as_deref().map(|level| ("level".to_owned(), shorten(level)));
         Line {
             index,
             at: Some(self.timestamp.at),
             message,
-            fields: level.into_iter().chain(self.list_fields(copy)).collect(),
+            fields: self.list_level_and_fields(copy, &mut |_| true),
             origin: (String::new(), String::new()),
         }
     }
 
     /// The text is `LEVEL message key=value`, and the author is the pod, host or service.
     pub(super) fn to_entry(&self, index: u32) -> Entry {
-        let mut fields = self.list_fields(shorten);
+        let mut fields = self.list_fields(shorten, &mut |_| true);
         let mut names = ORIGINS.iter().chain(SERVICES.iter());
         let position = names.find_map(|known| fields.iter().position(|(name, _)| name == known));
         let who = match position {
@@ -164,14 +170,32 @@ impl<'a> LogRecord<'a> {
         Entry { index, text: shorten(&text), who, ..self.timestamp.to_entry() }
     }
 
+    fn list_level_and_fields(
+        &self,
+        copy: CopyText,
+        is_wanted: FieldFilter<'_>,
+    ) -> Vec<(String, String)> {
+        let mut fields = self.list_fields(copy, is_wanted);
+        if let Some(level) = &self.level {
+            fields.insert(0, ("level".to_owned(), shorten(level)));
+        }
+        fields
+    }
+
     /// The fields other than time, level and message, flattened with dots.
-    fn list_fields(&self, copy: CopyText) -> Vec<(String, String)> {
+    fn list_fields(&self, copy: CopyText, is_wanted: FieldFilter<'_>) -> Vec<(String, String)> {
         let mut fields = Vec::new();
+        // Unwanted fields count too, so that every reader sees the same record.
+        let mut count = 0;
+        let mut keep = |name: &str, value: &str| {
+            count += 1;
+            if count <= MAX_FIELDS && is_wanted(name.trim()) {
+                fields.push((shorten(name), copy(&to_text(value))));
+            }
+        };
         let mut add = |key: &str, value: &str| {
             if !OMITTED_FIELDS.contains(&key) {
-                flatten(key, value, &mut |name, value| {
-                    self.add_field(name, value, copy, &mut fields)
-                });
+                flatten(key, value, &mut |name, value| self.visit_field(name, value, &mut keep));
             }
         };
         if let Some((labels, _)) = self.loki {
@@ -188,13 +212,9 @@ impl<'a> LogRecord<'a> {
         fields
     }
 
-    fn add_field(
-        &self,
-        name: &str,
-        value: &str,
-        copy: CopyText,
-        fields: &mut Vec<(String, String)>,
-    ) {
+    /// Passes a field to `visit`, unless it is empty or shown elsewhere. OTLP's list of attributes
+    /// is passed as one field for each.
+    fn visit_field(&self, name: &str, value: &str, visit: &mut impl FnMut(&str, &str)) {
         let Members { time, level, message, .. } = self.members;
         let is_part_of =
             |member: &Member<'_>| member.value.as_bytes().as_ptr_range().contains(&value.as_ptr());
@@ -203,7 +223,6 @@ impl<'a> LogRecord<'a> {
         let is_unset = name.ends_with("UnixNano") && value.trim_matches('"') == "0";
         if is_shown
             || is_unset
-            || fields.len() >= MAX_FIELDS
             || name.len() > MAX_NAME_BYTES
             || OMITTED_FIELDS.contains(&name)
             || matches!(value, "null" | "\"\"")
@@ -214,13 +233,12 @@ impl<'a> LogRecord<'a> {
             // OTLP: `[{"key": "a", "value": {"stringValue": "b"}}]`.
             visit_children(value, |_, pair| {
                 if let Some((key, value)) = find_member(pair, "key").zip(find_member(pair, "value"))
-                    && fields.len() < MAX_FIELDS
                 {
-                    fields.push((shorten(&to_text(key)), copy(&to_text(value))));
+                    visit(&to_text(key), value);
                 }
             });
         } else {
-            fields.push((shorten(name), copy(&to_text(value))));
+            visit(name, value);
         }
     }
 }

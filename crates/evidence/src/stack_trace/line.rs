@@ -112,6 +112,10 @@ impl<'a> Title<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
         let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._$".contains(byte);
         let (class, rest) = text.split_at_checked(text.bytes().take_while(is_name).count())?;
+        // Spares the search for the end of each frame.
+        if class.is_empty() {
+            return None;
+        }
         let rest = skip_code(rest.lines().next().unwrap_or_default());
         let message = match rest.trim_end() {
             "" | ":" => "",

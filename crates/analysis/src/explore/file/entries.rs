@@ -58,17 +58,18 @@ pub(super) fn read_entries(
     source: &mut dyn Read,
     options: &Options,
     evidence: EvidenceId,
-    mut only: Option<PatternFields>,
+    only: Option<PatternFields>,
     is_done: &dyn Fn(u32) -> bool,
     visit: &mut dyn FnMut(LogLine),
 ) -> io::Result<Vec<String>> {
     let mut input = Input::open(source, options)?;
-    let mut read = |mut entry: Entry| match &mut only {
+    let mut text_fields = only.clone();
+    let mut read = |mut entry: Entry| match &mut text_fields {
         Some(fields) => visit(fields.read(&mut entry, evidence)),
         None => visit(entry.read(evidence)),
     };
     let layout = Layout::decide(&mut input)?;
-    EntryReader::new(layout, &mut read).expect_reads().read_input(&mut input, is_done)?;
+    EntryReader::new(layout, &mut read).expect_reads(only).read_input(&mut input, is_done)?;
     let (report, mut warnings) = input.finish();
     if report.is_binary() {
         warnings.push("The file is not text.".to_owned());
