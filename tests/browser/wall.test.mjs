@@ -92,6 +92,22 @@ test("any page leads to it, and Escape leads back", async () => {
   await coordinator.context.close();
 });
 
+test("full screen ends even if Escape comes before it has begun", async () => {
+  const coordinator = await room.open(browser, room.ada, `/i/${room.slug}/people`);
+  await coordinator.page.evaluate(() => {
+    const enter = () => Element.prototype.requestFullscreen.call(document.documentElement);
+    const allowed = new Promise((resolve) => (window.allowFullscreen = resolve));
+    document.documentElement.requestFullscreen = () => allowed.then(enter).then(() => (window.hasEntered = true));
+  });
+  await chooseFromMenu(coordinator.page, "Incident actions", "Wall display");
+  await coordinator.page.getByRole("region", { name: "Latest decision" }).waitFor();
+  await coordinator.page.keyboard.press("Escape");
+  await coordinator.page.getByRole("tab", { name: "Running note" }).waitFor();
+  await coordinator.page.evaluate(() => window.allowFullscreen());
+  await until("the end of full screen", () => coordinator.page.evaluate(() => window.hasEntered && !document.fullscreenElement));
+  await coordinator.context.close();
+});
+
 test("it says when the connection is lost", async () => {
   await context.setOffline(true);
   await room.terminate();

@@ -109,11 +109,14 @@ export function setTheme(theme) {
   document.cookie = `theme=${theme}; path=/; max-age=31536000; samesite=lax`;
 }
 
+/** A browser refuses to leave full screen while it is still entering it, so each change waits for the last. */
+let lastFullscreenChange = Promise.resolve();
+
 /** @param {boolean} isOn */
 export function setFullscreen(isOn) {
-  const change = isOn ? document.documentElement.requestFullscreen?.() : document.exitFullscreen?.();
+  const change = () => (isOn ? document.documentElement.requestFullscreen?.() : document.exitFullscreen?.());
   // The wall display also works in a window.
-  change?.catch(() => {});
+  lastFullscreenChange = lastFullscreenChange.then(change).catch(() => {});
 }
 
 const findOpenMenus = () => findAll(document, ".menu-anchor[open]");
