@@ -129,7 +129,7 @@ test("if nothing stands out, the nearest services are offered as within noise, a
   ]);
   const slug = await room.notify(buildGroup("Slower", { expression: `${latency("2m")} > 0.08` }));
   const { headline, leads } = await room.waitForEnd(slug);
-  assert.deepEqual([headline, leads], ["Nothing stands out.", []]);
+  assert.deepEqual([headline, leads], ["Nothing stands out from the baseline.", []]);
   const screen = await (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
   assert.match(screen.leads, /within noise.*orders/s);
 });

@@ -33,6 +33,16 @@ function useSource(serve) {
 
 const listNames = (rows) => rows.map(({ name }) => name);
 
+describe("the shop recording", () => {
+  const source = useSource(() => serveMetrics("shop"));
+
+  test("a baseline that includes the incident is not taken as healthy", async () => {
+    // checkout fails from 21:51:39 on, and the default baseline ends at 21:53:30.
+    const { summary } = await source.scan({ from: "2026-12-25T21:55:30Z", to: "2026-12-25T21:58:30Z" });
+    assert.match(summary, /^Nothing stands out from the baseline\. The error rate of checkout is \d\d%, so the baseline may include the incident\.$/);
+  });
+});
+
 describe("the parcels recording", () => {
   const source = useSource(() => serveMetrics("parcels"));
   const scanIncident = async (index) => {
@@ -94,7 +104,7 @@ describe("six services that report gauges", () => {
 
   test("a percentile and the CPU of idle services are within noise", async () => {
     const result = await source.scan({ from, to, matchers: 'case="quiet"' });
-    assert.deepEqual([result.summary, result.services], ["Nothing stands out.", []]);
+    assert.deepEqual([result.summary, result.services], ["Nothing stands out from the baseline.", []]);
     assert.deepEqual(listNames(result.within_noise), ["b", "a", "c"]);
   });
 

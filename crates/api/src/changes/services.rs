@@ -1,7 +1,8 @@
 //! "What changed" by service: the rows that are made from what scans measured.
 
 use super::{
-    ChangesView, Event, InterpretationSummary, ScanStatus, Signal, SignalKind, Target, Windows,
+    ChangesView, Event, InterpretationSummary, MetricShift, ScanStatus, Signal, SignalKind, Target,
+    Windows,
 };
 use evidence::display::format_count;
 use evidence::time::Micros;
@@ -9,6 +10,8 @@ use ledger::id::{EvidenceId, StreamKey};
 use serde::{Deserialize, Serialize};
 
 const MAX_NAMED_SERVICES: usize = 3;
+/// A healthy service rarely fails this share of its requests for minutes.
+const HIGH_ERROR_SHARE: f64 = 0.05;
 
 /// The details of the analysis have these fields beside those of [`super::ChangesView`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -51,8 +54,43 @@ impl ServicesView {
             None if self.list_leads().next().is_some() => {
                 "The services that stand out are dismissed.".to_owned()
             }
-            None => summarize_without_service(leads, &statuses, is_shown).to_owned(),
+            None => match describe_single_leads(leads, is_shown) {
+                Some(description) => description.to_owned(),
+                None => self.summarize_without_lead(leads, &statuses, is_shown),
+            },
         }
+    }
+
+    fn summarize_without_lead(
+        &self,
+        leads: &ChangesView,
+        statuses: &[&ScanStatus],
+        is_shown: &dyn Fn(&str) -> bool,
+    ) -> String {
+        let complete = statuses.iter().filter(|status| ***status == ScanStatus::Complete).count();
+        let has_skipped = leads.scans.iter().any(|scan| !scan.skipped.is_empty());
+        let mut summary = if complete == statuses.len() && !has_skipped {
+            "Nothing stands out from the baseline.".to_owned()
+        } else if complete == 0 {
+            return "No scan has a complete result.".to_owned();
+        } else {
+            "Nothing stands out from the baseline, but not everything could be compared.".to_owned()
+        };
+        summary.extend(self.warn_of_high_errors(is_shown));
+        summary
+    }
+
+    /// With an onset that is set too late, a failing service does not differ from its baseline.
+    fn warn_of_high_errors(&self, is_shown: &dyn Fn(&str) -> bool) -> Option<String> {
+        let share = |errors: &MetricShift| errors.after.unwrap_or_default();
+        let (name, errors) = (self.services.iter())
+            .filter(|service| is_shown(&service.key))
+            .filter_map(|service| Some((&service.name, service.find_high_errors()?)))
+            .max_by(|(_, one), (_, other)| share(one).total_cmp(&share(other)))?;
+        let rate = &errors.after_text;
+        Some(format!(
+            " The error rate of {name} is {rate}, so the baseline may include the incident."
+        ))
     }
 
     /// For rows that an earlier release recorded without a headline.
@@ -72,28 +110,19 @@ impl ServicesView {
     }
 }
 
-fn summarize_without_service(
+/// Describes the leads that belong to no service that stands out.
+fn describe_single_leads(
     leads: &ChangesView,
-    statuses: &[&ScanStatus],
     is_shown: &dyn Fn(&str) -> bool,
-) -> &'static str {
+) -> Option<&'static str> {
     let has_series = leads.metrics.iter().any(|lead| is_shown(&lead.shift.key));
     let has_logs = leads.patterns.iter().any(|lead| is_shown(&lead.key))
         || leads.fields.iter().any(|lead| is_shown(&lead.key));
-    let complete = statuses.iter().filter(|status| ***status == ScanStatus::Complete).count();
-    let has_skipped = leads.scans.iter().any(|scan| !scan.skipped.is_empty());
-    if has_series && has_logs {
-        "Single series and the logs differ from the baseline."
-    } else if has_series {
-        "Single series differ from the baseline."
-    } else if has_logs {
-        "The logs differ from the baseline."
-    } else if complete == statuses.len() && !has_skipped {
-        "Nothing stands out."
-    } else if complete == 0 {
-        "No scan has a complete result."
-    } else {
-        "Nothing stands out, but not everything could be compared."
+    match (has_series, has_logs) {
+        (true, true) => Some("Single series and the logs differ from the baseline."),
+        (true, false) => Some("Single series differ from the baseline."),
+        (false, true) => Some("The logs differ from the baseline."),
+        (false, false) => None,
     }
 }
 
@@ -141,6 +170,16 @@ pub struct Service {
     pub finding: String,
     /// The first scan that the finding cites; `None` if there is no finding.
     pub evidence: Option<EvidenceId>,
+}
+
+impl Service {
+    /// The share of its requests that fail, if that is high whatever the baseline shows.
+    fn find_high_errors(&self) -> Option<&MetricShift> {
+        let mut totals = self.overall.iter().flatten();
+        let errors = totals.find(|signal| signal.kind == SignalKind::Errors)?;
+        let is_high = errors.is_share && errors.shift.after >= Some(HIGH_ERROR_SHARE);
+        (is_high && !errors.is_guess).then_some(&errors.shift)
+    }
 }
 
 /// One fact in the row of a service.

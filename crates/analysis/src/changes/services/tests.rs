@@ -145,7 +145,29 @@ fn without_a_lead_recent_changes_and_the_three_nearest_are_listed() {
         ["mail Changed", "d WithinNoise", "c WithinNoise", "b WithinNoise", "a Unchanged"]
     );
     let headline = view(findings()).summarize(&ChangesView::default(), &|_| true);
-    assert_eq!(headline, "Nothing stands out.");
+    assert_eq!(headline, "Nothing stands out from the baseline.");
+}
+
+#[test]
+fn without_a_lead_the_headline_names_the_highest_error_rate() {
+    let failing = |service: &str, percent: u8| {
+        let mut errors = signal(service, Errors, 0.0);
+        errors.is_share = true;
+        errors.shift.after = Some(f64::from(percent) / 100.0);
+        errors.shift.after_text = format!("{percent}%");
+        errors
+    };
+    let summarize = |signals| view(find(signals)).summarize(&ChangesView::default(), &|_| true);
+    assert_eq!(
+        summarize(vec![failing("a", 8), failing("b", 35), failing("c", 6)]),
+        "Nothing stands out from the baseline. The error rate of b is 35%, so the baseline may \
+         include the incident."
+    );
+    let per_second = signal("b", Errors, 0.0);
+    assert_eq!(
+        summarize(vec![failing("a", 4), per_second]),
+        "Nothing stands out from the baseline."
+    );
 }
 
 #[test]
