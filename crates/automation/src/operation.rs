@@ -56,7 +56,8 @@ pub(crate) struct Operation {
     /// Whether it ends when its client leaves. The engine then has to finish a write that has begun.
     is_cancellable: bool,
     pub input: InputSchema,
-    pub output: NamedSchema,
+    /// Only the OpenAPI document needs the result, so the server starts without it.
+    pub describe_output: fn() -> NamedSchema,
     handler: Box<Handler>,
 }
 
@@ -114,7 +115,7 @@ impl Operation {
             shows_names: true,
             is_cancellable: access == Access::ReadOrQuery,
             input: NamedSchema::of::<Input>().into_input(),
-            output: NamedSchema::of::<Output>(),
+            describe_output: NamedSchema::of::<Output>,
             handler: Box::new(move |context, arguments| {
                 let run = run.clone();
                 Box::pin(async move {

@@ -99,7 +99,9 @@ mod tests {
     fn different_types_have_different_schema_names() {
         let operations = super::Operations::new(&[api::analyses::Descriptor::new("any", "", "")]);
         let mut seen = BTreeMap::new();
-        for (name, schema) in operations.all().flat_map(|operation| &operation.output.definitions) {
+        let outputs: Vec<_> =
+            operations.all().map(|operation| (operation.describe_output)()).collect();
+        for (name, schema) in outputs.iter().flat_map(|output| &output.definitions) {
             assert_eq!(*seen.entry(name).or_insert(schema), schema, "{name}");
         }
     }

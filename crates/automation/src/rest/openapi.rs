@@ -60,7 +60,8 @@ fn add_operation(document: &mut Value, tag: &str, operation: &Operation) {
     if let Some(schema) = input.properties.shift_remove("id") {
         parameters.push(describe_parameter("id", "path", true, &schema));
     }
-    let success = describe_response("Success", "application/json", &operation.output.name);
+    let output = (operation.describe_output)();
+    let success = describe_response("Success", "application/json", &output.name);
     let mut route = json!({
         "operationId": operation.name,
         "summary": operation.name.replace('_', " "),
@@ -76,8 +77,8 @@ fn add_operation(document: &mut Value, tag: &str, operation: &Operation) {
     }
     insert(&mut route, &["parameters"], json!(parameters));
     insert(document, &["paths", &format!("{INCIDENT_PATH}{path}"), method], route);
-    for (name, schema) in &operation.output.definitions {
-        insert(document, &["components", "schemas", name], schema.clone());
+    for (name, schema) in output.definitions {
+        insert(document, &["components", "schemas", &name], schema);
     }
 }
 
