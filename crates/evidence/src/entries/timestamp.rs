@@ -46,7 +46,7 @@ impl Timestamp {
     pub(super) fn apply_zone(self, text: &str) -> (Self, &str) {
         let has_seconds = self.within_secs == 1;
         let parse_hours = || parse_hour_offset(text).filter(|_| has_seconds);
-        if self.zoned {
+        if self.zoned || starts_with_end_or_level(text) {
             (self, text)
         } else if let Some((mins, rest)) = written::zone(text).or_else(parse_hours) {
             (Self { at: self.at.plus_secs(-60 * i64::from(mins)), zoned: true, ..self }, rest)
@@ -200,6 +200,12 @@ pub(super) fn take_sample(text: &str) -> &str {
 fn to_latest_day(at: Micros) -> NaiveDate {
     let latest = DateTime::from_timestamp_micros(at.plus_secs(MAX_OFFSET_SECS).0);
     latest.map(|latest| latest.date_naive()).unwrap_or_default()
+}
+
+/// In most lines of a log, one of these follows the time, which saves searching the lists of zones.
+fn starts_with_end_or_level(text: &str) -> bool {
+    let text = text.trim_ascii_start();
+    ["]", "INFO", "WARN", "ERROR", "DEBUG"].iter().any(|start| text.starts_with(start))
 }
 
 /// Whether a sentence continues, as after the first word of `+10 requests` or `MSK restarts`.
