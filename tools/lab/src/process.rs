@@ -17,9 +17,29 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(10);
 const TAIL_BYTES: usize = 2_000;
 
 /// Runs a program until stdin closes. The OS closes that pipe however this process exits, so even a
-/// killed test leaves no server behind.
-const WATCHDOG_SCRIPT: &str =
-    r#"exec 3<&0; (cat <&3 >/dev/null; kill $$) & exec "$@" </dev/null 3<&-"#;
+/// killed test leaves no server behind. The first argument is the grace period in seconds.
+const WATCHDOG_SCRIPT: &str = r#"
+exec 3<&0
+seconds=$1
+shift
+(
+    cat <&3
+    kill $$
+    while [ $seconds -gt 0 ] && sleep 1 && kill -0 $$; do seconds=$((seconds - 1)); done
+    [ $seconds -gt 0 ] || kill -KILL $$
+) >/dev/null 2>&1 &
+exec "$@" </dev/null 3<&-
+"#;
+
+fn add_watchdog(command: &Command, grace: Duration) -> Command {
+    let mut watchdog = Command::new("sh");
+    watchdog
+        .args(["-c", WATCHDOG_SCRIPT, "lab", &grace.as_secs().to_string()])
+        .arg(command.get_program())
+        .args(command.get_args())
+        .stdin(Stdio::piped());
+    watchdog
+}
 
 /// A server's log file, locked while the server has it open.
 ///
@@ -72,12 +92,8 @@ impl Server {
             path: log.path.clone(),
             source,
         })?;
-        let mut watchdog = Command::new("sh");
-        watchdog
-            .args(["-c", WATCHDOG_SCRIPT, "lab"])
-            .arg(command.get_program())
-            .args(command.get_args());
-        watchdog.stdin(Stdio::piped()).stdout(log.file).stderr(errors);
+        let mut watchdog = add_watchdog(command, SHUTDOWN_GRACE);
+        watchdog.stdout(log.file).stderr(errors);
         let child = watchdog.spawn().map_err(|source| LabError::Program {
             program: "sh",
             hint: "install a POSIX shell",
@@ -118,18 +134,10 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // Closing stdin makes the watchdog terminate the server.
+        // Closing stdin makes the watchdog end the server.
         drop(self.child.stdin.take());
-        let asked = Instant::now();
-        while matches!(self.child.try_wait(), Ok(None)) {
-            if asked.elapsed() > SHUTDOWN_GRACE {
-                // An error means that the process has already exited.
-                let _ = self.child.kill();
-                let _ = self.child.wait();
-                return;
-            }
-            thread::sleep(POLL_INTERVAL);
-        }
+        // An error means that the process has already exited.
+        let _ = self.child.wait();
     }
 }
 
@@ -219,6 +227,9 @@ fn end_of(bytes: &[u8]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::io::Read;
+    use std::os::unix::process::ExitStatusExt;
+
     use tempfile::TempDir;
 
     use super::*;
@@ -244,6 +255,17 @@ mod tests {
         drop(Server::start("a server", &shell("exec sleep 600"), log).expect("a shell"));
         // The lock is free only once the server's copy of the file is closed.
         assert!(File::open(path).expect("the log").try_lock().is_ok());
+    }
+
+    #[test]
+    fn a_server_that_ignores_the_request_to_end_is_killed() {
+        let server = shell("trap '' TERM; echo; exec sleep 60");
+        let mut watchdog = add_watchdog(&server, Duration::from_secs(1));
+        let mut child = watchdog.stdout(Stdio::piped()).spawn().expect("a shell");
+        let mut output = child.stdout.take().expect("a pipe");
+        output.read_exact(&mut [0]).expect("a line break after the trap is set");
+        drop(child.stdin.take());
+        assert_eq!(child.wait().expect("a status").signal(), Some(9));
     }
 
     #[test]
