@@ -24,8 +24,12 @@ pub mod field {
     pub const SUBJECT: &str = "subject";
     /// The tags and branches at a commit.
     pub const REFS: &str = "refs";
-    /// In `log A...B`, `left` for a commit that only A has, and `right` for one that only B has.
+    /// In `log A...B`, which of the two has a commit.
     pub const SIDE: &str = "side";
+    /// The [`SIDE`] of a commit that only A has.
+    pub const LEFT_SIDE: &str = "left";
+    /// The [`SIDE`] of a commit that only B has.
+    pub const RIGHT_SIDE: &str = "right";
     /// The paths that a commit changed.
     pub const FILES: &str = "files";
     /// The path, on the heading of a file's diff and on each match of a search.

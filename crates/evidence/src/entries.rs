@@ -24,7 +24,7 @@ pub use links::slack_channel;
 pub use log::{BORDERS, LogTimeParser};
 pub use loki::{LokiExport, parse_loki_heading};
 pub use overview::Overview;
-pub use record::LogRecord;
+pub use record::{FieldFilter, LogRecord};
 pub use timestamp::Timestamp;
 
 use crate::number::Number;

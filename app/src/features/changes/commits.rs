@@ -117,8 +117,8 @@ fn render_list(leads: Leads, query: CommitQuery, id: EvidenceId) -> AnyView {
             let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
             let label = if line.message.is_empty() { hash } else { &line.message };
             let link = links.render(format!("show {hash}"), None, label.to_owned());
-            let mark =
-                if line.find_field(field::SIDE) == Some("left") { " (removed) " } else { " " };
+            let is_removed = line.find_field(field::SIDE) == Some(field::LEFT_SIDE);
+            let mark = if is_removed { " (removed) " } else { " " };
             view! { <li><code>{hash.to_owned()}</code> {mark} {link}</li> }
         });
         view! { <h4>{heading} {id_chip(id)}</h4> <ul class="commit-list">{items.collect_view()}</ul> {more} }

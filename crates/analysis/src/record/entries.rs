@@ -45,9 +45,24 @@ pub(crate) struct EntryReader<'a> {
     batch_bytes: usize,
     /// The last time so far, which an entry without one inherits.
     at: Option<Micros>,
-    expects_reads: bool,
-    /// The fields that those reads need. `None` stands for all.
-    only: Option<PatternFields>,
+    expected_reads: ExpectedReads,
+}
+
+/// The fields that the visitor reads of every entry.
+enum ExpectedReads {
+    Nothing,
+    Only(PatternFields),
+    All,
+}
+
+impl ExpectedReads {
+    /// A visitor that reads only some entries may ask for any field of those.
+    fn may_need(&mut self, name: &str) -> bool {
+        match self {
+            Self::Only(fields) => fields.has(name),
+            Self::Nothing | Self::All => true,
+        }
+    }
 }
 
 impl<'a> EntryReader<'a> {
@@ -67,8 +82,7 @@ impl<'a> EntryReader<'a> {
             batch: Vec::new(),
             batch_bytes: 0,
             at: None,
-            expects_reads: false,
-            only: None,
+            expected_reads: ExpectedReads::Nothing,
         }
     }
 
@@ -76,7 +90,7 @@ impl<'a> EntryReader<'a> {
     /// copied while it is parsed, which saves parsing it twice, but its row would lack the origin.
     /// With `only`, the other fields are not copied.
     pub fn expect_reads(self, only: Option<PatternFields>) -> Self {
-        Self { expects_reads: true, only, ..self }
+        Self { expected_reads: only.map_or(ExpectedReads::All, ExpectedReads::Only), ..self }
     }
 
     /// Reads the unread text, as [`visit_entries`] describes.
@@ -146,14 +160,14 @@ impl<'a> EntryReader<'a> {
     fn read_whole_line(&mut self, line: &Line<'_>) -> Result<Option<Micros>, &'static str> {
         self.batch_bytes += line.text.len();
         let records = line.parse_json();
-        let keeps_line = records.len() == 1 && !self.expects_reads;
+        let keeps_line =
+            records.len() == 1 && matches!(self.expected_reads, ExpectedReads::Nothing);
         for record in &records {
             let part = self.splitter.read_record(line, record);
             let entry = if keeps_line {
                 Entry::of_record_line(line, part, &self.splitter)
             } else {
-                let only = &mut self.only;
-                let mut is_wanted = |name: &str| only.as_mut().is_none_or(|only| only.has(name));
+                let mut is_wanted = |name: &str| self.expected_reads.may_need(name);
                 Entry::of_record(line, record, &mut is_wanted, part, &self.splitter)
             };
             self.start(entry);

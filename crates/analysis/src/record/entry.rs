@@ -3,7 +3,7 @@
 use super::indented::measure_indentation;
 use super::loki::clean_carried_text;
 use super::split::{CommonLabels, Part, Splitter, is_indented, strip_uptime};
-use super::text::{FieldFilter, LEVEL_FIELD, Text, find_program_field, lacks_header, read_text};
+use super::text::{LEVEL_FIELD, Text, find_program_field, lacks_header, read_text};
 use super::{
     MESSAGE_FIELD, find_message_field, is_trace_fragment, read_line, to_line, to_severity,
 };
@@ -12,7 +12,7 @@ use crate::patterns::Header;
 use crate::readers::log::Level;
 use crate::text::before;
 use api::explore::LogLine;
-use evidence::entries::{LogRecord, LogTimeParser, is_json_object};
+use evidence::entries::{FieldFilter, LogRecord, LogTimeParser, is_json_object};
 use evidence::reading;
 use evidence::stack_trace::is_trace_line;
 use evidence::telemetry::{ORIGINAL_FIELD, Roles};

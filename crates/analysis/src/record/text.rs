@@ -8,15 +8,13 @@ use super::logfmt::{self, Pairs};
 use crate::patterns::Header;
 use crate::readers::log::Level;
 use crate::text::before;
+use evidence::entries::FieldFilter;
 use evidence::telemetry::logfmt::{MESSAGE_KEYS, TIME_KEYS};
 use evidence::telemetry::{FieldRole, Roles};
 
 pub(super) const LEVEL_FIELD: &str = "level";
 /// The length of a W3C trace ID.
 const TRACE_ID_DIGITS: usize = 32;
-
-/// Says by its name whether a field is to be read.
-pub(crate) type FieldFilter<'a> = &'a mut dyn FnMut(&str) -> bool;
 
 #[derive(Default)]
 pub(super) struct Text {

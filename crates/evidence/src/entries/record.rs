@@ -17,8 +17,8 @@ const MAX_RESOURCE_BYTES: usize = 4_096;
 
 /// Copies a value, whole or in part.
 type CopyText = fn(&str) -> String;
-/// Says by its name whether a field is to be copied.
-type FieldFilter<'a> = &'a mut dyn FnMut(&str) -> bool;
+/// Says by its name whether a field is wanted.
+pub type FieldFilter<'a> = &'a mut dyn FnMut(&str) -> bool;
 
 /// One event of a JSON log.
 #[derive(Clone, Debug)]

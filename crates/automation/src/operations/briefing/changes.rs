@@ -121,7 +121,7 @@ async fn read_commits(context: &Context, deploy: &Event) -> Option<CommitList> {
 /// A reversed list is that of the opposite deploy, so its right end is the version that was replaced.
 fn describe_commit(evidence: EvidenceId, line: &Line, is_reversed: bool) -> String {
     let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
-    let replaced = if is_reversed { "right" } else { "left" };
+    let replaced = if is_reversed { field::RIGHT_SIDE } else { field::LEFT_SIDE };
     let mark = if line.find_field(field::SIDE) == Some(replaced) { " (removed)" } else { "" };
     format!("{evidence}:{} {hash}{mark} {}", line.index, shorten(&line.message, MAX_SUBJECT_CHARS))
 }

@@ -27,8 +27,8 @@ impl<'a> Commit<'a> {
         let mut parts = text.strip_prefix("commit ")?.splitn(5, '\t');
         let (hash, at) = (parts.next()?, Micros::from_secs(parts.next()?.parse().ok()?));
         let (side, hash) = match hash.split_at_checked(1) {
-            Some(("<", hash)) => ("left", hash),
-            Some((">", hash)) => ("right", hash),
+            Some(("<", hash)) => (field::LEFT_SIDE, hash),
+            Some((">", hash)) => (field::RIGHT_SIDE, hash),
             _ => ("", hash),
         };
         Some(Self {
