@@ -150,22 +150,26 @@ fn without_a_lead_recent_changes_and_the_three_nearest_are_listed() {
 
 #[test]
 fn without_a_lead_the_headline_names_the_highest_error_rate() {
-    let failing = |service: &str, percent: u8| {
+    let failing = |service: &str, share: f64, text: &str| {
         let mut errors = signal(service, Errors, 0.0);
         errors.is_share = true;
-        errors.shift.after = Some(f64::from(percent) / 100.0);
-        errors.shift.after_text = format!("{percent}%");
+        errors.shift.after = Some(share);
+        errors.shift.after_text = text.to_owned();
         errors
     };
     let summarize = |signals| view(find(signals)).summarize(&ChangesView::default(), &|_| true);
     assert_eq!(
-        summarize(vec![failing("a", 8), failing("b", 35), failing("c", 6)]),
+        summarize(vec![
+            failing("a", 0.08, "8%"),
+            failing("b", 0.35, "35%"),
+            failing("c", 0.06, "6%")
+        ]),
         "Nothing stands out from the baseline. The error rate of b is 35%, so the baseline may \
          include the incident."
     );
     let per_second = signal("b", Errors, 0.0);
     assert_eq!(
-        summarize(vec![failing("a", 4), per_second]),
+        summarize(vec![failing("a", 0.04, "4%"), per_second]),
         "Nothing stands out from the baseline."
     );
 }
