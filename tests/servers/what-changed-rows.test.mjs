@@ -39,7 +39,7 @@ describe("the shop recording", () => {
   test("a baseline that includes the incident is not taken as healthy", async () => {
     // checkout fails from 21:51:39 on, and the default baseline ends at 21:53:30.
     const { summary } = await source.scan({ from: "2026-12-25T21:55:30Z", to: "2026-12-25T21:58:30Z" });
-    assert.match(summary, /^Nothing stands out from the baseline\. The error rate of checkout is \d\d%, so the baseline may include the incident\.$/);
+    assert.match(summary, /^Nothing stands out from the baseline\. The baseline may include the incident: the error rate of checkout reached \d\d%\.$/);
   });
 });
 

@@ -14,6 +14,8 @@ const SPARK_HEIGHT_WITH_PEERS: f64 = 44.0;
 const MAX_UNBROKEN_BYTES: usize = 24;
 /// Keeps a line that did not move away from the top, where it would look like a peak.
 const STEADY_HEADROOM: f64 = 1.4;
+/// A rise by this factor would stand out, so after such a fall the baseline's value is not typical.
+const FALL_FACTOR: f64 = 3.0;
 
 pub(super) const GUESS_HINT: &str = "Not in the catalog: read from the metric’s name and labels";
 
@@ -124,6 +126,12 @@ impl Cell {
         if signal.stands_out() || shift.began.is_some() {
             return Self::of_change(axis, shift, label, tone);
         }
+        if has_fallen(shift) {
+            let MetricShift { before_text: before, after_text: after, .. } = shift;
+            let description = format!("{label}: {before} in the baseline, {after} in the window");
+            let chart = draw_series(axis, shift, &description, "neutral");
+            return Self::new(label, &draw_delta(before, after), chart);
+        }
         let typical = if shift.before.is_some() { &shift.before_text } else { &shift.after_text };
         let description = format!("{label}: {typical}, no clear change");
         Self::new(label, &escape_html(typical), draw_series(axis, shift, &description, "neutral"))
@@ -156,6 +164,13 @@ pub(super) fn draw_delta(before: &str, after: &str) -> String {
     format!("{} → <b>{}</b>", escape_html(before), escape_html(after))
 }
 
+fn has_fallen(shift: &MetricShift) -> bool {
+    shift
+        .before
+        .zip(shift.after)
+        .is_some_and(|(before, after)| before > 0.0 && before >= FALL_FACTOR * after)
+}
+
 fn draw_series(axis: Axis, shift: &MetricShift, description: &str, tone: &str) -> String {
     let mut plot = Plot::new(axis, 1.0, SPARK_HEIGHT - 1.0);
     plot.include_points(&shift.points);
@@ -173,6 +188,15 @@ fn draw_spark(plot: Plot, description: &str, lines: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_fall_to_a_third_is_shown_with_both_values() {
+        let falls =
+            |before, after| has_fallen(&MetricShift { before, after, ..MetricShift::default() });
+        assert!(falls(Some(0.16), Some(0.004)) && falls(Some(0.078), Some(0.0)));
+        assert!(!falls(Some(0.16), Some(0.1)) && !falls(Some(0.0), Some(0.0)));
+        assert!(!falls(None, Some(0.0)));
+    }
 
     #[test]
     fn a_figure_is_not_found_inside_a_name() {

@@ -1,8 +1,7 @@
 //! "What changed" by service: the rows that are made from what scans measured.
 
 use super::{
-    ChangesView, Event, InterpretationSummary, MetricShift, ScanStatus, Signal, SignalKind, Target,
-    Windows,
+    ChangesView, Event, InterpretationSummary, ScanStatus, Signal, SignalKind, Target, Windows,
 };
 use evidence::display::format_count;
 use evidence::time::Micros;
@@ -82,14 +81,13 @@ impl ServicesView {
 
     /// With an onset that is set too late, a failing service does not differ from its baseline.
     fn warn_of_high_errors(&self, is_shown: &dyn Fn(&str) -> bool) -> Option<String> {
-        let share = |errors: &MetricShift| errors.after.unwrap_or_default();
-        let (name, errors) = (self.services.iter())
-            .filter(|service| is_shown(&service.key))
-            .filter_map(|service| Some((&service.name, service.find_high_errors()?)))
-            .max_by(|(_, one), (_, other)| share(one).total_cmp(&share(other)))?;
-        let rate = &errors.after_text;
+        let shown = self.services.iter().filter(|service| is_shown(&service.key));
+        let ErrorRate { service, text, .. } = shown
+            .flat_map(Service::list_error_rates)
+            .filter(|rate| rate.share >= HIGH_ERROR_SHARE)
+            .max_by(|one, other| one.share.total_cmp(&other.share))?;
         Some(format!(
-            " The error rate of {name} is {rate}, so the baseline may include the incident."
+            " The baseline may include the incident: the error rate of {service} reached {text}."
         ))
     }
 
@@ -172,13 +170,23 @@ pub struct Service {
     pub evidence: Option<EvidenceId>,
 }
 
+struct ErrorRate<'a> {
+    service: &'a str,
+    share: f64,
+    text: &'a str,
+}
+
 impl Service {
-    /// The share of its requests that fail, if that is high whatever the baseline shows.
-    fn find_high_errors(&self) -> Option<&MetricShift> {
-        let mut totals = self.overall.iter().flatten();
-        let errors = totals.find(|signal| signal.kind == SignalKind::Errors)?;
-        let is_high = errors.is_share && errors.shift.after >= Some(HIGH_ERROR_SHARE);
-        (is_high && !errors.is_guess).then_some(&errors.shift)
+    /// Those of the baseline and of the incident window.
+    fn list_error_rates(&self) -> impl Iterator<Item = ErrorRate<'_>> {
+        (self.overall.iter().flatten())
+            .filter(|signal| signal.kind == SignalKind::Errors && signal.is_share)
+            .flat_map(|Signal { shift, .. }| {
+                [(shift.before, &shift.before_text), (shift.after, &shift.after_text)]
+            })
+            .filter_map(|(share, text)| {
+                Some(ErrorRate { service: &self.name, share: share?, text })
+            })
     }
 }
 

@@ -4,6 +4,7 @@ use api::changes::SignalKind::{
 };
 use api::changes::{ChangesView, EventKind, Messages, MetricShift, Windows};
 use api::explore::{Change, PatternRow, Severity, Tally};
+use evidence::display::format_percent;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 
@@ -150,28 +151,24 @@ fn without_a_lead_recent_changes_and_the_three_nearest_are_listed() {
 
 #[test]
 fn without_a_lead_the_headline_names_the_highest_error_rate() {
-    let failing = |service: &str, share: f64, text: &str| {
+    let failing = |service: &str, before: f64, after: f64| {
         let mut errors = signal(service, Errors, 0.0);
         errors.is_share = true;
-        errors.shift.after = Some(share);
-        errors.shift.after_text = text.to_owned();
+        errors.shift.before = Some(before / 100.0);
+        errors.shift.after = Some(after / 100.0);
+        errors.shift.before_text = format_percent(before);
+        errors.shift.after_text = format_percent(after);
         errors
     };
     let summarize = |signals| view(find(signals)).summarize(&ChangesView::default(), &|_| true);
-    assert_eq!(
-        summarize(vec![
-            failing("a", 0.08, "8%"),
-            failing("b", 0.35, "35%"),
-            failing("c", 0.06, "6%")
-        ]),
-        "Nothing stands out from the baseline. The error rate of b is 35%, so the baseline may \
-         include the incident."
-    );
+    let quiet = "Nothing stands out from the baseline.";
+    let warning = "The baseline may include the incident: the error rate of b reached 35%.";
+    for worst in [failing("b", 1.0, 35.0), failing("b", 35.0, 1.0)] {
+        let signals = vec![failing("a", 8.0, 8.0), worst, failing("c", 6.0, 6.0)];
+        assert_eq!(summarize(signals), format!("{quiet} {warning}"));
+    }
     let per_second = signal("b", Errors, 0.0);
-    assert_eq!(
-        summarize(vec![failing("a", 0.04, "4%"), per_second]),
-        "Nothing stands out from the baseline."
-    );
+    assert_eq!(summarize(vec![failing("a", 4.0, 4.0), per_second]), quiet);
 }
 
 #[test]
