@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { succeed } from "../browser/released.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { succeed } from "../support/released.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 const answer = (_, response) => response.writeHead(404).end();

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { connectBridge, connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { connectBridge, connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { inquest } from "../support/operator.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
 
 // A fifth of the 150 kB in which an agent should solve an incident.

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { inquest } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 // The tool list measures 4.1 bytes per token with the o200k_base encoding.

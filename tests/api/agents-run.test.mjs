@@ -7,9 +7,9 @@ import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
-import { inquest, scratchFolder } from "../browser/operator.mjs";
+import { inquest, scratchFolder } from "../support/operator.mjs";
 import { sample, startPrometheusRoom, startSource } from "../browser/stub.mjs";
 
 const SCRIPT = fileURLToPath(new URL("scripted-agent.mjs", import.meta.url));

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { post } from "../browser/desk.mjs";
-import { openIncident } from "../browser/operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const [stream, text, at] = ["prometheus", "The disks are slow.", "2026-09-10T13:00:00Z"];

@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { upload } from "../browser/load.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { upload } from "../support/load.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const stream = "prometheus";

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { inquest } from "../browser/operator.mjs";
-import { addOutsiders } from "../browser/outsiders.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { inquest } from "../support/operator.mjs";
+import { addOutsiders } from "../support/outsiders.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 // `stranger` is an agent of another incident, and `neighbour` of another stream. `person` is in command.

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { inquest } from "../support/operator.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
 
 let room, source, site, script;

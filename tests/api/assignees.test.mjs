@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../browser/alerts.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { answerAsQueue, buildGroup, createGate, describeSource, startAlertRoom, startWatchedSource } from "../browser/alerts.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { answerAsQueue, buildGroup, createGate, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { startDemo } from "../browser/demo.mjs";
 import { desk, until } from "../browser/desk.mjs";
 

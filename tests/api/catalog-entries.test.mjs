@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { describeMetricsSource, runWithConfig, startMetricsStub } from "../browser/metrics-stub.mjs";
-import { inquest, scratchFolder } from "../browser/operator.mjs";
+import { describeMetricsSource, runWithConfig, startMetricsStub } from "../support/metrics-stub.mjs";
+import { inquest, scratchFolder } from "../support/operator.mjs";
 
 const MAIL = { job: "mail", instance: "mail-01:9000" };
 

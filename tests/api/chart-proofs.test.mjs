@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { createToken } from "../browser/agents.mjs";
+import { createToken } from "../support/agents.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
 

@@ -7,11 +7,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { inquest } from "../support/operator.mjs";
 import { startSource } from "../browser/stub.mjs";
-import "../browser/database.mjs";
+import "../support/database.mjs";
 
 const [posts, answers] = [[], []];
 let data, chat, proxy, server, api;

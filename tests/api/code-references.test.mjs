@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { desk, post } from "../browser/desk.mjs";
-import { openIncident } from "../browser/operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 import { startRoom } from "../browser/stub.mjs";
 
 const BUNDLE = fileURLToPath(new URL("../samples/shop/repo.bundle", import.meta.url));

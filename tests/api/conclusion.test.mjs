@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const room = await startPrometheusRoom(async (_, response) => {

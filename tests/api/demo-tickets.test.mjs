@@ -6,10 +6,10 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { inquest } from "../support/operator.mjs";
 
 const slug = "slow-seat-maps";
 const demo = await startDemo({ env: { PATH: "/nonexistent" } });

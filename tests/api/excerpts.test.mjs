@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { createToken } from "../browser/agents.mjs";
+import { createToken } from "../support/agents.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
 

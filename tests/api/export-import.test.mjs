@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { scratchFolder } from "../browser/operator.mjs";
-import { INCIDENTS, readFixture, succeed } from "../browser/released.mjs";
+import { scratchFolder } from "../support/operator.mjs";
+import { INCIDENTS, readFixture, succeed } from "../support/released.mjs";
 
 test("an imported bundle is indexed, verifies and is exported unchanged", async (t) => {
   const [slug, data] = ["small-incident", await scratchFolder(t)];

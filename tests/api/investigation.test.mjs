@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const QUERY = "kafka_server_replicamanager_leadercount";

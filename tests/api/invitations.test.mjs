@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { desk, post } from "../browser/desk.mjs";
-import { openIncident } from "../browser/operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 let room;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { SCAN, SECOND, WINDOW, buildTraces, connectStandIns, imitateJaeger } from "../browser/jaeger.mjs";
+import { SCAN, SECOND, WINDOW, buildTraces, connectStandIns, imitateJaeger } from "../support/jaeger.mjs";
 
 /** This search takes ten requests, and each finds six traces. */
 const SEARCH = "service=web min=1ms";

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ONSET, SCAN, SECOND, WINDOW, buildTraces, connectStandIns } from "../browser/jaeger.mjs";
-import { imitateCassandra, imitateJaeger, imitateQuickwit, imitateVictoriaTraces } from "../browser/jaeger.mjs";
+import { ONSET, SCAN, SECOND, WINDOW, buildTraces, connectStandIns } from "../support/jaeger.mjs";
+import { imitateCassandra, imitateJaeger, imitateQuickwit, imitateVictoriaTraces } from "../support/jaeger.mjs";
 import { readRows } from "../matrix/traces.mjs";
 
 /** 300 traces in the window, of which every second fails and every third takes 800 ms. The slowest ones are those of 00:40. */

@@ -7,7 +7,7 @@ import process from "node:process";
 import { test } from "node:test";
 import { URL, URLSearchParams } from "node:url";
 import { gzipSync } from "node:zlib";
-import { startIdleRoom } from "../browser/load.mjs";
+import { startIdleRoom } from "../support/load.mjs";
 
 test("a JSON log is analyzed, filtered by level and imported", async (context) => {
   const room = await startIdleRoom();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { after, before, test } from "node:test";
-import { connectBridge, connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { connectBridge, connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { connectHttp, createToken } from "../browser/agents.mjs";
-import { startMcpReplay } from "../browser/mcp-replay.mjs";
+import { connectHttp, createToken } from "../support/agents.mjs";
+import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readRecording, startMcpReplay } from "../browser/mcp-replay.mjs";
+import { readRecording, startMcpReplay } from "../support/mcp-replay.mjs";
 import { listToolChecks } from "../matrix/tool-calls.mjs";
 import { toolCases } from "../matrix/tool-cases.mjs";
 

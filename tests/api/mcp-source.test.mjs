@@ -6,9 +6,9 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { checkSource, connect, describeSource } from "../browser/connected.mjs";
+import { checkSource, connect, describeSource } from "../support/connected.mjs";
 import { until } from "../browser/desk.mjs";
-import { scratchFolder } from "../browser/operator.mjs";
+import { scratchFolder } from "../support/operator.mjs";
 import { SESSIONLESS_VERSION, buildResult, formatEvent, startMcpServer, startStream } from "./mcp-stub.mjs";
 
 const allow = (server, names, ...keys) => describeSource("mcp", server.url, `tools = ${JSON.stringify(names)}`, ...keys);

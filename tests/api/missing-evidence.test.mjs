@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { cp, readdir, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { scratchFolder } from "../browser/operator.mjs";
+import { scratchFolder } from "../support/operator.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 const START_SECS = Date.parse("2026-09-10T13:00:00Z") / 1000;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
 const BUNDLE = fileURLToPath(new URL("../compat/74d5f83/shop.bundle", import.meta.url));

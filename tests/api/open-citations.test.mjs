@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
 const BUNDLE = fileURLToPath(new URL("../samples/tickets/repo.bundle", import.meta.url));

@@ -6,8 +6,8 @@ import { open, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { buildFile, download, upload } from "../browser/load.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { buildFile, download, upload } from "../support/load.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 for (const [size, files, bytes] of [["small", 4, 1_000], ["large", 1, 1_200_000]]) {

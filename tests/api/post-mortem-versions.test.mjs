@@ -5,8 +5,8 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { readFixture, succeed, unpackFixture } from "../browser/released.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { readFixture, succeed, unpackFixture } from "../support/released.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
 

@@ -1,8 +1,8 @@
 // Reads the proof that the post-mortem shows beneath a claim.
 
 import assert from "node:assert/strict";
-import { restClient } from "../browser/agents.mjs";
-import { openIncident } from "../browser/operator.mjs";
+import { restClient } from "../support/agents.mjs";
+import { openIncident } from "../support/operator.mjs";
 
 /** An incident for one claim. Its stream is named after `source`, and `token` must be a user's. */
 export async function openCase(room, token, source) {

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { inquest, scratchFolder } from "../browser/operator.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { inquest, scratchFolder } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 /** In this recording, broker-1 leads 154 partitions. */

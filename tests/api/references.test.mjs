@@ -5,7 +5,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { inquest, scratchFolder } from "../browser/operator.mjs";
+import { inquest, scratchFolder } from "../support/operator.mjs";
 
 const listMatches = (text, pattern) => [...text.matchAll(pattern)].map(([, found]) => found);
 

@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connectHttp } from "../browser/agents.mjs";
+import { connectHttp } from "../support/agents.mjs";
 
 const [folder, coordinatorPlan, investigatorPlan, configPath] = process.argv.slice(2);
 const { INQUEST_ROLE: role, INQUEST_STREAM: stream } = process.env;

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../browser/alerts.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { desk, post } from "../browser/desk.mjs";
-import { openIncident } from "../browser/operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 
 const query = { stream: "metrics", language: "promql", text: "depth", from: "2024-03-01 09:00", to: "2024-03-01 10:00", step: "60" };
 const cleanups = [];

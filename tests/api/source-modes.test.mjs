@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connect, describeSource } from "../browser/connected.mjs";
+import { connect, describeSource } from "../support/connected.mjs";
 import { startSource } from "../browser/stub.mjs";
 
 const WINDOW = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };

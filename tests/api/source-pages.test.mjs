@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { describeSource } from "../browser/connected.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { describeSource } from "../support/connected.mjs";
 import { signIn } from "../browser/desk.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { inquest } from "../support/operator.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
 const NOTES = "Samples are kept for two weeks.";

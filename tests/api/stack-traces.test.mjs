@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
 

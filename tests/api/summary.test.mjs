@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };

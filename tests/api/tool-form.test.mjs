@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, test } from "node:test";
-import { connectHttp, createToken } from "../browser/agents.mjs";
+import { connectHttp, createToken } from "../support/agents.mjs";
 import { post } from "../browser/desk.mjs";
-import { startMcpReplay } from "../browser/mcp-replay.mjs";
+import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
 const orNull = (schema) => ({ anyOf: [schema, { type: "null" }], default: null });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { ONSET, SCAN, SECOND, buildTraces, connectStandIns, imitateJaeger } from "../browser/jaeger.mjs";
+import { ONSET, SCAN, SECOND, buildTraces, connectStandIns, imitateJaeger } from "../support/jaeger.mjs";
 import { readRows } from "../matrix/traces.mjs";
 
 const MS = 1000;

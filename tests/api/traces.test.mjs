@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { connect, describeSource } from "../browser/connected.mjs";
-import { startIdleRoom, upload } from "../browser/load.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { connect, describeSource } from "../support/connected.mjs";
+import { startIdleRoom, upload } from "../support/load.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
 import { readRows } from "../matrix/traces.mjs";
 

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { startDemo } from "../browser/demo.mjs";
 import { desk, until } from "../browser/desk.mjs";
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 import { WINDOW, documents, listLogChecks } from "../lab/explorer-cases.mjs";
 

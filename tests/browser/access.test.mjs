@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "./agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { desk, post, signIn } from "./desk.mjs";
-import { inquest, openIncident, runSql, upload } from "./operator.mjs";
+import { inquest, openIncident, runSql, upload } from "../support/operator.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "./agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";

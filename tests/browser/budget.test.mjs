@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
 import { hydrated } from "./demo.mjs";
-import { listDownloads, measureOpeningData, runQueries, startQueryRoom } from "./load.mjs";
+import { listDownloads, measureOpeningData, runQueries, startQueryRoom } from "../support/load.mjs";
 import { browser, demo } from "./on-demo.mjs";
 import { openPage } from "./support.mjs";
 

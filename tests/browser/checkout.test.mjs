@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
-import { inquest } from "./operator.mjs";
+import { inquest } from "../support/operator.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createToken, restClient } from "./agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
-import { PASSWORD, unpackFixture } from "./released.mjs";
+import { PASSWORD, unpackFixture } from "../support/released.mjs";
 import { launchBrowser, openPage, startServer } from "./support.mjs";
 
 const INCIDENT = "/i/checkout-errors";

@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { desk, post } from "./desk.mjs";
-import { openIncident } from "./operator.mjs";
-import { findFreePort, startPostgres } from "./postgres.mjs";
+import { openIncident } from "../support/operator.mjs";
+import { findFreePort, startPostgres } from "../support/postgres.mjs";
 import { sample, startSource } from "./stub.mjs";
 
 export const PASSWORD = "a password for tests";

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { restClient } from "./agents.mjs";
+import { restClient } from "../support/agents.mjs";
 import { PASSWORD, describeSource, loadState, openSoloIncident, queryFields, readCookie, retry, startCluster, startCountingSource } from "./cluster.mjs";
 import { hydrated } from "./demo.mjs";
 import { desk, post, signIn } from "./desk.mjs";
-import { inquest } from "./operator.mjs";
-import { psql } from "./postgres.mjs";
+import { inquest } from "../support/operator.mjs";
+import { psql } from "../support/postgres.mjs";
 import { startSource } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";
 

@@ -6,11 +6,11 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "./agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { queryFields, readCookie, retry } from "./cluster.mjs";
-import { onPostgres } from "./database.mjs";
+import { onPostgres } from "../support/database.mjs";
 import { desk, post } from "./desk.mjs";
-import { databaseContains, inquest, openIncident, runSql, upload } from "./operator.mjs";
+import { databaseContains, inquest, openIncident, runSql, upload } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 

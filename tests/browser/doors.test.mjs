@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { readFile, readdir } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { signIn } from "./desk.mjs";
-import { addOutsiders, assertHidden } from "./outsiders.mjs";
+import { addOutsiders, assertHidden } from "../support/outsiders.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 
 let room;

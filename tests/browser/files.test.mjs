@@ -5,8 +5,8 @@ import { Buffer } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { createToken, restClient } from "./agents.mjs";
-import { startIdleRoom, upload } from "./load.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { startIdleRoom, upload } from "../support/load.mjs";
 import { findBarriers, launchBrowser, startServer } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
 

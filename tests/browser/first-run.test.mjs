@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { post, signIn, until } from "./desk.mjs";
-import { inquest, scratchFolder } from "./operator.mjs";
+import { inquest, scratchFolder } from "../support/operator.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { replaceQuery } from "./ui.mjs";

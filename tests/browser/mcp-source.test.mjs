@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { until } from "./desk.mjs";
-import { startMcpReplay } from "./mcp-replay.mjs";
+import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { chooseFromMenu, replaceQuery } from "./ui.mjs";

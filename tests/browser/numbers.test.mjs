@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "./agents.mjs";
-import { inquest } from "./operator.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { inquest } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 

@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
-import { inquest } from "./operator.mjs";
+import { inquest } from "../support/operator.mjs";
 import { findBarriers, launchBrowser, openPage, startServer } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { openIncident, recordFindings, startIdleRoom, upload } from "./load.mjs";
+import { openIncident, recordFindings, startIdleRoom, upload } from "../support/load.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { replaceQuery } from "./ui.mjs";
 

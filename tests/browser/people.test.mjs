@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
-import { restClient } from "./agents.mjs";
+import { restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
-import { databaseContains, inquest, openIncident } from "./operator.mjs";
+import { databaseContains, inquest, openIncident } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { until } from "./desk.mjs";
 import { iso, startInquest } from "./leadership.mjs";
-import { inquest } from "./operator.mjs";
+import { inquest } from "../support/operator.mjs";
 import { RECORDING, serveRecording, serveSamples } from "./prometheus.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 

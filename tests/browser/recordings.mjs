@@ -1,7 +1,7 @@
 // The recorded applications of tests/samples, and their incidents as the on-call engineer met them: from the alert alone.
 
 import { fileURLToPath } from "node:url";
-import { createToken, restClient } from "./agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "./desk.mjs";
 import { serveArchive } from "./prometheus.mjs";
 import { sample, startRoom } from "./stub.mjs";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { ALL_APPENDICES } from "./desk.mjs";
-import { databaseContains } from "./operator.mjs";
+import { databaseContains } from "../support/operator.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog } from "./ui.mjs";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { openQuery } from "./leadership.mjs";
-import { openIncident } from "./operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 import { serveRecording } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";

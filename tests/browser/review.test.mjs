@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "./desk.mjs";
-import { describeMetricsSource, startMetricsStub } from "./metrics-stub.mjs";
+import { describeMetricsSource, startMetricsStub } from "../support/metrics-stub.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 

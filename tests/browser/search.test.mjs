@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
-import { inquest } from "./operator.mjs";
+import { inquest } from "../support/operator.mjs";
 import { findBarriers, openPage } from "./support.mjs";
 
 const { page, complaints } = await openPage(browser);

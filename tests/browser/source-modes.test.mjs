@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "./agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { until } from "./desk.mjs";
-import { openIncident } from "./operator.mjs";
-import { addOutsiders } from "./outsiders.mjs";
+import { openIncident } from "../support/operator.mjs";
+import { addOutsiders } from "../support/outsiders.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";

@@ -5,11 +5,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { restClient } from "./agents.mjs";
+import { restClient } from "../support/agents.mjs";
 import { hydrated } from "./demo.mjs";
 import { desk, post, signIn } from "./desk.mjs";
 import { clientSecret, startIdentityProvider } from "./identity-provider.mjs";
-import { inquest, openIncident } from "./operator.mjs";
+import { inquest, openIncident } from "../support/operator.mjs";
 import { sample, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage, startServer } from "./support.mjs";
 

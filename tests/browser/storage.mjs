@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { PASSWORD } from "./cluster.mjs";
 import { signIn } from "./desk.mjs";
-import { openIncident } from "./operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 import { startServer } from "./support.mjs";
 
 /** Runs the command line with no variables but `env`. */

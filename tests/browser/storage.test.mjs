@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { until } from "./desk.mjs";
-import { databaseContains, inquest, openIncident, scratchFolder } from "./operator.mjs";
+import { databaseContains, inquest, openIncident, scratchFolder } from "../support/operator.mjs";
 import { startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
 

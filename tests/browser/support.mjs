@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import "./database.mjs";
+import "../support/database.mjs";
 
 // The npm packages live in app/web/; this folder has none of its own.
 const require = createRequire(new URL("../../app/web/package.json", import.meta.url));

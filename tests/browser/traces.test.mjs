@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { readRows } from "../matrix/traces.mjs";
-import { connectHttp, createToken, restClient } from "./agents.mjs";
-import { startIdleRoom, upload } from "./load.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { startIdleRoom, upload } from "../support/load.mjs";
 import { sample } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 

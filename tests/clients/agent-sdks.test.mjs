@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom, startSource } from "../browser/stub.mjs";
 import { sdkFolder } from "./packages.mjs";
 

@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { serveRecording } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { schemathesis } from "./packages.mjs";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { connectBridge, connectHttp, createToken, restClient } from "../browser/agents.mjs";
+import { connectBridge, connectHttp, createToken, restClient } from "../support/agents.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { launchBrowser } from "../browser/support.mjs";
 

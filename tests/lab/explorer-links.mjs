@@ -1,7 +1,7 @@
 // Follows every link that the explorer's patterns and fields offer for an incident of a recording.
 
 import assert from "node:assert/strict";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
 
 const toTime = (micros) => new Date(micros / 1000).toISOString();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
-import { connect, describeSource } from "../browser/connected.mjs";
+import { connect, describeSource } from "../support/connected.mjs";
 import { until } from "../browser/desk.mjs";
 import { at, callSearch } from "./diagnosis-cases.mjs";
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { at, createIndices, openMetrics } from "./diagnosis-cases.mjs";

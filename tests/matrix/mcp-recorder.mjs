@@ -1,8 +1,8 @@
-// Keeps what an MCP server and its back end answer, in the format of tests/browser/mcp-replay.mjs.
+// Keeps what an MCP server and its back end answer, in the format of tests/support/mcp-replay.mjs.
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { findExchange, identifyMessage, replaceId } from "../browser/mcp-replay.mjs";
+import { findExchange, identifyMessage, replaceId } from "../support/mcp-replay.mjs";
 import { startSource } from "../browser/stub.mjs";
 
 const selectHeaders = (entries) => Object.fromEntries(entries.filter(([name]) => /^(accept$|content-type$|mcp-)/.test(name)));

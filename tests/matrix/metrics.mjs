@@ -1,7 +1,7 @@
 // The checks for servers with the Prometheus API.
 
 import assert from "node:assert/strict";
-import { checkSource, connect, describeSource } from "../browser/connected.mjs";
+import { checkSource, connect, describeSource } from "../support/connected.mjs";
 import { checkCase, metricCases, openMetrics } from "../lab/diagnosis-cases.mjs";
 
 const START = Date.parse("2026-09-10T13:00:00Z") / 1000;

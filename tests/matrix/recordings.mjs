@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
-import { describeSource } from "../browser/connected.mjs";
+import { describeSource } from "../support/connected.mjs";
 import { sample, startRoom } from "../browser/stub.mjs";
 import { callSearch } from "../lab/diagnosis-cases.mjs";
 import { followLinks, openExplorer } from "../lab/explorer-links.mjs";

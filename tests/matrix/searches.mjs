@@ -1,7 +1,7 @@
 // The checks for Elasticsearch and OpenSearch.
 
 import assert from "node:assert/strict";
-import { checkSource, connect, describeSource, forward } from "../browser/connected.mjs";
+import { checkSource, connect, describeSource, forward } from "../support/connected.mjs";
 import { startSource } from "../browser/stub.mjs";
 import { checkCase, createIndices, listSearchCases } from "../lab/diagnosis-cases.mjs";
 import { createLogIndex, createMixedIndices, listSourceChecks } from "../lab/explorer-cases.mjs";

@@ -3,8 +3,8 @@
 // With INQUEST_RECORD=1, the replies are saved for tests/api/mcp-servers.test.mjs, which runs the same checks without the servers.
 
 import assert from "node:assert/strict";
-import { checkSource, connect, describeSource } from "../browser/connected.mjs";
-import { findExchange, readResult } from "../browser/mcp-replay.mjs";
+import { checkSource, connect, describeSource } from "../support/connected.mjs";
+import { findExchange, readResult } from "../support/mcp-replay.mjs";
 import { connectBackEnd, saveRecording, startMcpProxy } from "./mcp-recorder.mjs";
 
 const STREAM = "tools";

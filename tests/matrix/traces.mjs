@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { checkSource, connect, describeSource } from "../browser/connected.mjs";
+import { checkSource, connect, describeSource } from "../support/connected.mjs";
 import { startSource } from "../browser/stub.mjs";
 
 const WINDOW = { from: "2026-12-26T19:05:00Z", to: "2026-12-26T19:05:20Z" };

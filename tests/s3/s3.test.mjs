@@ -6,8 +6,8 @@ import { randomBytes } from "node:crypto";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { PASSWORD, retry } from "../browser/cluster.mjs";
-import { psql, startPostgres } from "../browser/postgres.mjs";
-import { assertReleasedHeads, succeed, unpackFixture } from "../browser/released.mjs";
+import { psql, startPostgres } from "../support/postgres.mjs";
+import { assertReleasedHeads, succeed, unpackFixture } from "../support/released.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";
 import { startSeaweedFs } from "./seaweedfs.mjs";
 

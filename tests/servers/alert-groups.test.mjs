@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertRoom, startChat, startWatchedSource } from "../browser/alerts.mjs";
+import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertRoom, startChat, startWatchedSource } from "../support/alerts.mjs";
 import { startCluster } from "../browser/cluster.mjs";
 import { until } from "../browser/desk.mjs";
 

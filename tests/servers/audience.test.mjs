@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readPeakMemory, runConcurrently, startIdleRoom } from "../browser/load.mjs";
+import { readPeakMemory, runConcurrently, startIdleRoom } from "../support/load.mjs";
 
 test("400 live readers add less than 128 MiB", async (t) => {
   const room = await startIdleRoom();

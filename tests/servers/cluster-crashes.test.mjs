@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { describeSource, loadState, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../browser/cluster.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { inquest } from "../support/operator.mjs";
 
 const ROUNDS = Number(process.env.INQUEST_CRASH_ROUNDS ?? 5);
 /** New incidents keep the cost of a round constant. */

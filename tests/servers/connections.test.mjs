@@ -12,9 +12,9 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { test } from "node:test";
 import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
-import { checkSource, connect, describeSource } from "../browser/connected.mjs";
+import { checkSource, connect, describeSource } from "../support/connected.mjs";
 import { createCertificate, findFreePort, startNginx } from "../browser/nginx.mjs";
-import { scratchFolder } from "../browser/operator.mjs";
+import { scratchFolder } from "../support/operator.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
 
 const aws4 = createRequire(new URL("../../app/web/package.json", import.meta.url))("aws4");

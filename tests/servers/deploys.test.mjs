@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connect, describeSource } from "../browser/connected.mjs";
+import { connect, describeSource } from "../support/connected.mjs";
 import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { serveMetrics } from "../browser/recordings.mjs";

@@ -6,9 +6,9 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { FAULT, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../browser/alerts.mjs";
+import { FAULT, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
-import { inquest, runSql, scratchFolder } from "../browser/operator.mjs";
+import { inquest, runSql, scratchFolder } from "../support/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { RECORDINGS, describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
 

@@ -6,9 +6,9 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { signIn } from "../browser/desk.mjs";
-import { inquest, openIncident, runSql, scratchFolder, upload } from "../browser/operator.mjs";
+import { inquest, openIncident, runSql, scratchFolder, upload } from "../support/operator.mjs";
 import { startServer } from "../browser/support.mjs";
 
 async function start(t) {

@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connectHttp, createToken } from "../browser/agents.mjs";
+import { connectHttp, createToken } from "../support/agents.mjs";
 import { iso, startInquest } from "../browser/leadership.mjs";
-import { openIncident } from "../browser/operator.mjs";
+import { openIncident } from "../support/operator.mjs";
 import { serveRecording, serveSamples } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
 

@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { PASSWORD, describeSource, loadState, openSoloIncident } from "../browser/cluster.mjs";
 import { desk, signIn } from "../browser/desk.mjs";
-import { inquest, scratchFolder } from "../browser/operator.mjs";
+import { inquest, scratchFolder } from "../support/operator.mjs";
 import { startSource } from "../browser/stub.mjs";
 import { startServer } from "../browser/support.mjs";
 

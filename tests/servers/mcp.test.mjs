@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { connectBridge, connectHttp, createToken } from "../browser/agents.mjs";
+import { connectBridge, connectHttp, createToken } from "../support/agents.mjs";
 import { RECORDING, serveRecording } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 

@@ -7,8 +7,8 @@ import { chownSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { retry } from "../browser/cluster.mjs";
-import { openIncident } from "../browser/operator.mjs";
-import { psql, startPostgres } from "../browser/postgres.mjs";
+import { openIncident } from "../support/operator.mjs";
+import { psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";
 
 const postgres = await startPostgres();

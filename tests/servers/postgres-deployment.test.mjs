@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 import { retry } from "../browser/cluster.mjs";
-import { openIncident, scratchFolder } from "../browser/operator.mjs";
-import { findFreePort, findProgram, psql, startPostgres } from "../browser/postgres.mjs";
+import { openIncident, scratchFolder } from "../support/operator.mjs";
+import { findFreePort, findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation } from "../browser/storage.mjs";
 
 const postgres = await startPostgres();

@@ -5,10 +5,10 @@ import { execFileSync } from "node:child_process";
 import { copyFile, mkdir, readFile, readdir, rename, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { onPostgres } from "../browser/database.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { onPostgres } from "../support/database.mjs";
 import { ALL_APPENDICES, until } from "../browser/desk.mjs";
-import { databaseContains, inquest, runSql, scratchFolder } from "../browser/operator.mjs";
+import { databaseContains, inquest, runSql, scratchFolder } from "../support/operator.mjs";
 import { startPrometheusRoom, startRoom, startSource } from "../browser/stub.mjs";
 
 // Every copy, however it is cut or split, contains one of the parts.

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { connectHttp, createToken, restClient } from "../browser/agents.mjs";
-import { inquest } from "../browser/operator.mjs";
+import { connectHttp, createToken, restClient } from "../support/agents.mjs";
+import { inquest } from "../support/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { signIn, until } from "../browser/desk.mjs";
-import { inquest, openIncident } from "../browser/operator.mjs";
+import { inquest, openIncident } from "../support/operator.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
 import { startService } from "./service.mjs";
 

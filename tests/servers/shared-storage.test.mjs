@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { describeSource, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../browser/cluster.mjs";
-import { scratchFolder } from "../browser/operator.mjs";
-import { psql, startPostgres } from "../browser/postgres.mjs";
+import { scratchFolder } from "../support/operator.mjs";
+import { psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation } from "../browser/storage.mjs";
 
 const postgres = await startPostgres({ wal_level: "logical" });

@@ -6,9 +6,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { signIn, until } from "../browser/desk.mjs";
-import { inquest, openIncident, scratchFolder } from "../browser/operator.mjs";
+import { inquest, openIncident, scratchFolder } from "../support/operator.mjs";
 import { listProcesses } from "../stress/memory.mjs";
 import { startService } from "./service.mjs";
 

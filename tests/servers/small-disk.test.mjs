@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { PASSWORD, retry } from "../browser/cluster.mjs";
 import { signIn } from "../browser/desk.mjs";
-import { databaseContains, inquest, openIncident, runSql, scratchFolder } from "../browser/operator.mjs";
+import { databaseContains, inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
 import { runCommand } from "../browser/storage.mjs";
 import { startServer } from "../browser/support.mjs";
 

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
-import { runWithConfig } from "../browser/metrics-stub.mjs";
+import { runWithConfig } from "../support/metrics-stub.mjs";
 import { METRICS, RECORDINGS, describeMetrics, freezeClock, listIncidents, serveMetrics } from "../browser/recordings.mjs";
 import { startRoom } from "../browser/stub.mjs";
 

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { until } from "../browser/desk.mjs";
-import { recordFindings, startIdleRoom, upload } from "../browser/load.mjs";
-import { databaseContains, runSql } from "../browser/operator.mjs";
+import { recordFindings, startIdleRoom, upload } from "../support/load.mjs";
+import { databaseContains, runSql } from "../support/operator.mjs";
 
 let room, ada;
 before(async () => {

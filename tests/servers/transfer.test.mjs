@@ -7,14 +7,14 @@ import { cp, mkdir, readFile, readdir, rm, symlink, writeFile } from "node:fs/pr
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { queryFields } from "../browser/cluster.mjs";
 import { desk, post, signIn, until } from "../browser/desk.mjs";
-import { inquest, openIncident, runSql, scratchFolder } from "../browser/operator.mjs";
-import { findProgram, psql, startPostgres } from "../browser/postgres.mjs";
+import { inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
+import { findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import {
   INCIDENTS, PASSWORD, assertFails, assertReleasedContent, assertReleasedHeads, fixturePath, readFixture, succeed, unpackFixture,
-} from "../browser/released.mjs";
+} from "../support/released.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { startServer } from "../browser/support.mjs";
 

@@ -7,7 +7,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 import { findFirst } from "../browser/support.mjs";

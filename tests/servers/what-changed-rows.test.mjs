@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { METRICS, describeMetrics, listIncidents, serveMetrics } from "../browser/recordings.mjs";

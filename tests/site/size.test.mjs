@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { listDownloads } from "../browser/load.mjs";
+import { listDownloads } from "../support/load.mjs";
 import { browser, demo } from "../browser/on-demo.mjs";
 
 const MAX_CODE_BYTES = 500_000;

@@ -6,7 +6,7 @@ import { get } from "node:http";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { openIncident, runConcurrently, startIdleRoom, upload } from "../browser/load.mjs";
+import { openIncident, runConcurrently, startIdleRoom, upload } from "../support/load.mjs";
 
 const LOADS = Number(process.env.INQUEST_PAGE_LOADS ?? 1_000);
 const CLIENTS = 32;

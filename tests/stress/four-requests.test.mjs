@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { runConcurrently, upload } from "../browser/load.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { runConcurrently, upload } from "../support/load.mjs";
 import { startPrometheusRoom, startRoom, startSource } from "../browser/stub.mjs";
 import { watchMemory } from "./memory.mjs";
 

@@ -5,9 +5,9 @@ import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
-import { runConcurrently } from "../browser/load.mjs";
-import { scratchFolder } from "../browser/operator.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { runConcurrently } from "../support/load.mjs";
+import { scratchFolder } from "../support/operator.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { watchMemory } from "./memory.mjs";
 

@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { MAX_FILE_BYTES, buildFile, download, readPeakMemory, runConcurrently, startIdleRoom, upload } from "../browser/load.mjs";
+import { MAX_FILE_BYTES, buildFile, download, readPeakMemory, runConcurrently, startIdleRoom, upload } from "../support/load.mjs";
 
 const MEMORY_LIMIT_MIB = 320;
 

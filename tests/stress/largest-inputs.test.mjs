@@ -6,9 +6,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { createToken, restClient } from "../browser/agents.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
 import { ALL_APPENDICES } from "../browser/desk.mjs";
-import { download, readPeakMemory } from "../browser/load.mjs";
+import { download, readPeakMemory } from "../support/load.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
 const QUERY_CHARS = 16_000;

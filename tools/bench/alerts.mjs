@@ -3,9 +3,9 @@
 // The pass covers the metrics of samples/tickets. first-screen.mjs times one with logs and traces.
 
 import { performance } from "node:perf_hooks";
-import { createToken, restClient } from "../../tests/browser/agents.mjs";
+import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { until } from "../../tests/browser/desk.mjs";
-import { startIdleRoom } from "../../tests/browser/load.mjs";
+import { startIdleRoom } from "../../tests/support/load.mjs";
 import { METRICS, describeMetrics, serveMetrics } from "../../tests/browser/recordings.mjs";
 import { sample, startRoom } from "../../tests/browser/stub.mjs";
 

@@ -12,7 +12,7 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { createToken, restClient } from "../../tests/browser/agents.mjs";
+import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { serveArchive, serveSamples } from "../../tests/browser/prometheus.mjs";
 import { sample, startRoom, startSource } from "../../tests/browser/stub.mjs";
 

@@ -12,9 +12,9 @@ import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { loadState, startCluster } from "../../tests/browser/cluster.mjs";
-import { readPeakMemory } from "../../tests/browser/load.mjs";
-import { openIncident } from "../../tests/browser/operator.mjs";
-import { findProgram, psql } from "../../tests/browser/postgres.mjs";
+import { readPeakMemory } from "../../tests/support/load.mjs";
+import { openIncident } from "../../tests/support/operator.mjs";
+import { findProgram, psql } from "../../tests/support/postgres.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startCluster>>} Cluster */
 

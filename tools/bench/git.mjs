@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { createToken, restClient } from "../../tests/browser/agents.mjs";
+import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
 
 const COMMITS = 100_000;

@@ -7,8 +7,8 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { findProgram, psql } from "../../tests/browser/postgres.mjs";
-import { PASSWORD, readFixture, succeed } from "../../tests/browser/released.mjs";
+import { findProgram, psql } from "../../tests/support/postgres.mjs";
+import { PASSWORD, readFixture, succeed } from "../../tests/support/released.mjs";
 
 /** @typedef {{ seq: number, at: number, actor: string, kind: string, version: number, body: string | null }} StoredEvent */
 

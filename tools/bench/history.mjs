@@ -6,9 +6,9 @@ import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { desk, signIn, until } from "../../tests/browser/desk.mjs";
-import { readPeakMemory } from "../../tests/browser/load.mjs";
-import { psql, startPostgres } from "../../tests/browser/postgres.mjs";
-import { PASSWORD } from "../../tests/browser/released.mjs";
+import { readPeakMemory } from "../../tests/support/load.mjs";
+import { psql, startPostgres } from "../../tests/support/postgres.mjs";
+import { PASSWORD } from "../../tests/support/released.mjs";
 import { startServer } from "../../tests/browser/support.mjs";
 import { WORDS, nameHost, random, seedHistory } from "./history-data.mjs";
 

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { connectBridge, connectHttp, connectStdio, createToken } from "../../tests/browser/agents.mjs";
+import { connectBridge, connectHttp, connectStdio, createToken } from "../../tests/support/agents.mjs";
 import { until } from "../../tests/browser/desk.mjs";
 import { findFreePort } from "../../tests/browser/nginx.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { createToken, restClient } from "../../tests/browser/agents.mjs";
+import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { sample, startPrometheusRoom } from "../../tests/browser/stub.mjs";
 
 const EVIDENCE_BYTES = 1e6;

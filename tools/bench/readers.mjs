@@ -10,7 +10,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/browser/load.mjs";
+import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/support/load.mjs";
 
 const ROUNDS = 3;
 const SAMPLES = {

@@ -11,10 +11,10 @@ import { startDemo } from "../../tests/browser/demo.mjs";
 import {
   MAX_FILE_BYTES, buildFile, download, listDownloads, measureOpeningData, openIncident, readPeakMemory, recordFindings, runConcurrently,
   runQueries, startQueryRoom, upload,
-} from "../../tests/browser/load.mjs";
+} from "../../tests/support/load.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
 
-/** @typedef {import("../../tests/browser/load.mjs").Room} Room */
+/** @typedef {import("../../tests/support/load.mjs").Room} Room */
 /** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Report */
 
 const ROUNDS = 51;

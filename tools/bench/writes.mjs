@@ -5,8 +5,8 @@
 import { readFileSync, readdirSync } from "node:fs";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { createToken, restClient } from "../../tests/browser/agents.mjs";
-import { runConcurrently } from "../../tests/browser/load.mjs";
+import { createToken, restClient } from "../../tests/support/agents.mjs";
+import { runConcurrently } from "../../tests/support/load.mjs";
 import { startPrometheusRoom } from "../../tests/browser/stub.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startIncident>>} Incident */

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createToken, restClient } from "../../browser/agents.mjs";
+import { createToken, restClient } from "../../support/agents.mjs";
 import { sample, startRoom, startSource } from "../../browser/stub.mjs";
 
 const [METRICS, LOGS] = ["prometheus-main", "shop-logs"];

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { createToken, restClient } from "../../browser/agents.mjs";
-import { forward } from "../../browser/connected.mjs";
+import { createToken, restClient } from "../../support/agents.mjs";
+import { forward } from "../../support/connected.mjs";
 import { sample, startRoom, startSource } from "../../browser/stub.mjs";
 import { followLinks, openExplorer } from "../explorer-links.mjs";
 

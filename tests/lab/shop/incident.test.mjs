@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { createToken, restClient } from "../../browser/agents.mjs";
+import { createToken, restClient } from "../../support/agents.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 
 const { incidents: [truth], log_count } = JSON.parse(await sample("shop/truth.json"));

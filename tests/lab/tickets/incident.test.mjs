@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { createToken, restClient } from "../../browser/agents.mjs";
+import { createToken, restClient } from "../../support/agents.mjs";
 import { until } from "../../browser/desk.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 import { launchBrowser } from "../../browser/support.mjs";

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createToken, restClient } from "../../browser/agents.mjs";
+import { createToken, restClient } from "../../support/agents.mjs";
 import { freezeClock } from "../../browser/recordings.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
 

@@ -4,9 +4,9 @@ import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createToken, restClient } from "./agents.mjs";
-import { signIn } from "./desk.mjs";
+import { signIn } from "../browser/desk.mjs";
 import { inquest, openIncident, scratchFolder } from "./operator.mjs";
-import { startServer } from "./support.mjs";
+import { startServer } from "../browser/support.mjs";
 
 const password = "a password for tests";
 

@@ -1,7 +1,7 @@
 // An MCP server that repeats what a real one answered to `cargo xtask matrix`.
 
 import { isDeepStrictEqual } from "node:util";
-import { sample, startSource } from "./stub.mjs";
+import { sample, startSource } from "../browser/stub.mjs";
 
 const METHOD_NOT_FOUND = -32601;
 

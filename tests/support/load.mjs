@@ -1,9 +1,9 @@
 // Large incidents and concurrent readers, shared by the tests and the benchmark.
 
 import { readFile } from "node:fs/promises";
-import { hydrated } from "./demo.mjs";
-import { sample, startPrometheusRoom } from "./stub.mjs";
-import { openPage } from "./support.mjs";
+import { hydrated } from "../browser/demo.mjs";
+import { sample, startPrometheusRoom } from "../browser/stub.mjs";
+import { openPage } from "../browser/support.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startPrometheusRoom>>} Room */
 

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { createToken, restClient } from "./agents.mjs";
-import { signIn, until } from "./desk.mjs";
+import { signIn, until } from "../browser/desk.mjs";
 import { inquest } from "./operator.mjs";
-import { startRoom, startSource } from "./stub.mjs";
+import { startRoom, startSource } from "../browser/stub.mjs";
 
 /** When the faults of the stubs begin, in seconds. */
 export const FAULT = Date.parse("2024-03-01T09:55:00Z") / 1000;

@@ -1,7 +1,7 @@
 // Accounts that belong to no incident, and a comparison of what the server tells them.
 
 import assert from "node:assert/strict";
-import { signIn } from "./desk.mjs";
+import { signIn } from "../browser/desk.mjs";
 import { inquest } from "./operator.mjs";
 
 /** Adds and signs in Otto and the administrator Root. */

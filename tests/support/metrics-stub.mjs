@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { scratchFolder } from "./operator.mjs";
-import { startSource } from "./stub.mjs";
+import { startSource } from "../browser/stub.mjs";
 
 export const describeMetricsSource = (url) => `[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${url}"\n`;
 

@@ -1,7 +1,7 @@
 // Stand-ins for servers with Jaeger's older API. Each follows the source file that its comment names.
 
 import { connect, describeSource } from "./connected.mjs";
-import { startSource } from "./stub.mjs";
+import { startSource } from "../browser/stub.mjs";
 
 export const SECOND = 1e6;
 const HOUR = 3600 * SECOND;
