@@ -1,4 +1,5 @@
-# Runs .ci/run and checks the dependencies on each push. The release tier runs weekly, and before each release.
+# Runs the two tiers of .ci/run as separate jobs, and checks the dependencies, on each push.
+# The release tier runs weekly, and before each release.
 name: Checks
 
 on:
@@ -22,9 +23,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: ${{ fromJSON((inputs.release || github.event_name == 'schedule') && '["system", "release"]' || '["system"]') }}
+        tier: ${{ fromJSON((inputs.release || github.event_name == 'schedule') && '["basic", "system", "release"]' || '["basic", "system"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: ${{ matrix.tier == 'release' && 240 || 90 }}
+    env:
+      CARGO_INCREMENTAL: 0
     container:
       # Debian has packages of all the servers and of Chromium.
       image: rust:1.95-bookworm
@@ -38,15 +41,27 @@ jobs:
         with:
           node-version: 20
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Basic and system tiers
-        if: matrix.tier == 'system'
-        run: bash .ci/run
-      - name: Release tier
-        if: matrix.tier == 'release'
-        run: cargo xtask setup --yes && cargo xtask test release
+      # A checkout makes the project's own crates look new, so only their dependencies are reused.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            /usr/local/cargo/registry
+            ~/.npm
+            ~/.m2
+            target
+          key: ${{ matrix.tier }}-rust-1.95-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'app/web/package-lock.json') }}
+          restore-keys: ${{ matrix.tier }}-rust-1.95-
+      - if: matrix.tier != 'basic'
+        run: cargo xtask setup --yes
+      - run: cargo xtask test ${{ matrix.tier }}
+        env:
+          INQUEST_LINT_BUILDS: ${{ matrix.tier == 'system' && 1 || 0 }}
+      - name: Keep the project's own programs out of the cache
+        run: find target -type f -size +100M -perm -u+x -delete
 
   dependencies:
     runs-on: ubuntu-24.04
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
         with:

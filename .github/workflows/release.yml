@@ -36,7 +36,7 @@ jobs:
       - name: Keep one source archive
         if: runner.arch != 'X64'
         run: rm target/dist/*-source.tar.gz*
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.runner }}
           path: |
@@ -81,7 +81,7 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           path: dist
           merge-multiple: true

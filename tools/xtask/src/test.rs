@@ -3,6 +3,7 @@
 //! What runs depends only on the names given. A missing program is an error before anything is
 //! compiled, never a reason to skip a test.
 
+mod deadline;
 mod groups;
 mod job;
 mod labs;
@@ -10,6 +11,7 @@ mod plan;
 mod runner;
 mod rust;
 mod summary;
+mod sweeps;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -93,9 +95,10 @@ fn install_lint_wrapper(workspace: &Workspace) -> Result<Option<PathBuf>, Failur
 
 fn check_tools(plan: &Plan<'_>) -> Result<(), Failure> {
     let Plan { workspace, groups } = *plan;
-    if !cfg!(target_os = "linux") && plan.has_any(&[Group::Servers, Group::Browser, Group::Stress])
+    if !cfg!(target_os = "linux")
+        && plan.has_any(&[Group::Servers, Group::Browser, Group::Sweeps, Group::Stress])
     {
-        let reason = "the groups servers, browser and stress measure and limit processes in ways that only Linux has";
+        let reason = "the groups servers, browser, sweeps and stress measure and limit processes in ways that only Linux has";
         return Err(Failure::new("run these tests here", reason, "name other groups"));
     }
     let needed: Vec<Program> =
@@ -131,7 +134,7 @@ fn prepare(plan: &Plan<'_>, runner: &Runner<'_>, scratch: &Path) -> Result<Prepa
     let workspace = plan.workspace;
     let (binaries, labs) = (OnceLock::new(), OnceLock::new());
     let mut tasks = Vec::new();
-    if plan.has(Group::Lab) {
+    if plan.has_any(&[Group::Lab, Group::Sweeps]) {
         // Before the server, whose build would lock the folder. The lab's first start downloads.
         step::run(workspace.cargo().args(["build", "--bin", "lab"]), step::FIX_BUILD)?;
         tasks.push(Task::new("the lab's servers", || {

@@ -1,5 +1,7 @@
 //! The tiers and groups of `cargo xtask test`, and what each needs.
 
+use std::time::Duration;
+
 use crate::programs::{
     ALERTMANAGER, CHROMIUM, FAKETIME, GIT, JDK, MAVEN, NGINX, OPENSSL, PGBOUNCER, POSTGRES,
     PROMETHEUS, PROMTOOL, PYTHON, Program, VICTORIA_METRICS, VIRTUALENV,
@@ -34,7 +36,7 @@ impl Tier {
         match self {
             Self::Basic => vec![Unit, Rules, Api],
             Self::System => vec![Fmt, Js, Clippy, Compat, Servers, Browser, Postgres, Lab],
-            Self::Release => vec![Site, Browser, Doc, Pure, Stress, Clients],
+            Self::Release => vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients],
         }
     }
 }
@@ -53,6 +55,7 @@ pub enum Group {
     Browser,
     Postgres,
     Lab,
+    Sweeps,
     Site,
     Doc,
     Pure,
@@ -61,7 +64,7 @@ pub enum Group {
 }
 
 impl Group {
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::Unit,
         Self::Rules,
         Self::Api,
@@ -73,6 +76,7 @@ impl Group {
         Self::Browser,
         Self::Postgres,
         Self::Lab,
+        Self::Sweeps,
         Self::Site,
         Self::Doc,
         Self::Pure,
@@ -96,15 +100,28 @@ impl Group {
             Self::Clippy => "Clippy, for the server and the browser",
             Self::Compat => "the data, flags and routes of each release",
             Self::Servers => "real Prometheus, PostgreSQL and nginx; crashes and full disks",
-            Self::Browser => "the pages in Chromium",
-            Self::Postgres => "the API suites again, on PostgreSQL",
-            Self::Lab => "investigations on real Prometheus and Elasticsearch",
+            Self::Browser => "the main path of each page, in Chromium",
+            Self::Postgres => "storage and the main job again, on PostgreSQL",
+            Self::Lab => "an investigation of each recording, on real Prometheus and Elasticsearch",
+            Self::Sweeps => "the repeats and exhaustive sweeps that the other groups leave out",
             Self::Site => "the shipped wasm and its size budget; browser tests then use it",
             Self::Doc => "rustdoc",
             Self::Pure => "`evidence` and `ledger` with all features compile for the browser",
             Self::Stress => "load, the largest inputs and repeated crashes",
             Self::Clients => "API fuzzing and the SDKs of agents",
         }
+    }
+
+    /// A job that takes longer than this has hung. It is several times what the slowest job of the
+    /// group takes on two slow, busy cores.
+    pub fn time_limit(self) -> Duration {
+        use Group::*;
+        Duration::from_mins(match self {
+            Unit | Rules | Api | Fmt | Js | Compat | Servers | Browser | Postgres | Lab => 10,
+            Sweeps | Site | Stress | Clients => 30,
+            // These may have to compile every dependency first.
+            Clippy | Doc | Pure => 45,
+        })
     }
 
     /// The programs that the group starts, besides the compilers and Node.js.
@@ -131,8 +148,24 @@ impl Group {
             }
             Self::Postgres => &[CHROMIUM, PROMETHEUS, POSTGRES],
             Self::Lab => &[CHROMIUM, GIT, PROMETHEUS, PROMTOOL, JDK, MAVEN],
+            Self::Sweeps => &[
+                ALERTMANAGER,
+                CHROMIUM,
+                FAKETIME,
+                GIT,
+                JDK,
+                MAVEN,
+                NGINX,
+                OPENSSL,
+                PGBOUNCER,
+                POSTGRES,
+                PROMETHEUS,
+                PROMTOOL,
+                PYTHON,
+                VICTORIA_METRICS,
+            ],
             Self::Site => &[CHROMIUM],
-            Self::Stress => &[GIT, POSTGRES, NGINX],
+            Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX],
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
         }
     }

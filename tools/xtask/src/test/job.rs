@@ -6,11 +6,15 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use super::deadline::{self, Ending, Process};
 use super::groups::Group;
 use crate::step;
 
 /// Runs a program, and then writes the CPU time that it and its children used to the file `$0`.
 const TIMED_SCRIPT: &str = r#""$@"; status=$?; times > "$0"; exit $status"#;
+
+/// The arguments of Chromium's processes fill several lines each.
+const MAX_COMMAND_CHARS: usize = 160;
 
 pub struct Job {
     pub group: Group,
@@ -40,17 +44,19 @@ pub struct Counts {
 }
 
 impl Job {
-    /// Runs the job with its output in a file of `log_folder`. A pipe would stay open as long as
-    /// any server that a failed test left behind.
-    pub fn run(self, log_folder: &Path) -> Outcome {
+    /// Runs the job for at most `limit`, with its output in a file of `log_folder`. A pipe would stay
+    /// open as long as any server that a failed test left behind.
+    pub fn run(self, log_folder: &Path, limit: Duration) -> Outcome {
         let stem = format!("{}-{}", self.group.name(), self.name.replace(['/', ' '], "-"));
         let log = log_folder.join(format!("{stem}.log"));
         let times_file = log_folder.join(format!("{stem}.times"));
         let started = Instant::now();
-        let (succeeded, output) = match run_timed(&self.command, &log, &times_file) {
-            Ok(succeeded) => {
-                let bytes = fs::read(&log).unwrap_or_default();
-                (succeeded, String::from_utf8_lossy(&bytes).into_owned())
+        let ending = run_timed(&self.command, &log, &times_file, limit);
+        let printed = String::from_utf8_lossy(&fs::read(&log).unwrap_or_default()).into_owned();
+        let (succeeded, output) = match ending {
+            Ok(Ending::Exited { succeeded }) => (succeeded, printed),
+            Ok(Ending::TimedOut { processes }) => {
+                (false, printed + &describe_timeout(limit, &processes))
             }
             Err(reason) => (false, format!("could not start: {reason}")),
         };
@@ -74,7 +80,22 @@ impl Outcome {
     }
 }
 
-fn run_timed(command: &Command, log: &Path, times_file: &Path) -> io::Result<bool> {
+/// Both harnesses name a test that has not ended in the output, which precedes this.
+fn describe_timeout(limit: Duration, processes: &[Process]) -> String {
+    let minutes = step::minutes(limit);
+    let mut text = format!("\nThe job was stopped after {minutes:.0} minutes. It was running:\n");
+    for Process { id, command_line, .. } in processes {
+        text.push_str(&format!("{id:>8} {command_line:.MAX_COMMAND_CHARS$}\n"));
+    }
+    text
+}
+
+fn run_timed(
+    command: &Command,
+    log: &Path,
+    times_file: &Path,
+    limit: Duration,
+) -> io::Result<Ending> {
     let mut shell = Command::new("sh");
     shell.args(["-c", TIMED_SCRIPT]).arg(times_file);
     shell.arg(command.get_program()).args(command.get_args());
@@ -88,7 +109,8 @@ fn run_timed(command: &Command, log: &Path, times_file: &Path) -> io::Result<boo
         shell.current_dir(folder);
     }
     let file = File::create(log)?;
-    Ok(shell.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file).status()?.success())
+    let child = shell.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file).spawn()?;
+    deadline::wait(child, limit)
 }
 
 /// Adds the user and system time on the second line of `times`, such as `0m1.500s 0m0.250s`.
@@ -144,6 +166,21 @@ mod tests {
     #[test]
     fn a_program_that_fails_after_its_tests_passed_has_failed() {
         assert_eq!(count_tests("ℹ pass 4\nℹ fail 0\n", false), Counts { passed: 4, failed: 1 });
+    }
+
+    #[test]
+    fn a_job_that_hangs_fails_with_its_output_and_is_ended() {
+        let folder = std::env::temp_dir().join(format!("xtask-job-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        let mut command = Command::new("sh");
+        command.args(["-c", "echo started: waiting; sleep 600; echo ended"]);
+        let job = Job { group: Group::Api, name: "hang".to_owned(), command };
+        let outcome = job.run(&folder, Duration::from_secs(2));
+        fs::remove_dir_all(&folder).unwrap();
+        assert!(outcome.has_failed());
+        let (printed, running) = outcome.output.split_once("It was running:").unwrap();
+        assert!(printed.starts_with("started: waiting\n\nThe job was stopped"), "{printed}");
+        assert!(running.lines().any(|line| line.ends_with(" sleep 600")), "{running}");
     }
 
     #[test]

@@ -6,6 +6,7 @@ use super::Prepared;
 use super::groups::Group;
 use super::job::Job;
 use super::rust::{TestBinary, WITH_SERVERS};
+use super::sweeps::{SWEEPS, is_sweep};
 use crate::step::Failure;
 use crate::toolchain::{self, WASM_TARGET};
 use crate::wasm::{self, BROWSER_BUILD};
@@ -17,11 +18,12 @@ const API_TESTS_IN_BROWSER_FOLDER: [&str; 2] =
     ["tests/browser/doors.test.mjs", "tests/browser/stop.test.mjs"];
 
 /// The files that also run on PostgreSQL.
-const POSTGRES_SUITES: [&str; 12] = [
+const POSTGRES_SUITES: [&str; 13] = [
     "tests/api/agents-run.test.mjs",
     "tests/api/api-roles.test.mjs",
     "tests/api/api.test.mjs",
     "tests/api/export-import.test.mjs",
+    "tests/api/investigation.test.mjs",
     "tests/browser/access.test.mjs",
     "tests/browser/deletion.test.mjs",
     "tests/browser/doors.test.mjs",
@@ -39,11 +41,12 @@ const STRESS_ROUNDS: [(&str, &str); 2] =
     [("INQUEST_CRASH_ROUNDS", "20"), ("INQUEST_KILL_ROUNDS", "12")];
 
 /// One for each release.
-const COMPATIBILITY_CHECKS: [&str; 4] = [
+const COMPATIBILITY_CHECKS: [&str; 5] = [
     "tests/compat/check.py",
     "tests/compat/b425576/check.py",
     "tests/compat/74d5f83/check.py",
     "tests/compat/ba209210/check.py",
+    "tests/compat/808096a8/check.py",
 ];
 
 /// These start first, so that no core is idle while one of them ends the run alone.
@@ -60,6 +63,12 @@ const SLOW_JOBS: [&str; 9] = [
 ];
 
 const RULES_SOURCE: &str = "tests/rules/main.rs";
+const NODE_REPORTERS: [&str; 4] = [
+    "--test-reporter=spec",
+    "--test-reporter-destination=stdout",
+    "--test-reporter=./tests/support/report-starts.mjs",
+    "--test-reporter-destination=stderr",
+];
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 
 /// This check gives itself only 52 seconds, which other jobs beside it could use up.
@@ -104,7 +113,7 @@ impl Plan<'_> {
     pub fn choose_wasm(&self) -> Option<Profile> {
         if self.has(Group::Site) {
             Some(Profile::Release)
-        } else if self.has_any(&[Group::Browser, Group::Postgres, Group::Lab])
+        } else if self.has_any(&[Group::Browser, Group::Postgres, Group::Lab, Group::Sweeps])
             || self.lints_by_building()
         {
             Some(Profile::Test)
@@ -141,7 +150,8 @@ impl Plan<'_> {
         let mut jobs = self.list_wasm_lints();
         for &group in self.groups {
             jobs.extend(self.list_rust_tests(group, &prepared.binaries)?);
-            jobs.extend(self.list_scripts(group, prepared)?);
+            let scripts = self.list_scripts(group, prepared)?.into_iter();
+            jobs.extend(scripts.filter(|job| !is_sweep(group, &job.name)));
         }
         jobs.sort_by_key(|job| {
             SLOW_JOBS.iter().position(|name| *name == job.name).unwrap_or(SLOW_JOBS.len())
@@ -233,8 +243,32 @@ impl Plan<'_> {
                     jobs.push(Job { group, name: script.to_owned(), command });
                 }
             }
+            Group::Sweeps => jobs = self.list_sweeps(prepared)?,
             Group::Unit | Group::Rules => {}
             Group::Fmt | Group::Js | Group::Clippy | Group::Doc | Group::Pure => {}
+        }
+        Ok(jobs)
+    }
+
+    /// The jobs that other groups leave out. A file may run in two settings, so its name has its group.
+    fn list_sweeps(&self, prepared: &Prepared) -> Result<Vec<Job>, Failure> {
+        let mut jobs = Vec::new();
+        for sweeps in &SWEEPS {
+            let mut scripts = self.list_scripts(sweeps.group, prepared)?;
+            for file in sweeps.files {
+                let position =
+                    scripts.iter().position(|job| job.name == *file).ok_or_else(|| {
+                        let reason = format!("it is not in the group {}", sweeps.group.name());
+                        Failure::new(
+                            format!("run {file}"),
+                            reason,
+                            "correct tools/xtask/src/test/sweeps.rs",
+                        )
+                    })?;
+                let Job { command, .. } = scripts.swap_remove(position);
+                let name = format!("{file} ({})", sweeps.group.name());
+                jobs.push(Job { group: Group::Sweeps, name, command });
+            }
         }
         Ok(jobs)
     }
@@ -271,7 +305,7 @@ impl Plan<'_> {
         let mut command = self.workspace.test_command("node")?;
         // Colours would hide the closing lines, from which the tests are counted.
         command.env_remove("FORCE_COLOR").env_remove("INQUEST_TEST_DATABASE");
-        command.args(["--test-reporter=spec", file]).envs(variables.iter().copied());
+        command.args(NODE_REPORTERS).arg(file).envs(variables.iter().copied());
         Ok(Job { group, name: file.to_owned(), command })
     }
 

@@ -47,7 +47,8 @@ impl<'a> Runner<'a> {
                 {
                     running.insert(format!("{} {}", job.group.name(), job.name));
                     let sender = sender.clone();
-                    scope.spawn(move || sender.send(job.run(self.log_folder)).is_ok());
+                    let limit = job.group.time_limit();
+                    scope.spawn(move || sender.send(job.run(self.log_folder, limit)).is_ok());
                 }
                 if running.is_empty() {
                     break;
