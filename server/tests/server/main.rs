@@ -20,8 +20,12 @@ mod public_paths;
 #[path = "../../../tests/compat/74d5f83/public_paths.rs"]
 mod public_paths_0_2;
 #[rustfmt::skip]
+#[macro_use]
 #[path = "../../../tests/compat/ba209210/public_paths.rs"]
 mod public_paths_0_3;
+#[rustfmt::skip]
+#[path = "../../../tests/compat/808096a8/public_paths.rs"]
+mod public_paths_0_4;
 #[path = "../../../crates/store/tests/store/support.rs"]
 mod support;
 mod traps;
