@@ -35,12 +35,13 @@ async function openIncident(fields = {}) {
 }
 
 /** Starts the command. `plans` are those of the coordinator and the investigators in the script. */
-async function startRun(t, { slug }, { plans = [], flags = [], server = room.address, token = ada, command }) {
+async function startRun(t, { slug }, { plans = [], flags = [], server = room.address, token = ada, command, launcher = [] }) {
   const folder = await scratchFolder(t);
   const program = command ?? [process.execPath, SCRIPT, folder, ...plans, "{mcp_config}", "{prompt}", "--url={mcp_url}", "$HOME; *"];
   const env = { ...process.env, INQUEST_SERVER: server, INQUEST_TOKEN: token, COPY_OF_TOKEN: `Bearer ${token}`, TMPDIR: folder };
   delete env.INQUEST_TEST_DATABASE; // The script imports helpers that would start a database of their own.
-  const child = spawn(process.env.INQUEST_BIN, ["agents", "run", slug, ...flags, "--", ...program], { env });
+  const [executable, ...args] = [...launcher, process.env.INQUEST_BIN, "agents", "run", slug, ...flags, "--", ...program];
+  const child = spawn(executable, args, { env });
   t.after(() => child.kill());
   let output = "";
   for (const pipe of [child.stdout, child.stderr]) pipe.setEncoding("utf8").on("data", (text) => (output += text));
@@ -157,6 +158,27 @@ for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP:
     assert.deepEqual(await incident.owners(), [null, null]);
   });
 }
+
+test("under nohup, a hang-up stops nothing", async (t) => {
+  const incident = await openIncident();
+  const run = await startRun(t, incident, { plans: ["hang", "hang"], launcher: ["nohup"] });
+  await run.started();
+  // The exit code tells which signal came first among those that it listens to.
+  run.child.kill("SIGHUP");
+  assert.equal(listTokens("--incident", incident.slug).length, 3);
+  run.child.kill("SIGTERM");
+  await expectCleanEnd(incident, run, 143);
+});
+
+test("kill -9 leaves no file with a token", async (t) => {
+  const run = await startRun(t, await openIncident(), { plans: ["hang", "hang"] });
+  await run.started();
+  const agentPids = run.agents().flatMap(({ pids }) => pids);
+  t.after(() => agentPids.filter(isRunning).forEach((pid) => process.kill(pid, "SIGKILL")));
+  assert.equal(run.configs().length, 3);
+  run.child.kill("SIGKILL");
+  await until("the files to be removed", () => run.configs().length === 0, 10_000);
+});
 
 test("Ctrl+C while a token is being created revokes that one too", async (t) => {
   const incident = await openIncident();

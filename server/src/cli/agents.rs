@@ -1,6 +1,7 @@
 //! `inquest agents`.
 
 mod client;
+mod config_file;
 mod output;
 mod process;
 mod program;

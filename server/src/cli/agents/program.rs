@@ -4,13 +4,12 @@
 
 use super::Run;
 use super::client::Client;
+use super::config_file::ConfigFile;
 use super::seats::Seat;
 use crate::cli::error::CliError;
-use serde_json::json;
 use std::ffi::{OsStr, OsString};
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
-use tempfile::NamedTempFile;
 use tokio::process::Command;
 
 /// The user's agent program.
@@ -24,8 +23,7 @@ pub(super) struct Program<'a> {
 /// What starts one agent.
 pub(super) struct Launch {
     pub command: Command,
-    /// Readable only by the user. Dropping it removes the file.
-    pub config: NamedTempFile,
+    pub config: ConfigFile,
 }
 
 impl<'a> Program<'a> {
@@ -52,7 +50,7 @@ impl<'a> Program<'a> {
 
     pub fn prepare(&self, seat: &Seat, token: &str) -> io::Result<Launch> {
         let mcp_url = self.client.mcp_url().to_string();
-        let config = write_config(&mcp_url, token)?;
+        let config = ConfigFile::create(&mcp_url, token)?;
         let config_path = config.path().to_str();
         let config_path =
             config_path.ok_or_else(|| io::Error::other("the temporary folder is not UTF-8"))?;
@@ -103,12 +101,4 @@ fn is_missing(program: &Path) -> bool {
         return false;
     };
     !std::env::split_paths(&folders).any(|folder| folder.join(program).is_file())
-}
-
-fn write_config(mcp_url: &str, token: &str) -> io::Result<NamedTempFile> {
-    let headers = json!({ "Authorization": format!("Bearer {token}") });
-    let server = json!({ "type": "http", "url": mcp_url, "headers": headers });
-    let mut file = tempfile::Builder::new().prefix("inquest-mcp-").suffix(".json").tempfile()?;
-    writeln!(file, "{}", json!({ "mcpServers": { "inquest": server } }))?;
-    Ok(file)
 }

@@ -13,14 +13,13 @@ const EXIT_SIGNAL_BASE: i32 = 128;
 pub(super) struct Interruption(Arc<OnceLock<SignalKind>>);
 
 impl Interruption {
-    /// Cancels `stop` on Ctrl+C, Ctrl+\, SIGTERM or SIGHUP.
+    /// Cancels `stop` on Ctrl+C, Ctrl+\ or SIGTERM, and on SIGHUP unless that is ignored.
     pub fn listen(stop: CancellationToken) -> io::Result<Self> {
-        let kinds = [
-            SignalKind::interrupt(),
-            SignalKind::quit(),
-            SignalKind::terminate(),
-            SignalKind::hangup(),
-        ];
+        let mut kinds = vec![SignalKind::interrupt(), SignalKind::quit(), SignalKind::terminate()];
+        // Listening would undo `nohup`.
+        if !is_ignored(SignalKind::hangup()) {
+            kinds.push(SignalKind::hangup());
+        }
         let mut arrivals = Vec::new();
         for kind in kinds {
             let mut listener = signal(kind)?;
@@ -42,4 +41,13 @@ impl Interruption {
     pub fn exit_code(&self) -> Option<u8> {
         u8::try_from(EXIT_SIGNAL_BASE + self.0.get()?.as_raw_value()).ok()
     }
+}
+
+/// Whether this process ignores the signal. Only Linux tells that without unsafe code, in a mask
+/// whose lowest bit is signal 1.
+fn is_ignored(kind: SignalKind) -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    let mask = mask.and_then(|digits| u128::from_str_radix(digits.trim(), 16).ok());
+    mask.is_some_and(|mask| mask & (1 << (kind.as_raw_value() - 1)) != 0)
 }
