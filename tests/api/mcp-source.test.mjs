@@ -200,6 +200,25 @@ test("credentials are sent, rotated and never stored", async (t) => {
   assert.match(signed, /^AWS4-HMAC-SHA256 Credential=AKID\/.*mcp-session-id/);
 });
 
+test("a credential is removed in every encoding that a reply may have", async (t) => {
+  const token = "Zk9+q7Lm/Xw2Rt8Yv4Bn6Hc1Jd3==";
+  const repeat = (encode, more) => ({ id, request, send }) => send(JSON.stringify(buildResult(id, "sent HEADER", more)).replace("HEADER", encode(request.headers.authorization)));
+  const tools = {
+    plus: repeat((header) => header.replace("+", "\\u002B"), { isError: true }),
+    equals: repeat((header) => header.replaceAll("=", "\\u003d")),
+    nested: repeat((header) => header.replace("/", "\\\\u002f")),
+    percent: repeat(encodeURIComponent),
+  };
+  const server = await startMcpServer(t, tools);
+  const { query, read } = await connect(t, { tools: allow(server, Object.keys(tools), 'auth = { bearer_env = "TOKEN" }') }, { TOKEN: token });
+  for (const tool of Object.keys(tools)) {
+    const result = await query("tools", tool);
+    const stored = (await read(`${result.id}/raw`)) + JSON.stringify(result);
+    assert.match(stored, /\[redacted\]/, tool);
+    assert.doesNotMatch(stored, /Xw2Rt8Yv4/, tool);
+  }
+});
+
 test("the command line checks and describes a source without calling a tool", async (t) => {
   const server = await startMcpServer(t, { drop: greet, find: greet });
   const healthy = await checkSource(t, allow(server, ["find"]));

@@ -1,5 +1,7 @@
 //! Adds credentials to a request, and removes them from a response that repeats them.
 
+mod copies;
+
 use crate::Source;
 use crate::config::options::{DynamicAuth, SigV4Config, SourceOptions};
 use crate::config::{Auth, Connection};
@@ -10,7 +12,6 @@ use aws_sigv4::http_request::{
 use aws_sigv4::sign::v4::SigningParams;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use evidence::time::Micros;
-use memchr::memmem;
 use reqwest::Request;
 use reqwest::header::{HeaderName, HeaderValue};
 use std::error::Error;
@@ -111,29 +112,23 @@ impl SentSecrets {
         Ok(())
     }
 
-    /// Adds secrets, also as a server that passes them on may repeat them: a login's password on
-    /// its own, and each as a JSON string, which may be inside another.
-    pub fn add_with_encodings(&mut self, sent: Self) {
+    /// Adds secrets, and a login's password on its own, because a server that passes the login on may
+    /// repeat only that.
+    pub fn add_with_passwords(&mut self, sent: Self) {
         let passwords: Vec<String> = sent.0.iter().filter_map(|one| decode_password(one)).collect();
         for secret in sent.0.into_iter().chain(passwords) {
-            let escaped = escape_as_json(&secret);
-            for form in [escape_as_json(&escaped), escaped, secret] {
-                if !self.0.contains(&form) {
-                    self.0.push(form);
-                }
+            if !self.0.contains(&secret) {
+                self.0.push(secret);
             }
         }
     }
 
-    /// Replaces each secret. In a successful response, a short one is more likely to be data.
+    /// Replaces each secret, in [any encoding](copies). In a successful response, a short one is more
+    /// likely to be data.
     pub fn redact(&self, body: &mut Vec<u8>, is_success: bool) {
         let min_length = if is_success { 16 } else { 4 };
         for secret in self.0.iter().filter(|secret| secret.len() >= min_length) {
             replace_all(body, secret);
-            // Some JSON encoders escape slashes.
-            if secret.contains('/') {
-                replace_all(body, &secret.replace('/', "\\/"));
-            }
         }
     }
 
@@ -146,10 +141,10 @@ impl SentSecrets {
 
 fn replace_all(body: &mut Vec<u8>, secret: &str) {
     let (mut redacted, mut copied) = (Vec::new(), 0);
-    for start in memmem::find_iter(body, secret) {
-        redacted.extend_from_slice(body.get(copied..start).unwrap_or_default());
+    for copy in copies::find_copies(body, secret) {
+        redacted.extend_from_slice(body.get(copied..copy.start).unwrap_or_default());
         redacted.extend_from_slice(PLACEHOLDER);
-        copied = start + secret.len();
+        copied = copy.end;
     }
     body.splice(..copied, redacted);
 }
@@ -168,11 +163,6 @@ fn encode_login(user: &str, password: &str) -> String {
 fn decode_password(login: &str) -> Option<String> {
     let login = String::from_utf8(BASE64_STANDARD.decode(login).ok()?).ok()?;
     Some(login.split_once(':')?.1.to_owned())
-}
-
-/// Secrets are printable ASCII, of which JSON must escape only these two characters.
-fn escape_as_json(secret: &str) -> String {
-    secret.replace('\\', "\\\\").replace('"', "\\\"")
 }
 
 /// Reads the file for every request, so that a rotated token applies at once.

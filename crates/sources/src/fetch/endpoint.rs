@@ -38,7 +38,7 @@ impl Endpoint {
         let builder = fetcher.add_settings(fetcher.client.request(method, url));
         let built = builder.headers(headers).body(body).build();
         let mut request = built.map_err(|error| fetcher.classify(&error))?;
-        self.secrets.add_with_encodings(fetcher.authenticate(&mut request).await?);
+        self.secrets.add_with_passwords(fetcher.authenticate(&mut request).await?);
         fetcher.client.execute(request).await.map_err(|error| fetcher.classify(&error))
     }
 
