@@ -2,6 +2,7 @@
 
 pub(crate) mod administration;
 pub(crate) mod credentials;
+mod disabling;
 pub(crate) mod links;
 pub(crate) mod roster;
 pub(crate) mod seats;

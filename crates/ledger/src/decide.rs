@@ -28,6 +28,7 @@ mod document;
 mod edit;
 mod hypothesis;
 mod incident;
+mod marked_cause;
 mod meaning;
 mod member;
 mod merge;
@@ -128,7 +129,7 @@ pub fn decide(
         }
         _ => {}
     }
-    let mut decision = decide_command(&context, command)?;
+    let mut decision = marked_cause::protect(&context, decide_command(&context, command)?)?;
     if gives_too_many_streams(state, &decision.events) {
         let why = "a person's own agent has at most one stream, and none unless it may query";
         return Err(context.conflict(why, "Free its stream first, or choose another owner."));

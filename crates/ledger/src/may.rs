@@ -288,6 +288,11 @@ fn access_level(state: &State, actor: &Actor) -> AccessLevel {
         (AuthMethod::Link { .. }, _) if removed => AccessLevel::Removed,
         // A role assignment can restrict an agent's token but cannot extend it.
         (AuthMethod::Link { role: Role::Reader }, ActorKind::Agent) => AccessLevel::Reader,
+        (AuthMethod::Link { role: Role::Responder }, ActorKind::Agent)
+            if assigned != Some(Some(Role::Reader)) =>
+        {
+            AccessLevel::Responder { account: false }
+        }
         (AuthMethod::Link { role: Role::Coordinator }, ActorKind::Agent)
             if recorded != Some(Role::Reader) =>
         {

@@ -6,7 +6,7 @@
 use crate::event::Observed;
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::retraction_impact::RetractionImpact;
-use crate::state::{Answered, Contradiction, Finding, Hypothesis, RefuterTest, State};
+use crate::state::{Answered, Finding, Hypothesis, RefuterTest, State};
 use crate::view::parts::RetractionWarning;
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
@@ -51,6 +51,7 @@ pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,
 };
+pub(crate) use leading::{describe_objections, list_open_contradictions};
 pub(crate) use meaning::{FindingLink, list_links};
 pub use meaning::{
     backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
@@ -156,11 +157,7 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
 }
 
 fn is_contradicted(state: &State, id: HypothesisId) -> bool {
-    let unexplained = |contradiction: &Contradiction| {
-        contradiction.explained.is_none() && contradiction.sides.contains(&id.into())
-    };
-    state.contradictions.values().any(|contradiction| unexplained(contradiction))
-        || prediction::has_missed(state, id)
+    list_open_contradictions(state, id).next().is_some() || prediction::has_missed(state, id)
 }
 
 pub fn evaluate_test(state: &State, test: &RefuterTest) -> TestOutcome {

@@ -4,6 +4,7 @@ use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::read::read_input;
 use super::storage::StorageOptions;
+use super::token::{build_engine, explain};
 use clap::{Args, Subcommand};
 use engine::audit::{AuditAction, Entry, record};
 use engine::auth::{Auth, AuthError, NewPerson};
@@ -140,11 +141,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             println!("{} has a new password and is signed out everywhere", account.name);
         }
         Command::Disable(account) => {
-            account
-                .update(AuditAction::AccountDisabled, async |people, actor| {
-                    Ok(people.disable(&actor).await?)
-                })
-                .await?;
+            disable(&account).await?;
             println!(
                 "{} is disabled; their sessions, tokens and join links are revoked",
                 account.name
@@ -178,6 +175,26 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         Command::Unlink(account) => unlink(&account).await?,
     }
     Ok(EXIT_SUCCESS)
+}
+
+/// Unlike the other changes, this one also writes to incidents, so it needs the engine.
+async fn disable(account: &Account) -> Result<(), CliError> {
+    let context = account.describe_failure();
+    let storage = account.storage.open(&context).await?;
+    let disabled = async {
+        let people = storage.people();
+        let found = people.find_person_by_name(account.name.trim()).await;
+        let found = found.map_err(|error| CliError::from_auth(&context, &error.into()))?;
+        let actor = found.ok_or_else(|| account.describe_missing())?.actor;
+        let engine = build_engine(&storage, &context).await?;
+        engine.disable_account(&actor).await.map_err(|error| explain(&context, error))?;
+        let entry = Entry::from_command_line(AuditAction::AccountDisabled).target(&actor);
+        record(&people, Clock::system().now(), entry).await;
+        Ok(())
+    };
+    let result = disabled.await;
+    storage.close().await;
+    result
 }
 
 async fn link(account: &Account, issuer: String, subject: String) -> Result<(), CliError> {
@@ -222,7 +239,7 @@ impl Account {
         action: AuditAction,
         change: impl AsyncFnOnce(People, ActorId) -> Result<bool, AuthError>,
     ) -> Result<bool, CliError> {
-        let context = format!("could not change the account {}", self.name);
+        let context = self.describe_failure();
         let changed = with_people(&self.storage, &context, async |people| {
             let Some(person) = people.find_person_by_name(self.name.trim()).await? else {
                 return Ok(None);
@@ -234,14 +251,16 @@ impl Account {
             }
             Ok(Some(changed))
         });
-        let changed = changed.await?;
-        changed.ok_or_else(|| {
-            CliError::with_cause(
-                context,
-                "no account has this name",
-                "`inquest user list` shows the accounts.",
-            )
-        })
+        changed.await?.ok_or_else(|| self.describe_missing())
+    }
+
+    fn describe_failure(&self) -> String {
+        format!("could not change the account {}", self.name)
+    }
+
+    fn describe_missing(&self) -> CliError {
+        let hint = "`inquest user list` shows the accounts.";
+        CliError::with_cause(self.describe_failure(), "no account has this name", hint)
     }
 }
 

@@ -61,6 +61,9 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
             Some(render_action_controls(action))
         }
         (Kind::Decision, _) => Some(open("Review", "decide-action")),
+        (Kind::Contradiction, Some(AnyId::ContradictionId(_))) => {
+            Some(render_link("Review", page.path(&id)))
+        }
         (Kind::Contradiction, _) => Some(open("Reopen", "reopen")),
         (Kind::Question | Kind::DisputedAnswer, _) => Some(open("Answer", "answer")),
         (Kind::RetractedBasis | Kind::EditConflict | Kind::UnscoredPrediction, _) => {

@@ -15,6 +15,7 @@ use api::actions::cite_hypothesis;
 use api::batch::Batch;
 use api::meaning::find_hypothesis;
 use api::numbers::Claim;
+use ledger::actor::ActorKind;
 use ledger::command::{ActionCommand, Command};
 use ledger::event::Attribute;
 use ledger::id::{AnyId, FindingId, HypothesisId};
@@ -113,6 +114,8 @@ async fn record_conclusion(
     let impact = impact.filter(|text| !text.trim().is_empty());
     let Rivals { rulings, new } = sort_rivals(&context.state, hypothesis, ruled_out)?;
 
+    let is_dissent = dissents_from_mark(&context, hypothesis)?;
+
     // The new rivals come first, so that theirs are the first IDs that the write creates.
     let mut commands: Vec<Command> =
         new.iter().map(|rival| Command::NoteHunch { text: rival.text.clone() }).collect();
@@ -138,7 +141,12 @@ async fn record_conclusion(
         }
         // These come last, or the rulings of this write would mark them as out of date.
         commands.extend(impact.clone().map(|text| Command::WriteImpact { text }));
-        commands.push(Command::WriteStand { text: summary.clone() });
+        let text = summary.clone();
+        commands.push(if is_dissent {
+            Command::WriteParagraph { text }
+        } else {
+            Command::WriteStand { text }
+        });
         commands
     });
     let saved = context.execute(batch).await?;
@@ -150,6 +158,9 @@ async fn record_conclusion(
     let numbers = check(&context, &claims).await;
     let mut warnings = Vec::from_iter(saved.hint);
     warnings.extend(warn_of_standing(state, hypothesis));
+    if is_dissent {
+        warnings.push("Your summary is in the running note, and is not the status.".to_owned());
+    }
     warnings.extend(list_warnings(numbers.as_deref()));
     let ruled_out = state.hypotheses.values().filter(|rival| ruled_out_at(state, rival).is_some());
     Ok(ConclusionReceipt {
@@ -159,6 +170,13 @@ async fn record_conclusion(
         warnings,
         numbers,
     })
+}
+
+/// Whether an agent concludes against the root cause that a person marked. The overview and the
+/// report show the status, so its summary must not become that.
+fn dissents_from_mark(context: &Context, concluded: HypothesisId) -> Result<bool, Problem> {
+    let has_other_cause = root_cause(&context.state).is_some_and(|cause| cause.id != concluded);
+    Ok(has_other_cause && context.actor()?.nature == ActorKind::Agent)
 }
 
 /// `write_steps` accepts a dismissed hypothesis and retracted findings, so that old steps stay

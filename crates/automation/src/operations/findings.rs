@@ -149,7 +149,8 @@ async fn record_finding(
     if tested.is_some() {
         context.refresh().await?;
     }
-    let new_hypothesis = saved.ids.get(1).copied().map(String::from);
+    let new_hypothesis = saved.ids.iter().find(|id| matches!(id, AnyId::HypothesisId(_)));
+    let new_hypothesis = new_hypothesis.copied().map(String::from);
     let created = saved.ids.first().copied();
     let receipt = Receipt::from(saved);
     let answered_questions = question.into_iter().map(String::from).collect();
@@ -204,7 +205,12 @@ async fn retract_claim(
     };
     let Receipt { id, warnings } = context.execute(command).await?.into();
     context.refresh().await?;
+    // An agent's retraction of a marked root cause is recorded as a contradiction instead.
+    let is_retracted = context.state.retraction_of(input.claim).is_some();
     let dependents = list_dependents(&context.state, input.claim).into_iter();
-    let dependents = dependents.filter_map(|id| describe_item(&context, id)).map(Preview::from);
+    let dependents = dependents
+        .filter(|_| is_retracted)
+        .filter_map(|id| describe_item(&context, id))
+        .map(Preview::from);
     Ok(RetractionReceipt { id, dependents: dependents.collect(), warnings })
 }

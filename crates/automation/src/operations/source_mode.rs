@@ -16,7 +16,7 @@ pub(super) fn operations() -> Vec<Operation> {
     vec![Operation::new("set_source_mode", route, Access::Coordinate, set_source_mode).destructive().describe(
         "Protect an overloaded source, for all incidents. `stressed` allows one aggregation at a \
          time over at most an hour, without retries. `paused` allows no queries. `normal` lifts \
-         this incident's restriction, as does resolving it.",
+         this incident's restriction. An agent cannot lift a person's.",
     )]
 }
 

@@ -201,7 +201,7 @@ impl Administration for Engine {
         }
         let people = &self.auth.people;
         let allowed = match change {
-            AccountChange::Disable => people.try_disable(account).await,
+            AccountChange::Disable => Ok(self.try_disable_account(account).await?),
             AccountChange::Enable => people.enable(account).await.map(|()| true),
             AccountChange::Promote => people.try_set_admin(account, true).await,
             AccountChange::Demote => people.try_set_admin(account, false).await,

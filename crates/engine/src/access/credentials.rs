@@ -95,7 +95,7 @@ impl Engine {
     }
 
     /// The agent is the author, because whoever revokes it may be an outsider to its incidents.
-    async fn free_streams(&self, agent: &ActorId) -> Result<(), ApiError> {
+    pub(super) async fn free_streams(&self, agent: &ActorId) -> Result<(), ApiError> {
         for summary in self.list_summaries(&command_line_session()).await? {
             if summary.agents_with_streams.contains(agent) {
                 let free = |state: &State| plan_leaving(state, agent);

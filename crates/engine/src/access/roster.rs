@@ -92,6 +92,14 @@ impl Engine {
         if matches!(assigned, Some(None | Some(Role::Reader))) {
             self.revoke_issued_credentials(session, slug, &ledger, &member).await?;
         }
+        if assigned == Some(Some(Role::Responder)) {
+            // Their agents can no longer query either, so others must be able to take the streams.
+            for token in self.list_tokens().await? {
+                if token.created_by == member && token.scope.incident() == Some(slug) {
+                    self.release_stream(&token, &actor.id).await?;
+                }
+            }
+        }
         let people = &self.auth.people;
         if assigned == Some(None) && people.find_person(&member).await.map_err(failed)?.is_none() {
             people.revoke_visitor(&member).await.map_err(failed)?;

@@ -40,7 +40,10 @@ impl Engine {
         let token = self.auth.find_token(bearer, self.clock.now()).await.map_err(failed)?;
         let token = token.ok_or(ApiError::SignIn)?;
         let me = match &token.scope {
-            TokenScope::Agent { role, .. } => identify_agent(&token, role),
+            TokenScope::Agent { incident, role } => {
+                let role = self.limit_to_creator(&token, incident, role.into()).await?;
+                identify_agent(&token, role)
+            }
             TokenScope::Personal => self.identify_account(&token.actor).await?,
         };
         let session = Session { me: Some(me), only: token.scope.incident().cloned(), zone: None };
@@ -128,7 +131,7 @@ impl Engine {
     async fn admit_agent(&self, token: &TokenInfo) -> Result<(), ApiError> {
         let TokenScope::Agent { incident, role } = &token.scope else { return Ok(()) };
         let ledger = self.ledger_at(incident).await?;
-        let agent = identify_agent(token, role).actor;
+        let agent = identify_agent(token, role.into()).actor;
         let join = Command::Join { role: role.into() };
         self.bind(token).execute(&agent, &ledger, &ids::command(), &join).await?;
         let Some(stream) = token.scope.stream() else { return Ok(()) };
@@ -137,7 +140,11 @@ impl Engine {
     }
 
     /// Leaves a revoked agent's stream unowned, or returns it to a coordinator who works solo.
-    async fn release_stream(&self, token: &TokenInfo, revoker: &ActorId) -> Result<(), ApiError> {
+    pub(super) async fn release_stream(
+        &self,
+        token: &TokenInfo,
+        revoker: &ActorId,
+    ) -> Result<(), ApiError> {
         let Some(slug) = token.scope.incident() else { return Ok(()) };
         let release = |state: &State| {
             let solo = state.incident.as_ref().filter(|incident| incident.solo);
@@ -154,8 +161,8 @@ impl Engine {
     }
 }
 
-fn identify_agent(token: &TokenInfo, role: &AgentRole) -> Me {
-    let via = AuthMethod::Link { role: role.into() };
+fn identify_agent(token: &TokenInfo, role: Role) -> Me {
+    let via = AuthMethod::Link { role };
     Me {
         actor: Actor { id: token.actor.clone(), nature: ActorKind::Agent, via },
         name: Name { name: token.name.clone(), by_link: false, agent: true },

@@ -2,7 +2,7 @@
 
 use crate::backend::signed_in;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
-use crate::refusal::refuse;
+use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::batch::Batch;
@@ -14,12 +14,12 @@ use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::{Content, Entry, apply};
 use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
 use ledger::decide::{Decision, decide, decide_system, summarize_events};
-use ledger::event::{Attribute, Event};
+use ledger::event::{Attribute, Event, SourceMode};
 use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::State;
+use ledger::state::{LifecycleChange, State};
 use ledger::supply::{Delivery, record_supplies};
 use ledger::trap::TrapCommand;
 use std::borrow::Cow;
@@ -235,7 +235,7 @@ impl Engine {
         let permit = may(state, actor, Act::Write(command))?;
         self.check_token_scope(actor, command)?;
         self.check_source_access(state, actor, command).await?;
-        self.check_external_rules(state, command).await?;
+        self.check_external_rules(state, actor, command).await?;
         let Decision { events, hint } = decide(state, &permit, command, at)?;
         draft.events.extend(events);
         draft.hints.extend(hint);
@@ -243,7 +243,12 @@ impl Engine {
     }
 
     /// Checks the rules that depend on accounts or source settings, which `decide` cannot see.
-    async fn check_external_rules(&self, state: &State, command: &Command) -> Result<(), ApiError> {
+    async fn check_external_rules(
+        &self,
+        state: &State,
+        actor: &Actor,
+        command: &Command,
+    ) -> Result<(), ApiError> {
         match command {
             Command::HandOver { to } | Command::TransferCommand { to, .. } => {
                 self.check_can_coordinate(to).await
@@ -255,8 +260,36 @@ impl Engine {
                 self.check_watchable(state, *evidence)
             }
             Command::SetAttributes { values, .. } => self.check_assignees(values).await,
+            Command::SetSourceMode { source, mode, .. } if actor.nature == ActorKind::Agent => {
+                self.check_agent_may_set_mode(state, source, *mode).await
+            }
             _ => Ok(()),
         }
+    }
+
+    /// An agent may not go below the last mode that a person set. Later modes of agents do not count,
+    /// or an agent could first repeat a person's pause and then lift its own.
+    async fn check_agent_may_set_mode(
+        &self,
+        state: &State,
+        source: &str,
+        wanted: SourceMode,
+    ) -> Result<(), ApiError> {
+        let names = self.auth.names().await.map_err(failed)?;
+        let is_agent = |actor: &ActorId| names.0.get(actor).is_some_and(|name| name.agent);
+        let by_people = state.lifecycle.iter().filter(|entry| !is_agent(&entry.stamp.by));
+        let floor = by_people.rev().find_map(|entry| match &entry.change {
+            LifecycleChange::SourceMode(name, mode) if name == source => Some(*mode),
+            _ => None,
+        });
+        if floor.is_some_and(|floor| wanted < floor) {
+            return Err(forbid(
+                format!("could not change the mode of {source}"),
+                "a person restricted this source, and only a person can lift that",
+                "Ask the coordinator, or work with the existing evidence.",
+            ));
+        }
+        Ok(())
     }
 
     async fn check_assignees(&self, values: &[(Attribute, String)]) -> Result<(), ApiError> {

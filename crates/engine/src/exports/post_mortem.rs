@@ -214,22 +214,28 @@ impl Engine {
     }
 }
 
-/// Distinct names make it harder to send the wrong version. The slug is an internal name, so
-/// customers get the day instead, as in `incident-report-2026-12-29-v2`.
+/// Distinct names make it harder to send the wrong version. The slug comes from the internal title,
+/// so a version that hides internal names gets the day instead, as in `incident-report-2026-12-29-v2`.
 fn name_file(slug: &Slug, state: &State, profile: Profile, version: Option<u32>) -> String {
-    let name = match (profile, version) {
-        (Profile::Customer, _) => {
-            let [onset, ..] = milestone_times(state);
-            let opened = state.incident.as_ref().map_or(state.at, |incident| incident.opened.at);
-            let start = onset.at.unwrap_or(opened).rfc3339();
-            let day: String = start.chars().take_while(|letter| *letter != 'T').collect();
-            format!("incident-report-{day}")
-        }
-        (Profile::Management, None) => format!("{slug}-management"),
-        (Profile::Internal | Profile::Management, _) => slug.to_string(),
+    let hides_names = match profile {
+        Profile::Internal => false,
+        Profile::Management => !state.aliases.is_empty(),
+        Profile::Customer => true,
     };
+    let mut name = if hides_names { name_by_day(state) } else { slug.to_string() };
+    if profile == Profile::Management && version.is_none() {
+        name.push_str("-management");
+    }
     match version {
         Some(version) => format!("{name}-v{version}"),
         None => name,
     }
+}
+
+fn name_by_day(state: &State) -> String {
+    let [onset, ..] = milestone_times(state);
+    let opened = state.incident.as_ref().map_or(state.at, |incident| incident.opened.at);
+    let start = onset.at.unwrap_or(opened).rfc3339();
+    let day: String = start.chars().take_while(|letter| *letter != 'T').collect();
+    format!("incident-report-{day}")
 }

@@ -8,14 +8,15 @@ pub(super) use steps::quote_step;
 use super::report::{Content, Placement, ReportSection};
 use super::sections::{heading, prose, prose_blocks};
 use super::summary::{section_text, state_hypothesis};
-use super::wording::Wording;
 use super::{Block, timeline, verdicts};
 use crate::actor::Names;
 use crate::event::{Part, Profile};
+use crate::id::FindingId;
 use crate::rules::{explanations, root_causes};
 use crate::state::{Hypothesis, State};
 use crate::view::titles::short_title;
 use retractions::Retractions;
+use std::collections::BTreeSet;
 use steps::StepWriter;
 
 const RULED_OUT: &str = "ruled-out";
@@ -23,26 +24,35 @@ const RULED_OUT_HEADING: &str = "Ruled out";
 /// More retracted claims than this would bury the causes that were ruled out.
 const MAX_RETRACTIONS: usize = 3;
 
-/// The sections of the internal version that follow `page_one`.
-pub(super) fn build_internal(
-    state: &State,
-    names: &Names,
-    page_one: &[ReportSection],
-) -> Vec<ReportSection> {
+/// The part of the internal version that follows page one.
+pub(super) struct Account {
+    pub sections: Vec<ReportSection>,
+    /// The findings whose whole text the sections have. The appendix lists all the others.
+    pub quoted: BTreeSet<FindingId>,
+}
+
+pub(super) fn build_internal(state: &State, names: &Names) -> Account {
     let section = |anchor: &str, heading: &str, content: Vec<Content>| {
         ReportSection::new(anchor, heading, Placement::Account, content)
     };
     let written = |part| build_written(state, part, Placement::Account);
     let causes = explanations(state);
     let mut writer = StepWriter::new(state, names, Retractions::of(state, names));
-    let explanation = explain(state, &causes, &mut writer, page_one);
+    let mut reasons = BTreeSet::new();
+    let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut reasons));
+    let explanation = if causes.is_empty() {
+        writer.list_known_facts(&reasons)
+    } else {
+        explain(state, &causes, &mut writer)
+    };
     let mut sections = vec![
         written(Part::WhatHappened),
         section("proof", name_explanation(state, &causes), explanation),
         written(Part::Findings),
     ];
-    let tests = list_tests(state, &causes, &Wording::of_sections(&sections));
-    let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state));
+    let mut quoted = writer.list_quoted().clone();
+    let tests = list_tests(state, &causes, &mut quoted);
+    quoted.extend(reasons);
     let mut retracted: Vec<Content> =
         writer.into_unplaced_retractions().into_iter().map(Content::Retracted).collect();
     if retracted.len() <= MAX_RETRACTIONS {
@@ -64,13 +74,13 @@ pub(super) fn build_internal(
     }
     let heading = "Appendix: claims that were retracted";
     sections.push(ReportSection::new("retracted", heading, Placement::Appendix, retracted));
-    sections
+    Account { sections, quoted }
 }
 
 /// The sections of the management version that continue page one.
 pub(super) fn build_management(state: &State) -> Vec<ReportSection> {
     let placement = Placement::PageOne;
-    let ruled_out = Vec::from_iter(verdicts::list_ruled_out(state));
+    let ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut BTreeSet::new()));
     vec![
         build_written(state, Part::WhatHappened, placement),
         ReportSection::new(RULED_OUT, RULED_OUT_HEADING, placement, ruled_out),
@@ -106,23 +116,14 @@ fn name_tests(state: &State, causes: &[&Hypothesis]) -> String {
     format!("{} of the {subject}", if count == 1 { "Test" } else { "Tests" })
 }
 
-fn explain(
-    state: &State,
-    causes: &[&Hypothesis],
-    writer: &mut StepWriter<'_>,
-    page_one: &[ReportSection],
-) -> Vec<Content> {
-    let stated = Wording::of_sections(page_one);
-    if causes.is_empty() {
-        return writer.list_known_facts(&stated);
-    }
-    let is_replaced = section_text(state, Part::Hypotheses).is_some();
+fn explain(state: &State, causes: &[&Hypothesis], writer: &mut StepWriter<'_>) -> Vec<Content> {
+    let written = section_text(state, Part::Hypotheses);
     let mut content = Vec::new();
     for cause in causes {
         let hypothesis = state_hypothesis(state, cause);
         let steps = writer.explain(cause);
         // The steps and tests are about the hypothesis, so a reader needs its own words once.
-        if is_replaced && !stated.includes(&hypothesis) {
+        if written.is_some_and(|written| written != hypothesis) {
             content.push(Content::Block(prose(format!("**Hypothesis:** {hypothesis}"))));
         } else if causes.len() > 1 && !steps.is_empty() {
             content.push(name_cause(state, cause));
@@ -132,10 +133,14 @@ fn explain(
     content
 }
 
-fn list_tests(state: &State, causes: &[&Hypothesis], stated: &Wording) -> Vec<Content> {
+fn list_tests(
+    state: &State,
+    causes: &[&Hypothesis],
+    quoted: &mut BTreeSet<FindingId>,
+) -> Vec<Content> {
     let mut content = Vec::new();
     for cause in causes {
-        let Some(tests) = verdicts::list_tests(state, cause, stated) else { continue };
+        let Some(tests) = verdicts::list_tests(state, cause, quoted) else { continue };
         if causes.len() > 1 {
             content.push(name_cause(state, cause));
         }

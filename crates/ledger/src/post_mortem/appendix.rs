@@ -3,12 +3,11 @@
 use super::format::{format_time, single_line};
 use super::report::{Content, PlacedProof, Placement, ReportSection};
 use super::sections::{prose, prose_blocks, section};
-use super::wording::Wording;
 use super::{Block, RETRACTIONS, Section, closing, figures, findings};
-use super::{investigation, material_of, note, references, timeline};
+use super::{investigation, material_of, note, references, summary, timeline};
 use crate::actor::Names;
 use crate::event::{Attribute, Material, Part, Profile};
-use crate::id::{AnyId, EvidenceId};
+use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::proof::{Claim, ProofRequest};
 use crate::state::State;
 use crate::text::{citations, escape_markdown, images};
@@ -79,20 +78,22 @@ impl Appendix {
         }
     }
 
-    /// `earlier` is the report so far, which is not repeated. The lists of uncited evidence and of
-    /// open points are not built here, because they depend on the finished report.
+    /// `earlier` is the report so far, which is not repeated, and `quoted` are the findings in it.
+    /// The lists of uncited evidence and of open points are not built here, because they depend on
+    /// the finished report.
     pub(super) fn build(
         self,
         state: &State,
         names: &Names,
         earlier: &[ReportSection],
+        quoted: &BTreeSet<FindingId>,
     ) -> Vec<ReportSection> {
         let sections = match self {
             Self::Timeline => {
                 vec![section("full-timeline", "full timeline", timeline::list_entries(state))]
             }
             Self::Hypotheses => build_hypotheses(state, earlier),
-            Self::Findings => build_findings(state, earlier),
+            Self::Findings => build_findings(state, quoted),
             Self::Actions => return build_actions(state, names, earlier),
             Self::Note => build_note(state, names, earlier),
             Self::Evidence => return build_evidence(state, names, earlier),
@@ -139,8 +140,8 @@ fn build_hypotheses(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
     ]
 }
 
-fn build_findings(state: &State, earlier: &[ReportSection]) -> Vec<Section> {
-    let others = findings::list_findings(state, &Wording::of_sections(earlier));
+fn build_findings(state: &State, quoted: &BTreeSet<FindingId>) -> Vec<Section> {
+    let others = findings::list_findings(state, quoted);
     let unknowns = findings::list_unknowns(state);
     vec![
         section(choose_anchor(state, Part::Findings, "other-findings"), "other findings", others),
@@ -165,10 +166,9 @@ fn build_actions(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec
 /// Around the note stand the first and the last description of the incident, unless page one has
 /// them.
 fn build_note(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<Section> {
-    let stated = Wording::of_sections(earlier);
     let mut initial = Vec::new();
     if let Some(incident) = &state.incident {
-        if !stated.includes(&incident.description) {
+        if !incident.description.is_empty() && !summary::shows_description(earlier) {
             initial.push(prose(&incident.description));
         }
         // The group is a hash by which later notifications find the incident.
@@ -179,7 +179,7 @@ fn build_note(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<Se
             initial.push(prose(format!("- {}", labels.join("\n- "))));
         }
     }
-    let status = state.stand.last().filter(|status| !stated.includes(&status.text));
+    let status = state.stand.last().filter(|_| !summary::shows_status(state, earlier));
     let status = status.map(|status| {
         prose(format!("**{}:** {}", format_time(status.stamp.at), single_line(&status.text)))
     });

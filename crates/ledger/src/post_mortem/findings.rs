@@ -7,15 +7,15 @@ use super::format::{
 };
 use super::references::add_cautions;
 use super::sections::{prose, section, table};
-use super::wording::Wording;
 use super::{Block, Document, ids_in};
 use crate::actor::Names;
 use crate::event::QuestionEnd;
-use crate::id::StreamKey;
+use crate::id::{FindingId, StreamKey};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{absence_of_finding, corroboration_of};
 use crate::state::{Evidence, EvidenceKind, Finding, Fix, Question, State};
 use crate::text::{code_block, escape_markdown};
+use std::collections::BTreeSet;
 
 /// A stream's findings, retracted ones included, with the exact queries behind them. `None` if
 /// there is no such stream.
@@ -104,12 +104,12 @@ pub(super) fn active_findings(state: &State) -> impl Iterator<Item = &Finding> {
         .filter(|finding| state.retraction_of(finding.id).is_none())
 }
 
-/// The unretracted findings that the report has not `stated`, most severe first. One with a recorded
+/// The unretracted findings that the report has not `quoted`, most severe first. One with a recorded
 /// fix is listed in any case, because nothing else tells of that fix.
-pub(super) fn list_findings(state: &State, stated: &Wording) -> Vec<Block> {
+pub(super) fn list_findings(state: &State, quoted: &BTreeSet<FindingId>) -> Vec<Block> {
     let impact = RetractionImpact::of(state);
     let mut findings: Vec<&Finding> = active_findings(state).collect();
-    findings.retain(|finding| finding.mended.is_some() || !stated.includes(&finding.text));
+    findings.retain(|finding| finding.mended.is_some() || !quoted.contains(&finding.id));
     findings.sort_by_key(|finding| (finding.severity.unwrap_or(u8::MAX), finding.recorded.seq));
     let has_several_streams = findings.windows(2).any(|pair| match pair {
         [one, other] => one.stream != other.stream,

@@ -5,8 +5,8 @@ use super::format::{cite, format_time, single_line, stream_name};
 use super::sections::{prose, table};
 use crate::event::{Attribute, Score};
 use crate::rules::{
-    CausalRole, already_seen, backing_findings, causal_role, describe_change, ruling_findings,
-    score_of, test_result,
+    CausalRole, already_seen, backing_findings, causal_role, describe_change, describe_objections,
+    ruling_findings, score_of, test_result,
 };
 use crate::state::{Action, Hypothesis, Refuter, State};
 use crate::text::{code_span, escape_markdown};
@@ -41,6 +41,7 @@ pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {
                     .map(|how| format!("Contributed: {}", single_line(how))),
             }
         }));
+        tests.extend(describe_objections(state, hypothesis));
         let text = format!("**{}:** {}", summary.label(state), single_line(&hypothesis.text));
         Some([hypothesis.id.to_string(), text, tests.join("\n")])
     });

@@ -151,9 +151,10 @@ fn build_sections(
         sections.extend(account::build_management(state));
         return sections;
     }
-    sections.extend(account::build_internal(state, names, &sections));
+    let account = account::build_internal(state, names);
+    sections.extend(account.sections);
     for appendix in Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix)) {
-        sections.extend(appendix.build(state, names, &sections));
+        sections.extend(appendix.build(state, names, &sections, &account.quoted));
     }
     sections.extend([
         to_appendix(section("redactions", "redactions", closing::list_redactions(state))),

@@ -13,20 +13,24 @@ use super::format::{SEVERITY, STATUS, format_severity, status_label};
 use super::report::{Content, KeyFigure, Placement, ReportSection, Statement, SummaryRow};
 use super::sections::{heading, prose, prose_blocks};
 use super::timeline::TimeFormat;
-use super::wording::Wording;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::actor::Names;
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use crate::rules::{explanations, find_relapse, list_fixes, milestone_times};
+use crate::rules::{find_relapse, list_fixes, milestone_times};
 use crate::stale::check_summary;
 use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::view::drafts::draft_resolution;
+use crate::view::drafts::is_unedited_draft;
 use evidence::time::Micros;
+use std::collections::BTreeSet;
 
-/// So many fit in one line.
+/// This many key figures fit in one line of the page.
 const MAX_KEY_FIGURES: usize = 4;
+/// The anchor of the row that has the latest status update.
+const STATUS_ROW: &str = "status";
+/// The anchor of the row that has the incident's description.
+const DESCRIPTION_ROW: &str = "first-report";
 
 pub(super) fn build_page_one(
     state: &State,
@@ -109,15 +113,15 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
     rows.extend(actions::list_rows(state, profile));
     let mut content = Vec::new();
     if let Some(summary) = find_written_summary(state, incident) {
-        if !only_repeats(state, &summary.text, &rows) {
+        if !is_unedited_draft(state, &summary.text) {
             content.push(Content::Block(prose(&summary.text)));
         }
-    } else if let Some(status) = describe_current_status(state, incident, &rows) {
-        rows.insert(0, SummaryRow::new("status", "Status", vec![status]));
+    } else if let Some(status) = describe_current_status(state, incident) {
+        rows.insert(0, SummaryRow::new(STATUS_ROW, "Status", vec![status]));
     }
     if !has_impact && content.is_empty() && !incident.description.is_empty() {
         let description = vec![Statement::new(&incident.description)];
-        rows.insert(0, SummaryRow::new("first-report", "First report", description));
+        rows.insert(0, SummaryRow::new(DESCRIPTION_ROW, "First report", description));
     }
     rows.retain(|row| !row.statements.is_empty());
     content.push(Content::Summary(rows));
@@ -136,9 +140,7 @@ fn is_resumed_since(state: &State, text: &AuthoredText) -> bool {
 /// reopened.
 fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a AuthoredText> {
     let summary = state.parts.get(&Part::Summary)?;
-    let is_from_resolving = state.stand.iter().any(|status| {
-        status.stamp.seq == summary.stamp.seq + 1 && status.stamp.at == summary.stamp.at
-    });
+    let is_from_resolving = state.stand.iter().any(|status| is_same_write(summary, status));
     let is_reopened = incident.state != IncidentState::Resolved || is_resumed_since(state, summary);
     if is_from_resolving && is_reopened {
         return None;
@@ -146,33 +148,38 @@ fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a
     Some(summary)
 }
 
-/// Whether each sentence of `text` is in a row, or in the draft for resolving the incident, which
-/// quotes the same causes and actions as the rows.
-fn only_repeats(state: &State, text: &str, rows: &[SummaryRow]) -> bool {
-    let mut stated = Wording::of(&draft_resolution(state).unwrap_or_default());
-    for row in rows {
-        for statement in &row.statements {
-            stated.add(&format!("{}: {}", row.label, statement.text.0));
-        }
-    }
-    !text.contains("![") && text.split(". ").all(|sentence| stated.includes(sentence))
+/// Whether page one has the incident's description.
+pub(super) fn shows_description(sections: &[ReportSection]) -> bool {
+    has_row(sections, DESCRIPTION_ROW)
 }
 
-/// The latest status update, unless the incident has moved on, or it quotes the cause.
-fn describe_current_status(
-    state: &State,
-    incident: &Incident,
-    rows: &[SummaryRow],
-) -> Option<Statement> {
+/// Whether page one has the latest status update, as its own row or as the summary of a resolution.
+pub(super) fn shows_status(state: &State, sections: &[ReportSection]) -> bool {
+    let summary =
+        state.incident.as_ref().and_then(|incident| find_written_summary(state, incident));
+    let is_summary = summary.zip(state.stand.last());
+    has_row(sections, STATUS_ROW)
+        || is_summary.is_some_and(|(summary, status)| is_same_write(summary, status))
+}
+
+fn has_row(sections: &[ReportSection], anchor: &str) -> bool {
+    sections.iter().flat_map(|section| &section.content).any(|content| {
+        matches!(content, Content::Summary(rows) if rows.iter().any(|row| row.anchor == anchor))
+    })
+}
+
+fn is_same_write(summary: &AuthoredText, status: &AuthoredText) -> bool {
+    status.stamp.seq == summary.stamp.seq + 1 && status.stamp.at == summary.stamp.at
+}
+
+/// The latest status update, unless the incident has moved on, or it is only Inquest's own draft.
+fn describe_current_status(state: &State, incident: &Incident) -> Option<Statement> {
     let status = state.stand.last()?;
     let is_outdated = (is_finished(incident) && status.stamp.at < incident.state_since)
         || (incident.closed.is_some() && incident.state == IncidentState::Investigating)
         || is_resumed_since(state, status)
         || check_summary(state).status.is_some();
-    let wording = Wording::of(&status.text);
-    let mut causes = explanations(state).into_iter();
-    let quotes_cause = causes.any(|cause| wording.includes(&state_hypothesis(state, cause)));
-    if is_outdated || quotes_cause || only_repeats(state, &status.text, rows) {
+    if is_outdated || is_unedited_draft(state, &status.text) {
         return None;
     }
     let remark = format!("As of {}.", format_minute(state, status.stamp.at));
@@ -184,7 +191,7 @@ fn describe_impact(state: &State, incident: &Incident) -> Vec<Statement> {
         return vec![Statement::new(&written.text)];
     }
     let Some(latest) = state.impact.last() else {
-        return causes::quote_steps(state, StepRole::Impact);
+        return causes::quote_steps(state, StepRole::Impact, &mut BTreeSet::new());
     };
     let mut statement = Statement::new(&latest.text);
     // Its tense and its numbers may be those of an incident that was still growing.

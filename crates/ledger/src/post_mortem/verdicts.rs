@@ -5,8 +5,8 @@ use super::format::{cite, single_line};
 use super::report::{Content, Tag, TagTone, VerdictRow};
 use super::sections::prose;
 use super::summary::{is_still_open, state_hypothesis};
-use super::wording::{Wording, cite_remaining, join_sentences, to_sentence};
-use crate::id::EvidenceId;
+use super::wording::{cite_remaining, join_sentences, to_sentence};
+use crate::id::{EvidenceId, FindingId};
 use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
     ruling_findings, state_of, test_result,
@@ -14,6 +14,7 @@ use crate::rules::{
 use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::text::Prose;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use std::collections::BTreeSet;
 
 const CONDITION: &str = "It would be wrong if";
 
@@ -22,12 +23,18 @@ const CONDITION: &str = "It would be wrong if";
 struct Observation {
     /// One line of Markdown. May be empty.
     text: String,
+    /// The finding whose words `text` has.
+    finding: Option<FindingId>,
     evidence: Vec<EvidenceId>,
 }
 
 impl Observation {
     fn of_finding(state: &State, finding: &Finding) -> Self {
-        Self { text: to_sentence(&finding.text), evidence: evidence_behind(state, &finding.cites) }
+        Self {
+            text: to_sentence(&finding.text),
+            finding: Some(finding.id),
+            evidence: evidence_behind(state, &finding.cites),
+        }
     }
 
     /// The answer that came with a result. A finding that was retracted since says nothing.
@@ -58,11 +65,15 @@ fn to_table(columns: [&str; 2], rows: Vec<VerdictRow>) -> Option<Content> {
     Some(Content::Verdicts { columns: columns.map(str::to_owned), rows })
 }
 
-/// An answer that the steps have `stated` is only cited.
-pub(super) fn list_tests(state: &State, cause: &Hypothesis, stated: &Wording) -> Option<Content> {
+/// A finding that is `quoted` already is only cited. The others are added to `quoted`.
+pub(super) fn list_tests(
+    state: &State,
+    cause: &Hypothesis,
+    quoted: &mut BTreeSet<FindingId>,
+) -> Option<Content> {
     let tests = cause.refuters.iter();
     let mut rows: Vec<VerdictRow> =
-        tests.filter_map(|test| describe_test(state, cause, test, stated)).collect();
+        tests.filter_map(|test| describe_test(state, cause, test, quoted)).collect();
     let is_question = |row: &VerdictRow| row.subject.0.ends_with('?');
     if !rows.iter().any(is_question) {
         return to_table([CONDITION, "Result"], rows);
@@ -78,7 +89,7 @@ fn describe_test(
     state: &State,
     cause: &Hypothesis,
     test: &Refuter,
-    stated: &Wording,
+    quoted: &mut BTreeSet<FindingId>,
 ) -> Option<VerdictRow> {
     let question = state.questions.get(&test.question)?;
     let subject = Prose(single_line(&question.text));
@@ -88,7 +99,7 @@ fn describe_test(
         return Some(VerdictRow { subject, tag, reason: Prose(why.unwrap_or_default()) });
     };
     let mut observation = Observation::of_result(state, test, result);
-    if stated.includes(&observation.text) {
+    if observation.finding.is_some_and(|id| !quoted.insert(id)) {
         observation.text.clear();
     }
     let outcome = test_result(state, cause, result);
@@ -115,19 +126,24 @@ pub(super) fn choose_result<'a>(
     find(TestResult::Passed).or_else(|| find(TestResult::Consistent)).or(test.looks.last())
 }
 
-pub(super) fn list_ruled_out(state: &State) -> Option<Content> {
+/// Adds the findings that it gives as reasons to `quoted`.
+pub(super) fn list_ruled_out(state: &State, quoted: &mut BTreeSet<FindingId>) -> Option<Content> {
     let hypotheses = state.hypotheses.values();
     let refuted = hypotheses.filter(|other| state_of(state, other) == HypothesisState::Refuted);
     let rows = refuted.map(|hypothesis| VerdictRow {
         subject: Prose(state_hypothesis(state, hypothesis)),
         tag: None,
-        reason: Prose(explain_why_not(state, hypothesis)),
+        reason: Prose(explain_why_not(state, hypothesis, quoted)),
     });
     to_table(["Suspected cause", "Why not"], rows.collect())
 }
 
 /// Every finding and failed test that rules the hypothesis out.
-fn explain_why_not(state: &State, hypothesis: &Hypothesis) -> String {
+fn explain_why_not(
+    state: &State,
+    hypothesis: &Hypothesis,
+    quoted: &mut BTreeSet<FindingId>,
+) -> String {
     let findings = ruling_findings(state, hypothesis.id).into_iter();
     let mut observations: Vec<Observation> =
         findings.map(|finding| Observation::of_finding(state, finding)).collect();
@@ -146,12 +162,15 @@ fn explain_why_not(state: &State, hypothesis: &Hypothesis) -> String {
         observations.push(observation);
     }
     let mut all = Observation::default();
+    // One finding can both answer a test and be linked as a ruling.
+    let mut given = BTreeSet::new();
     for observation in observations {
-        if !Wording::of(&all.text).includes(&observation.text) {
+        if observation.finding.is_none_or(|id| given.insert(id)) {
             all.text = join_sentences([all.text, observation.text]);
         }
         all.evidence.extend(observation.evidence);
     }
+    quoted.extend(given);
     all.to_markdown(state)
 }
 

@@ -1,60 +1,11 @@
-//! Tells whether a report has already said something, and joins typed texts without changing them.
-//!
-//! Texts are compared by their words in order, without case, punctuation, markup and citations. For
-//! example, `**Root cause:** the disk is full (F-1).` includes `E-4:2 The disk is full`.
+//! Joins typed texts and their citations without changing them.
 
 use super::format::{cite, single_line};
-use super::report::ReportSection;
 use crate::event::{CitationKind, Cite};
 use crate::id::EvidenceId;
 use crate::rules::evidence_behind;
 use crate::state::State;
-use crate::text::tokens::{Token, tokenize};
 use crate::text::{citations, skip_cited_lines};
-
-/// The words of some Markdown texts, one text per line, with a space on both sides of each word.
-#[derive(Default)]
-pub(super) struct Wording(String);
-
-impl Wording {
-    pub fn of(text: &str) -> Self {
-        let mut words = String::from(" ");
-        for token in tokenize(text) {
-            let (Token::Text(text)
-            | Token::Code(text)
-            | Token::Mention(text)
-            | Token::CodeBlock { code: text, .. }) = token
-            else {
-                continue;
-            };
-            let parts = text.split(|letter: char| !letter.is_alphanumeric());
-            for word in parts.filter(|word| !word.is_empty()) {
-                words.push_str(&word.to_lowercase());
-                words.push(' ');
-            }
-        }
-        Self(words)
-    }
-
-    pub fn of_sections(sections: &[ReportSection]) -> Self {
-        let mut wording = Self::default();
-        for text in sections.iter().flat_map(ReportSection::texts) {
-            wording.add(&text.0);
-        }
-        wording
-    }
-
-    pub fn add(&mut self, text: &str) {
-        self.0.push('\n');
-        self.0.push_str(&Self::of(text).0);
-    }
-
-    /// A text without words is always included.
-    pub fn includes(&self, text: &str) -> bool {
-        let Self(words) = Self::of(text);
-        words.trim().is_empty() || self.0.contains(&words)
-    }
-}
 
 /// A typed text on one line, without the cited lines that it starts with.
 pub(super) fn to_sentence(text: &str) -> String {

@@ -3,7 +3,7 @@
 use super::{HypothesisState, count_tests, state_of};
 use crate::event::Attribute;
 use crate::id::HypothesisId;
-use crate::state::{Hypothesis, State};
+use crate::state::{Contradiction, Hypothesis, State};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -63,6 +63,29 @@ pub fn root_causes(state: &State) -> Vec<&Hypothesis> {
 /// The most recently marked of the [`root_causes`].
 pub fn root_cause(state: &State) -> Option<&Hypothesis> {
     root_causes(state).pop()
+}
+
+/// The unexplained contradictions that have the hypothesis as a side.
+pub(crate) fn list_open_contradictions(
+    state: &State,
+    id: HypothesisId,
+) -> impl Iterator<Item = &Contradiction> {
+    let all = state.contradictions.values().map(AsRef::as_ref);
+    all.filter(move |found| found.explained.is_none() && found.sides.contains(&id.into()))
+}
+
+/// What speaks against a marked root cause, such as `Contradicted by X-1`. The mark stays until a
+/// person decides, so this is shown beside it.
+pub(crate) fn describe_objections(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+    if hypothesis.cause.is_none() || state_of(state, hypothesis) != HypothesisState::Contradicted {
+        return None;
+    }
+    let open = list_open_contradictions(state, hypothesis.id);
+    let ids: Vec<String> = open.map(|contradiction| contradiction.id.to_string()).collect();
+    if ids.is_empty() {
+        return Some("Contradicted by a missed prediction".to_owned());
+    }
+    Some(format!("Contradicted by {}", ids.join(", ")))
 }
 
 pub fn contributing_factors(state: &State) -> Vec<&Hypothesis> {

@@ -92,9 +92,17 @@ pub fn draft_resolution(state: &State) -> Option<String> {
     Some(draft_status(state, &RetractionImpact::of(state), None)?.text)
 }
 
+/// Whether `text` is today's draft of the status, or its first sentences, without any edit. Then it
+/// only quotes the explanation and the latest action.
+pub(crate) fn is_unedited_draft(state: &State, text: &str) -> bool {
+    let Some(draft) = draft_status(state, &RetractionImpact::of(state), None) else { return false };
+    let rest = draft.text.strip_prefix(text);
+    rest.is_some_and(|rest| rest.is_empty() || (text.ends_with('.') && rest.starts_with(' ')))
+}
+
 /// The note that announces a hypothesis as the root cause, with its whole cause and trigger.
 pub fn draft_root_cause_note(state: &State, hypothesis: &Hypothesis) -> String {
-    let Statement { cause, steps } = Statement::of(state, hypothesis);
+    let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
     quote_statement(ROOT_CAUSE, hypothesis.id.into(), &cause, &steps)
 }
 
@@ -173,7 +181,7 @@ fn describe_explanation(
     hypothesis: &Hypothesis,
 ) -> Draft {
     let id = AnyId::from(hypothesis.id);
-    let Statement { cause, steps } = Statement::of(state, hypothesis);
+    let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
     let label = if hypothesis.cause.is_some() { ROOT_CAUSE } else { "Leading hypothesis" };
     let mut sentences = vec![quote_statement(label, id, &cause, &steps)];
     let mut seq = hypothesis.cause.as_ref().map_or(hypothesis.noted.seq, |(marked, _)| marked.seq);

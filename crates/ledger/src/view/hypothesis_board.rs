@@ -130,10 +130,11 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
         id: hypothesis.id,
         title: short_title(state, hypothesis.id.into(), &hypothesis.text),
         status: match rules::state_of(state, hypothesis) {
-            // A rank must not hide a contradiction.
-            HypothesisState::Surviving(_) if best.iter().any(|best| best.id == hypothesis.id) => {
-                rank
-            }
+            computed if best.iter().all(|best| best.id != hypothesis.id) => computed.into(),
+            HypothesisState::Surviving(_) => rank,
+            // Only a person removes a mark. Its remark names what contradicts it.
+            _ if rank == HypothesisStatus::RootCause => rank,
+            // A rank that was only computed must not hide a contradiction.
             computed => computed.into(),
         },
         passed: count(rules::passed_tests(state, hypothesis)),
@@ -156,7 +157,10 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
 /// What a summary's status does not say: the tests of the best explanations, and other roles.
 pub fn hypothesis_remarks(state: &State) -> Vec<(HypothesisId, String)> {
     let best = rules::explanations(state).into_iter();
-    let tests = best.map(|best| (best.id, rules::count_tests(state, best).to_string()));
+    let tests = best.map(|best| {
+        let objections = rules::describe_objections(state, best);
+        (best.id, objections.unwrap_or_else(|| rules::count_tests(state, best).to_string()))
+    });
     let roles = (state.hypotheses.keys())
         .filter_map(|id| Some((*id, rules::causal_role(state, *id)?.label().to_owned())));
     tests.chain(roles).collect()

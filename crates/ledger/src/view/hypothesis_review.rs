@@ -17,7 +17,8 @@ pub struct HypothesisReview {
     pub role: Option<CausalRole>,
     /// How a contributing factor contributed.
     pub contribution: Option<Prose>,
-    /// The count of tests, if some of the support is not a passed test.
+    /// What contradicts a marked root cause, or else the count of tests if some of the support is
+    /// not a passed test.
     pub caveat: Option<String>,
     pub tests: BTreeMap<QuestionId, TestReview>,
     /// Without those that are shown as steps.
@@ -82,7 +83,9 @@ pub fn review_hypothesis(state: &State, hypothesis: &Hypothesis) -> HypothesisRe
         steps: steps.iter().map(|step| describe_step(state, step)).collect(),
         role,
         contribution: role.and(contribution).map(|text| Prose(text.to_owned())),
-        caveat: (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.to_string()),
+        caveat: rules::describe_objections(state, hypothesis).or_else(|| {
+            (has_caveat && rules::is_candidate(state, hypothesis)).then(|| count.to_string())
+        }),
         tests: hypothesis.refuters.iter().map(review_test).collect(),
     }
 }

@@ -50,6 +50,8 @@ impl StepText {
 pub(crate) struct Statement {
     /// Markdown: a person's title or text, or else the words of a step.
     pub cause: String,
+    /// The finding whose words `cause` repeats.
+    pub finding: Option<FindingId>,
     /// The first cause step and the first trigger step, except one whose words are `cause`.
     pub steps: Vec<StepText>,
 }
@@ -61,25 +63,34 @@ impl Statement {
             let mut with_role = steps.iter().filter(|step| step.role == role);
             with_role.find_map(|step| StepText::of(state, step))
         };
-        let cause = match state.title(hypothesis.id) {
-            Some(title) => escape_markdown(title),
-            None if is_copy_of_finding(state, hypothesis) => find_step(StepRole::Cause)
-                .or_else(|| find_step(StepRole::Trigger))
-                .map_or_else(|| hypothesis.text.clone(), |step| step.text),
-            None => hypothesis.text.clone(),
+        let (cause, finding) = match (state.title(hypothesis.id), find_original(state, hypothesis))
+        {
+            (Some(title), _) => (escape_markdown(title), None),
+            (None, Some(original)) => {
+                match find_step(StepRole::Cause).or_else(|| find_step(StepRole::Trigger)) {
+                    Some(step) => (step.text, step.finding),
+                    None => (hypothesis.text.clone(), Some(original)),
+                }
+            }
+            (None, None) => (hypothesis.text.clone(), None),
         };
         let key_steps = [StepRole::Cause, StepRole::Trigger].into_iter().filter_map(find_step);
         let steps = key_steps.filter(|step| step.text != cause).collect();
-        Self { cause, steps }
+        Self { cause, finding, steps }
     }
 }
 
 /// Whether nobody has typed the text of the hypothesis. The finding may have been amended since.
 pub(crate) fn is_copy_of_finding(state: &State, hypothesis: &Hypothesis) -> bool {
-    state.findings.values().any(|finding| {
+    find_original(state, hypothesis).is_some()
+}
+
+fn find_original(state: &State, hypothesis: &Hypothesis) -> Option<FindingId> {
+    let original = state.findings.values().find(|finding| {
         let earlier = finding.amended.iter().map(|(.., text)| text);
         earlier.chain([&finding.text]).any(|text| skip_cited_lines(text) == hypothesis.text)
-    })
+    })?;
+    Some(original.id)
 }
 
 /// The title that the steps give a hypothesis, as plain text. `None` if a person has named it, or
@@ -89,7 +100,7 @@ pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
         return None;
     }
     // The cause step has become `cause`, so only a trigger can remain.
-    let Statement { cause, steps } = Statement::of(state, hypothesis);
+    let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
     if let Some(title) = steps.first().and_then(|trigger| join_whole(&cause, trigger)) {
         return Some(title);
     }

@@ -6,7 +6,7 @@ use crate::actor::Names;
 use crate::event::IncidentState;
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::list_support_conflicts;
+use crate::rules::{describe_objections, list_support_conflicts, root_causes};
 use crate::stale::{check_pending_action, check_summary};
 use crate::state::State;
 use crate::steps::StepRole;
@@ -37,7 +37,8 @@ pub struct Wall {
     pub hypotheses: Vec<HypothesisSummary>,
     /// How many hypotheses that list leaves out.
     pub more_hypotheses: usize,
-    /// A sentence for each dismissed hypothesis that findings support.
+    /// A sentence for each dismissed hypothesis that findings support, and for each contradicted
+    /// root cause.
     pub conflicts: Vec<String>,
     pub decision: Option<Message>,
     pub work: Vec<WorkLine>,
@@ -103,6 +104,9 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
     let heading = if is_resolved { "Impact before it was resolved" } else { "Impact" };
     let impact = state.impact.last();
     let conflicts = list_support_conflicts(state);
+    let objections = root_causes(state).into_iter().filter_map(|cause| {
+        Some(format!("The root cause {}: {}", cause.id, describe_objections(state, cause)?))
+    });
     let retractions = RetractionImpact::of(state);
     let work = list_work(state, names);
     Wall {
@@ -111,7 +115,7 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
         explanation,
         hypotheses,
         more_hypotheses,
-        conflicts: conflicts.iter().map(|conflict| conflict.describe()).collect(),
+        conflicts: conflicts.iter().map(|conflict| conflict.describe()).chain(objections).collect(),
         decision: find_newest_decision(state, names),
         work: work.iter().flat_map(|work| list_lines(state, &retractions, work)).collect(),
     }

@@ -13,6 +13,7 @@ mod actions;
 mod attributes;
 mod audiences;
 mod chain;
+mod completeness;
 mod contradictions;
 mod corroboration;
 mod decisions;

@@ -175,7 +175,7 @@ impl Engine {
         role: &AgentRole,
         owner: Option<&ActorId>,
     ) -> Result<(), ApiError> {
-        let agent = identify_agent(token, role).actor;
+        let agent = identify_agent(token, role.into()).actor;
         let join = Command::Join { role: role.into() };
         self.bind(token).execute(&agent, ledger, &ids::command(), &join).await?;
         let Some(key) = token.scope.stream() else { return Ok(()) };

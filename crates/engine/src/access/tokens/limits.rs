@@ -1,13 +1,15 @@
-//! The limits that a token or a credential adds to its holder's role: one stream and a query budget.
+//! The limits that a token or a credential adds to its holder's role: its creator's present role, one
+//! stream and a query budget.
 
 use crate::refusal::{forbid, refuse};
-use crate::{Binding, Engine, failed};
+use crate::{Binding, Engine, failed, ids};
 use api::error::ApiError;
-use api::records::TokenScope;
+use api::records::{TokenInfo, TokenScope};
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{Command, WatchCommand};
-use ledger::event::Event;
-use ledger::id::{ActorId, LedgerId, StreamKey};
+use ledger::event::{Event, Role};
+use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
+use ledger::may::{Act, may};
 
 const BUDGET_EXHAUSTED: &str = "the token's query budget is used up";
 
@@ -24,6 +26,35 @@ impl Engine {
             return Err(forbid(operation, "an API token cannot do this", hint));
         }
         Ok(())
+    }
+
+    /// The role in which an agent's token acts now. It is the `granted` one while the token's creator
+    /// coordinates, and otherwise no higher than the creator's own.
+    pub(super) async fn limit_to_creator(
+        &self,
+        token: &TokenInfo,
+        incident: &Slug,
+        granted: Role,
+    ) -> Result<Role, ApiError> {
+        // A token from the command line has no creator whose role could change.
+        if token.created_by.0 == ids::SYSTEM {
+            return Ok(granted);
+        }
+        let account = self.auth.find_account(&token.created_by).await.map_err(failed)?;
+        // The demo's users have no stored account.
+        let via = account.map_or(AuthMethod::Account { admin: false }, |found| found.actor.via);
+        let creator = Actor { id: token.created_by.clone(), nature: ActorKind::Person, via };
+        let state = self.state(&self.ledger_at(incident).await?).await?;
+        if may(&state, &creator, Act::MakeLink).is_ok() {
+            return Ok(granted);
+        }
+        let reading = may(&state, &creator, Act::ReadIncident);
+        Ok(match (granted, reading.map_or(Role::Reader, |permit| permit.role())) {
+            (Role::Reader, _) | (_, Role::Reader) => Role::Reader,
+            (Role::Investigator, Role::Investigator) => Role::Investigator,
+            // A responder can record claims, but can neither direct nor query.
+            _ => Role::Responder,
+        })
     }
 
     pub(crate) fn check_token_scope(

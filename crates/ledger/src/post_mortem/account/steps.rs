@@ -17,12 +17,10 @@ use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{Content, PlacedProof, ReportStep, RetractedClaim, Tag, TagTone};
 use crate::post_mortem::sections::prose;
 use crate::post_mortem::timeline::TimeFormat;
-use crate::post_mortem::wording::{Wording, cite_remaining, count_of, to_sentence};
+use crate::post_mortem::wording::{cite_remaining, count_of, to_sentence};
 use crate::proof::{CitedEvidence, Claim, ProofRequest};
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{
-    TestResult, evidence_behind, linked_findings, supporting_findings, test_result,
-};
+use crate::rules::{TestResult, evidence_behind, supporting_findings, test_result};
 use crate::state::{Finding, Hypothesis, State};
 use crate::steps::Step;
 use crate::text::{Prose, citations, escape_markdown};
@@ -31,7 +29,7 @@ use crate::view::steps::{StepRow, claim_of_finding, claim_of_text, list_steps};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// The findings that stand in for steps. So many proofs fill a page.
+/// The findings that stand in for steps. This many proofs fill a page.
 const MAX_FINDINGS: usize = 5;
 /// A hypothesis typically cites a cause and its effect. Page one has the numbers of all it cites.
 const MAX_OWN_PROOFS: usize = 2;
@@ -55,12 +53,18 @@ pub(super) struct StepWriter<'a> {
     retractions: Retractions<'a>,
     /// The findings that stand in for the steps of an earlier cause.
     used: BTreeSet<FindingId>,
+    /// The findings whose whole text a step has.
+    quoted: BTreeSet<FindingId>,
 }
 
 impl<'a> StepWriter<'a> {
     pub fn new(state: &'a State, names: &'a Names, retractions: Retractions<'a>) -> Self {
         let impact = RetractionImpact::of(state);
-        Self { state, names, impact, retractions, used: BTreeSet::new() }
+        Self { state, names, impact, retractions, used: BTreeSet::new(), quoted: BTreeSet::new() }
+    }
+
+    pub fn list_quoted(&self) -> &BTreeSet<FindingId> {
+        &self.quoted
     }
 
     pub fn into_unplaced_retractions(self) -> Vec<RetractedClaim> {
@@ -85,14 +89,11 @@ impl<'a> StepWriter<'a> {
     }
 
     /// The findings that were added to the post-mortem, then the most severe and the most cited.
-    /// Those that rule a cause out are told there.
-    pub fn list_known_facts(&mut self, stated: &Wording) -> Vec<Content> {
+    /// The `reasons` for ruling a cause out are told there.
+    pub fn list_known_facts(&mut self, reasons: &BTreeSet<FindingId>) -> Vec<Content> {
         let state = self.state;
-        let links = state.hypotheses.keys().flat_map(|id| linked_findings(state, *id));
-        let rulings: BTreeSet<FindingId> =
-            links.filter(|(_, rules_out)| *rules_out).map(|(finding, _)| finding.id).collect();
         let mut findings: Vec<&Finding> = active_findings(state).collect();
-        findings.retain(|found| !rulings.contains(&found.id) && !stated.includes(&found.text));
+        findings.retain(|finding| !reasons.contains(&finding.id));
         findings.sort_by_key(|finding| {
             let id = AnyId::from(finding.id);
             let citing = state.cited_by.get(&id).map_or(0, BTreeSet::len);
@@ -122,6 +123,9 @@ impl<'a> StepWriter<'a> {
                 Some(retraction) => strike_out(&retraction),
                 None => self.describe(quote_step(state, step, row), row.claim(), list_doubts(row)),
             };
+            let has_own_words =
+                |id: &FindingId| !step.text.is_empty() || state.title(*id).is_some();
+            self.quoted.extend(step.finding.filter(|id| !has_own_words(id)));
             described.role.clone_from(&row.label);
             described.time = time_of(step).map(|time| format.format(time)).unwrap_or_default();
             steps.push(described);
@@ -167,6 +171,7 @@ impl<'a> StepWriter<'a> {
 
     fn describe_finding(&mut self, finding: &Finding, format: &TimeFormat) -> ReportStep {
         let state = self.state;
+        self.quoted.insert(finding.id);
         let occurred = find_occurrence(state, finding);
         let at = occurred.map(|occurred| occurred.at);
         let claim = Claim { at, ..claim_of_finding(state, finding) };

@@ -9,7 +9,6 @@ use crate::post_mortem::format::{DEPENDENCY_FLAG, single_line};
 use crate::post_mortem::report::{Placement, ReportSection};
 use crate::post_mortem::sections::{prose, section, table};
 use crate::post_mortem::timeline::{active_entries, format_moment, is_pinned, sort_rows};
-use crate::post_mortem::wording::Wording;
 use crate::post_mortem::{Appendix, Block, section_text};
 use crate::rules::{explanations, milestone_times, state_since};
 use crate::state::{Incident, Moment, State};
@@ -54,12 +53,12 @@ pub(super) fn list_sections(
     filled.map(|section| ReportSection::from_blocks(section, Placement::PageOne)).collect()
 }
 
-/// Removes the restored summary if today's page one has it too.
+/// Removes the restored summary if today's page one has the very same text.
 pub(super) fn remove_repeated_summary(sections: &mut Vec<ReportSection>) {
     let Some(index) = sections.iter().position(|section| section.anchor == SUMMARY) else { return };
     let summary = sections.remove(index);
-    let stated = Wording::of_sections(sections);
-    if !summary.texts().into_iter().all(|text| stated.includes(&text.0)) {
+    let stated: Vec<_> = sections.iter().flat_map(ReportSection::texts).collect();
+    if !summary.texts().into_iter().all(|text| stated.contains(&text)) {
         sections.insert(index, summary);
     }
 }

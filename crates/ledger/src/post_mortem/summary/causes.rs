@@ -2,13 +2,14 @@
 
 use super::section_text;
 use crate::event::{Part, Profile};
+use crate::id::FindingId;
 use crate::post_mortem::account::quote_step;
 use crate::post_mortem::format::{cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline;
 use crate::post_mortem::verdicts::choose_result;
-use crate::post_mortem::wording::{Wording, cite_remaining, count_of, join_sentences};
+use crate::post_mortem::wording::{cite_remaining, count_of, join_sentences};
 use crate::rules::{
     HypothesisState, TestResult, contributing_factors, evidence_behind, explanations, is_candidate,
     root_causes, state_of, supporting_findings, test_result,
@@ -18,25 +19,20 @@ use crate::steps::StepRole;
 use crate::text::escape_markdown;
 use crate::view::steps::list_steps;
 use crate::view::titles::{self, is_copy_of_finding};
+use std::collections::BTreeSet;
 
 const UNKNOWN_CAUSE: &str = "The root cause has not been identified.";
 
 pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 3] {
     let causes = describe_causes(state, profile);
-    let mut stated = Wording::default();
-    for cause in &causes {
-        stated.add(&cause.text.0);
+    // The findings that a row already quotes. A written root cause quotes none.
+    let mut quoted = BTreeSet::new();
+    if section_text(state, Part::Hypotheses).is_none() {
+        let explained = explanations(state).into_iter();
+        quoted.extend(explained.filter_map(|cause| titles::Statement::of(state, cause).finding));
     }
-    let mut keep_new = |mut statements: Vec<Statement>| {
-        statements.retain(|statement| {
-            let is_new = !stated.includes(&statement.text.0);
-            stated.add(&statement.text.0);
-            is_new
-        });
-        statements
-    };
-    let triggers = keep_new(describe_triggers(state));
-    let factors = keep_new(describe_factors(state));
+    let triggers = describe_triggers(state, &mut quoted);
+    let factors = describe_factors(state, &mut quoted);
     [
         SummaryRow::new("trigger", "Trigger", triggers),
         SummaryRow::new("root-cause", heading(Part::Hypotheses), causes),
@@ -63,12 +59,20 @@ pub(in crate::post_mortem) fn is_still_open(
     is_candidate(state, hypothesis) && causes.iter().all(|cause| cause.id != hypothesis.id)
 }
 
-/// The written steps of the explanations that have this role and rest on nothing retracted.
-pub(super) fn quote_steps(state: &State, role: StepRole) -> Vec<Statement> {
+/// The written steps of the explanations that have this role and rest on nothing retracted. A step
+/// that only repeats its finding is left out if that is `quoted` already, and otherwise adds it.
+pub(super) fn quote_steps(
+    state: &State,
+    role: StepRole,
+    quoted: &mut BTreeSet<FindingId>,
+) -> Vec<Statement> {
     let mut statements: Vec<Statement> = Vec::new();
     for cause in explanations(state) {
         for (step, row) in state.steps(cause.id).iter().zip(list_steps(state, cause)) {
             if step.role != role || row.is_flagged {
+                continue;
+            }
+            if step.text.is_empty() && step.finding.is_some_and(|id| !quoted.insert(id)) {
                 continue;
             }
             let mut statement = Statement::new(quote_step(state, step, &row));
@@ -96,8 +100,8 @@ fn mark_if_unconfirmed(state: &State, statements: &mut [Statement]) {
     }
 }
 
-fn describe_triggers(state: &State) -> Vec<Statement> {
-    let mut statements = quote_steps(state, StepRole::Trigger);
+fn describe_triggers(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Statement> {
+    let mut statements = quote_steps(state, StepRole::Trigger, quoted);
     // One change cannot stand for several steps.
     if let Some(change) = timeline::describe_trigger(state)
         && statements.len() <= 1
@@ -118,14 +122,12 @@ fn describe_triggers(state: &State) -> Vec<Statement> {
     demoted.map(AsRef::as_ref).map(describe).collect()
 }
 
-fn describe_factors(state: &State) -> Vec<Statement> {
-    let mut steps = quote_steps(state, StepRole::ContributingFactor);
+fn describe_factors(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Statement> {
+    let factors = contributing_factors(state);
+    quoted.extend(factors.iter().filter_map(|factor| titles::Statement::of(state, factor).finding));
+    let mut steps = quote_steps(state, StepRole::ContributingFactor, quoted);
     mark_if_unconfirmed(state, &mut steps);
-    contributing_factors(state)
-        .into_iter()
-        .map(|factor| describe_factor(state, factor))
-        .chain(steps)
-        .collect()
+    factors.into_iter().map(|factor| describe_factor(state, factor)).chain(steps).collect()
 }
 
 /// Its title, or else its text, with the evidence of its findings.

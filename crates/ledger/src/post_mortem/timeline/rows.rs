@@ -21,7 +21,7 @@ use crate::solo::is_notification;
 use crate::state::{Action, LifecycleChange, Moment, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::timeline::{Trigger, list_triggers};
+use crate::timeline::{Trigger, find_trigger_entry, list_triggers};
 use crate::view::titles::StepText;
 use evidence::time::Micros;
 
@@ -72,7 +72,7 @@ pub(in crate::post_mortem) fn list_rows(
 
 /// The text of the timeline entry that is the first trigger, as Markdown.
 pub(in crate::post_mortem) fn describe_trigger(state: &State) -> Option<String> {
-    let entry = state.moments.get(&list_triggers(state).first()?.entry?)?;
+    let entry = find_trigger_entry(state)?;
     Some(with_citations(&entry.text, &entry.cites))
 }
 

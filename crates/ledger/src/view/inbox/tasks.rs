@@ -3,7 +3,9 @@
 use super::{Inbox, Kind, Message};
 use crate::event::Role;
 use crate::id::AnyId;
-use crate::rules::{find_dismissal, list_support_conflicts, score_of};
+use crate::rules::{
+    find_dismissal, list_open_contradictions, list_support_conflicts, root_causes, score_of,
+};
 use crate::solo::is_idle_opener;
 use crate::state::{Action, Question, Stamp};
 use crate::view::action_list::pending_actions;
@@ -20,6 +22,7 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let mut tasks: Vec<Message> =
         pending_actions(state).filter_map(|action| find_action_task(inbox, action)).collect();
     tasks.extend(list_contradictions(inbox));
+    tasks.extend(list_objections(inbox));
     tasks.extend(state.questions.values().filter_map(|asked| find_question_task(inbox, asked)));
     let repairs = list_repairs(inbox, &tasks);
     tasks.extend(repairs);
@@ -58,6 +61,26 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
             task = task.with_detail(&finding.id.to_string(), &finding.text);
         }
         tasks.push(task);
+    }
+    tasks
+}
+
+/// A contradiction of a root cause goes to the person who marked that cause, and to the coordinator.
+fn list_objections(inbox: &Inbox<'_>) -> Vec<Message> {
+    let mut tasks: Vec<Message> = Vec::new();
+    for cause in root_causes(inbox.state) {
+        let has_marked = cause.cause.as_ref().is_some_and(|(mark, _)| mark.by == *inbox.me);
+        if !(has_marked || inbox.coordinates()) {
+            continue;
+        }
+        for contradiction in list_open_contradictions(inbox.state, cause.id) {
+            let item = Some(contradiction.id.into());
+            if tasks.iter().all(|task| task.item != item) {
+                let author = inbox.name(&contradiction.noted.by);
+                let heading = format!("{author} objects to the root cause {}", cause.id);
+                tasks.push(inbox.address(Kind::Contradiction, item, &contradiction.noted, heading));
+            }
+        }
     }
     tasks
 }

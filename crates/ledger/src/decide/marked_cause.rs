@@ -1,0 +1,206 @@
+//! Keeps an agent from changing a root cause that a person marked.
+//!
+//! Many commands can change the cause indirectly, so this module checks their outcome instead of
+//! listing them. It applies an agent's events to a copy of the state, and compares what pages and
+//! reports give as the cause before and after.
+//!
+//! | The agent's event | What happens |
+//! |---|---|
+//! | Rules the cause out, with a finding or a failed test | A contradiction is recorded instead |
+//! | Retracts the cause, or a claim that one of its steps rests on | The same |
+//! | Changes the cause in any other way, such as its title or a step's finding | The write is refused |
+//!
+//! For example, a person marks H-1. An agent records F-7 as ruling H-1 out. F-7 is saved, H-1 stays
+//! the root cause, and the person gets the task to decide the contradiction between the two.
+
+use super::{Context, Decision};
+use crate::actor::ActorKind;
+use crate::apply::{Content, Entry, apply};
+use crate::event::{Attribute, Event, Observed, Part};
+use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, QuestionId};
+use crate::post_mortem::section_text;
+use crate::refusal::{Refusal, RefusalKind};
+use crate::rules::root_causes;
+use crate::state::{Hypothesis, State};
+use crate::timeline::find_trigger_entry;
+use crate::view::steps::list_steps;
+use crate::view::titles::{Statement, StepText};
+use std::collections::BTreeMap;
+
+/// Everything that pages and reports give as the cause.
+#[derive(PartialEq)]
+struct GivenCause {
+    hypotheses: BTreeMap<HypothesisId, Account>,
+    /// The text that replaces the hypotheses in the report's row "Root cause".
+    written: Option<String>,
+    /// The text of the timeline entry in the report's row "Trigger".
+    trigger: Option<String>,
+}
+
+/// The words of one marked hypothesis.
+#[derive(PartialEq)]
+struct Account {
+    statement: String,
+    steps: Vec<AccountStep>,
+}
+
+#[derive(PartialEq)]
+struct AccountStep {
+    text: Option<String>,
+    /// A title hides the finding's text in the step, but readers can still open it.
+    finding_text: Option<String>,
+    depends_on_retraction: bool,
+}
+
+/// What an agent holds against a marked cause.
+struct Objection {
+    /// Markdown.
+    text: String,
+    /// The marked cause comes first.
+    sides: Vec<AnyId>,
+}
+
+/// Returns a person's decision as it is.
+pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decision, Refusal> {
+    let state = context.state;
+    // A mark outlasts a dismissal, so undoing a person's dismissal would change the cause too.
+    let has_mark = state.hypotheses.values().any(|hypothesis| hypothesis.cause.is_some());
+    if context.permit.actor().nature != ActorKind::Agent || !has_mark {
+        return Ok(decision);
+    }
+    let given = GivenCause::of(state);
+    let mut draft = state.clone();
+    let mut protected = Decision { events: Vec::new(), hint: decision.hint };
+    for mut event in decision.events {
+        if let Some(objection) = find_objection(context, &given, &draft, &event) {
+            let recorded = objection.find_in(&draft);
+            let id = recorded.unwrap_or_else(|| ContradictionId::next(&draft.contradictions));
+            protected.hint = Some(format!(
+                "A person decided the root cause, so it stays as it is. Your objection is the \
+                 contradiction {id}, for them to decide."
+            ));
+            if recorded.is_some() {
+                continue;
+            }
+            let Objection { text, sides } = objection;
+            event = Event::ContradictionNoted { contradiction: id, text, sides };
+        }
+        apply_draft(context, &mut draft, &event);
+        protected.events.push(event);
+    }
+    if GivenCause::of(&draft) != given {
+        return Err(context.refuse(
+            RefusalKind::Forbidden,
+            "it would change the root cause, which a person decided",
+            "Suggest the change in the note, or record a finding that rules the cause out.",
+        ));
+    }
+    Ok(protected)
+}
+
+fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Event) {
+    let (seq, at) = (draft.seq + 1, context.now);
+    let actor = context.permit.actor().id.clone();
+    apply(draft, &Entry { seq, at, wall: at, actor, event: Content::Event(event.clone()) });
+}
+
+/// A ruling is an objection even if it does not count yet, because a later control query would make
+/// it count.
+fn find_objection(
+    context: &Context<'_>,
+    given: &GivenCause,
+    draft: &State,
+    event: &Event,
+) -> Option<Objection> {
+    match event {
+        Event::AttributeSet {
+            item: Some(AnyId::HypothesisId(cause)),
+            attribute: Attribute::RuledOutBy,
+            value,
+            ..
+        } if given.hypotheses.contains_key(cause) => Some(Objection {
+            text: format!("An agent says that {value} rules out the root cause {cause}."),
+            sides: vec![(*cause).into(), value.parse().ok()?],
+        }),
+        Event::RefuterLookedFor { question, observed: Observed::Yes, evidence } => {
+            let cause = draft.questions.get(question)?.refutes?;
+            let is_marked = given.hypotheses.contains_key(&cause);
+            is_marked.then(|| Objection::from_failed_test(draft, cause, *question, evidence))
+        }
+        Event::ClaimRetracted { claim, killed_by, why, .. } => {
+            let mut retracted = draft.clone();
+            apply_draft(context, &mut retracted, event);
+            let cause = given.find_change(&GivenCause::of(&retracted))?;
+            let mut sides = vec![AnyId::from(cause), *claim];
+            sides.dedup();
+            sides.extend(killed_by.iter().copied().map(AnyId::from));
+            Some(Objection { text: format!("An agent asks to retract {claim}: {why}"), sides })
+        }
+        _ => None,
+    }
+}
+
+impl Objection {
+    fn from_failed_test(
+        draft: &State,
+        cause: HypothesisId,
+        test: QuestionId,
+        evidence: &[EvidenceId],
+    ) -> Self {
+        let answer = draft.questions.get(&test).and_then(|question| question.answers.last());
+        let mut sides = vec![AnyId::from(cause)];
+        match answer.and_then(|answer| answer.finding) {
+            Some(finding) => sides.push(finding.into()),
+            None => sides.extend(evidence.iter().copied().map(AnyId::from)),
+        }
+        let text = format!("An agent says that the root cause {cause} failed the test {test}.");
+        Self { text, sides }
+    }
+
+    /// The open contradiction that already says the same.
+    fn find_in(&self, state: &State) -> Option<ContradictionId> {
+        let mut open = state.contradictions.values().filter(|other| other.explained.is_none());
+        Some(open.find(|other| other.text == self.text && other.sides == self.sides)?.id)
+    }
+}
+
+impl GivenCause {
+    fn of(state: &State) -> Self {
+        let causes = root_causes(state).into_iter();
+        let mut given = Self {
+            hypotheses: causes.map(|cause| (cause.id, Account::of(state, cause))).collect(),
+            written: None,
+            trigger: None,
+        };
+        if !given.hypotheses.is_empty() {
+            given.written = section_text(state, Part::Hypotheses).map(str::to_owned);
+            given.trigger = find_trigger_entry(state).map(|entry| entry.text.clone());
+        }
+        given
+    }
+
+    /// The hypothesis that `later` tells differently, or `None` if both are the same.
+    fn find_change(&self, later: &Self) -> Option<HypothesisId> {
+        if self == later {
+            return None;
+        }
+        let list_ids = || self.hypotheses.keys().chain(later.hypotheses.keys());
+        let changed = list_ids().find(|id| self.hypotheses.get(id) != later.hypotheses.get(id));
+        changed.or_else(|| list_ids().next()).copied()
+    }
+}
+
+impl Account {
+    fn of(state: &State, hypothesis: &Hypothesis) -> Self {
+        let mut steps = Vec::new();
+        for (step, row) in state.steps(hypothesis.id).iter().zip(list_steps(state, hypothesis)) {
+            let finding = step.finding.and_then(|id| state.findings.get(&id));
+            steps.push(AccountStep {
+                text: StepText::of(state, step).map(|words| words.text),
+                finding_text: finding.map(|finding| finding.text.clone()),
+                depends_on_retraction: row.is_flagged,
+            });
+        }
+        Self { statement: Statement::of(state, hypothesis).cause, steps }
+    }
+}

@@ -1,0 +1,166 @@
+// An agent changes neither a person's root cause nor their pause, and never has more rights than its owner.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { sample, startPrometheusRoom } from "../browser/stub.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { succeed } from "../support/released.mjs";
+
+const room = await startPrometheusRoom(async (_, response) => {
+  response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
+});
+after(() => room.stop());
+
+const stream = "prometheus";
+const QUERY = { stream, query: "up", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
+const CAUSE = "The disk of db-1 is full";
+const TRIGGER = "The backup started";
+const adasToken = createToken(room.data, "Ada's script", { user: "Ada" });
+const bensToken = createToken(room.data, "Ben's script", { user: "Ben" });
+
+/** Opens an incident that Ada coordinates. `as` gives a token's client for it. */
+async function openIncident(fields = {}) {
+  const { slug } = await restClient(room.address, adasToken).call("/incidents", { title: "Checkout fails", ...fields });
+  const as = (token) => restClient(room.address, token, `/incidents/${slug}`);
+  const read = async (path) => (await room.ada.get(`/i/${slug}${path}`)).text();
+  const loadState = async () => JSON.parse(await read("/state")).state;
+  return { slug, as, read, loadState, ada: as(adasToken), ben: as(bensToken) };
+}
+
+/** Ada marks H-1, whose steps are F-1 and F-2 from E-1 and E-2. Her agent works alone, and has recorded F-4 from E-4. */
+async function markRootCause() {
+  const incident = await openIncident({ solo: true });
+  const { slug, ada } = incident;
+  await ada.call(`/streams/${stream}/claim`, {});
+  const record = async (client, text, fields) => client.call("/findings", { stream, text, evidence: [(await client.call("/queries", QUERY)).id], ...fields });
+  await record(ada, CAUSE, { meaning: "cause" });
+  await record(ada, TRIGGER, { meaning: "trigger", hypothesis: "H-1", at: "2026-09-10T13:00:00Z" });
+  await record(ada, "No packet is lost", { meaning: "rules_out", hypothesis: "The network is slow" });
+  await room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "It is H-1." });
+  const agent = incident.as(createToken(room.data, `Agent of ${slug}`, { user: "Ada", agent: true }));
+  await record(agent, "DNS was down");
+  return { ...incident, agent };
+}
+
+/** The rows of the report that give the cause, and the overview's card. */
+async function assertCauseStands({ ada, read }) {
+  const report = await ada.call("/exports/post-mortem?format=markdown");
+  const [pageOne] = report.split(/^## How it/m);
+  assert.match(pageOne, new RegExp(`Root cause\\W+${CAUSE}`), pageOne);
+  assert.match(pageOne, new RegExp(`Trigger\\W+${TRIGGER}`), pageOne);
+  assert.doesNotMatch(pageOne, /DNS/);
+  const { rank, title } = await ada.call("/items/H-1");
+  assert.equal(rank, "root_cause");
+  assert.doesNotMatch(title ?? "", /DNS/);
+  const [markup] = (await read("")).split("</main>");
+  assert.match(markup, />Root cause</);
+}
+
+const objections = {
+  "a finding that rules it out": (agent) => agent.call("/findings", { stream, text: "The disk is half empty", evidence: ["E-4"], meaning: "rules_out", hypothesis: "H-1" }),
+  "a retraction of the hypothesis": (agent) => agent.call("/retractions", { claim: "H-1", reason: "It is wrong." }),
+  "a retraction of its cause step": (agent) => agent.call("/retractions", { claim: "F-1", reason: "It is wrong.", refuted_by: ["E-4"] }),
+  "a retraction of its trigger's evidence": (agent) => agent.call("/retractions", { claim: "E-2", reason: "It is another host.", refuted_by: ["E-4"] }),
+  async "a failed test"(agent, slug) {
+    await room.ada.send("add-refuter", { slug, hypothesis: "H-1", stream, observation: "The disk has room" });
+    await agent.call("/findings", { stream, text: "The disk has room", evidence: ["E-4"], question: "Q-1", result: "refuted" });
+  },
+  async "a conclusion for a rival"(agent) {
+    const { hypothesis } = await agent.call("/hypotheses", { text: "A resolver failed", tests: [{ stream, refuted_if: "Lookups succeed" }] });
+    const steps = [{ role: "cause", finding: "F-4" }];
+    await agent.call("/conclusion", { hypothesis: hypothesis.id, steps, ruled_out: [{ hypothesis: "H-1", finding: "F-4" }], summary: "DNS was down (F-4)." });
+  },
+};
+
+for (const [name, object] of Object.entries(objections)) {
+  test(`${name} becomes a contradiction for the person who marked the root cause`, async () => {
+    const incident = await markRootCause();
+    await object(incident.agent, incident.slug);
+    await assertCauseStands(incident);
+    const { contradictions, retractions } = await incident.loadState();
+    assert.deepEqual([Object.keys(contradictions), contradictions["X-1"].sides[0], retractions], [["X-1"], "H-1", {}]);
+    assert.match(await incident.read(""), /Contradicted by X-1/);
+    assert.match(await incident.read("/timeline"), /objects to the root cause H-1/);
+  });
+}
+
+test("an agent cannot reword the root cause, its steps or their findings", async () => {
+  const incident = await markRootCause();
+  for (const id of ["H-1", "F-1", "F-2"]) {
+    for (const change of [{ title: "DNS was down" }, { text: "DNS was down (E-4)" }]) {
+      assert.equal((await incident.agent.send(`/items/${id}`, change)).status, 403, `${id} ${JSON.stringify(change)}`);
+    }
+  }
+  await incident.agent.call("/timeline", { at: "2026-09-10T13:00:00Z", text: "DNS was changed", kind: "change" });
+  await assertCauseStands(incident);
+});
+
+test("an agent still corrects what the root cause does not rest on, and a person still overturns it", async () => {
+  const { agent, ada, loadState } = await markRootCause();
+  await agent.call("/items/F-4", { title: "One lookup failed" });
+  const objection = { claim: "H-1", reason: "It is wrong." };
+  await agent.call("/retractions", objection);
+  const { warnings } = await agent.call("/retractions", objection);
+  assert.match(warnings.join(), /contradiction X-1/);
+  assert.equal((await agent.call("/retractions", { claim: "F-4", reason: "It was a test." })).id, "R-1");
+  await ada.call("/retractions", objection);
+  assert.deepEqual(Object.keys((await loadState()).contradictions), ["X-1"]);
+  assert.match(await ada.call("/exports/post-mortem?format=markdown"), /The root cause has not been identified/);
+});
+
+test("an agent lifts only its own restriction of a source", async () => {
+  const { slug, as } = await openIncident({ solo: true });
+  const agent = as(createToken(room.data, "Protector", { user: "Ada", agent: true }));
+  const setMode = async (mode) => (await agent.send("/source/mode", { stream, mode, reason: "It is slow." })).status;
+  const setAsPerson = (mode) => room.ada.send("set-source-mode", { slug, source: stream, mode, why: "It is overloaded." });
+  try {
+    assert.deepEqual([await setMode("paused"), await setMode("normal")], [200, 200]);
+    await setAsPerson("paused");
+    // Repeating the pause does not make it the agent's own.
+    assert.deepEqual([await setMode("normal"), await setMode("stressed"), await setMode("paused"), await setMode("normal")], [403, 403, 200, 403]);
+    await setAsPerson("stressed");
+    assert.deepEqual([await setMode("paused"), await setMode("normal"), await setMode("stressed")], [200, 403, 200]);
+  } finally {
+    await setAsPerson("normal");
+  }
+});
+
+test("a coordinating agent stops directing when its creator hands over", async () => {
+  const { slug, as, ada, ben, loadState } = await openIncident();
+  const agent = as((await ada.call("/agents", { name: "Boss" })).token);
+  await ben.call(`/streams/${stream}/claim`, {});
+  const direct = async () => [
+    (await agent.send("/onset", { at: "2026-09-10T13:00:00Z" })).status,
+    (await agent.send("/source/mode", { stream, mode: "normal" })).status,
+  ];
+  assert.deepEqual(await direct(), [200, 200]);
+  const [{ owner: bensId }] = (await loadState()).streams;
+  await room.ada.send("transfer-command", { slug, to: bensId });
+  assert.deepEqual(await direct(), [403, 403]);
+  await agent.call("/questions", { stream, text: "Are all targets up?" });
+});
+
+test("a stream's agent stops querying, and leaves the stream, when its creator becomes a responder", async () => {
+  const { slug, as, ben, loadState } = await openIncident();
+  await ben.call(`/streams/${stream}/claim`, {});
+  const [{ owner: bensId }] = (await loadState()).streams;
+  const agent = as((await ben.call("/agents", { name: "Metrics", stream })).token);
+  await agent.call("/queries", QUERY);
+  const [{ owner: agentsId }] = (await loadState()).streams;
+  await room.ada.send("set-role", { slug, member: bensId, role: "responder" });
+  assert.deepEqual([(await agent.send("/queries", QUERY)).status, (await loadState()).streams[0].owner], [403, null]);
+  // Not even the coordinator can give the agent more than Ben has.
+  await room.ada.send("own-stream", { slug, stream, owner: agentsId });
+  assert.equal((await agent.send("/queries", QUERY)).status, 403);
+});
+
+test("disabling an account frees the streams of its agents", async () => {
+  const { as, ada, ben, loadState } = await openIncident();
+  await ada.call("/streams", { name: "Second", source: stream });
+  await as(createToken(room.data, "Laptop", { user: "Ben", agent: true })).call("/join", { stream });
+  await ben.call("/agents", { name: "Script's agent", stream: "second" });
+  const listOwners = async () => (await loadState()).streams.map(({ owner }) => owner);
+  assert.ok((await listOwners()).every(Boolean));
+  succeed(["user", "disable", "Ben", "--data", room.data]);
+  assert.deepEqual(await listOwners(), [null, null]);
+});
