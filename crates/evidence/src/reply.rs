@@ -26,6 +26,7 @@ mod shapes;
 mod tests;
 mod window;
 
+pub use crate::json::replace_lone_surrogates;
 pub use window::fit_query;
 
 use crate::json::Json;
@@ -47,7 +48,8 @@ pub fn read(query: &Query, status: u16, body: &[u8]) -> Reading {
         Ok(content) => content,
         Err(failure) => return *failure,
     };
-    let mut reading = Reader { now: query.window.end, depth: 0 }.read_content(&content);
+    let max_bytes = rows::choose_max_bytes(body.len());
+    let mut reading = Reader { now: query.window.end, depth: 0, max_bytes }.read_content(&content);
     if reading.reason.is_some() {
         return reading;
     }
@@ -56,7 +58,7 @@ pub fn read(query: &Query, status: u16, body: &[u8]) -> Reading {
         reading.headline = Headline::new(text, "");
         reading.data = Data::Nothing;
     }
-    rows::limit(&mut reading);
+    rows::limit(&mut reading, max_bytes);
     let fitted = fit_query(query, &reading.data);
     apply_query_context(&mut reading, &fitted);
     notes::add_members(&mut reading, content.others.iter());
@@ -89,6 +91,8 @@ struct Reader {
     now: Micros,
     /// How many objects and strings were entered on the way to the data.
     depth: usize,
+    /// The limit on the text of all lines together.
+    max_bytes: usize,
 }
 
 impl Reader {

@@ -14,7 +14,7 @@ use api::tools::{ToolForm, TypedArgument};
 use arguments::{describe_field, parse_arguments, write_value};
 use evidence::mcp::{ToolCall, ToolDescription};
 use ledger::id::{Slug, StreamKey};
-use schema::{Parameter, list_parameters};
+use schema::{Parameter, fits_form, list_parameters};
 use serde_json::{Map, Value};
 use std::time::Duration;
 
@@ -77,7 +77,11 @@ impl Engine {
             format!("the source's tools could not be listed: {}", reason.what.trim_end_matches('.'))
         })?;
         let tool = tools.into_iter().find(|tool| tool.name == name);
-        tool.ok_or_else(|| format!("the source's server has no tool {name}"))
+        let tool = tool.ok_or_else(|| format!("the source's server has no tool {name}"))?;
+        if !fits_form(&tool.input_schema) {
+            return Err(format!("{name} has too many arguments or options for a form"));
+        }
+        Ok(tool)
     }
 }
 

@@ -13,7 +13,6 @@ use crate::number::Number;
 use crate::reading::{Cell, ColumnRole, Data, Headline, Line, Outcome, Reading, Remark, Total};
 use crate::search::{TableBuilder, message_of};
 use crate::telemetry::is_identifier;
-use crate::time::Micros;
 use std::collections::HashMap;
 
 /// A row takes over 100 bytes even if it is empty, so the size of a reply does not bound its rows.
@@ -22,12 +21,31 @@ const MAX_ROWS: usize = 100_000;
 const MAX_LINE_CHARS: usize = 32_000;
 /// How many records or lines decide what the others are.
 const SAMPLE_SIZE: usize = 200;
+/// Each line repeats the names of its fields, so the lines can be far larger than their reply. Real
+/// ones are at most a few times as large.
+const MAX_GROWTH: usize = 8;
+/// The lines of any reply may have this size, which costs little memory.
+const MIN_LINES_BYTES: usize = 8 * 1024 * 1024;
+/// The lines of the largest reply that a source accepts by default fit, with their dotted names.
+const MAX_LINES_BYTES: usize = 48 * 1024 * 1024;
+
+/// The limit on the text of all lines of a reply.
+pub(super) fn choose_max_bytes(reply_bytes: usize) -> usize {
+    let grown = reply_bytes.saturating_mul(MAX_GROWTH).clamp(MIN_LINES_BYTES, MAX_LINES_BYTES);
+    // A source may be configured to accept larger replies.
+    grown.max(reply_bytes)
+}
+
+fn measure_line(line: &Line) -> usize {
+    let fields = line.fields.iter().map(|(name, value)| name.len() + value.len());
+    line.message.len() + fields.sum::<usize>()
+}
 
 impl Reader {
     pub(super) fn read_records(self, records: &[&Json]) -> Reading {
         let sample: Vec<String> =
             records.iter().take(SAMPLE_SIZE).map(|record| write_record(record)).collect();
-        let mut lines = Lines::new(&sample.join("\n"), self.now);
+        let mut lines = Lines::new(&sample.join("\n"), self);
         let is_logged = |text: &&String| {
             let parsed = lines.times.parse_json(text);
             parsed
@@ -52,13 +70,13 @@ impl Reader {
 
     pub(super) fn list_texts<'a>(self, texts: impl Iterator<Item = &'a str> + Clone) -> Reading {
         let sample: Vec<&str> = texts.clone().take(SAMPLE_SIZE).collect();
-        let mut lines = Lines::new(&sample.join("\n"), self.now);
+        let mut lines = Lines::new(&sample.join("\n"), self);
         texts.for_each(|text| lines.add_text(text));
         lines.finish()
     }
 
     pub(super) fn list_values(self, value: &Json) -> Reading {
-        let mut lines = Lines::new("", self.now);
+        let mut lines = Lines::new("", self);
         lines.add_value(&mut String::new(), value);
         let mut reading = lines.finish();
         notes::mark_cuts(&mut reading, "", value);
@@ -66,7 +84,7 @@ impl Reader {
     }
 
     pub(super) fn list_parts(self, document: &Document<'_>) -> Reading {
-        let mut lines = Lines::new("", self.now);
+        let mut lines = Lines::new("", self);
         for part in &document.parts {
             match part {
                 Part::Prose(text) => lines.add_text(text),
@@ -94,7 +112,7 @@ pub(super) fn count(count: usize, noun: &str) -> Headline {
 }
 
 /// Applies the limits on rows and lines to those of any reader.
-pub(super) fn limit(reading: &mut Reading) {
+pub(super) fn limit(reading: &mut Reading, max_bytes: usize) {
     if let Data::Table(table) = &mut reading.data
         && table.rows.len() > MAX_ROWS
     {
@@ -102,15 +120,22 @@ pub(super) fn limit(reading: &mut Reading) {
         note_unread_rows(reading, MAX_ROWS);
     }
     let Data::Lines { lines, .. } = &mut reading.data else { return };
-    let has_more = lines.len() > MAX_ROWS;
-    lines.truncate(MAX_ROWS);
+    let mut bytes = 0;
+    let has_room = |line: &&Line| {
+        let before = bytes;
+        bytes += measure_line(line);
+        before < max_bytes
+    };
+    let kept = lines.iter().take(MAX_ROWS).take_while(has_room).count();
+    let has_more = lines.len() > kept;
+    lines.truncate(kept);
     let mut has_long_line = false;
     for line in lines.iter_mut().filter(|line| line.message.chars().nth(MAX_LINE_CHARS).is_some()) {
         line.message = shorten(&line.message, MAX_LINE_CHARS);
         has_long_line = true;
     }
     if has_more {
-        note_unread_rows(reading, MAX_ROWS);
+        note_unread_rows(reading, kept);
     }
     if has_long_line {
         notes::add_cut(reading, "very long lines are whole only in the raw response");
@@ -149,32 +174,42 @@ struct Lines {
     lines: Vec<Line>,
     /// How many JSON values were parsed from the lines.
     values: u64,
+    /// How much more text the lines may have.
+    remaining_bytes: usize,
     has_more: bool,
     has_local_time: bool,
 }
 
 impl Lines {
     /// `sample` decides the order of day and month.
-    fn new(sample: &str, now: Micros) -> Self {
-        let times = LogTimeParser::new(sample, now);
-        Self { times, lines: Vec::new(), values: 0, has_more: false, has_local_time: false }
+    fn new(sample: &str, reader: Reader) -> Self {
+        Self {
+            times: LogTimeParser::new(sample, reader.now),
+            lines: Vec::new(),
+            values: 0,
+            remaining_bytes: reader.max_bytes,
+            has_more: false,
+            has_local_time: false,
+        }
     }
 
     /// Call it before each line that is to be added.
     fn has_room(&mut self) -> bool {
-        self.has_more = self.lines.len() >= MAX_ROWS;
+        self.has_more = self.lines.len() >= MAX_ROWS || self.remaining_bytes == 0;
         !self.has_more
     }
 
     fn push(&mut self, time: Option<Timestamp>, message: String, fields: Vec<(String, String)>) {
         self.has_local_time |= time.is_some_and(|time| !time.zoned);
-        self.lines.push(Line {
+        let line = Line {
             index: self.lines.last().map_or(1, |last| last.index + 1),
             at: time.map(|time| time.at),
             message,
             fields,
             origin: Default::default(),
-        });
+        };
+        self.remaining_bytes = self.remaining_bytes.saturating_sub(measure_line(&line));
+        self.lines.push(line);
     }
 
     fn add_text(&mut self, text: &str) {
@@ -238,9 +273,10 @@ impl Lines {
     }
 
     fn finish(self) -> Reading {
+        let read = self.lines.len();
         let mut reading = to_reading(self.lines);
         if self.has_more {
-            note_unread_rows(&mut reading, MAX_ROWS);
+            note_unread_rows(&mut reading, read);
         }
         if self.has_local_time {
             reading.remarks.push(Remark::warning("Times without a zone are read as UTC."));

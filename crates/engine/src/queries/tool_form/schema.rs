@@ -10,6 +10,13 @@ use std::collections::VecDeque;
 
 /// Real properties expand to a few schemas. The limit ends a reference to itself.
 const MAX_EXPANDED_SCHEMAS: usize = 200;
+/// Nobody fills in a form with more fields.
+const MAX_PARAMETERS: usize = 200;
+/// The limit on all parameters' schemas, after their references are followed. It allows a few
+/// thousand options, and keeps the form's page under 1 MB.
+const MAX_FORM_BYTES: usize = 192 * 1024;
+/// A value counts as this much besides its text, because it may become an option with its own markup.
+const BYTES_PER_VALUE: usize = 48;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Kind {
@@ -34,6 +41,50 @@ pub(super) struct Parameter {
     pub max_length: Option<u64>,
     /// The properties of an object.
     pub keys: Vec<String>,
+}
+
+/// Many properties can refer to one large definition, so even a small schema can make a huge form.
+pub(super) fn fits_form(root: &Value) -> bool {
+    let object = resolve_reference(root, root).unwrap_or(root);
+    let Some(properties) = object.get("properties").and_then(Value::as_object) else { return true };
+    if properties.len() > MAX_PARAMETERS {
+        return false;
+    }
+    let mut bytes = 0;
+    for (name, schema) in properties {
+        bytes += name.len();
+        let mut used = expand(root, schema).unwrap_or_default();
+        if !used.iter().any(|alternative| std::ptr::eq(*alternative, schema)) {
+            used.push(schema);
+        }
+        for part in used {
+            bytes += measure_shown(part);
+            if bytes > MAX_FORM_BYTES {
+                return false;
+            }
+        }
+    }
+    true
+}
+
+/// The size of the keywords that a field shows. Of a nested object, it shows only the keys.
+fn measure_shown(schema: &Value) -> usize {
+    let shown = ["enum", "const", "type", "default", "description"];
+    let keys = schema.get("properties").and_then(Value::as_object).into_iter().flatten();
+    let key_bytes: usize = keys.map(|(key, _)| key.len()).sum();
+    key_bytes + shown.iter().filter_map(|keyword| schema.get(keyword)).map(measure).sum::<usize>()
+}
+
+fn measure(value: &Value) -> usize {
+    BYTES_PER_VALUE
+        + match value {
+            Value::String(text) => text.len(),
+            Value::Array(items) => items.iter().map(measure).sum(),
+            Value::Object(members) => {
+                members.iter().map(|(key, member)| key.len() + measure(member)).sum()
+            }
+            _ => 0,
+        }
 }
 
 /// Required parameters come first. Otherwise they keep the schema's order.

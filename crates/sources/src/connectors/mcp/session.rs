@@ -3,9 +3,12 @@
 use super::allowlist::Allowlist;
 use super::exchange::{Exchange, Stopped};
 use super::relay::{Post, Relay};
+use crate::completion::reason;
 use crate::fetch::Response;
 use crate::{Source, ToolList};
+use evidence::display::format_grouped;
 use evidence::mcp::{ToolCall, ToolDescription};
+use evidence::reply::replace_lone_surrogates;
 use evidence::transport::Failure;
 use rmcp::model::{
     CallToolRequest, CallToolRequestParams, ClientCapabilities, ClientConfig, ClientRequest,
@@ -22,6 +25,13 @@ use tokio::time::{Instant, timeout_at};
 
 /// Ends a list whose cursors never do. The largest servers have a few hundred tools.
 const MAX_PAGES: usize = 100;
+
+/// The handshake and all pages of the list may have this many bytes together. Real lists of a few
+/// hundred tools have under 1 MiB.
+const MAX_LISTING_BYTES: usize = 4 * 1024 * 1024;
+/// rmcp copies a message while it finds its type, which takes about 400 bytes for each JSON value.
+/// Real tools have about a hundred values each.
+const MAX_LISTING_VALUES: usize = 100_000;
 
 /// The server's name and version are recorded with every result.
 const MAX_BUILD_CHARS: usize = 80;
@@ -66,6 +76,9 @@ struct Driver<'a> {
     posts: mpsc::Receiver<Post>,
     deadline: Instant,
     last_reply: Response,
+    /// The size of the replies that rmcp has been given.
+    listed_bytes: usize,
+    listed_values: usize,
 }
 
 /// Read leniently, so that one malformed tool does not hide the others.
@@ -86,7 +99,15 @@ impl<'a> Session<'a> {
         let exchange = Exchange::new(source)?;
         let (transport, posts) = Relay::start();
         let last_reply = Response::default();
-        let mut driver = Driver { source, exchange, posts, deadline, last_reply };
+        let mut driver = Driver {
+            source,
+            exchange,
+            posts,
+            deadline,
+            last_reply,
+            listed_bytes: 0,
+            listed_values: 0,
+        };
         let identity = Implementation::new("inquest", env!("CARGO_PKG_VERSION"));
         let config = ClientConfig::new(ClientCapabilities::default(), identity)
             .with_protocol_version(ProtocolVersion::LATEST_WITH_INITIALIZE);
@@ -181,7 +202,9 @@ impl Driver<'_> {
             };
             let response = match self.send(&post).await? {
                 None => StreamableHttpPostResponse::Accepted,
-                Some(reply) => {
+                Some(mut reply) => {
+                    self.count_listed(&reply.body)?;
+                    replace_lone_surrogates(&mut reply.body);
                     let message = serde_json::from_slice(&reply.body).map_err(violation)?;
                     self.last_reply = reply;
                     StreamableHttpPostResponse::Json(message, None)
@@ -192,6 +215,21 @@ impl Driver<'_> {
         }
     }
 
+    /// Refuses a reply before it is parsed, if that would take too much memory.
+    fn count_listed(&mut self, body: &[u8]) -> Result<(), Stopped> {
+        self.listed_bytes += body.len();
+        self.listed_values += count_values(body);
+        if self.listed_bytes <= MAX_LISTING_BYTES && self.listed_values <= MAX_LISTING_VALUES {
+            return Ok(());
+        }
+        let (mib, values) = (MAX_LISTING_BYTES >> 20, format_grouped(MAX_LISTING_VALUES as u64));
+        let what = format!(
+            "the list of tools is too large; the limits are {mib} MiB and {values} JSON values"
+        );
+        let hint = "Configure the MCP server to offer fewer tools.";
+        Err(Response::refused(reason("too_large", what, hint)).into())
+    }
+
     async fn send(&mut self, post: &Post) -> Result<Option<Response>, Stopped> {
         let sending = Box::pin(self.exchange.post(&post.message, post.headers.clone()));
         timeout_at(self.deadline, sending).await.map_err(|_| self.timed_out())?
@@ -200,6 +238,21 @@ impl Driver<'_> {
     fn timed_out(&self) -> Stopped {
         Failure::TimedOut { secs: self.source.config().policy.timeout.as_secs() }.into()
     }
+}
+
+/// Each value but the first follows a comma or an opening bracket that is outside the strings.
+fn count_values(json: &[u8]) -> usize {
+    let (mut values, mut is_in_string, mut is_escaped) = (0, false, false);
+    for byte in json {
+        match byte {
+            _ if is_escaped => is_escaped = false,
+            b'\\' => is_escaped = true,
+            b'"' => is_in_string = !is_in_string,
+            b',' | b'[' | b'{' if !is_in_string => values += 1,
+            _ => {}
+        }
+    }
+    values
 }
 
 fn violation(cause: impl Display) -> Stopped {
