@@ -18,7 +18,7 @@ mod text;
 pub use crate::numbers::terms::ClaimTerms;
 pub use git::excerpt_git;
 pub(crate) use logs::is_context_field;
-pub use logs::{excerpt_hits, excerpt_log_file};
+pub use logs::{excerpt_hits, excerpt_log_file, repeats_field};
 pub use tables::{crop_table, excerpt_table};
 pub use text::{excerpt_list, excerpt_rows, excerpt_text_file};
 

@@ -54,6 +54,7 @@ use async_trait::async_trait;
 use dataset::Dataset;
 use evidence::connector::FieldName;
 use evidence::display::format_grouped;
+use evidence::limits::SizeLimits;
 use evidence::query::{Query, Statement};
 use evidence::time::Window;
 use evidence::traces::{BASELINE_SETTING, MAX_SPANS, Search, Trace};
@@ -141,7 +142,8 @@ impl Analysis for TracesAnalysis {
             Some(other) if other != id => Some(Dataset::load(store, other).await?),
             _ => None,
         };
-        if let Some(healthy) = &healthy {
+        let is_new = |id| store.state().find_size_limits(id) == SizeLimits::CURRENT;
+        if let Some(healthy) = healthy.as_ref().filter(|healthy| is_new(id) || is_new(healthy.id)) {
             check_size(&dataset, healthy)?;
         }
         let selection = Selection::resolve(&dataset, healthy.as_ref(), params, context.times())?;

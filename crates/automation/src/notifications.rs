@@ -3,6 +3,7 @@
 use api::alerts::Alerts;
 use api::error::ApiError;
 use engine::{Change, ChangeFeed, Engine, command_line_session};
+use evidence::secrets::mask;
 use ledger::alert::PassStatus;
 use ledger::event::{Event, IncidentState};
 use ledger::text::one_line;
@@ -116,7 +117,7 @@ impl Notifier {
         let mut delays = RETRY_DELAYS_SECS.into_iter();
         loop {
             let Some(text) = self.format_message(change).await else { return Ok(()) };
-            match (self.send(&text).await, delays.next()) {
+            match (self.send(&mask(&text)).await, delays.next()) {
                 (Err(Failure { retry_after_secs: Some(requested), .. }), Some(secs)) => {
                     let secs = secs.max(requested).min(MAX_RETRY_DELAY_SECS);
                     tokio::time::sleep(Duration::from_secs(secs)).await;

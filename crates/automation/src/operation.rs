@@ -8,6 +8,7 @@ use crate::problem::{Problem, ProblemCode};
 use crate::schema::{InputSchema, NamedSchema, Object, decode};
 use crate::shorten::{remove_nulls, shorten};
 use api::analyses::Field;
+use evidence::secrets::mask_in_place;
 use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -139,6 +140,20 @@ impl Operation {
         self
     }
 
+    /// Masks likely secrets in the result. This is for a result whose quotes nobody chose.
+    pub fn masking_secrets(self) -> Self {
+        let handler = self.handler;
+        let masking: Box<Handler> = Box::new(move |context, arguments| {
+            let reply = handler(context, arguments);
+            Box::pin(async move {
+                let mut result = reply.await?;
+                mask_texts(&mut result);
+                Ok(result)
+            })
+        });
+        Self { handler: masking, ..self }
+    }
+
     pub fn rest_only(self) -> Self {
         Self { is_tool: false, ..self }
     }
@@ -196,5 +211,14 @@ struct AbortOnDrop(AbortHandle);
 impl Drop for AbortOnDrop {
     fn drop(&mut self) {
         self.0.abort();
+    }
+}
+
+fn mask_texts(value: &mut Value) {
+    match value {
+        Value::String(text) => mask_in_place(text),
+        Value::Array(items) => items.iter_mut().for_each(mask_texts),
+        Value::Object(members) => members.values_mut().for_each(mask_texts),
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
 }

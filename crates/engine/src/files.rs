@@ -11,15 +11,15 @@ mod text;
 
 pub(crate) use dump_series::list_dump_drafts;
 
-use crate::parsing::scan_body;
-use crate::{Engine, is_redacted, zones};
+use crate::parsing::{LimitedBody, scan_body};
+use crate::{Engine, zones};
 use analysis::readers::{analyze_capture, list_entries};
 use analysis::selection::captured_at;
 use analysis::{Analysis, Options};
 use api::error::ApiError;
 use evidence::entries::Entries;
 use evidence::time::{Micros, read_zone};
-use ledger::event::{Attribute, BodyRef, Material};
+use ledger::event::{Attribute, Material};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, EvidenceKind, State};
 use std::sync::Arc;
@@ -50,19 +50,20 @@ pub(crate) struct StoredFile<'a> {
     title: &'a str,
     /// Empty for pasted text.
     name: &'a str,
-    body: &'a BodyRef,
+    body: LimitedBody<'a>,
 }
 
 impl<'a> StoredFile<'a> {
     /// `Missing` for other evidence, and after a redaction.
     pub fn find(state: &'a State, id: EvidenceId) -> Result<Self, ApiError> {
         let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
-        let EvidenceKind::Material { title, material, raw: Some(body) } = &record.what else {
+        let EvidenceKind::Material { title, material, raw: Some(_) } = &record.what else {
             return Err(ApiError::Missing);
         };
-        if matches!(material, Material::Picture { .. }) || is_redacted(state, &body.body) {
+        if matches!(material, Material::Picture { .. }) {
             return Err(ApiError::Missing);
         }
+        let body = LimitedBody::find(state, id).ok_or(ApiError::Missing)?;
         let name = if let Material::File { name } = material { name.as_str() } else { "" };
         Ok(Self { record, title, name, body })
     }

@@ -22,8 +22,10 @@ use crate::failed;
 use crate::refusal::refuse;
 use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;
+use evidence::limits::SizeLimits;
 use ledger::event::BodyRef;
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BodyId, EvidenceId, LedgerId};
+use ledger::state::State;
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::io::{self, Read};
 use store::blobs::BlobStore;
@@ -40,6 +42,26 @@ static REDACTIONS: FairQueue = FairQueue::new(2);
 
 /// A turn in a queue, or the share for large work.
 type Permit = Box<dyn Send>;
+
+/// A stored body, with the limits within which it is read.
+#[derive(Clone, Copy)]
+pub(crate) struct LimitedBody<'a> {
+    pub raw: &'a BodyRef,
+    limits: SizeLimits,
+}
+
+impl<'a> LimitedBody<'a> {
+    /// `None` if the evidence has no body, or was redacted.
+    pub fn find(state: &'a State, id: EvidenceId) -> Option<Self> {
+        Some(Self { raw: state.find_body(id)?, limits: state.find_size_limits(id) })
+    }
+}
+
+impl<'a> From<&'a BodyRef> for LimitedBody<'a> {
+    fn from(raw: &'a BodyRef) -> Self {
+        Self { raw, limits: SizeLimits::CURRENT }
+    }
+}
 
 /// For bodies that are not large work.
 struct Queues {
@@ -69,18 +91,18 @@ async fn wait_for_turn(queue: &'static FairQueue, ledger: &LedgerId) -> Result<P
 pub(super) async fn parse_body<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
-    raw: &BodyRef,
+    LimitedBody { raw, limits }: LimitedBody<'_>,
     parse: impl FnOnce(&[u8]) -> T + Send + 'static,
 ) -> Result<T, ApiError> {
     let permit: Permit = if raw.size_bytes > MAX_ORDINARY_BODY_BYTES {
-        Box::new(LargeShare::reserve(ledger).await?)
+        Box::new(LargeShare::reserve_within(ledger, limits).await?)
     } else {
         wait_for_turn(RESULTS.choose(raw), ledger).await?
     };
     check_reads()?;
     let bytes = bodies.read(ledger, &raw.body).await.map_err(read_failed)?;
     let parsing = sources::offload_if_large(raw.size_bytes, move || {
-        let parsed = parse(&bytes);
+        let parsed = limits.apply(|| parse(&bytes));
         // The thread holds the permit because it keeps running if the client disconnects.
         drop((bytes, permit));
         parsed
@@ -107,17 +129,17 @@ pub(super) async fn compute<T: Send + 'static>(
 pub(super) async fn scan_body<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
-    raw: &BodyRef,
+    LimitedBody { raw, limits }: LimitedBody<'_>,
     scan: impl FnOnce(&mut dyn Read) -> io::Result<T> + Send + 'static,
 ) -> Result<T, ApiError> {
     let (permit, body) = match open_unless_large(bodies, ledger, raw).await? {
         Some(opened) => opened,
         None => {
-            let share: Permit = Box::new(LargeShare::reserve(ledger).await?);
+            let share: Permit = Box::new(LargeShare::reserve_within(ledger, limits).await?);
             (share, OpenBody::open(bodies, ledger, &raw.body).await?)
         }
     };
-    body.scan(permit, move |source, _| scan(source)).await
+    body.scan(permit, move |source, _| limits.apply(|| scan(source))).await
 }
 
 /// Like [`scan_body`], for a `scan` that reads only the start, and so is never large work.
@@ -148,7 +170,7 @@ pub(super) async fn scan_for_redaction<T: Send + 'static>(
 pub(super) async fn parse_text<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
-    raw: &BodyRef,
+    file: LimitedBody<'_>,
     parse: impl FnOnce(&[u8]) -> T + Send + 'static,
 ) -> Result<T, ApiError> {
     let too_large = || {
@@ -158,10 +180,10 @@ pub(super) async fn parse_text<T: Send + 'static>(
             "Add the relevant part as a separate file.",
         )
     };
-    if raw.size_bytes > MAX_DOCUMENT_BYTES as u64 {
+    if file.raw.size_bytes > MAX_DOCUMENT_BYTES as u64 {
         return Err(too_large());
     }
-    let parsed = scan_body(bodies, ledger, raw, |body| {
+    let parsed = scan_body(bodies, ledger, file, |body| {
         Ok(decode_document(body)?.map(|text| parse(find_json(&text).unwrap_or(&text).as_bytes())))
     });
     parsed.await?.ok_or_else(too_large)

@@ -2,7 +2,8 @@
 //! errors and empty bodies.
 
 use crate::display::format_grouped;
-use crate::json::{MAX_VALUES, ParseError};
+use crate::json::ParseError;
+use crate::limits::MAX_VALUES;
 use crate::reading::Reading;
 use crate::transport::is_binary;
 

@@ -1,6 +1,7 @@
 //! A JSON tree that preserves number literals: 64-bit integers keep all digits and `99.0` stays
 //! `99.0`. Strings and validation are left to `serde_json`.
 
+use crate::limits::SizeLimits;
 use crate::number::Number;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
@@ -9,9 +10,6 @@ use std::fmt;
 
 /// Guards against stack overflow. Real responses are far shallower.
 const MAX_DEPTH: usize = 64;
-/// A value takes up to 200 bytes once it is a field of a line. A response of 32 MiB has more only
-/// if it spends under 14 bytes on each, including its name.
-pub(crate) const MAX_VALUES: u64 = 2_500_000;
 
 /// A JSON value. Objects preserve key order.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,7 +28,7 @@ pub(crate) enum ParseError {
     Truncated,
     /// Invalid or too deeply nested JSON, with the parser's message.
     Malformed(String),
-    /// More than [`MAX_VALUES`].
+    /// More values than the [limit](SizeLimits).
     TooManyValues,
 }
 
@@ -45,7 +43,7 @@ pub(crate) fn parse(body: &[u8]) -> Result<Json, ParseError> {
     read(&mut raw.get(), 0, &mut 0)
 }
 
-/// Like [`parse`], for one of several texts that share [`MAX_VALUES`]. `values` counts theirs.
+/// Like [`parse`], for one of several texts that share the limit on values. `values` counts theirs.
 pub(crate) fn parse_within(text: &str, values: &mut u64) -> Result<Json, ParseError> {
     let raw: &RawValue = serde_json::from_str(text)?;
     read(&mut raw.get(), 0, values)
@@ -69,7 +67,7 @@ fn read(rest: &mut &str, depth: usize, values: &mut u64) -> Result<Json, ParseEr
         return Err(ParseError::Malformed(format!("nested deeper than {MAX_DEPTH} levels")));
     }
     *values += 1;
-    if *values > MAX_VALUES {
+    if *values > SizeLimits::active().json_values {
         return Err(ParseError::TooManyValues);
     }
     if accept(rest, '{') {
@@ -105,9 +103,48 @@ fn read(rest: &mut &str, depth: usize, values: &mut u64) -> Result<Json, ParseEr
 
 fn read_text(rest: &mut &str) -> Result<String, serde_json::Error> {
     let mut texts = serde_json::Deserializer::from_str(rest).into_iter();
-    let text = texts.next().unwrap_or_else(|| Err(serde_json::Error::custom("no string")));
+    let Some(Ok(text)) = texts.next() else { return read_damaged_text(rest) };
     *rest = rest.get(texts.byte_offset()..).unwrap_or_default();
-    text
+    Ok(text)
+}
+
+/// The JSON was validated, so a string can be unreadable only because of a lone surrogate.
+fn read_damaged_text(rest: &mut &str) -> Result<String, serde_json::Error> {
+    let mut values = serde_json::Deserializer::from_str(rest).into_iter::<&RawValue>();
+    let raw = values.next().unwrap_or_else(|| Err(serde_json::Error::custom("no string")))?;
+    *rest = rest.get(values.byte_offset()..).unwrap_or_default();
+    let mut literal = raw.get().as_bytes().to_vec();
+    replace_lone_surrogates(&mut literal);
+    serde_json::from_slice(&literal)
+}
+
+/// Replaces each escape of half a character in JSON text with that of U+FFFD. JavaScript writes
+/// such an escape for a string that was cut inside an emoji.
+pub fn replace_lone_surrogates(json: &mut [u8]) {
+    const REPLACEMENT: &[u8] = br"\ufffd";
+    const LENGTH: usize = REPLACEMENT.len();
+    let read_unit = |json: &[u8], start: usize| {
+        let digits = json.get(start..start + LENGTH)?.strip_prefix(br"\u")?;
+        u16::from_str_radix(str::from_utf8(digits).ok()?, 16).ok()
+    };
+    let mut position = 0;
+    while let Some(&byte) = json.get(position) {
+        if byte != b'\\' {
+            position += 1;
+            continue;
+        }
+        position += match (read_unit(json, position), read_unit(json, position + LENGTH)) {
+            (Some(0xd800..=0xdbff), Some(0xdc00..=0xdfff)) => 2 * LENGTH,
+            (Some(0xd800..=0xdfff), _) => {
+                if let Some(escape) = json.get_mut(position..position + LENGTH) {
+                    escape.copy_from_slice(REPLACEMENT);
+                }
+                LENGTH
+            }
+            // The escaped character may itself be a backslash.
+            _ => 2,
+        };
+    }
 }
 
 /// Skips separators, and then `bracket` if it is next.
@@ -241,6 +278,13 @@ mod tests {
         for text in [compact, spaced] {
             assert_eq!(parse(text.as_bytes()).map(|json| json.to_string()), Ok(compact.to_owned()));
         }
+    }
+
+    #[test]
+    fn half_an_emoji_is_a_replacement_character() {
+        let parsed = parse(br#"["a\ud83db", "\ude00\ud83d\ude00", "\\ud83d \ud83d"]"#).unwrap();
+        let texts: Vec<_> = parsed.items().iter().filter_map(|item| item.text()).collect();
+        assert_eq!(texts, ["a\u{fffd}b", "\u{fffd}\u{1f600}", "\\ud83d \u{fffd}"]);
     }
 
     #[test]

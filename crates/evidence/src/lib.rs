@@ -29,6 +29,7 @@ pub mod kafka;
 #[cfg(feature = "readers")]
 pub mod kind;
 pub mod kql;
+pub mod limits;
 pub mod mcp;
 pub mod number;
 pub mod onset;
@@ -48,6 +49,7 @@ pub mod request;
 pub mod scanner;
 #[cfg(feature = "readers")]
 pub mod search;
+pub mod secrets;
 mod shape;
 pub mod skipped;
 pub mod stack_trace;

@@ -22,7 +22,8 @@ use crate::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
 /// Recorded in every summary. Stored summaries are not recomputed when the readers change.
-pub const READER_VERSION: u16 = 1;
+/// From version 2 on, a result was read within the [current limits](crate::limits::SizeLimits).
+pub const READER_VERSION: u16 = 2;
 
 /// The classification of a response. Confirming a zero requires a control query, which is outside
 /// this crate.

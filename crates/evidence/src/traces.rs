@@ -11,10 +11,11 @@ mod reader;
 mod search;
 mod tree;
 
+pub use crate::limits::MAX_SPANS;
 pub use attributes::SpanAttributes;
 pub use detect::{is_trace_json, resembles_traces};
 pub use probes::is_probe_name;
-pub use reader::{MAX_SPANS, TraceReader};
+pub use reader::TraceReader;
 pub use search::{RESOURCE_PREFIX, Search, SearchReport, parse_id};
 pub use tree::{Span, Trace};
 

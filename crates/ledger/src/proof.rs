@@ -6,6 +6,7 @@
 
 mod html;
 mod markdown;
+mod masking;
 mod text;
 
 pub(crate) use html::Frame;

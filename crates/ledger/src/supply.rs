@@ -6,8 +6,12 @@ use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::rules::evidence_behind;
 use crate::solo::is_notification;
 use crate::state::{Evidence, EvidenceKind, State};
+use evidence::limits::SizeLimits;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+
+/// The first version of the readers whose results always stay within the current limits.
+const FIRST_LIMITED_READER: u16 = 2;
 
 /// Evidence that Inquest did not fetch, and so cannot vouch for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,6 +147,19 @@ fn record_supply(evidence: EvidenceId, kind: ActorKind, delivery: Delivery) -> E
 }
 
 impl State {
+    /// The limits within which the evidence was accepted, and so must be read.
+    pub fn find_size_limits(&self, id: EvidenceId) -> SizeLimits {
+        let is_earlier = match self.find_run(id) {
+            // A result that the limits made fail when it arrived stays failed.
+            Some(run) => run.answer().is_some_and(|answered| {
+                answered.summary.reader < FIRST_LIMITED_READER && answered.summary.reason.is_none()
+            }),
+            // The release that lowered the limits also began to record who supplied a file.
+            None => self.attribute(Some(id.into()), Attribute::Supply).is_none(),
+        };
+        if is_earlier { SizeLimits::EARLIER } else { SizeLimits::CURRENT }
+    }
+
     /// What was supplied of `id` itself or, for a calculation, of its inputs at any depth. Empty if
     /// Inquest fetched all of it. `names` decides only for evidence of earlier versions.
     pub fn list_supplies(&self, id: EvidenceId, names: &Names) -> Vec<Supply> {

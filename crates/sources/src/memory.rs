@@ -43,6 +43,15 @@ pub async fn reserve_large() -> Result<Permits, AcquireError> {
     Ok([LARGE_WORK.acquire().await?, reserve(LARGE_WORK_MIB).await?])
 }
 
+/// Like [`reserve_large`], but also waits for all other heavy work. This is for evidence that an
+/// earlier release stored with higher limits.
+///
+/// # Errors
+/// Never in practice, because the pools are not closed.
+pub async fn reserve_all_heavy() -> Result<Permits, AcquireError> {
+    Ok([LARGE_WORK.acquire().await?, reserve(HEAVY_POOL_MIB).await?])
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

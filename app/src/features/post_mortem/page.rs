@@ -13,11 +13,12 @@ use crate::features::timeline::detected::render_detected_changes;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
 use crate::ui::asof::fetched_time;
+use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::reload::reloading;
-use crate::ui::status::{Tone, badge};
+use crate::ui::status::{Tone, badge, notice};
 use ledger::event::Profile;
 use ledger::id::Slug;
 use ledger::post_mortem::Appendix;
@@ -102,10 +103,26 @@ fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView
     view! {
         <div class="stack">
             {move || render_status_notice(status.get()?, writes.get())}
+            {move || preview.with(render_secret_warning)}
             <article class=class id=PREVIEW_ID inner_html=move || html.get()></article>
         </div>
     }
     .into_any()
+}
+
+/// Only the coordinator can redact, so everyone else is told to ask them.
+fn render_secret_warning(preview: &PostMortemPreview) -> Option<AnyView> {
+    if preview.secrets.is_empty() {
+        return None;
+    }
+    let mut warning = format!("This report may contain {}.", preview.secrets.join("; "));
+    let can_redact = preview.page.coordinates;
+    if !can_redact {
+        warning.push_str(" The coordinator can redact it.");
+    }
+    let redact = can_redact.then(|| dialog_button("Redact text", "link", "redact", &[]));
+    let content = view! { {warning} " " {redact} };
+    Some(view! { <div class="screen-only">{notice(Tone::Warning, content)}</div> }.into_any())
 }
 
 /// The margins of a printed page inherit only from the root element. No other page reads the

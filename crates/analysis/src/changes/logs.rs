@@ -20,14 +20,16 @@ use api::changes::{
 };
 use api::error::ApiError;
 use api::explore::{
-    Baseline, Change, Condition, Content, Exploration, FieldsView, PatternRow, PatternsView,
-    Selection, Severity, Status, Task,
+    Baseline, Change, Condition, Content, Exploration, FieldsView, Filter, PatternRow,
+    PatternsView, Selection, Severity, Status, Task,
 };
 use evidence::display::format_grouped;
 use evidence::query::Query;
+use evidence::secrets::{is_secret_name, mask, mask_in_place};
 use evidence::telemetry::{FieldRole, normalize_service};
 use ledger::id::EvidenceId;
 use ledger::state::State;
+use std::borrow::Cow;
 
 /// The page lists them all, and the explorer has the rest.
 const MAX_PATTERNS: usize = 8;
@@ -89,7 +91,7 @@ pub(super) async fn add_leads(
         let Exploration { status, content, .. } = read(context.evidence(), id).await?;
         is_running |= status == Status::Pending;
         if let Content::Fields(fields) = content {
-            *slot = Some(list_fields(id, fields));
+            *slot = Some(list_fields(id, fields, &mut skipped));
             done += 1;
         }
     }
@@ -154,6 +156,11 @@ async fn to_leads(
                 }
             }
         }
+        if let Cow::Owned(masked) = mask(&pattern.template) {
+            pattern.template = masked;
+            // The filters that find the pattern's lines repeat its words.
+            pattern.filters.retain(|filter| matches!(mask(&filter.value), Cow::Borrowed(_)));
+        }
         // The key must not depend on what a sample happens to hold.
         let key = choose_key(store.state(), &pattern);
         if let Some(cause) = members.cause {
@@ -163,6 +170,7 @@ async fn to_leads(
             }
             pattern.exception = cause.exception;
         }
+        mask_in_place(&mut pattern.example);
         leads.push(PatternLead { key, evidence, pattern });
     }
     leads
@@ -183,13 +191,22 @@ fn is_lead(pattern: &PatternRow) -> bool {
         || is_new_error && pattern.current.count >= MIN_NEW_ERRORS
 }
 
-fn list_fields(evidence: EvidenceId, fields: FieldsView) -> Vec<FieldLead> {
+fn list_fields(
+    evidence: EvidenceId,
+    fields: FieldsView,
+    skipped: &mut Vec<String>,
+) -> Vec<FieldLead> {
     let FieldsView { differences, selection_label, others_label, .. } = fields;
     // One long request is no change.
     let is_trace = |field: &str| FieldRole::TraceId.rank(field).is_some();
     let mut leads = Vec::new();
-    for difference in differences {
-        if !is_trace(&difference.value.filter.field) {
+    for mut difference in differences {
+        difference.equivalent.retain(|other| !holds_secret(&other.filter));
+        difference.shared.retain(|other| !holds_secret(&other.filter));
+        if holds_secret(&difference.value.filter) {
+            let field = &difference.value.filter.field;
+            skipped.push(format!("The field {field} changed, but its value may be a secret."));
+        } else if !is_trace(&difference.value.filter.field) {
             leads.push(FieldLead {
                 key: to_key(&format!("field {}", difference.value.filter.label())),
                 evidence,
@@ -200,6 +217,11 @@ fn list_fields(evidence: EvidenceId, fields: FieldsView) -> Vec<FieldLead> {
         }
     }
     leads
+}
+
+/// A lead's link must return its lines, so such a value cannot be masked.
+fn holds_secret(filter: &Filter) -> bool {
+    is_secret_name(&filter.field) || matches!(mask(&filter.value), Cow::Owned(_))
 }
 
 /// Some lines are always the slowest, so what they share is a lead only if the lines have changed.

@@ -14,6 +14,7 @@ use api::changes::{
     ServicesView, Signal, Windows,
 };
 use api::error::ApiError;
+use evidence::secrets::mask_in_place;
 use ledger::state::{Evidence, Progress, State};
 use serde::Serialize;
 
@@ -63,6 +64,8 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let traces = crate::traces::list_scans(context).await?;
     found.signals.extend(traces.signals);
     found.instances.extend(traces.instances);
+    // A sentence can quote a span's error message, or a label that holds a URL.
+    found.signals.iter_mut().for_each(|signal| mask_in_place(&mut signal.text));
     found.signals.iter_mut().for_each(|signal| hosts.resolve_signal(signal));
     found.events.iter_mut().for_each(|event| hosts.resolve_event(event));
     found.instances.iter_mut().for_each(|instance| hosts.resolve_instance(instance));

@@ -17,6 +17,7 @@ use crate::views::exceptions::find_root_exception;
 use api::explore::LogLine;
 use evidence::display::{format_grouped, shorten};
 use evidence::reading::{Data, Line, Reading, Total};
+use evidence::secrets::mask;
 use evidence::telemetry::{self, FieldRole, Roles};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -227,11 +228,11 @@ impl<'a> Collector<'a> {
         let is_quote = self.selection.is_quote();
         let max_chars =
             if exception.is_some() && !is_quote { MAX_LEAD_CHARS } else { MAX_MESSAGE_CHARS };
-        let mut message = shorten(before(line.message.trim_start(), "\n"), max_chars);
+        let mut message = shorten(&mask(before(line.message.trim_start(), "\n")), max_chars);
         let is_quoted = |(name, value): &&(String, String)| {
             value.len() <= MAX_FIELD_BYTES
                 && (is_quote || terms.quotes_field(name, value))
-                && !message.contains(value.as_str())
+                && !repeats_field(&message, name, value)
                 && !is_context_field(name, self.roles)
         };
         let max_fields = if is_quote { MAX_QUOTE_FIELDS } else { MAX_FIELDS };
@@ -373,4 +374,20 @@ fn describe_alike(tally: &Tally, at: Option<Micros>, is_complete: bool) -> Strin
         tally.origin.as_ref().map(|origin| format!("all on {origin}")).unwrap_or_default(),
         period,
     ])
+}
+
+/// Whether the message already shows the field's value as a word of its own. `GET /orders/5001` does
+/// not show the status 500. A short value, such as a number, must also come with the field's name.
+pub fn repeats_field(message: &str, name: &str, value: &str) -> bool {
+    /// A value of this length does not occur in a message by chance.
+    const MIN_DISTINCT_BYTES: usize = 8;
+    let is_whole_word = |(start, _): (usize, &str)| {
+        let (before, rest) = message.split_at(start);
+        let after = rest.get(value.len()..).unwrap_or_default();
+        let is_named = before.trim_end_matches([' ', '=', ':', '"']).ends_with(name);
+        !before.ends_with(char::is_alphanumeric)
+            && !after.starts_with(char::is_alphanumeric)
+            && (is_named || value.len() >= MIN_DISTINCT_BYTES)
+    };
+    value.is_empty() || message == value || message.match_indices(value).any(is_whole_word)
 }

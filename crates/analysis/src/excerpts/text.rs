@@ -7,6 +7,7 @@ use crate::input::Input;
 use crate::text::{before, truncate};
 use evidence::display::shorten;
 use evidence::reading::Line;
+use evidence::secrets::Masker;
 use ledger::proof::ProofContent;
 use std::io::{self, Read};
 use std::rc::Rc;
@@ -46,6 +47,7 @@ pub fn excerpt_text_file(
         None => MAX_SEARCHED_LINES,
     };
     let mut reader = RowReader::default();
+    let mut masker = Masker::default();
     let mut rows = Vec::new();
     let mut prose = if is_reported { Some(Vec::new()) } else { None };
     let mut last_read = 0;
@@ -53,7 +55,8 @@ pub fn excerpt_text_file(
     while has_more && last_read <= last_needed {
         has_more = input.read_chunk(|line| {
             last_read = line.number;
-            let row = reader.read(line.number, line.text, selection.is_picked(line.number));
+            let text = masker.mask(line.text);
+            let row = reader.read(line.number, &text, selection.is_picked(line.number));
             if line.number <= last_needed && is_near_selection(selection, line.number) {
                 rows.extend(row);
             } else {
@@ -63,7 +66,7 @@ pub fn excerpt_text_file(
                 prose = None;
             }
             if let Some(lines) = &mut prose {
-                lines.push((line.number, line.text.trim().to_owned()));
+                lines.push((line.number, text.trim().to_owned()));
             }
             Ok(())
         })?;
@@ -97,17 +100,19 @@ fn quote_start(
     let mut input = Input::open_verbatim(source, options)?;
     let mut rows = Vec::new();
     let mut paragraphs = Vec::new();
+    let mut masker = Masker::default();
     let mut is_all_prose = is_reported;
     let mut is_cut = false;
     let mut has_more = true;
     while has_more && !is_cut {
         has_more = input.read_chunk(|line| {
-            let text = line.text.trim();
+            let masked = masker.mask(line.text);
+            let text = masked.trim();
             if rows.len() >= limit {
                 is_cut |= !text.is_empty();
                 return Ok(());
             }
-            rows.push(Row::new(line.number, line.text));
+            rows.push(Row::new(line.number, &masked));
             is_all_prose &= is_prose(line.text);
             if !text.is_empty() {
                 paragraphs.push(shorten(text, MAX_QUOTED_CHARS));

@@ -34,6 +34,7 @@ const MAX_ITEMS: usize = 5;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("get_briefing", Route::Get("/briefing"), Access::Read, get_briefing)
+            .masking_secrets()
             .describe(
                 "Start here. Returns the alert, leads and changes, your role and budget, the \
                  streams, your open questions, and the main hypotheses, findings and actions.",

@@ -17,6 +17,7 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("join_incident", Route::Post("/join"), Access::Join, join_incident)
+            .masking_secrets()
             .describe(
                 "Join with a credential and get the briefing. May query git, starting solo mode.",
             )

@@ -2,7 +2,9 @@
 
 use crate::Engine;
 use crate::exports::charts::parse_evidence;
-use crate::parsing::{LargeShare, compute, has_read_all, hold_memory, require_reads, scan_body};
+use crate::parsing::{
+    LargeShare, LimitedBody, compute, has_read_all, hold_memory, require_reads, scan_body,
+};
 use crate::queries::results::parse_response;
 use analysis::registry::{
     Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work,
@@ -37,8 +39,8 @@ impl EvidenceStore for StoredEvidence<'_> {
     }
 
     async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
-        let raw = self.state.find_body(id).ok_or(ApiError::Missing)?;
-        scan_body(self.bodies, self.ledger, raw, scan).await
+        let body = LimitedBody::find(self.state, id).ok_or(ApiError::Missing)?;
+        scan_body(self.bodies, self.ledger, body, scan).await
     }
 
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {

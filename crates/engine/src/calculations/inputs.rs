@@ -33,7 +33,7 @@ impl Engine {
     ) -> Lane {
         for &id in ids {
             if Parsable::find(state, id)
-                .is_some_and(|found| found.body.size_bytes > SMALL_INPUT_BYTES)
+                .is_some_and(|found| found.body.raw.size_bytes > SMALL_INPUT_BYTES)
                 || self.analyze_file(ledger, state, id).await.is_ok_and(|file| file.input.gzip)
             {
                 return Lane::Large;

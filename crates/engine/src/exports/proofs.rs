@@ -6,6 +6,7 @@ mod cited_lines;
 mod claims;
 mod documents;
 mod excerpts;
+mod revision;
 
 pub(super) use cited_lines::{quote_cited_lines, write_cited_lines};
 pub(super) use documents::load_excerpts;
@@ -28,7 +29,7 @@ pub(crate) struct ProofOptions {
     pub needs_svg: bool,
 }
 
-/// Identifies a proof, given the ledger and [`charts::proof_revision`].
+/// Identifies a proof, given the ledger and its [revision](revision).
 pub(crate) type ProofKey = (ProofRequest, ProofOptions);
 
 #[derive(Clone, Copy)]
@@ -49,11 +50,11 @@ impl Engine {
     ) -> Proofs {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
         let context = ProofContext { engine: self, stored, options };
-        let revision = charts::proof_revision(state);
+        let revisions = revision::Revisions::new(context);
         let load_all = async {
             let mut proofs = Proofs::new();
             for request in requests {
-                let key = (ledger.clone(), revision, (request.clone(), options));
+                let key = (ledger.clone(), revisions.compute(request), (request.clone(), options));
                 let proving = Box::pin(answer(context, request));
                 if let Some(proof) = self.0.cards.proofs.get_or_draw(key, proving).await {
                     proofs.insert(request.clone(), proof);
@@ -68,22 +69,25 @@ impl Engine {
 }
 
 async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
-    match request {
+    let state = context.stored.state;
+    let mut proof = match request {
         ProofRequest::Claim(claim) => {
             let mut proof = claims::prove_claim(context, claim).await?;
-            proof.date_entries(incident_start(context.stored.state));
-            add_search_window(context.stored.state, &mut proof);
-            add_reply_caveat(context.stored.state, &mut proof);
-            Some(proof)
+            proof.date_entries(incident_start(state));
+            add_search_window(state, &mut proof);
+            add_reply_caveat(state, &mut proof);
+            proof
         }
         ProofRequest::KeyChart(id) => {
             let mut proof = hold_memory(charts::draw_key_chart(context, *id)).await?;
-            add_reply_caveat(context.stored.state, &mut proof);
-            Some(proof)
+            add_reply_caveat(state, &mut proof);
+            proof
         }
-        ProofRequest::Effect(id) => hold_memory(charts::draw_effect(context, *id)).await,
-        _ => None,
-    }
+        ProofRequest::Effect(id) => hold_memory(charts::draw_effect(context, *id)).await?,
+        _ => return None,
+    };
+    proof.mask_secrets();
+    Some(proof)
 }
 
 /// An excerpt of log lines says so itself.

@@ -39,7 +39,7 @@ impl Engine {
                 Task::Surrounding { line } | Task::Trace { line } if line.evidence == id => {
                     let options = file.build_options(state);
                     SEARCHES
-                        .run(bodies, ledger, file.body, move |body, _| {
+                        .run(bodies, ledger, file.body.raw, move |body, _| {
                             find_entry(body, &options, line)
                         })
                         .await?
@@ -49,7 +49,7 @@ impl Engine {
             let request = FileRequest { evidence: id, search, task, span, window, onset, anchor };
             // A wrong request is refused without waiting for a turn.
             FileExplorer::new(request.clone()).map_err(refuse_search)?;
-            let search = SEARCHES.run(bodies, ledger, file.body, move |body, cancel| {
+            let search = SEARCHES.run(bodies, ledger, file.body.raw, move |body, cancel| {
                 let explorer = FileExplorer::new(request.clone()).map_err(io::Error::other)?;
                 explorer.read_until(body, &options, &|| cancel.is_cancelled())
             });
@@ -67,7 +67,7 @@ impl Engine {
     ) -> Result<Window, ApiError> {
         let (id, options) = (file.record.id, file.build_options(state));
         let added = Window { start: options.recorded_at, end: options.recorded_at.plus_secs(1) };
-        let scan = SEARCHES.run(self.bodies.as_ref(), ledger, file.body, move |body, _| {
+        let scan = SEARCHES.run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
             Ok(find_span(body, &options)?.unwrap_or(added))
         });
         self.0.file_spans.get_or_parse(ledger, state, id, Corrections::find(state, id), scan).await

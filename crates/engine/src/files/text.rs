@@ -32,7 +32,7 @@ impl Engine {
             refuse("could not filter the lines", reason, "Correct it, or leave it empty.")
         })?;
         let page = SEARCHES
-            .run(self.bodies.as_ref(), ledger, file.body, move |body, _| {
+            .run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
                 read_page(body, &options, &filter, start)
             })
             .await?;

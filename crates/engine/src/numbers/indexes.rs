@@ -5,7 +5,7 @@ use super::analyses::Settings;
 use crate::analyses::StoredEvidence;
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::replies::Parsable;
-use crate::parsing::{ParseCache, parse_body, scan_body};
+use crate::parsing::{LimitedBody, ParseCache, parse_body, scan_body};
 use crate::queries::results::parse_measurement;
 use analysis::explore;
 use analysis::numbers::{Index, Typed};
@@ -13,7 +13,6 @@ use analysis::views::{self, View};
 use api::error::ApiError;
 use evidence::promql;
 use evidence::query::Ask;
-use ledger::event::BodyRef;
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, State};
 use std::collections::BTreeMap;
@@ -98,7 +97,7 @@ impl Checker<'_> {
 
     /// `Missing` for links, images, pending queries and redacted evidence.
     async fn load_index(self, id: EvidenceId) -> Result<Arc<Index>, ApiError> {
-        let body = self.state.find_body(id).ok_or(ApiError::Missing)?;
+        let body = LimitedBody::find(self.state, id).ok_or(ApiError::Missing)?;
         let input = match self.state.find_run(id) {
             Some(_) => {
                 let parts = explore::list_supporting(self.state, id);
@@ -168,7 +167,7 @@ impl Checker<'_> {
         index.await?.ok_or(ApiError::Missing)
     }
 
-    async fn index_file(self, id: EvidenceId, body: &BodyRef) -> Result<Index, ApiError> {
+    async fn index_file(self, id: EvidenceId, body: LimitedBody<'_>) -> Result<Index, ApiError> {
         let Self { engine, ledger, state, .. } = self;
         let options = StoredFile::find(state, id)?.build_options(state);
         let analysis = engine.analyze_file(ledger, state, id).await?;

@@ -10,6 +10,7 @@
 use super::FairQueue;
 use crate::failed;
 use api::error::ApiError;
+use evidence::limits::SizeLimits;
 use ledger::id::LedgerId;
 use sources::memory::{self, Permits};
 use std::sync::{Arc, OnceLock, Weak};
@@ -57,11 +58,17 @@ fn find_current() -> Option<Arc<Mutex<Weak<Share>>>> {
 impl LargeShare {
     /// Waits for the share, unless the running task has it already.
     pub async fn reserve(ledger: &LedgerId) -> Result<Self, ApiError> {
-        let Some(current) = find_current() else { return Self::wait(ledger).await };
+        Self::reserve_within(ledger, SizeLimits::CURRENT).await
+    }
+
+    /// Like [`Self::reserve`], but a body within the earlier, higher `limits` waits for a larger
+    /// share. A share that the task has already cannot grow, because that could deadlock.
+    pub async fn reserve_within(ledger: &LedgerId, limits: SizeLimits) -> Result<Self, ApiError> {
+        let Some(current) = find_current() else { return Self::wait(ledger, limits).await };
         let mut current = current.lock().await;
         let share = match current.upgrade() {
             Some(share) => Self(share),
-            None => Self::wait(ledger).await?,
+            None => Self::wait(ledger, limits).await?,
         };
         *current = Arc::downgrade(&share.0);
         Ok(HOLDER.with(|holder| holder.kept.get_or_init(|| share).clone()))
@@ -74,10 +81,14 @@ impl LargeShare {
         share.map(Self)
     }
 
-    async fn wait(ledger: &LedgerId) -> Result<Self, ApiError> {
+    async fn wait(ledger: &LedgerId, limits: SizeLimits) -> Result<Self, ApiError> {
         let turn = QUEUE.wait(ledger).await?;
-        let memory = memory::reserve_large().await.map_err(failed)?;
-        Ok(Self(Arc::new(Share { _memory: memory, _turn: turn })))
+        let memory = if limits == SizeLimits::CURRENT {
+            memory::reserve_large().await
+        } else {
+            memory::reserve_all_heavy().await
+        };
+        Ok(Self(Arc::new(Share { _memory: memory.map_err(failed)?, _turn: turn })))
     }
 }
 

@@ -4,6 +4,7 @@
 //! lines or its table are stored as the JSON of a [`Reading`], in the record of stored rows that views
 //! use too. Whatever shows, cites or calculates on the reply reads that instead of the raw response.
 
+use super::LimitedBody;
 use crate::analyses::StoredEvidence;
 use crate::exports::charts::parse_evidence;
 use crate::failed;
@@ -11,14 +12,13 @@ use crate::queries::results::parse_response;
 use api::error::ApiError;
 use evidence::mcp;
 use evidence::reading::{Data, Reading};
-use ledger::event::BodyRef;
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, EvidenceKind, State};
 
 /// What to pass to [`parse_response`].
 pub(crate) struct Parsable<'a> {
     pub record: Evidence,
-    pub body: &'a BodyRef,
+    pub body: LimitedBody<'a>,
 }
 
 impl<'a> Parsable<'a> {
@@ -26,12 +26,12 @@ impl<'a> Parsable<'a> {
     /// redacted.
     pub fn find(state: &'a State, id: EvidenceId) -> Option<Self> {
         let mut record = Evidence::clone(state.evidence.get(&id)?);
-        let mut body = state.find_body(id)?;
+        let mut body = LimitedBody::find(state, id)?;
         if record.is_tool_reply()
             && let Some(rows) = state.find_stored_rows(id)
             && let EvidenceKind::Run(run) = &mut record.what
         {
-            body = state.find_body(rows)?;
+            body = state.find_body(rows)?.into();
             let mut statement = run.query.ask.statement()?;
             mcp::LANGUAGE.clone_into(&mut statement.view);
             run.query.ask = statement.into();

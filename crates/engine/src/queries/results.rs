@@ -1,5 +1,7 @@
 //! Builds the preview of a query result or file from its stored body.
 
+mod shortening;
+
 use crate::Engine;
 use crate::commands::redact::is_redacted;
 use crate::files::{Corrections, StoredFile, preview};
@@ -79,6 +81,7 @@ impl Engine {
             let own = View::find(state, evidence);
             let is_whole = own.is_some_and(|view| view.is_read_whole);
             let roles = self.find_roles(&record);
+            let is_tool_reply = record.is_tool_reply();
             let Some(Parsable { record, body }) = Parsable::find(state, evidence) else {
                 return Ok(without_body(evidence, ResultContent::TakenOut));
             };
@@ -90,9 +93,10 @@ impl Engine {
                 view
             })
             .await?;
-            if *body != raw {
+            if *body.raw != raw {
                 let read_head = |bytes: &[u8]| text_head(bytes, RAW_PREVIEW_BYTES);
-                view.raw_head = parse_body(self.bodies.as_ref(), ledger, &raw, read_head).await?;
+                view.raw_head =
+                    parse_body(self.bodies.as_ref(), ledger, (&raw).into(), read_head).await?;
                 view.raw_bytes = raw.size_bytes;
             }
             if own.is_some_and(|view| view.rows == Rows::Stored || view.name == SCAN) {
@@ -109,6 +113,9 @@ impl Engine {
             }
             if let (ResultContent::Lines { lines, .. }, false) = (&mut view.holds, is_whole) {
                 keep_first_rows(lines);
+            }
+            if is_tool_reply {
+                shortening::shorten_preview(&mut view.holds);
             }
             Ok(ResultView { curl, link_out, sha256, ..view })
         };

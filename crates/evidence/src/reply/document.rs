@@ -3,8 +3,10 @@
 //! A value starts a line, or follows a colon. For example, `Found: [{"a": 1}]` is the prose `Found:`
 //! and one value. A text with much prose, or with the lines of a log, is not split.
 
+use crate::display::shorten;
 use crate::entries::LogTimeParser;
 use crate::json::{self, Json};
+use crate::limits::MAX_VALUES;
 use crate::time::Micros;
 use serde_json::value::RawValue;
 
@@ -15,6 +17,11 @@ pub(super) const MAX_PROSE_BYTES: usize = 1_000;
 /// Each field repeats the keys above it, so long keys over many values would multiply the memory.
 /// Names count against the limit on values, at about the size of one value in memory.
 const NAME_BYTES_PER_VALUE: usize = 128;
+/// The names of all fields may be this many times as long as their JSON. That is also what parsing it
+/// may cost, and far more than real names need.
+const MAX_NAME_GROWTH: usize = 20;
+/// A longer key is data rather than a name. The raw response has it whole.
+const MAX_KEY_CHARS: usize = 200;
 
 pub(super) enum Part<'a> {
     Prose(&'a str),
@@ -110,9 +117,27 @@ impl<'a> Document<'a> {
 
 /// `None` if the JSON is invalid or exceeds a limit. `values` counts those of the whole text.
 pub(super) fn parse_json(text: &str, values: &mut u64) -> Option<Json> {
-    let value = json::parse_within(text, values).ok()?;
-    *values = values.saturating_add((measure_names(&value, 0) / NAME_BYTES_PER_VALUE) as u64);
-    (*values <= json::MAX_VALUES).then_some(value)
+    let mut value = json::parse_within(text, values).ok()?;
+    shorten_keys(&mut value);
+    let name_bytes = measure_names(&value, 0);
+    *values = values.saturating_add((name_bytes / NAME_BYTES_PER_VALUE) as u64);
+    let fits = *values <= MAX_VALUES && name_bytes / MAX_NAME_GROWTH <= text.len();
+    fits.then_some(value)
+}
+
+fn shorten_keys(value: &mut Json) {
+    match value {
+        Json::List(items) => items.iter_mut().for_each(shorten_keys),
+        Json::Object(members) => {
+            for (key, member) in members {
+                if key.len() > MAX_KEY_CHARS {
+                    *key = shorten(key, MAX_KEY_CHARS);
+                }
+                shorten_keys(member);
+            }
+        }
+        _ => {}
+    }
 }
 
 pub(super) fn is_fence(line: &str) -> bool {
@@ -161,8 +186,11 @@ fn find_inline_value(line: &str, is_only_line: bool) -> Option<usize> {
 /// The total length of the dotted names of all fields. `prefix` is that of the name of `value`.
 fn measure_names(value: &Json, prefix: usize) -> usize {
     match value {
+        // A list of plain values is one field.
         Json::List(items) if !items.is_empty() => {
-            items.iter().map(|item| measure_names(item, prefix)).fold(0, usize::saturating_add)
+            let nested =
+                items.iter().filter(|item| matches!(item, Json::List(_) | Json::Object(_)));
+            nested.map(|item| measure_names(item, prefix)).fold(prefix, usize::saturating_add)
         }
         Json::Object(members) if !members.is_empty() => {
             let sizes =

@@ -7,14 +7,11 @@ use super::{
     shorten_value,
 };
 use crate::display::{format_count, format_grouped, shorten};
+use crate::limits::SizeLimits;
 use crate::telemetry::is_name_key;
 use serde::de::DeserializeSeed;
 use std::borrow::Cow;
 
-/// With this and the next two limits, reading and analyzing fit one job's share of the memory.
-pub const MAX_SPANS: usize = 500_000;
-const MAX_KEPT_MIB: usize = 128;
-const MAX_DOCUMENT_MIB: usize = 256;
 const MIB: usize = 1024 * 1024;
 /// More than the distinct names and common values of a typical system.
 const RECENT_TEXTS: usize = 4096;
@@ -56,7 +53,7 @@ pub struct TraceReader {
 
 impl TraceReader {
     pub fn push(&mut self, text: &str) {
-        let max_bytes = MAX_DOCUMENT_MIB * MIB;
+        let max_bytes = SizeLimits::active().document_mib * MIB;
         self.is_cut |= self.pending.len() + text.len() > max_bytes;
         if self.is_cut || self.is_full {
             return;
@@ -101,11 +98,12 @@ impl TraceReader {
     fn describe_losses(&self) -> Vec<String> {
         let mut losses = Vec::new();
         if self.is_cut || self.is_full {
+            let SizeLimits { spans, kept_mib, document_mib, .. } = SizeLimits::active();
             losses.push(format!(
-                "Only the first {} spans were read. The limits are {} spans, {MAX_KEPT_MIB} MiB of \
-                 names and attributes, and {MAX_DOCUMENT_MIB} MiB in one JSON document. Split the file.",
+                "Only the first {} spans were read. The limits are {} spans, {kept_mib} MiB of \
+                 names and attributes, and {document_mib} MiB in one JSON document. Split the file.",
                 format_grouped(self.traces.records.len() as u64),
-                format_grouped(MAX_SPANS as u64)
+                format_grouped(spans as u64)
             ));
         } else if self.damaged_parts > 0 {
             let parts = format_count(self.damaged_parts, "part");
@@ -211,12 +209,12 @@ impl TraceReader {
             + size_of_val(attributes.as_slice())
             + size_of_val(records.as_slice())
             + size_of_val(slices.as_slice());
-        self.is_full |= kept_bytes >= MAX_KEPT_MIB * MIB;
+        self.is_full |= kept_bytes >= SizeLimits::active().kept_mib * MIB;
         !self.is_full
     }
 
     pub(super) fn add_record(&mut self, record: Record) {
-        self.is_full |= self.traces.records.len() >= MAX_SPANS;
+        self.is_full |= self.traces.records.len() >= SizeLimits::active().spans;
         if self.claim_space() {
             self.traces.records.push(record);
         }

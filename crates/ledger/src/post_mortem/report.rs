@@ -5,6 +5,7 @@
 
 mod contents;
 mod document;
+mod secrets;
 
 pub(crate) use contents::Piece;
 

@@ -7,6 +7,7 @@ use crate::event::Attribute;
 use crate::id::Slug;
 use crate::post_mortem::status_label;
 use crate::retraction_impact::RetractionImpact;
+use crate::rules::describe_objections;
 use crate::stale::{Lapse, Purpose, describe_retractions, list_action_lapses, list_lapses};
 use crate::state::State;
 use crate::text::one_line;
@@ -14,6 +15,7 @@ use crate::view::action_list::pending_actions;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use crate::view::titles::Statement;
+use evidence::secrets::mask;
 
 /// Limits each list except that of the actions, so that the message is readable on a phone.
 const MAX_ITEMS: usize = 3;
@@ -40,7 +42,7 @@ pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     lines.extend(format_list("Pending actions", list_actions(state, &impact), usize::MAX));
     lines.extend(format_list("Current findings", list_findings(state, &impact, &url), MAX_ITEMS));
     lines.extend(format_list("Last retractions", list_retractions(state, &url), MAX_ITEMS));
-    lines.join("\n")
+    mask(&lines.join("\n")).into_owned()
 }
 
 fn shorten(text: &str) -> String {
@@ -97,9 +99,11 @@ fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<It
         .into_iter()
         .filter(|summary| matches!(summary.status, RootCause | Leading | RuledOut));
     decided.filter_map(move |summary| {
-        let Statement { cause, steps } = Statement::of(state, state.hypotheses.get(&summary.id)?);
+        let hypothesis = state.hypotheses.get(&summary.id)?;
+        let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
         let mut line = format!("{} ({}): {}", summary.status.label(), summary.id, flatten(&cause));
         line.push_str(impact.for_item(summary.id.into()).map_or("", |_| RETRACTION_WARNING));
+        line.extend(describe_objections(state, hypothesis).map(|text| format!(" ({text})")));
         if summary.status.is_best() {
             line.extend(
                 steps.iter().map(|step| format!("\n  {}: {}", step.label, flatten(&step.text))),

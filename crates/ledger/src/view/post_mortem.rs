@@ -56,6 +56,9 @@ pub struct PostMortemPreview {
     pub customer_status: Option<CustomerStatus>,
     /// Set if `html` shows this draft, which no export contains yet.
     pub customer_draft: Option<CustomerDraft>,
+    /// Where the texts of the report may have a password, token or key.
+    #[serde(default)]
+    pub secrets: Vec<String>,
 }
 
 /// A preview whose proofs are yet to be loaded.
@@ -108,6 +111,7 @@ impl<'a> PendingPreview<'a> {
         let images: ImageUrls = images.map(|id| (id, format!("{url}/{id}/raw"))).collect();
         let html = report.render_article(ReportMedia { proofs, images: &images }, &url);
         let page_style = report.to_page_style();
+        let secrets = report.describe_secrets();
         let outline = Document {
             title: report.title,
             facts: report.facts,
@@ -126,6 +130,7 @@ impl<'a> PendingPreview<'a> {
             numbers,
             customer_status: if is_for_customers { Some(CustomerStatus::of(state)) } else { None },
             customer_draft,
+            secrets,
         }
     }
 }

@@ -33,7 +33,7 @@ const MAX_ACTION_CHARS: usize = 48;
 const CACHED_OVERVIEWS: u64 = 32;
 const CACHED_PROOFS: u64 = 256;
 
-/// Cards and the proofs of steps, by ledger and [`chart_revision`].
+/// Cards by ledger and [`chart_revision`], and the proofs of steps by a revision of their own.
 pub(crate) struct CardCache {
     overviews: DrawingCache<(LedgerId, u64), ChartCards>,
     pub proofs: DrawingCache<(LedgerId, u64, ProofKey), Option<Proof>>,

@@ -53,7 +53,7 @@ impl Engine {
             let chart = palette.paint(result_chart(&query, reading, None, unit.as_deref())?);
             chart.with_markers(&markers, omitted).fit_to_data().summarize()
         };
-        let drawn = parse_body(self.bodies.as_ref(), ledger, raw, draw).await?;
+        let drawn = parse_body(self.bodies.as_ref(), ledger, raw.into(), draw).await?;
         let chart = drawn.map(|ChartSummary { figure, detail, html }| LiveChart {
             executed_at: answer.executed_at,
             redactions: state.redactions.len(),

@@ -8,7 +8,7 @@ use analysis::proofs::{is_name_lookup, prove_with_file};
 use analysis::registry::Analysis;
 use analysis::views::{self, View};
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::state::State;
+use ledger::state::{Evidence, State};
 
 /// The proof of a claim that was made from an analysis. It wins over any other.
 ///
@@ -61,8 +61,7 @@ async fn prove_with_input(
     if !cited.lines.is_empty() {
         return None;
     }
-    let mut alone = claim.clone();
-    alone.evidence = vec![cited.clone()];
+    let alone = narrow_to(claim, cited);
     let mut ordered = alone.clone();
     ordered.evidence.extend(claim.evidence.iter().filter(|other| *other != cited).cloned());
     let proof = ask_analyses(context, &alone, &ordered).await?;
@@ -89,21 +88,35 @@ async fn ask_analyses(context: ProofContext<'_>, origin: &Claim, claim: &Claim) 
     None
 }
 
-/// An analysis chooses the newest evidence for whatever its settings leave open. It therefore gets
-/// only what the author of the finding could see, what was collected with the cited evidence, and names.
+/// Whether an analysis may give the proof of the claim, or of one piece of its evidence.
+pub(super) fn is_analysis_input(context: ProofContext<'_>, claim: &Claim) -> bool {
+    let state = context.stored.state;
+    let registry = context.engine.registry();
+    let is_read =
+        |origin: &Claim| registry.all().iter().any(|analysis| analysis.is_source_of(state, origin));
+    is_read(claim) || claim.evidence.iter().any(|cited| is_read(&narrow_to(claim, cited)))
+}
+
+fn narrow_to(claim: &Claim, cited: &CitedEvidence) -> Claim {
+    let mut alone = claim.clone();
+    alone.evidence = vec![cited.clone()];
+    alone
+}
+
 fn remove_later_evidence(state: &State, claim: &Claim) -> State {
     let mut earlier = state.clone();
-    let Some(finding) = claim.finding.and_then(|id| state.findings.get(&id)) else {
-        return earlier;
-    };
-    let cited: Vec<_> =
-        claim.evidence.iter().filter_map(|cited| state.evidence.get(&cited.id)).collect();
-    earlier.evidence.retain(|id, record| {
-        record.recorded.seq < finding.recorded.seq
-            || is_name_lookup(record)
-            || cited.iter().any(|one| one.id == *id || state.are_from_one_run(one, record))
-    });
+    earlier.evidence.retain(|_, record| is_known_to_author(state, claim, record));
     earlier
+}
+
+/// An analysis chooses the newest evidence for whatever its settings leave open. It therefore gets
+/// only what the author of the finding could see, what was collected with the cited evidence, and names.
+pub(super) fn is_known_to_author(state: &State, claim: &Claim, record: &Evidence) -> bool {
+    let Some(finding) = claim.finding.and_then(|id| state.findings.get(&id)) else { return true };
+    let mut cited = claim.evidence.iter().filter_map(|cited| state.evidence.get(&cited.id));
+    record.recorded.seq < finding.recorded.seq
+        || is_name_lookup(record)
+        || cited.any(|one| one.id == record.id || state.are_from_one_run(one, record))
 }
 
 /// A title that someone typed wins over the analysis's own.

@@ -4,7 +4,6 @@ use super::ProofContext;
 use super::analyses::prove_with_view;
 use crate::drawing::{add_title_and_caption, to_standalone_svg};
 use crate::exports::charts::{load_figure, prove_effect};
-use api::charts::chart_revision;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;
@@ -14,20 +13,7 @@ use evidence::time::Micros;
 use ledger::evidence_title::{title_evidence, title_query};
 use ledger::id::{ActionId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
-use ledger::rules::{find_key_times, incident_start};
 use ledger::state::State;
-use std::hash::{DefaultHasher, Hash, Hasher};
-
-/// Like [`chart_revision`], but also changes with the times and the alert that proofs mark.
-pub(super) fn proof_revision(state: &State) -> u64 {
-    let times = find_key_times(state);
-    let times = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
-    let mut hasher = DefaultHasher::new();
-    (chart_revision(state), times.map(|at| at.map(Micros::millis))).hash(&mut hasher);
-    incident_start(state).millis().hash(&mut hasher);
-    state.alert().map(|alert| (alert.name, alert.chart, alert.threshold)).hash(&mut hasher);
-    hasher.finish()
-}
 
 /// `Missing` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(

@@ -7,10 +7,11 @@ use crate::analyses::StoredEvidence;
 use crate::exports::charts::parse_evidence;
 use crate::parsing::hold_memory;
 use crate::queries::results::{parse_hidden_hits, parse_response};
-use analysis::excerpts::{ClaimTerms, Selection};
+use analysis::excerpts::{ClaimTerms, Selection, repeats_field};
 use analysis::views::{self, View};
 use evidence::display::{format_count, shorten};
 use evidence::reading::{Data, Line};
+use evidence::secrets::{Masker, mask_data};
 use ledger::id::EvidenceId;
 use ledger::rules::explanations;
 use ledger::state::State;
@@ -92,6 +93,8 @@ async fn quote(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>) ->
         lines = read_hits(stored, id, numbers.clone()).await;
     }
     if !lines.is_empty() {
+        let mut masker = Masker::default();
+        lines.iter_mut().for_each(|line| masker.mask_line(line));
         return Some(lines.iter().map(format_line).collect::<Vec<_>>().join("\n"));
     }
     let selection = Selection::new(ClaimTerms::default(), &numbers, None);
@@ -103,7 +106,8 @@ async fn read_hits(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>
     let StoredEvidence { bodies, ledger, state } = stored;
     let hits = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
         let (_, reading) = parse_response(record, bytes)?;
-        let reading = parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading);
+        let mut reading = parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading);
+        mask_data(&mut reading.data);
         let Data::Lines { lines, .. } = reading.data else { return None };
         let cited = lines.into_iter().filter(|line| numbers.contains(&line.index));
         Some(cited.map(|line| views::summarize_line(record, line, true)).collect::<Vec<_>>())
@@ -118,7 +122,7 @@ fn format_line(line: &Line) -> String {
     let time = line.at.map(|at| format!("{} ", at.clock())).unwrap_or_default();
     let mut text = format!("{number}{time}{}", line.message);
     for (name, value) in &line.fields {
-        if !line.message.contains(value) {
+        if !repeats_field(&line.message, name, value) {
             text.push_str(&format!(" {name}={value}"));
         }
     }

@@ -3,7 +3,7 @@
 use crate::analyses::StoredEvidence;
 use crate::exports::charts::parse_evidence;
 use crate::files::StoredFile;
-use crate::parsing::{compute, scan_body};
+use crate::parsing::{LimitedBody, compute, scan_body};
 use crate::queries::results::{apply_roles, parse_hidden_hits, parse_response};
 use analysis::excerpts::{
     Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows,
@@ -13,6 +13,7 @@ use analysis::views::{self, Rows, View};
 use api::error::ApiError;
 use evidence::query::SCAN;
 use evidence::reading::{Cell, Data, Outcome, Reading};
+use evidence::secrets::{Masker, mask_data};
 use ledger::event::Material;
 use ledger::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
@@ -96,7 +97,9 @@ fn to_proof(state: &State, record: &Evidence, excerpt: Excerpt) -> Proof {
     let own_title = excerpt.title.clone().filter(|_| state.title(record.id).is_none());
     let title = own_title.unwrap_or_else(|| title_evidence(state, record));
     let detail = excerpt.describe(&title);
-    Proof::new(record.id, title, detail, excerpt.content)
+    let mut proof = Proof::new(record.id, title, detail, excerpt.content);
+    proof.mask_secrets();
+    proof
 }
 
 /// `None` while the query has no answer.
@@ -119,7 +122,7 @@ async fn read_file(
 ) -> Result<Excerpt, ApiError> {
     let StoredEvidence { bodies, ledger, state } = stored;
     let file = StoredFile::find(state, id)?;
-    let raw = state.find_body(id).ok_or(ApiError::Missing)?;
+    let raw = LimitedBody::find(state, id).ok_or(ApiError::Missing)?;
     let as_log = scan_body(bodies, ledger, raw, {
         let options = file.build_options(state);
         let selection = selection.clone();
@@ -156,7 +159,10 @@ async fn read_result(
     }
     let is_lost = !selection.is_whole() && view.is_some_and(|view| view.rows == Rows::Unstored);
     let parsed = parse_evidence(bodies, ledger, state, record.id, move |record, bytes| {
-        let (_, reading) = parse_response(record, bytes)?;
+        let (_, mut reading) = parse_response(record, bytes)?;
+        if is_code {
+            mask_data(&mut reading.data);
+        }
         if is_code && let Data::Lines { lines, .. } = &reading.data {
             return excerpt_git(&reading, lines, &selection).map(Found::from);
         }
@@ -193,6 +199,8 @@ async fn read_view(
     if is_scan {
         rows.iter_mut().for_each(|row| row.fields.clear());
     }
+    let mut masker = Masker::default();
+    rows.iter_mut().for_each(|row| masker.mask_line(row));
     let selection = selection.clone();
     compute(stored.ledger, move || excerpt_rows(&rows, &selection)).await
 }
@@ -233,12 +241,13 @@ fn read_data(
     // The excerpt of hits says itself how many were fetched.
     let is_truncated = reading.truncated.is_some() && !matches!(reading.data, Data::Lines { .. });
     let mut is_over_time = false;
+    let roles = ask.roles();
+    if let Data::Lines { lines, .. } = &mut reading.data {
+        apply_roles(lines, record, bytes, &roles);
+    }
+    mask_data(&mut reading.data);
     let mut excerpt = match &mut reading.data {
-        Data::Lines { lines, .. } => {
-            let roles = ask.roles();
-            apply_roles(lines, record, bytes, &roles);
-            excerpt_hits(reading, &roles, selection)
-        }
+        Data::Lines { .. } => excerpt_hits(reading, &roles, selection),
         Data::Table(table) => {
             let starts_with_time = |row: &Vec<Cell>| matches!(row.first(), Some(Cell::Time(_)));
             // The author of a calculation saw a table.

@@ -110,7 +110,7 @@ impl Engine {
             return Ok(by_outcome);
         };
         let media_type = raw.media_type.clone();
-        let by_data = parse_body(self.bodies.as_ref(), ledger, raw, move |bytes| {
+        let by_data = parse_body(self.bodies.as_ref(), ledger, raw.into(), move |bytes| {
             let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
             candidates.confirm(QueryResult::Known(outcome, &reading.data))
         });

@@ -1,8 +1,9 @@
 //! Reads the attributes of spans, events and processes.
 
 use super::values::Plain;
+use crate::limits::SizeLimits;
 use crate::telemetry::SERVICE_KEY;
-use crate::traces::{Extent, MAX_SPANS, TraceReader};
+use crate::traces::{Extent, TraceReader};
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::collections::HashMap;
 use std::fmt;
@@ -112,7 +113,7 @@ impl<'de> Visitor<'de> for Processes<'_> {
             let extent = map.next_value_seed(attributes)?;
             // Stored like a span's reference to it, so that it counts against the reader's limit.
             let id = self.reader.store_name(&id);
-            if processes.len() < MAX_SPANS {
+            if processes.len() < SizeLimits::active().spans {
                 processes.insert(self.reader.traces.read(id).to_owned(), extent);
             }
         }
