@@ -12,11 +12,78 @@ pub struct Sweeps {
 }
 
 pub const SWEEPS: [Sweeps; 5] = [
-    Sweeps { group: Group::Api, files: &[] },
-    Sweeps { group: Group::Servers, files: &[] },
-    Sweeps { group: Group::Browser, files: &[] },
-    Sweeps { group: Group::Postgres, files: &[] },
-    Sweeps { group: Group::Lab, files: &[] },
+    Sweeps {
+        group: Group::Api,
+        files: &[
+            "tests/api/demo-tickets.test.mjs",
+            "tests/api/drafted-numbers.test.mjs",
+            "tests/api/mcp-clients.test.mjs",
+        ],
+    },
+    Sweeps {
+        group: Group::Servers,
+        files: &[
+            "tests/servers/alert-groups.test.mjs",
+            "tests/servers/alert-storms.test.mjs",
+            "tests/servers/cluster-crashes.test.mjs",
+            "tests/servers/figures.test.mjs",
+            "tests/servers/kafka-analyses.test.mjs",
+            "tests/servers/leadership-dropped-scrapes.test.mjs",
+            "tests/servers/leadership-sources.test.mjs",
+            "tests/servers/shared-storage.test.mjs",
+            "tests/servers/small-disk.test.mjs",
+            "tests/servers/source-describe.test.mjs",
+            "tests/servers/sso-providers.test.mjs",
+            "tests/servers/postgres-deployment.test.mjs",
+        ],
+    },
+    Sweeps {
+        group: Group::Browser,
+        files: &[
+            "tests/browser/asof.test.mjs",
+            "tests/browser/bundles.test.mjs",
+            "tests/browser/calculation-limits.test.mjs",
+            "tests/browser/charts.test.mjs",
+            "tests/browser/checkout.test.mjs",
+            "tests/browser/cluster.test.mjs",
+            "tests/browser/markup.test.mjs",
+            "tests/browser/pagination.test.mjs",
+            "tests/browser/query-forms.test.mjs",
+            "tests/browser/request-path.test.mjs",
+            "tests/browser/war-room.test.mjs",
+        ],
+    },
+    Sweeps {
+        group: Group::Postgres,
+        files: &[
+            "tests/api/agents-run.test.mjs",
+            "tests/api/api-roles.test.mjs",
+            "tests/api/api.test.mjs",
+            "tests/browser/access.test.mjs",
+            "tests/browser/doors.test.mjs",
+            "tests/browser/search.test.mjs",
+            "tests/servers/mcp.test.mjs",
+            "tests/servers/redaction-copies.test.mjs",
+        ],
+    },
+    Sweeps {
+        group: Group::Lab,
+        files: &[
+            "tests/lab/agents.test.mjs",
+            "tests/lab/diagnosis.test.mjs",
+            "tests/lab/explorer.test.mjs",
+            "tests/lab/kql.test.mjs",
+            "tests/lab/offers.test.mjs",
+            "tests/lab/settings.test.mjs",
+            "tests/lab/shippers.test.mjs",
+            "tests/lab/traps.test.mjs",
+            "tests/lab/shop/changes-page.test.mjs",
+            "tests/lab/shop/explore.test.mjs",
+            "tests/lab/shop/logs.test.mjs",
+            "tests/lab/shop/patterns.test.mjs",
+            "tests/lab/tickets/logs.test.mjs",
+        ],
+    },
 ];
 
 pub fn is_sweep(group: Group, file: &str) -> bool {
