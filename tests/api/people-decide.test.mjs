@@ -111,15 +111,18 @@ test("an agent still corrects what the root cause does not rest on, and a person
 test("an agent lifts only its own restriction of a source", async () => {
   const { slug, as } = await openIncident({ solo: true });
   const agent = as(createToken(room.data, "Protector", { user: "Ada", agent: true }));
-  const setMode = async (mode) => (await agent.send("/source/mode", { stream, mode, reason: "It is slow." })).status;
+  const setMode = async (mode) => {
+    const { status, body } = await agent.send("/source/mode", { stream, mode, reason: "It is slow." });
+    return body.mode ?? status;
+  };
   const setAsPerson = (mode) => room.ada.send("set-source-mode", { slug, source: stream, mode, why: "It is overloaded." });
   try {
-    assert.deepEqual([await setMode("paused"), await setMode("normal")], [200, 200]);
+    assert.deepEqual([await setMode("paused"), await setMode("normal")], ["paused", "normal"]);
     await setAsPerson("paused");
     // Repeating the pause does not make it the agent's own.
-    assert.deepEqual([await setMode("normal"), await setMode("stressed"), await setMode("paused"), await setMode("normal")], [403, 403, 200, 403]);
+    assert.deepEqual([await setMode("normal"), await setMode("stressed"), await setMode("paused"), await setMode("normal")], [403, "paused", "paused", 403]);
     await setAsPerson("stressed");
-    assert.deepEqual([await setMode("paused"), await setMode("normal"), await setMode("stressed")], [200, 403, 200]);
+    assert.deepEqual([await setMode("paused"), await setMode("normal"), await setMode("stressed")], ["paused", 403, "stressed"]);
   } finally {
     await setAsPerson("normal");
   }

@@ -3,11 +3,12 @@
 use super::source::find_source;
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
-use crate::problem::Problem;
+use crate::problem::{Problem, ProblemCode};
 use api::administration::Administration;
 use ledger::command::Command;
 use ledger::event::SourceMode;
 use ledger::id::StreamKey;
+use ledger::may::{Act, may};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -62,8 +63,15 @@ async fn set_source_mode(context: Context, input: SetSourceMode) -> Result<Restr
         RequestedMode::Stressed => SourceMode::Stressed,
         RequestedMode::Paused => SourceMode::Paused,
     };
-    context
-        .execute(Command::SetSourceMode { source: source.name, mode, why: input.reason })
-        .await?;
+    let is_paused = context.state.source_mode(&source.name) == SourceMode::Paused;
+    let command = Command::SetSourceMode { source: source.name, mode, why: input.reason };
+    let has_role = may(&context.state, context.actor()?, Act::Write(&command)).is_ok();
+    // An agent cannot ease a person's pause. But that pause already gives the protection that it
+    // asks for, so the call succeeds as it did in earlier releases, and its reply says `paused`.
+    let is_already_protected = has_role && is_paused && mode == SourceMode::Stressed;
+    match context.execute(command).await {
+        Err(problem) if is_already_protected && problem.code == ProblemCode::Forbidden => {}
+        executed => drop(executed?),
+    }
     Restriction::load(&context, &stream).await
 }
