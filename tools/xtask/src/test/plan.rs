@@ -50,16 +50,12 @@ const COMPATIBILITY_CHECKS: [&str; 5] = [
 ];
 
 /// These start first, so that no core is idle while one of them ends the run alone.
-const SLOW_JOBS: [&str; 9] = [
+const SLOW_JOBS: [&str; 5] = [
     "tests/browser/pages.test.mjs",
     "tests/browser/doors.test.mjs",
-    "tests/api/mcp-clients.test.mjs",
-    "tests/api/demo-tickets.test.mjs",
+    "tests/browser/leadership.test.mjs",
+    "tests/browser/hypotheses.test.mjs",
     "crates/analysis/tests/readers/main.rs",
-    "tests/browser/asof.test.mjs",
-    "tests/browser/charts.test.mjs",
-    "tests/servers/alert-groups.test.mjs",
-    "tests/servers/transfer.test.mjs",
 ];
 
 const RULES_SOURCE: &str = "tests/rules/main.rs";
@@ -101,7 +97,8 @@ impl Plan<'_> {
     }
 
     pub fn needs_test_binaries(&self) -> bool {
-        self.has_any(&[Group::Unit, Group::Rules, Group::Servers]) || self.lints_by_building()
+        self.has_any(&[Group::Unit, Group::Rules, Group::Servers, Group::Sweeps])
+            || self.lints_by_building()
     }
 
     /// Whether the group `clippy` consists of building every target, because builds run Clippy.
@@ -149,13 +146,19 @@ impl Plan<'_> {
     pub(super) fn list_tests(&self, prepared: &Prepared) -> Result<Vec<Job>, Failure> {
         let mut jobs = self.list_wasm_lints();
         for &group in self.groups {
-            jobs.extend(self.list_rust_tests(group, &prepared.binaries)?);
-            let scripts = self.list_scripts(group, prepared)?.into_iter();
-            jobs.extend(scripts.filter(|job| !is_sweep(group, &job.name)));
+            let own = self.list_group(group, prepared)?.into_iter();
+            jobs.extend(own.filter(|job| !is_sweep(group, &job.name)));
         }
         jobs.sort_by_key(|job| {
             SLOW_JOBS.iter().position(|name| *name == job.name).unwrap_or(SLOW_JOBS.len())
         });
+        Ok(jobs)
+    }
+
+    /// The group's tests, including those that it leaves to `sweeps`.
+    fn list_group(&self, group: Group, prepared: &Prepared) -> Result<Vec<Job>, Failure> {
+        let mut jobs = self.list_rust_tests(group, &prepared.binaries)?;
+        jobs.extend(self.list_scripts(group, prepared)?);
         Ok(jobs)
     }
 
@@ -254,18 +257,17 @@ impl Plan<'_> {
     fn list_sweeps(&self, prepared: &Prepared) -> Result<Vec<Job>, Failure> {
         let mut jobs = Vec::new();
         for sweeps in &SWEEPS {
-            let mut scripts = self.list_scripts(sweeps.group, prepared)?;
+            let mut all = self.list_group(sweeps.group, prepared)?;
             for file in sweeps.files {
-                let position =
-                    scripts.iter().position(|job| job.name == *file).ok_or_else(|| {
-                        let reason = format!("it is not in the group {}", sweeps.group.name());
-                        Failure::new(
-                            format!("run {file}"),
-                            reason,
-                            "correct tools/xtask/src/test/sweeps.rs",
-                        )
-                    })?;
-                let Job { command, .. } = scripts.swap_remove(position);
+                let position = all.iter().position(|job| job.name == *file).ok_or_else(|| {
+                    let reason = format!("it is not in the group {}", sweeps.group.name());
+                    Failure::new(
+                        format!("run {file}"),
+                        reason,
+                        "correct tools/xtask/src/test/sweeps.rs",
+                    )
+                })?;
+                let Job { command, .. } = all.swap_remove(position);
                 let name = format!("{file} ({})", sweeps.group.name());
                 jobs.push(Job { group: Group::Sweeps, name, command });
             }
