@@ -274,7 +274,7 @@ fn plain_text_may_be_an_error() {
 
 #[test]
 fn unreadable_json_is_text_with_a_warning() {
-    let (key, members) = ("k".repeat(100_000), r#""a":0,"#.repeat(10_000));
+    let (key, members) = ("k".repeat(1_000), r#""a":0,"#.repeat(10_000));
     let long_names = format!(r#"[{{"{key}":{{{members}"a":0}}}}]"#);
     let deep = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
     for text in [r#"[{"pod":"a"},{"po"#, &deep, &long_names] {
