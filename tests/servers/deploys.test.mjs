@@ -89,6 +89,24 @@ test("a slow rollout is one deploy, a canary's return is a rollback, and a later
   assert.deepEqual(changes.filter(({ kind }) => kind === "target_down").map(({ detail }) => detail), ["pay-01"]);
 });
 
+test("a quick rollback has the time of its own start, and not that of the deploy or of a crash", async (t) => {
+  const prometheus = await serveSamples(
+    writeSamples({
+      "mail-01": [[0, "1.4"], [16, "1.5"], [18, "1.4"]],
+      "cart-01": [[0, "3.0"], [16, "3.1"], [19, "3.1"], [21, "3.0"]],
+    }),
+  );
+  const read = await scan(t, prometheus, [0, 8, 15, 30].map(minute));
+  const deploys = (await read("?max_bytes=100000")).changes.filter(({ kind }) => kind === "deploy");
+  assert.deepEqual(deploys.map(({ at, title }) => `${at.slice(11, 19)} ${title}`).sort(), [
+    "10:16:00 cart 3.1 deployed",
+    "10:16:00 mail 1.5 deployed",
+    "10:18:00 mail went back to 1.4",
+    "10:21:00 cart went back to 3.0",
+  ]);
+  for (const { labels } of deploys) assert.deepEqual(Object.keys(labels), ["version"]);
+});
+
 test("the services that came nearest in a quiet window are not among the leads", async (t) => {
   // Five requests a second take 100 ms each, and 150 ms from the fifteenth minute.
   const write = (suffix, value) =>

@@ -280,11 +280,7 @@ pub(super) fn find_changes(client: &mut Client<'_>, search: &Search<'_>) -> Chan
         |merged: &Merged| deploys.iter().any(|deploy| repeats(deploy, &merged.change));
     let (repeated, found): (Vec<_>, Vec<_>) =
         load_events(client, search).into_iter().partition(is_of_deploy);
-    for deploy in &mut deploys {
-        for Merged { change, .. } in &repeated {
-            date_by_restart(deploy, change);
-        }
-    }
+    date_by_restarts(&mut deploys, &repeated);
     let versions = versions::list_running(client, search, &labels, &deploys);
 
     let mut changes = list_deploys(deploys);
@@ -383,13 +379,24 @@ fn is_on(change: &Untitled, instance: &str) -> bool {
     change.places.iter().any(|place| shorten_instance(place) == shorten_instance(instance))
 }
 
-/// An instance got its version when its process started, if that start was part of the deploy.
-fn date_by_restart(deploy: &mut Deploy, change: &Untitled) {
-    if is_exact_start(&change.event) && repeats(deploy, change) {
-        for (_, at) in deploy.instances.iter_mut().filter(|(name, _)| is_on(change, name)) {
-            *at = change.event.at.min(*at);
+/// An instance got its version when the process that first reported it started. An earlier start was
+/// that of another version, and so was any before the service's previous deploy was seen. `deploys` is
+/// in the order of time.
+fn date_by_restarts(mut deploys: &mut [Deploy], found: &[Merged]) {
+    while let Some((deploy, earlier)) = deploys.split_last_mut() {
+        let previous = earlier.iter().rfind(|other| other.event.subject == deploy.event.subject);
+        let starts: Vec<&Untitled> = (found.iter().map(|merged| &merged.change))
+            .filter(|change| is_exact_start(&change.event) && repeats(deploy, change))
+            .filter(|start| previous.is_none_or(|previous| start.event.at > previous.event.at))
+            .collect();
+        for (name, seen) in &mut deploy.instances {
+            let own = starts.iter().filter(|start| is_on(start, name) && start.event.at <= *seen);
+            if let Some(start) = own.max_by_key(|start| start.event.at) {
+                *seen = start.event.at;
+                date_deploy(&mut deploy.event, &start.event);
+            }
         }
-        date_deploy(&mut deploy.event, &change.event);
+        deploys = earlier;
     }
 }
 
