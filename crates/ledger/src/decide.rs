@@ -33,6 +33,7 @@ mod meaning;
 mod member;
 mod merge;
 mod note;
+mod onset;
 mod prediction;
 mod question;
 mod reopening;

@@ -18,6 +18,7 @@ mod duplicates;
 mod effect;
 mod effect_windows;
 mod feed;
+pub(crate) mod impact;
 mod kafka;
 mod key_times;
 mod leading;
@@ -44,9 +45,10 @@ pub use effect_windows::{
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
+pub use impact::{ImpactPeriod, list_further_onset_events, list_impact_periods};
 pub use kafka::{shows_kafka_views, uses_kafka};
 pub use key_times::{KeyTimes, find_key_times, list_fixes};
-pub(crate) use key_times::{find_relapse, list_done_actions};
+pub(crate) use key_times::{find_past_end, find_relapse, list_done_actions};
 pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,

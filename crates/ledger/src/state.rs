@@ -335,7 +335,7 @@ impl State {
     pub fn past_onset(&self) -> Option<Micros> {
         let incident = self.incident.as_ref()?;
         let is_over = incident.state == IncidentState::Resolved || incident.closed.is_some();
-        is_over.then(|| incident.onset.unwrap_or(incident.opened.at))
+        is_over.then(|| crate::rules::incident_start(self))
     }
 
     /// Makes the times of day that are typed into any field refer to this incident.

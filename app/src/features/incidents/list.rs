@@ -14,6 +14,7 @@ use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::time::{Age, use_clock};
 use api::records::{Colleague, IncidentPage, IncidentSummary, Incidents};
 use evidence::time::Micros;
+use ledger::event::{Occurred, Precision};
 use ledger::id::Slug;
 use ledger::text::Prose;
 use ledger::view::chip::{Chips, ItemStatus};
@@ -134,7 +135,9 @@ fn describe_progress(row: &IncidentRow, ended: Option<Micros>) -> Memo<String> {
             Some(ended) => format!("lasted {}", age(began, ended)),
             None => format!("ongoing for {}", age(began, clock.get())),
         };
-        format!("{verb} {} UTC · {duration}{questions}", began.short())
+        let started = Occurred::point(began, Precision::Minute);
+        let time = if started.is_in_year_of(clock.get()) { began.short() } else { started.full() };
+        format!("{verb} {time} UTC · {duration}{questions}")
     })
 }
 

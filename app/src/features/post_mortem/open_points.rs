@@ -25,6 +25,7 @@ pub(super) fn OpenPoints(
     context: PageContext,
     page: Memo<PostMortemPage>,
     numbers: Memo<NumberPoints>,
+    gaps: Memo<Vec<String>>,
 ) -> impl IntoView {
     let of_lint = move |lint: &Lint| Point {
         group: group_of(lint),
@@ -41,9 +42,16 @@ pub(super) fn OpenPoints(
         item: if let Place::Thing(id) = place { Some(id) } else { None },
         url: find_text_url(context, place),
     };
+    let of_gap = move |message: String| Point {
+        group: "Gaps on page one",
+        message,
+        item: None,
+        url: context.path("timeline"),
+    };
     let points = Memo::new(move |_| {
         let mut points: Vec<Point> = page.read().document.lint.iter().map(of_lint).collect();
         points.extend(numbers.get().list().map(of_numbers));
+        points.extend(gaps.get().into_iter().map(of_gap));
         points
     });
     let groups = move || points.read().iter().map(|point| point.group).collect::<BTreeSet<_>>();

@@ -50,6 +50,7 @@ fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
     let preview = follow_preview(context, initial, selected);
     let page = Memo::new(move |_| preview.read().page.clone());
     let numbers = Memo::new(move |_| preview.read().numbers.clone());
+    let gaps = Memo::new(move |_| preview.read().gaps.clone());
     let appendices = Memo::new(move |_| selected.get());
     let chips = Signal::from(Memo::new(move |_| page.read().chips.clone()));
     let writes = Memo::new(move |_| context.can_write());
@@ -78,7 +79,7 @@ fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
                 {render_sheet(preview, writes)}
                 <div class="stack screen-only">
                     {render_detected_changes(context)}
-                    <OpenPoints context page numbers/>
+                    <OpenPoints context page numbers gaps/>
                     {options}
                     <FollowUps page chips writes/>
                     {render_versions(page, writes, appendices)}

@@ -3,6 +3,7 @@
 use super::category::{render_category, render_milestones, type_choices};
 use super::strip::render_time;
 use crate::api::document::Pin;
+use crate::api::hypotheses::AnnotateItem;
 use crate::api::timeline::{NameMilestone, SaveEntry};
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::field::hidden;
@@ -145,11 +146,14 @@ pub(super) fn edit_items(
     }
     for milestone in milestones {
         let text = format!("Clear “{}”", milestone.label());
-        items.push(MenuItem::command(
-            &text,
-            NameMilestone::url(),
-            &[("milestone", milestone.as_str())],
-        ));
+        // Several entries can be onsets, so that command names its entry.
+        items.push(if *milestone == Milestone::Onset {
+            let item = id.to_string();
+            let fields = [("item", item.as_str()), ("attribute", "further_onset")];
+            MenuItem::command(&text, AnnotateItem::url(), &fields)
+        } else {
+            MenuItem::command(&text, NameMilestone::url(), &[("milestone", milestone.as_str())])
+        });
     }
     items.push(MenuItem::item_dialog("Retract…", "retract", id).danger());
     items

@@ -1,7 +1,6 @@
 //! Actions and timeline entries.
 
 use super::numbers::{CheckedReceipt, check_item};
-use super::updates::with_title;
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::operations::results::TimeRange;
@@ -304,6 +303,7 @@ enum EntryKind {
     Event,
     Change,
     Alert,
+    Recovery,
 }
 
 /// Set if this is when the impact began, was detected or ended.
@@ -340,7 +340,7 @@ async fn add_timeline_entry(
         stream: context.own_stream().cloned(),
         evidence: input.evidence.into_iter().map(|id| (id, None)).collect(),
         kind: match input.kind {
-            None | Some(EntryKind::Event) => MomentKind::Moment,
+            None | Some(EntryKind::Event | EntryKind::Recovery) => MomentKind::Moment,
             Some(EntryKind::Change) => MomentKind::Change,
             Some(EntryKind::Alert) => MomentKind::Alert,
         },
@@ -352,7 +352,11 @@ async fn add_timeline_entry(
         ..NewMoment::at(occurred, input.text)
     };
     let command = Command::AddMoments { moments: vec![entry] };
-    let saved = context.execute(with_title(command, None, input.title)).await?;
+    let mut values = Vec::from_iter(input.title.map(|title| (Attribute::Title, title)));
+    if matches!(input.kind, Some(EntryKind::Recovery)) {
+        values.push((Attribute::EntryType, event::EntryType::Recovery.as_str().to_owned()));
+    }
+    let saved = context.execute(Batch::with_attributes(command, None, values)).await?;
     let created = saved.ids.first().copied();
     let Receipt { id, mut warnings } = saved.into();
     context.refresh().await?;

@@ -8,9 +8,10 @@ use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;
 use engine::Engine;
 use evidence::time::Micros;
-use ledger::command::{Command, NewStream};
-use ledger::event::IncidentState;
+use ledger::command::{Command, NewMoment, NewStream};
+use ledger::event::{IncidentState, Milestone, Occurred, Precision};
 use ledger::id::Slug;
+use ledger::rules::milestone_times;
 use ledger::state::State;
 use ledger::view::row::{IncidentRow, incident_row};
 use serde::{Deserialize, Serialize};
@@ -146,9 +147,12 @@ struct SetStatus {
     status: IncidentStatus,
     #[serde(default)]
     reason: String,
+    /// For `mitigated` and `resolved`: when that happened, if not now. It becomes a timeline entry.
+    at: Option<String>,
 }
 
 async fn set_status(context: Context, input: SetStatus) -> Result<Receipt, Problem> {
+    let entry = input.at.map(|at| date_status(&context, &input.status, &at)).transpose()?;
     let why = input.reason;
     let state = match input.status {
         IncidentStatus::Investigating => IncidentState::Investigating,
@@ -163,7 +167,27 @@ async fn set_status(context: Context, input: SetStatus) -> Result<Receipt, Probl
     let mut commands =
         Vec::from_iter(is_closed.then(|| Command::ReopenIncident { why: why.clone() }));
     commands.push(Command::ChangeState { state, why });
+    commands.extend(entry.map(|entry| Command::AddMoments { moments: vec![entry] }));
     Ok(context.execute(commands).await?.into())
+}
+
+/// The entry that says when a status was reached.
+fn date_status(context: &Context, status: &IncidentStatus, at: &str) -> Result<NewMoment, Problem> {
+    let milestone = match status {
+        IncidentStatus::Mitigated => Milestone::Mitigated,
+        IncidentStatus::Resolved => Milestone::Resolved,
+        IncidentStatus::Investigating | IncidentStatus::Closed => {
+            return Err(Problem::invalid("`at` applies only to `mitigated` and `resolved`"));
+        }
+    };
+    let at = context.times().parse("at", at)?;
+    let [onset, ..] = milestone_times(&context.state);
+    if onset.at.is_some_and(|onset| at < onset) {
+        return Err(Problem::invalid("`at` is before the impact began"));
+    }
+    let text = format!("Incident {}", milestone.as_str());
+    let entry = NewMoment::at(Occurred::point(at, Precision::Minute), text);
+    Ok(NewMoment { milestone: Some(milestone), ..entry })
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -102,6 +102,7 @@ impl Engine {
         let (state, report) = match version {
             Some(version) => {
                 let mut state = self.load_earlier_state(&ledger, &current, version.upto).await?;
+                published::restore_edition(&mut state);
                 published::restore_customer_text(&mut state);
                 let report = self.build_version(&ledger, &state, version, request).await?;
                 (Arc::new(state), report)

@@ -6,7 +6,7 @@ use crate::command::{DocumentCommand, FollowUpCommand};
 use crate::event::{Attribute, Event, Part, Profile};
 use crate::id::{AnyId, FollowUpId};
 use crate::post_mortem::Appendix;
-use crate::post_mortem::published::encode_appendices;
+use crate::post_mortem::published::{EDITION, encode_appendices};
 use crate::refusal::Refusal;
 use crate::state::FollowUp;
 use evidence::time::Micros;
@@ -79,16 +79,15 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
         ));
     }
     let mut decision = Decision::default();
-    // Having this attribute distinguishes the version from one of an earlier release.
-    let attribute = Attribute::Appendices;
-    if context.state.attribute(None, attribute).is_none() {
-        let value = encode_appendices(&Appendix::defaults());
-        decision.events.push(Event::AttributeSet {
-            item: None,
-            attribute,
-            value,
-            cites: Vec::new(),
-        });
+    // Having these attributes distinguishes the version from those of earlier releases.
+    for (attribute, value) in [
+        (Attribute::Appendices, encode_appendices(&Appendix::defaults())),
+        (Attribute::ReportEdition, EDITION.to_owned()),
+    ] {
+        if context.state.attribute(None, attribute).is_none() {
+            let cites = Vec::new();
+            decision.events.push(Event::AttributeSet { item: None, attribute, value, cites });
+        }
     }
     let upto = context.state.seq + decision.events.len() as u64;
     decision.events.push(Event::PostMortemPublished { version, profile, upto, why });

@@ -2,7 +2,8 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
-    Context, Decision, assignee, incident, meaning, merge, question, reopening, revision, steps,
+    Context, Decision, assignee, incident, meaning, merge, onset, question, reopening, revision,
+    steps,
 };
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
@@ -10,6 +11,7 @@ use crate::id::AnyId;
 use crate::linked_runs::AnalysisRequest;
 use crate::may::{Act, may};
 use crate::refusal::{Refusal, RefusalKind};
+use crate::rules::impact::FURTHER_ONSET;
 use crate::state::{is_web_url, parse_key_figure};
 use evidence::time::parse_timestamp;
 
@@ -56,6 +58,9 @@ pub(super) fn set_attributes(
                 question::withdraw(context, id, value)?
             }
             (Attribute::MergedInto, Some(AnyId::MomentId(id))) => merge::merge(context, id, value)?,
+            (Attribute::FurtherOnset, Some(AnyId::MomentId(id))) if value.trim().is_empty() => {
+                onset::withdraw(context.state, id)
+            }
             (Attribute::DismissedStreams, None) => vec![incident::dismiss(context, value)?],
             (Attribute::Steps, Some(AnyId::HypothesisId(id))) => {
                 context.active_hypothesis(id)?;
@@ -129,6 +134,7 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
         |names: &[&str]| (names.contains(&value), format!("Choose one of: {}.", names.join(", ")));
     let (valid, hint) = match attribute {
         Attribute::KafkaViews => one_of(&["show", "hide"]),
+        Attribute::FurtherOnset => one_of(&[FURTHER_ONSET]),
         Attribute::Unit => one_of(&Attribute::UNITS.map(|(unit, _)| unit)),
         Attribute::EntryType => one_of(&EntryType::ALL.map(EntryType::as_str)),
         Attribute::Outcome => one_of(&StatedOutcome::ALL.map(StatedOutcome::as_str)),

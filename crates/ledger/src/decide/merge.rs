@@ -5,6 +5,7 @@ use super::edit::set_attribute;
 use crate::event::{Attribute, Cite, Event, MomentKind};
 use crate::id::{ActionId, MomentId};
 use crate::refusal::Refusal;
+use crate::rules::impact::mark_further_onset;
 use crate::state::Moment;
 
 /// Hides `id` behind `original`, which gains its citations, milestones and place in the
@@ -54,6 +55,9 @@ pub(super) fn merge(
     for (milestone, _) in state.milestones.iter().filter(|(_, entry)| **entry == id) {
         let moment = Some(original.id);
         events.push(Event::MilestoneNamed { milestone: *milestone, moment, also: true });
+    }
+    if state.is_further_onset(id) {
+        events.extend([mark_further_onset(id, false), mark_further_onset(original.id, true)]);
     }
     if state.pinned.contains(&id.into()) {
         events.push(Event::ThingPinned { id: id.into(), pinned: false });

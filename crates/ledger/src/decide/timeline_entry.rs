@@ -1,6 +1,7 @@
 //! Decides commands for timeline entries and milestones.
 
 use super::check::MAX_SENTENCE_CHARS;
+use super::onset::{Candidate, name_onsets};
 use super::{Context, Decision};
 use crate::command::{MAX_MOMENTS, MomentCommand, NewMoment};
 use crate::event::{CitationKind, Cite, Event, Milestone, Precision};
@@ -19,6 +20,7 @@ pub(super) fn add_moments(
         return Err(context.invalid(why, format!("Add 1 to {MAX_MOMENTS} at once.")));
     }
     let mut events = Vec::with_capacity(moments.len());
+    let mut onsets = Vec::new();
     let mut id = MomentId::next(&context.state.moments);
     for moment in moments {
         let (text, cites) = validate(context, moment)?;
@@ -32,15 +34,20 @@ pub(super) fn add_moments(
             kind: moment.kind,
             told,
         });
-        events.extend(moment.milestone.map(|milestone| Event::MilestoneNamed {
-            milestone,
-            moment: Some(id),
-            also: true,
-        }));
+        match moment.milestone {
+            Some(Milestone::Onset) => onsets.push(Candidate { id, occurred: moment.occurred }),
+            Some(milestone) => {
+                events.push(Event::MilestoneNamed { milestone, moment: Some(id), also: true });
+            }
+            None => {}
+        }
         id = MomentId(id.0.saturating_add(1));
     }
     let hint = if let [single] = moments { warn_of_duplicate(context, single) } else { None };
-    Ok(Decision { events, hint })
+    let naming = name_onsets(context.state, &onsets, id);
+    events.extend(naming.events);
+    let hints: Vec<String> = naming.hint.into_iter().chain(hint).collect();
+    Ok(Decision { events, hint: (!hints.is_empty()).then(|| hints.join(" ")) })
 }
 
 fn warn_of_duplicate(context: &Context<'_>, new: &NewMoment) -> Option<String> {
@@ -143,8 +150,13 @@ fn assign_milestone(
         return Ok(Decision::default());
     }
     if let Some(id) = moment {
-        context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
+        let state = context.state;
+        let entry = state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
         context.require_active(id)?;
+        if milestone == Milestone::Onset {
+            let candidate = Candidate { id, occurred: entry.occurred };
+            return Ok(name_onsets(state, &[candidate], MomentId::next(&state.moments)));
+        }
     }
     Ok(Event::MilestoneNamed { milestone, moment, also: moment.is_some() }.into())
 }

@@ -92,6 +92,14 @@ pub enum Attribute {
     /// The actor ID of the person whose own agent its author is. Each author keeps their value. See
     /// [`agents`](crate::agents).
     AgentOwner,
+    /// An [`Assessment`](crate::assessment::Assessment) of an action's effect.
+    Assessment,
+    /// `true` if a timeline entry starts another [period of impact](crate::rules::ImpactPeriod).
+    /// Clearing it on the entry of the first onset clears that milestone.
+    FurtherOnset,
+    /// The edition of the rules by which the following versions of the post-mortem are built. See
+    /// [`published`](crate::post_mortem::published).
+    ReportEdition,
 }
 
 impl Attribute {
@@ -153,6 +161,9 @@ impl Attribute {
             Self::Invitations => "list of invitations",
             Self::Appendices => "list of appendices",
             Self::AgentOwner => "owner of an agent",
+            Self::Assessment => "verdict",
+            Self::FurtherOnset => "further onset",
+            Self::ReportEdition => "edition of the report",
         }
     }
 
@@ -177,6 +188,7 @@ impl Attribute {
             | Self::CustomerTitle
             | Self::CustomerText
             | Self::Appendices
+            | Self::ReportEdition
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
             Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
@@ -192,9 +204,11 @@ impl Attribute {
             | Self::UnlinkedFinding => {
                 matches!(item, Some(AnyId::HypothesisId(_)))
             }
-            Self::EntryType | Self::MergedInto => matches!(item, Some(AnyId::MomentId(_))),
+            Self::EntryType | Self::MergedInto | Self::FurtherOnset => {
+                matches!(item, Some(AnyId::MomentId(_)))
+            }
             Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
-            Self::Outcome | Self::OutcomeNote | Self::Assignee => {
+            Self::Outcome | Self::OutcomeNote | Self::Assignee | Self::Assessment => {
                 matches!(item, Some(AnyId::ActionId(_)))
             }
             Self::FileKind
@@ -223,6 +237,7 @@ impl Attribute {
         matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
             || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
+            || matches!(self, Self::Assessment | Self::ReportEdition)
     }
 
     /// Whether the value is Markdown that can cite items.

@@ -49,6 +49,13 @@ impl Occurred {
         )
     }
 
+    /// Whether all of it is in the same year as `other`, so that [`Self::short`] is unambiguous.
+    pub fn is_in_year_of(self, other: Micros) -> bool {
+        let day = other.day();
+        let year = day.rsplit(' ').next().unwrap_or_default();
+        self.until.into_iter().chain([self.at]).all(|at| at.day().ends_with(year))
+    }
+
     fn format_with(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
         let format_time = |at: Micros| match self.precision {
             Precision::Second => second(at),

@@ -1,7 +1,9 @@
 //! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
+mod gaps;
 mod summary;
 
+pub(crate) use gaps::list_gaps;
 pub(super) use summary::list_open_points;
 
 use crate::event::{Attribute, CitationKind, Cite, Milestone, Part};

@@ -11,7 +11,7 @@ use super::{
 use crate::actor::Names;
 use crate::event::{Attribute, Profile};
 use crate::rules::incident_start;
-use crate::state::{Incident, Published, State};
+use crate::state::{Incident, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
 
@@ -123,17 +123,11 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         retracted: Vec::new(),
         seq: state.seq,
     };
-    if let Some(version) = find_current_version(state, profile) {
+    if let Some(version) = state.find_current_version().filter(|version| version.profile == profile)
+    {
         report.mark_published(version);
     }
     report
-}
-
-/// Nothing has changed if a version is followed only by its signatures.
-fn find_current_version(state: &State, profile: Profile) -> Option<&Published> {
-    state.published.last().map(AsRef::as_ref).filter(|version: &&Published| {
-        version.profile == profile && version.stamp.seq + version.signed.len() as u64 == state.seq
-    })
 }
 
 fn build_sections(

@@ -3,6 +3,10 @@
 //!
 //! Publishing sets [`Attribute::Appendices`] first. A version without that attribute comes from an
 //! earlier release, and gets back the content that today's report leaves out.
+//!
+//! It also sets [`Attribute::ReportEdition`]. A version without that one is of the first edition, and
+//! keeps its statements: an alert starts no period of impact, and no outdated status stands in for
+//! the summary.
 
 mod earlier;
 mod earlier_evidence;
@@ -11,7 +15,39 @@ use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};
 use crate::actor::Names;
 use crate::event::{Attribute, Profile};
-use crate::state::{Published, State};
+use crate::state::{AuthoredText, Published, State};
+use std::sync::Arc;
+
+/// The value of [`Attribute::ReportEdition`] that publishing sets.
+pub(crate) const EDITION: &str = "2";
+/// This value is never stored.
+const FIRST_EDITION: &str = "1";
+
+impl State {
+    /// Whether this is the state of a version that was published in the first edition.
+    pub(crate) fn is_first_edition(&self) -> bool {
+        match self.attribute(None, Attribute::ReportEdition) {
+            Some(edition) => edition == FIRST_EDITION,
+            None => self.find_current_version().is_some(),
+        }
+    }
+
+    /// The last version, if it is followed only by its signatures.
+    pub(super) fn find_current_version(&self) -> Option<&Published> {
+        let last: &Published = self.published.last()?;
+        (last.stamp.seq + last.signed.len() as u64 == self.seq).then_some(last)
+    }
+}
+
+/// Prepares the state from which a version was published, so that the rules of its edition apply.
+pub fn restore_edition(state: &mut State) {
+    let Some(incident) = &state.incident else { return };
+    if state.attribute(None, Attribute::ReportEdition).is_none() {
+        let (stamp, text) = (incident.opened.clone(), FIRST_EDITION.to_owned());
+        let edition = AuthoredText { stamp, text, cites: Vec::new() };
+        state.attributes.push((Attribute::ReportEdition, Arc::new(edition)));
+    }
+}
 
 /// The value of [`Attribute::Appendices`]: a JSON array of names, in document order.
 pub fn encode_appendices(appendices: &[Appendix]) -> String {

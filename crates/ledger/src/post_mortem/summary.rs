@@ -16,7 +16,9 @@ use super::timeline::TimeFormat;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::actor::Names;
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
-use crate::rules::{find_relapse, list_fixes, milestone_times};
+use crate::rules::{
+    find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, state_since,
+};
 use crate::stale::check_summary;
 use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
@@ -116,8 +118,8 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
         if !is_unedited_draft(state, &summary.text) {
             content.push(Content::Block(prose(&summary.text)));
         }
-    } else if let Some(status) = describe_current_status(state, incident) {
-        rows.insert(0, SummaryRow::new(STATUS_ROW, "Status", vec![status]));
+    } else if let Some(status) = describe_status(state, incident) {
+        rows.insert(0, status);
     }
     if !has_impact && content.is_empty() && !incident.description.is_empty() {
         let description = vec![Statement::new(&incident.description)];
@@ -172,18 +174,47 @@ fn is_same_write(summary: &AuthoredText, status: &AuthoredText) -> bool {
     status.stamp.seq == summary.stamp.seq + 1 && status.stamp.at == summary.stamp.at
 }
 
-/// The latest status update, unless the incident has moved on, or it is only Inquest's own draft.
-fn describe_current_status(state: &State, incident: &Incident) -> Option<Statement> {
+/// Whether later events have made the status update untrue, rather than only old.
+fn is_overtaken(state: &State, status: &AuthoredText) -> bool {
+    is_resumed_since(state, status) || check_summary(state).status.is_some()
+}
+
+/// Whether the incident is over, and page one has no summary because its last one is overtaken.
+pub(super) fn has_lost_summary(state: &State) -> bool {
+    let Some((incident, status)) = state.incident.as_ref().zip(state.stand.last()) else {
+        return false;
+    };
+    is_finished(incident)
+        && find_written_summary(state, incident).is_none()
+        && is_overtaken(state, status)
+}
+
+/// The latest status update, unless it is overtaken, or only Inquest's own draft. One from before
+/// the incident ended says so.
+fn describe_status(state: &State, incident: &Incident) -> Option<SummaryRow> {
     let status = state.stand.last()?;
-    let is_outdated = (is_finished(incident) && status.stamp.at < incident.state_since)
-        || (incident.closed.is_some() && incident.state == IncidentState::Investigating)
-        || is_resumed_since(state, status)
-        || check_summary(state).status.is_some();
-    if is_outdated || is_unedited_draft(state, &status.text) {
+    let is_before_end = (is_finished(incident) && status.stamp.at < incident.state_since)
+        || (incident.closed.is_some() && incident.state == IncidentState::Investigating);
+    if is_overtaken(state, status)
+        || is_unedited_draft(state, &status.text)
+        || (is_before_end && state.is_first_edition())
+    {
         return None;
     }
-    let remark = format!("As of {}.", format_minute(state, status.stamp.at));
-    Some(Statement { remark, ..Statement::new(&status.text) })
+    let time = format_minute(state, status.stamp.at);
+    let (label, remark) = match incident.state {
+        _ if find_past_end(state).is_some() => ("Summary", String::new()),
+        IncidentState::Mitigated if is_before_end => {
+            ("Last status", format!("As of {time}, before the incident was marked as mitigated."))
+        }
+        IncidentState::Resolved if is_before_end => {
+            ("Last status", format!("As of {time}, before the incident was marked as resolved."))
+        }
+        _ if is_before_end => ("Last status", format!("As of {time}.")),
+        _ => ("Status", format!("As of {time}.")),
+    };
+    let statement = Statement { remark, ..Statement::new(&status.text) };
+    Some(SummaryRow::new(STATUS_ROW, label, vec![statement]))
 }
 
 fn describe_impact(state: &State, incident: &Incident) -> Vec<Statement> {
@@ -202,12 +233,18 @@ fn describe_impact(state: &State, incident: &Incident) -> Vec<Statement> {
     vec![statement]
 }
 
-/// The first fix, mitigation or resolution.
+/// The first fix, mitigation, resolution or end of the impact. Of several periods, only the end of
+/// the last one counts.
 fn find_recovery(state: &State) -> Option<Micros> {
+    let periods = list_impact_periods(state);
+    let ended = periods.last().and_then(|last| last.ended).filter(|_| !state.is_first_edition());
+    if periods.len() > 1 {
+        return ended.or_else(|| state_since(state));
+    }
     let fixes = list_fixes(state).into_iter().filter_map(|fix| Some(fix.done.as_ref()?.at));
     let milestones = milestone_times(state).into_iter();
     let endings = milestones.filter(|time| time.milestone >= Milestone::Mitigated);
-    fixes.chain(endings.filter_map(|time| time.at)).min()
+    fixes.chain(endings.filter_map(|time| time.at)).chain(ended).min()
 }
 
 /// The figures that people entered, after as many durations as fit, and at least one.

@@ -55,23 +55,32 @@ pub(super) fn list_entries(state: &State) -> Vec<Block> {
     let has_pins = active_entries(state).any(|entry| is_pinned(state, entry));
     let (shown, omitted): (Vec<_>, Vec<_>) =
         active_entries(state).partition(|entry| !has_pins || is_pinned(state, entry));
+    let report_date = incident_start(state);
+    let format_time = |occurred: Occurred| {
+        if occurred.is_in_year_of(report_date) {
+            format_occurred(state, occurred)
+        } else {
+            occurred.full()
+        }
+    };
+    let format_point = |at: Micros| format_time(Occurred::point(at, Precision::Minute));
     let recorded = shown.iter().map(|entry| {
         (
             entry.occurred.at,
             [
                 entry.id.to_string(),
-                format_occurred(state, entry.occurred),
+                format_time(entry.occurred),
                 with_citations(&entry.text, &entry.cites),
             ],
         )
     });
     let automatic = state.lifecycle.iter().map(|entry| {
-        (entry.at, [String::new(), format_moment(entry.at), entry.describe(&Names::default())])
+        (entry.at, [String::new(), format_point(entry.at), entry.describe(&Names::default())])
     });
     let actions = state.actions.values().filter_map(|action| {
         let at = action.done.as_ref()?.at;
         let text = format!("{} ({})", single_line(&action.text), action.id);
-        Some((at, [String::new(), format_moment(at), text]))
+        Some((at, [String::new(), format_point(at), text]))
     });
     let [onset, ..] = milestone_times(state);
     let began = onset.at.filter(|_| onset.moment.is_none());
@@ -81,7 +90,7 @@ pub(super) fn list_entries(state: &State) -> Vec<Block> {
     let derived = began
         .into_iter()
         .chain(steps)
-        .map(|(at, text)| (at, [String::new(), format_moment(at), text]));
+        .map(|(at, text)| (at, [String::new(), format_point(at), text]));
     let mut blocks = draw(state, &shown.iter().map(|entry| entry.id.into()).collect());
     blocks.extend(table(
         ["ID", "Time", "Event"],

@@ -7,22 +7,29 @@
 //! rollback at 10:09 is measured as an improvement, and someone selects Resolve at 10:40. The fix is
 //! at 10:09, and the end of the impact is unknown until someone adds a Recovery entry.
 
-use super::milestone_times;
-use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Precision};
-use crate::state::{Action, LifecycleChange, LifecycleEntry, Moment, State};
+use super::impact::{has_held, is_alert, list_recoveries};
+use super::{ImpactPeriod, list_impact_periods, milestone_times};
+use crate::event::IncidentState;
+use crate::state::{Action, LifecycleChange, LifecycleEntry, State};
 use crate::timeline::list_triggers;
 use crate::view::action_list::{ActionStatus, action_status};
 use evidence::time::Micros;
+
+/// A team may open an incident some hours after a short impact and then work on it as usual. One
+/// that is opened more than a day later only records the past.
+const MIN_AFTERWARDS_SECS: i64 = 86_400;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct KeyTimes {
     pub trigger: Option<Micros>,
+    /// The start of the first [period](ImpactPeriod).
     pub impact_began: Option<Micros>,
     /// The first alert of the incident. `None` if a person noticed it.
     pub alert: Option<Micros>,
     /// When the last of [`list_fixes`] was done.
     pub fix: Option<Micros>,
+    /// The end of the last period.
     pub impact_ended: Option<Micros>,
 }
 
@@ -31,18 +38,33 @@ pub fn find_key_times(state: &State) -> KeyTimes {
     let is_copied =
         onset.moment.is_none() && onset.at.map(Micros::secs) == detected.at.map(Micros::secs);
     let impact_began = if is_copied { None } else { onset.at };
-    let is_alert = detected.moment.and_then(|id| state.moments.get(&id)).is_none_or(|entry| {
-        entry.kind == MomentKind::Alert || state.entry_type(entry.id) == Some(EntryType::Alert)
-    });
-    let alert = if is_alert { detected.at } else { None };
+    let detection = detected.moment.and_then(|id| state.moments.get(&id));
+    let alert = detected.at.filter(|_| detection.is_none_or(|entry| is_alert(state, entry)));
     let fixes = list_fixes(state);
     KeyTimes {
         trigger: list_triggers(state).iter().map(|trigger| trigger.at).min(),
         impact_began,
         alert: alert.or_else(|| Some(state.alert()?.started)),
         fix: fixes.iter().filter_map(|action| Some(action.done.as_ref()?.at)).max(),
-        impact_ended: find_recovery(state).filter(|end| onset.at.is_none_or(|start| start < *end)),
+        impact_ended: find_impact_end(state),
     }
+}
+
+/// A Recovery entry ends the impact even if nobody knows when it began.
+fn find_impact_end(state: &State) -> Option<Micros> {
+    match list_impact_periods(state).last() {
+        Some(last) => last.ended,
+        None => list_recoveries(state).pop().filter(|end| has_held(state, *end)),
+    }
+}
+
+/// When the incident ended, if it was only entered afterwards. The times at which somebody wrote a
+/// text or changed the status then say nothing about it.
+pub(crate) fn find_past_end(state: &State) -> Option<Micros> {
+    let opened = state.incident.as_ref()?.opened.at;
+    let [.., resolved] = milestone_times(state);
+    let end = find_impact_end(state).or(resolved.at)?;
+    (end.plus_secs(MIN_AFTERWARDS_SECS) < opened && !state.is_first_edition()).then_some(end)
 }
 
 /// The last time that the status went back to Investigating.
@@ -72,13 +94,20 @@ fn done_at(action: &Action) -> Option<Micros> {
     action.done.as_ref().map(|done| done.at)
 }
 
-/// The actions that helped, oldest first. If none is known to have, and the incident is mitigated or
-/// resolved, it is the last one before that whose effect is unknown. Show that one with its status.
+/// The actions that helped, oldest first. If none is known to have in a period of impact that is
+/// over, it is the last one before its end whose effect is unknown. Show that one with its status.
 ///
-/// What was done before a status that did not hold is no fix, unless the incident ended again
-/// without another action.
+/// Each period has its own fixes. Within the last, what was done before a status that did not hold
+/// is no fix, unless the incident ended again without another action.
 pub fn list_fixes(state: &State) -> Vec<&Action> {
     let mut done = list_done_actions(state);
+    let periods = list_impact_periods(state);
+    let mut fixes = Vec::new();
+    for (period, next) in periods.iter().zip(periods.iter().skip(1)) {
+        let count = done.partition_point(|action| done_at(action) < Some(next.began));
+        let own: Vec<&Action> = done.drain(..count).collect();
+        fixes.extend(choose_fixes(state, &own, period.ended));
+    }
     let is_ongoing = state
         .incident
         .as_ref()
@@ -89,39 +118,29 @@ pub fn list_fixes(state: &State) -> Vec<&Action> {
             done.retain(is_later);
         }
     }
-    let mut helped = done.clone();
+    let end = (!is_ongoing).then(|| find_declared_end(state, &periods).unwrap_or(Micros(i64::MAX)));
+    fixes.extend(choose_fixes(state, &done, end));
+    fixes
+}
+
+/// When the last period was mitigated or resolved.
+fn find_declared_end(state: &State, periods: &[ImpactPeriod]) -> Option<Micros> {
+    let [.., mitigated, resolved] = milestone_times(state);
+    let is_of_last = |at: &Micros| periods.iter().skip(1).all(|period| period.began <= *at);
+    [mitigated.at, resolved.at].into_iter().flatten().find(is_of_last)
+}
+
+/// The fixes among the actions of one period. Without an `end`, only those that are known to be one.
+fn choose_fixes<'a>(state: &State, done: &[&'a Action], end: Option<Micros>) -> Vec<&'a Action> {
+    let mut helped = done.to_vec();
     helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);
-    if !helped.is_empty() || is_ongoing {
+    if !helped.is_empty() || end.is_none() {
         return helped;
     }
-    let [.., mitigated, resolved] = milestone_times(state);
-    let end = mitigated.at.or(resolved.at);
-    let last = done.into_iter().rfind(|action| end.is_none() || done_at(action) <= end);
+    let last = done.iter().copied().rfind(|action| done_at(action) <= end);
     let is_unknown = |action: &&Action| {
         let (status, _) = action_status(state, action);
         matches!(status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
     };
     last.into_iter().filter(is_unknown).collect()
-}
-
-/// The last Recovery entry, or the end of the onset's span if that is later. The entry that marks
-/// the resolution has that type too, but may be long after the impact. `None` if the investigation
-/// was resumed afterwards.
-fn find_recovery(state: &State) -> Option<Micros> {
-    let [onset, ..] = milestone_times(state);
-    let onset_entry = onset.moment.and_then(|id| state.moments.get(&id));
-    let span = onset_entry.map(|entry| entry.occurred);
-    let span_end =
-        span.filter(|span| span.precision != Precision::Between).and_then(|span| span.until);
-    let is_recovery = |entry: &&Moment| {
-        state.entry_type(entry.id) == Some(EntryType::Recovery)
-            && state.retraction_of(entry.id).is_none()
-            && state.milestones.get(&Milestone::Resolved) != Some(&entry.id)
-    };
-    let recoveries = state.timeline_entries().filter(is_recovery);
-    let end = recoveries.map(|entry| entry.occurred.at).chain(span_end).max()?;
-    if find_relapse(state).is_some_and(|relapse| end < relapse.resumed.at) {
-        return None;
-    }
-    Some(end)
 }

@@ -1,5 +1,6 @@
 //! Computes the times of incident milestones.
 
+use super::find_past_end;
 use crate::event::{IncidentState, Milestone, MomentKind};
 use crate::id::MomentId;
 use crate::solo::{WEBHOOK_LABEL, find_first_manual_write};
@@ -19,7 +20,7 @@ pub struct MilestoneTime {
 }
 
 /// When the incident entered its current state: the matching milestone if assigned, otherwise the
-/// recorded state change.
+/// recorded state change. If that only came when a past incident was entered, it is that one's end.
 pub fn state_since(state: &State) -> Option<Micros> {
     let incident = state.incident.as_ref()?;
     let milestone = match incident.state {
@@ -31,7 +32,10 @@ pub fn state_since(state: &State) -> Option<Micros> {
         .into_iter()
         .find(|time| time.milestone == milestone)
         .and_then(|time| time.at);
-    Some(assigned.unwrap_or(incident.state_since))
+    let since = assigned.unwrap_or(incident.state_since);
+    let is_time_of_entering = incident.opened.at <= since;
+    let is_marked = state.milestones.contains_key(&milestone);
+    Some(find_past_end(state).filter(|_| is_time_of_entering && !is_marked).unwrap_or(since))
 }
 
 /// Returns all milestones in order, ignoring retracted entries.

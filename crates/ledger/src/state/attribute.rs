@@ -1,7 +1,7 @@
 //! Getters for optional fields.
 
 use super::{AuthoredText, Moment, Question, State};
-use crate::event::{Attribute, EntryType, StatedOutcome};
+use crate::event::{Attribute, EntryType, Milestone, StatedOutcome};
 use crate::id::{ActionId, AnyId, EvidenceId, HypothesisId, MomentId, QuestionId, StreamKey};
 use crate::text::{one_line, summarize_log_line};
 use evidence::display::shorten;
@@ -137,6 +137,21 @@ impl State {
 
     pub fn entry_type(&self, id: MomentId) -> Option<EntryType> {
         EntryType::parse(self.attribute(Some(id.into()), Attribute::EntryType)?)
+    }
+
+    /// Whether the entry starts a period of impact other than the first.
+    pub(crate) fn is_further_onset(&self, id: MomentId) -> bool {
+        self.attribute(Some(id.into()), Attribute::FurtherOnset).is_some()
+            && self.milestones.get(&Milestone::Onset) != Some(&id)
+    }
+
+    /// The milestones that an entry marks. A further onset counts as one.
+    pub fn list_milestones(&self, id: MomentId) -> Vec<Milestone> {
+        let is_marked = |milestone: &Milestone| {
+            self.milestones.get(milestone) == Some(&id)
+                || *milestone == Milestone::Onset && self.is_further_onset(id)
+        };
+        Milestone::ALL.into_iter().filter(is_marked).collect()
     }
 
     pub fn stated_outcome(&self, id: ActionId) -> Option<StatedOutcome> {

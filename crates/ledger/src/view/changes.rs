@@ -452,6 +452,11 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             let name = context.person(&value.as_str().into()).name;
             row(*item, format!("assigned to {name}"), "")
         }
+        Event::AttributeSet { item, attribute: Attribute::FurtherOnset, value, .. }
+            if !value.is_empty() =>
+        {
+            row(*item, "marked as a further onset", "")
+        }
         Event::AttributeSet { item, attribute, value, .. } if !attribute.is_structured() => {
             let verb = match attribute {
                 Attribute::Dispute if matches!(item, Some(AnyId::HypothesisId(_))) => {

@@ -97,12 +97,6 @@ fn moment_view(context: &ViewContext<'_>, moment: &Moment) -> MomentView {
         marked: context.impact.for_item(moment.id.into()),
         pinned: context.state.pinned.contains(&moment.id.into()),
         is_mine: moment.recorded.by == *context.viewer,
-        milestones: context
-            .state
-            .milestones
-            .iter()
-            .filter(|(_, named)| **named == moment.id)
-            .map(|(milestone, _)| *milestone)
-            .collect(),
+        milestones: context.state.list_milestones(moment.id),
     }
 }

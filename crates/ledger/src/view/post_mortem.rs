@@ -59,6 +59,9 @@ pub struct PostMortemPreview {
     /// Where the texts of the report may have a password, token or key.
     #[serde(default)]
     pub secrets: Vec<String>,
+    /// The open points about what page one leaves out or may overstate.
+    #[serde(default)]
+    pub gaps: Vec<String>,
 }
 
 /// A preview whose proofs are yet to be loaded.
@@ -131,6 +134,7 @@ impl<'a> PendingPreview<'a> {
             customer_status: if is_for_customers { Some(CustomerStatus::of(state)) } else { None },
             customer_draft,
             secrets,
+            gaps: crate::post_mortem::list_gaps(state),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::event::IncidentState;
 use crate::id::Slug;
-use crate::rules::{HypothesisState, state_of};
+use crate::rules::{HypothesisState, milestone_times, state_of};
 use crate::state::State;
 use crate::text::Prose;
 use evidence::time::Micros;
@@ -45,13 +45,14 @@ pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
         .hypotheses
         .values()
         .filter(|hypothesis| matches!(state_of(state, hypothesis), HypothesisState::Surviving(_)));
+    let [onset, ..] = milestone_times(state);
     Some(IncidentRow {
         slug: slug.clone(),
         title: incident.title.clone(),
         severity: incident.severity,
         state: incident.state,
         solo: incident.solo,
-        onset: incident.onset,
+        onset: onset.at,
         opened: incident.opened.at,
         closed: incident.closed.as_ref().map(|(stamp, _)| stamp.at),
         stand: state.stand.last().map(|latest| Prose(latest.text.clone())),

@@ -257,8 +257,7 @@ fn build_entry(state: &State, item: &Item) -> Option<EntryRow> {
 }
 
 fn milestones_of(state: &State, id: AnyId) -> Vec<Milestone> {
-    let assigned = state.milestones.iter().filter(|(_, entry)| AnyId::from(**entry) == id);
-    assigned.map(|(milestone, _)| *milestone).collect()
+    if let AnyId::MomentId(id) = id { state.list_milestones(id) } else { Vec::new() }
 }
 
 fn referenced_ids(entry: &EntryRow) -> impl Iterator<Item = AnyId> {

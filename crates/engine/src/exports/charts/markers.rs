@@ -104,7 +104,7 @@ pub(super) fn generalize(state: &State, marker: &mut Marker) {
     }
     let (is_shared, noun) = match id {
         AnyId::MomentId(entry) => (
-            state.pinned.contains(&id) || state.milestones.values().any(|other| *other == entry),
+            state.pinned.contains(&id) || !state.list_milestones(entry).is_empty(),
             match state.moments.get(&entry).map(|entry| entry.kind) {
                 Some(MomentKind::Change) => "Change",
                 _ => "Event",

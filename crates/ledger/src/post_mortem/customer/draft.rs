@@ -16,7 +16,8 @@
 
 use super::{HEADING, find_title};
 use crate::event::{Attribute, IncidentState, Occurred, Part, Precision};
-use crate::rules::{find_key_times, milestone_times, state_since};
+use crate::rules::impact::list_onsets;
+use crate::rules::{find_key_times, list_impact_periods, milestone_times, state_since};
 use crate::state::{AuthoredText, Incident, State};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -98,13 +99,39 @@ fn find_end(state: &State, incident: &Incident) -> Option<End> {
     match (incident.state, find_key_times(state).impact_ended) {
         (IncidentState::Investigating, _) | (IncidentState::Mitigated, None) => None,
         (IncidentState::Resolved, None) => state_since(state).map(End::Declared),
-        (_, Some(ended)) => {
-            let mut times = state.timeline_entries().map(|entry| entry.occurred);
-            let recorded = times.find(|time| time.at == ended || time.until == Some(ended));
-            let precision = recorded.map_or(Precision::About, |time| time.precision);
-            Some(End::At(Occurred::point(ended, precision)))
-        }
+        (_, Some(ended)) => Some(End::At(find_recorded_time(state, ended))),
     }
+}
+
+/// With the precision of the entry that starts or ends then.
+fn find_recorded_time(state: &State, at: Micros) -> Occurred {
+    let mut times = state.timeline_entries().map(|entry| entry.occurred);
+    let recorded = times.find(|time| time.at == at || time.until == Some(at));
+    Occurred::point(at, recorded.map_or(Precision::About, |time| time.precision))
+}
+
+/// A sentence for each period after the first. `named_day` follows the last day that they name.
+fn describe_relapses(state: &State, named_day: &mut Option<String>) -> Vec<String> {
+    let mut write = |occurred: Occurred| {
+        let earlier_day = named_day.replace(occurred.at.day());
+        format_occurred(occurred, earlier_day.as_deref())
+    };
+    let (periods, onsets) = (list_impact_periods(state), list_onsets(state));
+    let mut sentences = Vec::new();
+    for (period, next) in periods.iter().zip(periods.iter().skip(1)) {
+        let stopped = period.ended.map(|at| write(find_recorded_time(state, at)));
+        // An alert only approximates the start of the period that it opens.
+        let began = write(if onsets.iter().any(|onset| onset.at == next.began) {
+            find_recorded_time(state, next.began)
+        } else {
+            Occurred::point(next.began, Precision::About)
+        });
+        sentences.push(match stopped {
+            Some(stopped) => format!("It stopped {stopped}, and began again {began}."),
+            None => format!("It began again {began}."),
+        });
+    }
+    sentences
 }
 
 /// A statement from before the end is dated, so that its tense and numbers do not read as final.
@@ -130,7 +157,8 @@ fn describe_times(state: &State, end: Option<End>) -> String {
     };
     let began = start.map(|start| format!("The problem {verb} {}.", format_occurred(start, None)));
     let subject = if start.is_some() { "It" } else { "The problem" };
-    let named_day = start.map(|start| start.at.day());
+    let mut named_day = start.map(|start| start.at.day());
+    let relapses = describe_relapses(state, &mut named_day);
     let ended = end.map(|end| match end {
         End::At(occurred) => {
             format!("{subject} ended {}.", format_occurred(occurred, named_day.as_deref()))
@@ -141,7 +169,7 @@ fn describe_times(state: &State, end: Option<End>) -> String {
             format!("We declared the incident resolved {time}.")
         }
     });
-    began.into_iter().chain(ended).collect::<Vec<_>>().join(" ")
+    began.into_iter().chain(relapses).chain(ended).collect::<Vec<_>>().join(" ")
 }
 
 /// A status that will change is dated, because the accepted text stays as it is.

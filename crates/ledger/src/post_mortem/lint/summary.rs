@@ -5,7 +5,7 @@
 //! absent one make the line `The impact has numbers that are not in its evidence: 705; it states
 //! numbers without citing evidence.`
 
-use super::{Lint, Place};
+use super::{Lint, Place, list_gaps};
 use crate::event::{IncidentState, Milestone};
 use crate::id::AnyId;
 use crate::post_mortem::references::summarize_item;
@@ -35,7 +35,7 @@ pub(in crate::post_mortem) fn list_open_points(
     }
     let is_resolved =
         state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
-    let mut general = Vec::new();
+    let mut general = list_gaps(state);
     for lint in lints {
         match (lint, find_place(lint)) {
             (Lint::FollowUpLacks { .. }, _) => {}

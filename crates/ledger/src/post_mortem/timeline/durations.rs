@@ -2,8 +2,9 @@
 //!
 //! Each is the time between two [key times](find_key_times), and is left out if either is unknown
 //! or has only a day.
-//! Without an end of the impact, the time until the incident was mitigated or resolved stands in,
-//! under that name. A duration is rounded if one of its ends is an estimate.
+//! The impact lasted the sum of its periods. If it has one period and no end, the time until the
+//! incident was mitigated or resolved stands in, under that name. A duration is rounded if one of
+//! its ends is an estimate.
 //!
 //! For example, a deploy at 10:00:00 and errors from 10:04:02 give "Trigger to impact: 4 min 2 s".
 //! If the errors were entered as "about 10:04", it is "about 4 min".
@@ -11,7 +12,10 @@
 use crate::event::Precision;
 use crate::post_mortem::format::capitalize;
 use crate::post_mortem::report::KeyFigure;
-use crate::rules::{MilestoneTime, find_key_times, milestone_times};
+use crate::rules::impact::list_onsets;
+use crate::rules::{
+    ImpactPeriod, MilestoneTime, find_key_times, list_fixes, list_impact_periods, milestone_times,
+};
 use crate::state::{Moment, State};
 use crate::text::Prose;
 use evidence::display::format_duration;
@@ -35,12 +39,13 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
     };
     let trigger = Point::new("trigger", times.trigger);
     let impact = Point::new("impact", times.impact_began);
-    let fix = Point::new("fix", times.fix);
+    let periods = list_impact_periods(state);
     let end =
         if mitigated.at.is_some() && mitigated.at != resolved.at { mitigated } else { resolved };
     let start = if impact.at.is_some() { impact } else { detection };
+    let fix = Point::new("fix", find_fix(state, &periods, detection.at.or(impact.at)));
 
-    let lasted = measure(state, times.impact_began, times.impact_ended);
+    let lasted = times.impact_began.and_then(|_| measure_impact(state, &periods));
     let lasted = lasted.map(|value| KeyFigure { label: "Impact lasted".into(), value });
     let between = |from: Point, to: Point| {
         let label = format!("{} to {}", capitalize(from.name), to.name);
@@ -53,12 +58,37 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
         None => between(impact, fix),
     };
     let figures = [
-        lasted.or_else(|| measure_until(state, start, end)),
+        lasted.or_else(|| measure_until(state, start, end).filter(|_| periods.len() <= 1)),
         between(trigger, start),
         between(impact, detection),
         to_fix,
     ];
     figures.into_iter().flatten().collect()
+}
+
+/// The last fix of the period that `start` is in. A later one would add healthy time.
+fn find_fix(state: &State, periods: &[ImpactPeriod], start: Option<Micros>) -> Option<Micros> {
+    let next = periods.iter().skip(1).find(|period| Some(period.began) > start);
+    let times = list_fixes(state).into_iter().filter_map(|fix| Some(fix.done.as_ref()?.at));
+    times.filter(|at| next.is_none_or(|next| *at < next.began)).max()
+}
+
+/// `None` unless every period has a length.
+fn measure_impact(state: &State, periods: &[ImpactPeriod]) -> Option<Prose> {
+    let onsets = list_onsets(state);
+    let mut total = Length { secs: 0, is_exact: true };
+    for period in periods {
+        let length = Length::between(state, period.began, period.ended?)?;
+        // An alert only approximates the start of the period that it opens.
+        let has_onset = onsets.iter().any(|onset| onset.at == period.began);
+        total.secs += length.secs;
+        total.is_exact &= length.is_exact && has_onset;
+    }
+    match periods.len() {
+        0 => None,
+        1 => Some(Prose(total.format())),
+        count => Some(Prose(format!("{} in {count} periods", total.format()))),
+    }
 }
 
 /// Without an entry, a milestone is only the time when someone changed the status.
@@ -80,27 +110,41 @@ impl Point {
     }
 }
 
-/// `None` unless `from` is at least a second before `to`. Like the timeline, it ignores fractions.
 fn measure(state: &State, from: Option<Micros>, to: Option<Micros>) -> Option<Prose> {
-    let (from, to) = from.zip(to)?;
-    let secs = to.secs() - from.secs();
-    if secs < 1 || is_only_a_day(state, from) || is_only_a_day(state, to) {
-        return None;
-    }
-    let is_exact = is_exact(state, from) && is_exact(state, to);
-    let format_secs = |secs: i64| format_duration(secs.saturating_mul(1_000_000));
-    let seconds = secs % SECS_PER_MINUTE;
-    let rounded = format_secs(secs + SECS_PER_MINUTE / 2);
-    let text = match is_exact {
-        true if secs < SECS_PER_MINUTE => format_secs(secs),
-        true if seconds > 0 && secs < MAX_SECS_WITH_SECONDS => {
-            format!("{} {}", format_secs(secs), format_secs(seconds))
+    Some(Prose(Length::between(state, from?, to?)?.format()))
+}
+
+#[derive(Clone, Copy)]
+struct Length {
+    secs: i64,
+    is_exact: bool,
+}
+
+impl Length {
+    /// `None` unless `from` is at least a second before `to`. Like the timeline, it ignores fractions.
+    fn between(state: &State, from: Micros, to: Micros) -> Option<Self> {
+        let secs = to.secs() - from.secs();
+        if secs < 1 || is_only_a_day(state, from) || is_only_a_day(state, to) {
+            return None;
         }
-        true => rounded,
-        false if secs < MAX_SECS_UNDER_A_MINUTE => "under 1 min".to_owned(),
-        false => format!("about {rounded}"),
-    };
-    Some(Prose(text))
+        Some(Self { secs, is_exact: is_exact(state, from) && is_exact(state, to) })
+    }
+
+    fn format(self) -> String {
+        let secs = self.secs;
+        let format_secs = |secs: i64| format_duration(secs.saturating_mul(1_000_000));
+        let seconds = secs % SECS_PER_MINUTE;
+        let rounded = format_secs(secs + SECS_PER_MINUTE / 2);
+        match self.is_exact {
+            true if secs < SECS_PER_MINUTE => format_secs(secs),
+            true if seconds > 0 && secs < MAX_SECS_WITH_SECONDS => {
+                format!("{} {}", format_secs(secs), format_secs(seconds))
+            }
+            true => rounded,
+            false if secs < MAX_SECS_UNDER_A_MINUTE => "under 1 min".to_owned(),
+            false => format!("about {rounded}"),
+        }
+    }
 }
 
 fn is_only_a_day(state: &State, at: Micros) -> bool {

@@ -7,15 +7,16 @@
 use super::times::TimeFormat;
 use crate::actor::Names;
 use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Profile};
-use crate::id::{AnyId, MomentId};
+use crate::id::AnyId;
 use crate::post_mortem::format::{single_line, with_citations};
 use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
 use crate::post_mortem::summary::tag_action;
 use crate::proof::ProofRequest;
+use crate::rules::impact::FURTHER_ONSET_LABEL;
 use crate::rules::{
     are_alike, explanations, find_key_times, incident_start, is_change, list_done_actions,
-    list_fixes, milestone_times, root_causes, ruled_out_at,
+    list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
 use crate::solo::is_notification;
 use crate::state::{Action, LifecycleChange, Moment, State};
@@ -82,9 +83,11 @@ struct Selection<'a> {
 }
 
 fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
+    let periods = list_impact_periods(state);
     let is_required = |entry: &&Moment| {
         state.pinned.contains(&entry.id.into())
-            || !list_milestones(state, entry.id).is_empty()
+            || !state.list_milestones(entry.id).is_empty()
+            || periods.iter().skip(1).any(|period| period.began == entry.occurred.at)
             || triggers.iter().any(|trigger| trigger.entry == Some(entry.id))
             || state.entry_type(entry.id) == Some(EntryType::Recovery)
     };
@@ -120,12 +123,7 @@ fn repeats_an_action(state: &State, actions: &[&Action], entry: &Moment) -> bool
         action.done.as_ref().is_some_and(|done| done.at.secs() == entry.occurred.at.secs())
             && are_alike(&action.text, &entry.text)
     };
-    list_milestones(state, entry.id).is_empty() && actions.iter().any(is_same)
-}
-
-fn list_milestones(state: &State, entry: MomentId) -> Vec<Milestone> {
-    let assigned = state.milestones.iter().filter(|(_, id)| **id == entry);
-    assigned.map(|(milestone, _)| *milestone).collect()
+    state.list_milestones(entry.id).is_empty() && actions.iter().any(is_same)
 }
 
 fn describe_entry(state: &State, triggers: &[Trigger], entry: &Moment) -> Row {
@@ -138,8 +136,10 @@ fn describe_entry(state: &State, triggers: &[Trigger], entry: &Moment) -> Row {
     if is_ruled_out {
         tags.push(Tag::new("Ruled out", TagTone::Neutral));
     }
-    for milestone in list_milestones(state, entry.id) {
-        tags.push(Tag::new(milestone.label(), TagTone::Neutral));
+    for milestone in state.list_milestones(entry.id) {
+        let is_further = milestone == Milestone::Onset && state.is_further_onset(entry.id);
+        let label = if is_further { FURTHER_ONSET_LABEL } else { milestone.label() };
+        tags.push(Tag::new(label, TagTone::Neutral));
     }
     if state.entry_type(entry.id) == Some(EntryType::Recovery) {
         tags.push(Tag::new("Recovery", TagTone::Good));

@@ -5,10 +5,12 @@ use crate::rules::incident_start;
 use crate::state::State;
 use evidence::time::Micros;
 
-/// Leaves out the day if the whole list is on the day that the report's header gives.
+/// Leaves out the day if the whole list is on the day that the report's header gives, and the year
+/// of each time that is in the header's year.
 pub(in crate::post_mortem) struct TimeFormat {
     /// Such as `29 Dec `. Empty if the days differ.
     common_day: String,
+    report_date: Micros,
 }
 
 impl TimeFormat {
@@ -20,21 +22,23 @@ impl TimeFormat {
             Some((day, _)) if is_one_day => format!("{day} "),
             _ => String::new(),
         };
-        Self { common_day }
+        Self { common_day, report_date: start }
     }
 
     pub fn format(&self, occurred: Occurred) -> String {
         // Without its seconds, it would seem to be listed after later entries of the same minute.
         let has_seconds = occurred.at.secs() % 60 != 0;
+        let has_year = !occurred.is_in_year_of(self.report_date);
+        let write = if has_year { Occurred::full } else { Occurred::short };
         let mut text = if occurred.precision == Precision::About && has_seconds && !occurred.open {
-            format!("about {}", Occurred { precision: Precision::Second, ..occurred }.short())
+            format!("about {}", write(Occurred { precision: Precision::Second, ..occurred }))
         } else {
-            occurred.short()
+            write(occurred)
         };
         if let Some((from, to)) = text.split_once(" to ") {
             text = join_range(from, to);
         }
-        if self.common_day.is_empty() || occurred.precision == Precision::Day {
+        if self.common_day.is_empty() || has_year || occurred.precision == Precision::Day {
             return text;
         }
         text.replace(&self.common_day, "")

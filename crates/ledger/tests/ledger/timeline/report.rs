@@ -3,14 +3,17 @@
 use crate::fixture::{Fixture, START, names, open_incident, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
-use ledger::command::{ActionCommand, Command, NewMoment};
+use ledger::command::{ActionCommand, Command, DocumentCommand, NewMoment};
 use ledger::event::{
     Attribute, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile,
 };
 use ledger::id::{HypothesisId, MomentId};
+use ledger::post_mortem::published::restore_edition;
 use ledger::post_mortem::report::Content;
 use ledger::post_mortem::{NumberPoints, build_report, draft_for_customers};
-use ledger::rules::{find_key_times, list_fixes, milestone_times};
+use ledger::rules::{
+    ImpactPeriod, find_key_times, list_fixes, list_impact_periods, milestone_times,
+};
 use ledger::solo::WEBHOOK_LABEL;
 use ledger::steps::{Step, StepRole};
 
@@ -186,6 +189,110 @@ fn a_recovery_that_did_not_hold_does_not_end_the_impact() {
         set_status(&mut fixture, status);
         assert_eq!(find_key_times(&fixture.state).impact_ended, None);
     }
+}
+
+fn add_recovery(fixture: &mut Fixture, secs: i64) {
+    let recovery = add_entry(fixture, entry_at(secs, "Errors stop"));
+    let set_type = Command::set_attribute(Some(recovery.into()), Attribute::EntryType, "recovery");
+    fixture.execute(&person("carla"), set_type);
+}
+
+fn add_onset(fixture: &mut Fixture, secs: i64) -> MomentId {
+    add_entry(fixture, NewMoment { milestone: Some(Milestone::Onset), ..entry_at(secs, "Errors") })
+}
+
+fn add_alert(fixture: &mut Fixture, secs: i64) {
+    add_entry(fixture, NewMoment { kind: MomentKind::Alert, ..entry_at(secs, "HighErrors") });
+}
+
+fn period(began: i64, ended: Option<i64>) -> ImpactPeriod {
+    ImpactPeriod::new(after_trigger(began), ended.map(after_trigger))
+}
+
+/// An impact of ten minutes from the trigger, seen two hours later.
+fn recovered() -> Fixture {
+    let mut fixture = Fixture::open();
+    fixture.advance_secs(7_200);
+    add_onset(&mut fixture, 0);
+    add_recovery(&mut fixture, 600);
+    fixture
+}
+
+#[test]
+fn an_onset_after_a_recovery_starts_a_period_and_any_other_corrects_one() {
+    let mut fixture = recovered();
+    add_onset(&mut fixture, 3_000);
+    assert_eq!(list_impact_periods(&fixture.state), [period(0, Some(600)), period(3_000, None)]);
+    assert_eq!(find_key_times(&fixture.state).impact_ended, None);
+
+    add_onset(&mut fixture, 60);
+    let second = add_onset(&mut fixture, 2_940);
+    add_recovery(&mut fixture, 3_600);
+    let periods = [period(60, Some(600)), period(2_940, Some(3_600))];
+    assert_eq!(list_impact_periods(&fixture.state), periods);
+    assert_eq!(list_durations(&fixture)[0], "Impact lasted: 20 min in 2 periods");
+
+    let clear = Command::set_attribute(Some(second.into()), Attribute::FurtherOnset, "");
+    fixture.execute(&person("carla"), clear);
+    assert_eq!(list_impact_periods(&fixture.state), [period(60, Some(3_600))]);
+}
+
+#[test]
+fn a_further_onset_needs_no_recovery_before_it() {
+    let mut fixture = Fixture::open();
+    fixture.advance_secs(7_200);
+    add_onset(&mut fixture, 0);
+    let again = add_entry(&mut fixture, entry_at(3_000, "Errors again"));
+    let mark = Command::set_attribute(Some(again.into()), Attribute::FurtherOnset, "true");
+    fixture.execute(&person("carla"), mark);
+    add_recovery(&mut fixture, 3_600);
+    assert_eq!(list_impact_periods(&fixture.state), [period(0, None), period(3_000, Some(3_600))]);
+    assert!(list_durations(&fixture).iter().all(|figure| !figure.starts_with("Impact lasted")));
+}
+
+#[test]
+fn an_alert_after_a_recovery_starts_a_period_unless_it_is_only_late() {
+    let mut fixture = recovered();
+    add_alert(&mut fixture, 700);
+    assert_eq!(list_impact_periods(&fixture.state), [period(0, Some(600))]);
+
+    add_alert(&mut fixture, 3_000);
+    add_recovery(&mut fixture, 3_600);
+    assert_eq!(list_durations(&fixture)[0], "Impact lasted: about 20 min in 2 periods");
+
+    add_onset(&mut fixture, 3_060);
+    let periods = [period(0, Some(600)), period(3_060, Some(3_600))];
+    assert_eq!(list_impact_periods(&fixture.state), periods);
+}
+
+#[test]
+fn a_version_keeps_the_periods_of_its_edition() {
+    let mut fixture = recovered();
+    add_alert(&mut fixture, 3_000);
+    let mut earlier = fixture.state.clone();
+    restore_edition(&mut earlier);
+    assert_eq!(list_impact_periods(&earlier), [period(0, Some(600))]);
+
+    let publish = DocumentCommand::Publish { profile: Profile::Internal, why: String::new() };
+    fixture.execute(&person("carla"), Command::Document(publish));
+    restore_edition(&mut fixture.state);
+    assert_eq!(list_impact_periods(&fixture.state).len(), 2);
+}
+
+#[test]
+fn each_period_keeps_its_fix() {
+    let mut fixture = recovered();
+    log_action(&mut fixture, 540, "Restart the gateway");
+    set_status(&mut fixture, IncidentState::Mitigated);
+    fixture.advance_secs(600);
+    set_status(&mut fixture, IncidentState::Investigating);
+    add_onset(&mut fixture, 8_100);
+    fixture.advance_secs(600);
+    log_action(&mut fixture, 8_700, "Roll back to 4.1");
+    set_status(&mut fixture, IncidentState::Resolved);
+    let fixes = list_fixes(&fixture.state);
+    let texts = Vec::from_iter(fixes.iter().map(|fix| &fix.text));
+    assert_eq!(texts, ["Restart the gateway", "Roll back to 4.1"]);
 }
 
 #[test]

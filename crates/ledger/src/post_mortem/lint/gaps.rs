@@ -1,0 +1,53 @@
+//! Finds what page one leaves out or may overstate, because the record has a gap.
+//!
+//! These are open points too. The released [`Lint`](super::Lint) cannot grow, so they are sentences.
+
+use crate::post_mortem::summary::{format_minute, has_lost_summary};
+use crate::rules::impact::list_recoveries;
+use crate::rules::{ImpactPeriod, list_impact_periods};
+use crate::state::State;
+use evidence::time::Micros;
+
+/// Two entries for the same recovery differ by this much if one is given to the minute.
+const MAX_SAME_RECOVERY_SECS: i64 = 60;
+
+/// Plain sentences, in reading order.
+pub(crate) fn list_gaps(state: &State) -> Vec<String> {
+    let mut gaps = Vec::new();
+    if state.is_first_edition() {
+        return gaps;
+    }
+    if has_lost_summary(state) {
+        gaps.push("The report has no summary, because the last status is out of date.".to_owned());
+    }
+    let (periods, recoveries) = (list_impact_periods(state), list_recoveries(state));
+    for (position, period) in periods.iter().enumerate() {
+        let is_over = position + 1 < periods.len() || state.past_onset().is_some();
+        if period.ended.is_none() && is_over && periods.len() > 1 {
+            gaps.push(format!(
+                "The period of impact from {} has no Recovery entry, so the report does not say \
+                 how long the impact lasted.",
+                format_minute(state, period.began)
+            ));
+        }
+        gaps.extend(describe_early_recovery(state, *period, &recoveries));
+    }
+    gaps
+}
+
+fn describe_early_recovery(
+    state: &State,
+    period: ImpactPeriod,
+    recoveries: &[Micros],
+) -> Option<String> {
+    let ended = period.ended?;
+    let first = recoveries.iter().copied().find(|at| period.began < *at)?;
+    (first.plus_secs(MAX_SAME_RECOVERY_SECS) < ended).then(|| {
+        format!(
+            "The time between the recoveries at {} and {} is counted as impact, because no onset \
+             is recorded between them.",
+            format_minute(state, first),
+            format_minute(state, ended)
+        )
+    })
+}

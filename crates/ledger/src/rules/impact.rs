@@ -1,0 +1,180 @@
+//! Divides the impact into periods.
+//!
+//! The Onset milestone starts the first period, and each further onset another. So does an alert
+//! that fires after a Recovery entry, unless an onset is recorded for that same outage. A period
+//! ends with its last Recovery entry, or with the span of its onset if that is later.
+//!
+//! For example, errors begin at 10:00, a Recovery entry is at 10:10, an alert fires at 11:02, and
+//! another Recovery entry is at 11:25. The periods are 10:00 to 10:10 and 11:02 to 11:25. With a
+//! further onset at 11:00, the second one starts then.
+
+use super::{find_relapse, milestone_times};
+use crate::event::{
+    Attribute, Cite, EntryType, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
+};
+use crate::id::MomentId;
+use crate::state::{Moment, State};
+use evidence::time::Micros;
+
+/// A rule with a range of five minutes that must hold for another five fires this late, which can
+/// be after a short impact has ended.
+pub(crate) const MAX_ALERT_DELAY_SECS: i64 = 600;
+/// The value of [`Attribute::FurtherOnset`].
+pub(crate) const FURTHER_ONSET: &str = "true";
+/// What people see as the name of a further onset.
+pub(crate) const FURTHER_ONSET_LABEL: &str = "Impact began again";
+
+/// A stretch of time in which the incident had an impact.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct ImpactPeriod {
+    pub began: Micros,
+    /// `None` if it goes on, or if nobody recorded its end before the next period.
+    pub ended: Option<Micros>,
+}
+
+impl ImpactPeriod {
+    pub fn new(began: Micros, ended: Option<Micros>) -> Self {
+        Self { began, ended }
+    }
+}
+
+/// The recorded start of a period.
+#[derive(Clone, Copy)]
+pub(crate) struct Onset {
+    pub at: Micros,
+    /// Set if its entry is a span.
+    pub until: Option<Micros>,
+    /// `None` for the onset in the incident's details.
+    pub entry: Option<MomentId>,
+    pub is_further: bool,
+}
+
+impl Onset {
+    pub fn of_entry(id: MomentId, occurred: Occurred, is_further: bool) -> Self {
+        let until = occurred.until.filter(|_| occurred.precision != Precision::Between);
+        Self { at: occurred.at, until, entry: Some(id), is_further }
+    }
+}
+
+/// Oldest first. Empty without the Onset milestone, because the first period is then unknown.
+pub(crate) fn list_onsets(state: &State) -> Vec<Onset> {
+    let [milestone, ..] = milestone_times(state);
+    let Some(at) = milestone.at else { return Vec::new() };
+    let mut onsets = vec![match milestone.moment.and_then(|id| state.moments.get(&id)) {
+        Some(entry) => Onset::of_entry(entry.id, entry.occurred, false),
+        None => Onset { at, until: None, entry: None, is_further: false },
+    }];
+    let further = list_active_entries(state).filter(|entry| state.is_further_onset(entry.id));
+    onsets.extend(further.map(|entry| Onset::of_entry(entry.id, entry.occurred, true)));
+    onsets.sort_by_key(|onset| onset.at);
+    onsets.dedup_by_key(|onset| onset.at);
+    onsets
+}
+
+/// The times of the Recovery entries, oldest first. The entry that marks the resolution has that
+/// type too, but may be long after the impact.
+pub(crate) fn list_recoveries(state: &State) -> Vec<Micros> {
+    list_times(state, |entry| {
+        state.entry_type(entry.id) == Some(EntryType::Recovery)
+            && state.milestones.get(&Milestone::Resolved) != Some(&entry.id)
+    })
+}
+
+pub(super) fn is_alert(state: &State, entry: &Moment) -> bool {
+    entry.kind == MomentKind::Alert || state.entry_type(entry.id) == Some(EntryType::Alert)
+}
+
+fn list_active_entries(state: &State) -> impl Iterator<Item = &Moment> {
+    state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none())
+}
+
+fn list_times(state: &State, is_wanted: impl Fn(&Moment) -> bool) -> Vec<Micros> {
+    let wanted = list_active_entries(state).filter(|entry| is_wanted(entry));
+    let mut times: Vec<Micros> = wanted.map(|entry| entry.occurred.at).collect();
+    times.sort_unstable();
+    times
+}
+
+/// Oldest first, and empty without an onset. The last one has no end if the investigation was
+/// resumed after its recovery.
+pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
+    let (onsets, recoveries) = (list_onsets(state), list_recoveries(state));
+    let alerts = if recoveries.is_empty() || state.is_first_edition() {
+        Vec::new()
+    } else {
+        list_times(state, |entry| is_alert(state, entry))
+    };
+    let mut periods = Vec::new();
+    for (position, onset) in onsets.iter().enumerate() {
+        let next = onsets.get(position + 1).map(|next| next.at);
+        let is_before_next = |at: &Micros| next.is_none_or(|next| *at <= next);
+        let span_end = onset.until.map(|until| next.map_or(until, |next| until.min(next)));
+        let mut ends: Vec<Micros> = recoveries.iter().copied().filter(is_before_next).collect();
+        let mut began = onset.at;
+        loop {
+            ends.retain(|end| began < *end);
+            let healthy_from = ends.first().map(|first| span_end.unwrap_or(*first).max(*first));
+            let again = healthy_from.and_then(|from| find_renewed_alert(&alerts, began, from));
+            // Without a recovery between them, the next onset is that of the alert's outage.
+            let again = again.filter(|at| next.is_none() || ends.iter().any(|end| at < end));
+            let own_ends = ends.iter().copied().filter(|end| again.is_none_or(|at| *end < at));
+            let ended = own_ends.chain(span_end).max().filter(|end| began < *end);
+            periods.push(ImpactPeriod { began, ended });
+            let Some(at) = again else { break };
+            began = at;
+        }
+    }
+    if let Some(last) = periods.last_mut() {
+        last.ended = last.ended.filter(|end| has_held(state, *end));
+    }
+    periods
+}
+
+/// The first of the sorted `alerts` after a recovery, unless it is only the late first alert of the
+/// period that `began` before.
+fn find_renewed_alert(alerts: &[Micros], began: Micros, recovered: Micros) -> Option<Micros> {
+    let was_alerted = alerts.iter().any(|at| (began..=recovered).contains(at));
+    let earliest = if was_alerted { recovered } else { recovered.plus_secs(MAX_ALERT_DELAY_SECS) };
+    alerts.iter().copied().find(|at| earliest < *at)
+}
+
+/// Whether the investigation was not resumed after the `recovery`.
+pub(super) fn has_held(state: &State, recovery: Micros) -> bool {
+    find_relapse(state).is_none_or(|relapse| relapse.resumed.at <= recovery)
+}
+
+/// The events that add an approximate timeline entry, and mark it as a further onset. `text` is
+/// Markdown.
+pub fn list_further_onset_events(
+    state: &State,
+    at: Micros,
+    text: String,
+    cites: Vec<Cite>,
+) -> Vec<Event> {
+    let occurred = Occurred::point(at, Precision::About);
+    add_further_onset(MomentId::next(&state.moments), occurred, text, cites)
+}
+
+pub(crate) fn add_further_onset(
+    moment: MomentId,
+    occurred: Occurred,
+    text: String,
+    cites: Vec<Cite>,
+) -> Vec<Event> {
+    let (kind, told) = (MomentKind::Moment, Provenance::default());
+    vec![
+        Event::MomentAdded { moment, occurred, text, cites, stream: None, kind, told },
+        set_on_entry(moment, Attribute::EntryType, EntryType::Impact.as_str()),
+        mark_further_onset(moment, true),
+    ]
+}
+
+pub(crate) fn mark_further_onset(entry: MomentId, is_marked: bool) -> Event {
+    set_on_entry(entry, Attribute::FurtherOnset, if is_marked { FURTHER_ONSET } else { "" })
+}
+
+fn set_on_entry(entry: MomentId, attribute: Attribute, value: &str) -> Event {
+    let (item, value) = (Some(entry.into()), value.to_owned());
+    Event::AttributeSet { item, attribute, value, cites: Vec::new() }
+}
