@@ -34,7 +34,9 @@ use evidence::reading::Series;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent};
-use ledger::rules::{KeyTimes, find_key_times, incident_start};
+use ledger::rules::{
+    ImpactPeriod, KeyTimes, find_key_times, incident_start, list_fixes, list_impact_periods,
+};
 use ledger::state::State;
 use metrics::MetricLines;
 
@@ -46,6 +48,11 @@ pub struct FigureOptions {
     /// When the claim says that it happened.
     pub at: Option<Micros>,
     pub times: KeyTimes,
+    /// Empty unless the impact has several periods. `times` then has only its first start and its
+    /// last end.
+    pub periods: Vec<ImpactPeriod>,
+    /// When the last fix of each period was done, if there are several periods.
+    pub fixes: Vec<Micros>,
     /// A figure of another day than this time says which.
     pub incident_start: Option<Micros>,
     /// The key chart is higher, and also marks the alert and the impact.
@@ -56,8 +63,12 @@ pub struct FigureOptions {
 
 impl FigureOptions {
     pub fn for_claim(state: &State, claim: &str) -> Self {
+        let periods = Some(list_impact_periods(state)).filter(|periods| periods.len() > 1);
+        let periods = periods.unwrap_or_default();
         Self {
             claim: claim.to_owned(),
+            fixes: list_last_fixes(state, &periods),
+            periods,
             times: find_key_times(state),
             incident_start: Some(incident_start(state)),
             ..Self::default()
@@ -68,6 +79,24 @@ impl FigureOptions {
         Self { is_key_chart: true, ..Self::for_claim(state, "") }
     }
 
+    fn list_periods(&self) -> Vec<ImpactPeriod> {
+        if !self.periods.is_empty() {
+            return self.periods.clone();
+        }
+        let KeyTimes { impact_began, impact_ended, .. } = self.times;
+        Vec::from_iter(impact_began.map(|began| ImpactPeriod::new(began, impact_ended)))
+    }
+
+    fn list_fix_times(&self) -> Vec<Micros> {
+        if self.periods.is_empty() { Vec::from_iter(self.times.fix) } else { self.fixes.clone() }
+    }
+
+    /// Whether the last period has ended or has a fix.
+    fn is_over(&self) -> bool {
+        let is_of_last = |fix: &Micros| self.periods.last().is_none_or(|last| last.began <= *fix);
+        self.times.impact_ended.or(self.times.fix.filter(is_of_last)).is_some()
+    }
+
     /// Empty on the incident's first day, and for an axis that passes midnight and so has a date.
     fn name_other_day(&self, axis: TimeAxis) -> String {
         let [day, last_day] =
@@ -75,6 +104,18 @@ impl FigureOptions {
         let is_other = self.incident_start.is_some_and(|start| start.day() != day);
         if is_other && day == last_day { day } else { String::new() }
     }
+}
+
+fn list_last_fixes(state: &State, periods: &[ImpactPeriod]) -> Vec<Micros> {
+    if periods.is_empty() {
+        return Vec::new();
+    }
+    let newest_first = list_fixes(state).into_iter().rev();
+    let mut times: Vec<Micros> =
+        newest_first.filter_map(|fix| Some(fix.done.as_ref()?.at)).collect();
+    times.dedup_by_key(|at| periods.partition_point(|period| period.began <= *at).max(1));
+    times.reverse();
+    times
 }
 
 #[derive(Clone, Debug, PartialEq)]

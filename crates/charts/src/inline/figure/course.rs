@@ -4,7 +4,7 @@ use super::claim::ClaimText;
 use super::description::{TimeFormat, describe_line, format_on_axis};
 use super::drawing::Drawing;
 use super::lanes::{choose_lanes, describe_lane, draw_lanes};
-use super::marks::{TimeMark, find_impact, list_marks};
+use super::marks::{TimeMark, list_impact_bands, list_marks};
 use super::metrics::{MetricLines, choose_metrics};
 use super::plot::{Level, LinePlot, Shade};
 use super::range::{choose_range, list_gaps, list_key_times, measure_step};
@@ -13,7 +13,6 @@ use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use crate::model::{Line, LineKind};
 use ledger::proof::ProofContent;
-use ledger::rules::KeyTimes;
 
 /// In pixels.
 const KEY_HEIGHT: f64 = 176.0;
@@ -84,15 +83,16 @@ impl Course {
                 lanes.lines.into_iter().map(|line| ShownLine::new_subject(line, 0)).collect();
             return Self { metric, shown, omitted_series: lanes.omitted };
         }
-        let shown = choose_lines(&metric, claim, list_key_times(options.times).min());
+        let shown = choose_lines(&metric, claim, list_key_times(options).min());
         let omitted_series = metric.lines.len() - shown.len();
         Self { metric, shown, omitted_series }
     }
 
     /// Lanes keep all their data, since any flip may be the one that matters.
     fn choose_range(&self, options: &FigureOptions) -> Option<TimeAxis> {
-        let times = if self.metric.is_binary { KeyTimes::default() } else { options.times };
-        choose_range(&self.shown, self.metric.window, times)
+        let without_times = FigureOptions::default();
+        let options = if self.metric.is_binary { &without_times } else { options };
+        choose_range(&self.shown, self.metric.window, options)
     }
 
     /// Without a cited value, the first subject then has its extreme marked.
@@ -114,7 +114,8 @@ impl Course {
             let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, axis));
             return draw_lanes(&self.shown, &gaps.collect::<Vec<_>>(), axis, &marks);
         }
-        let mut shades = Vec::from_iter(find_impact(options, axis).map(Shade::of_impact));
+        let mut shades =
+            Vec::from_iter(list_impact_bands(options, axis).into_iter().map(Shade::of_impact));
         shades.extend(self.shade_gaps(axis));
         let levels = options.threshold.map(|value| Level::of_threshold(value, axis));
         let plot = LinePlot {

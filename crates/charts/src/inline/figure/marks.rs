@@ -7,12 +7,15 @@
 use super::FigureOptions;
 use crate::inline::axis::{TimeAxis, measure};
 use evidence::time::Micros;
+use ledger::rules::ImpactPeriod;
 
 /// In pixels.
 const PADDING: f64 = 5.0;
 const BASELINE: f64 = 11.0;
 /// How far a name may reach beyond the plot.
 const OVERHANG: f64 = 14.0;
+/// More labels never fit in a row, and each one doubles the placements to try.
+const MAX_LABELS: usize = 10;
 
 /// Its words are fixed, so any audience may see them.
 #[derive(Clone, Copy)]
@@ -38,7 +41,7 @@ impl TimeMark {
     }
 }
 
-/// Those within the axis, in time order. An impact without a known end is a line, not a band.
+/// Those within the axis, in time order. A period without a known end is a line, not a band.
 pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMark> {
     let times = options.times;
     let locate = |at: Option<Micros>| {
@@ -49,26 +52,38 @@ pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMar
     let mark = |at, name, ink| locate(at).map(|x| TimeMark { x, name, ink });
     let mut marks = Vec::from_iter(mark(times.trigger, "Trigger", "var(--danger)"));
     if options.is_key_chart {
-        if find_impact(options, axis).is_none() {
-            marks.extend(mark(times.impact_began, "Impact began", "var(--warning)"));
+        for (position, period) in options.list_periods().into_iter().enumerate() {
+            if find_band(period, axis).is_none() {
+                let name = if position == 0 { "Impact began" } else { "Began again" };
+                marks.extend(mark(Some(period.began), name, "var(--warning)"));
+            }
         }
         marks.extend(mark(times.alert, "Alert", "var(--text-secondary)"));
     }
-    marks.extend(locate(times.fix).map(|x| TimeMark::of_action(x, true)));
+    let fixes = options.list_fix_times().into_iter().filter_map(|at| locate(Some(at)));
+    marks.extend(fixes.map(|x| TimeMark::of_action(x, true)));
     marks.sort_by(|one, other| one.x.total_cmp(&other.x));
     marks
 }
 
-/// The part of the impact that a key chart covers, if both its ends are known.
-pub(super) fn find_impact(options: &FigureOptions, axis: TimeAxis) -> Option<TimeAxis> {
-    let start = options.times.impact_began?.millis().max(axis.start);
-    let end = options.times.impact_ended?.millis().min(axis.end);
-    if options.is_key_chart && start < end { Some(TimeAxis { start, end }) } else { None }
+/// The parts of the impact that a key chart covers, for the periods of which both ends are known.
+pub(super) fn list_impact_bands(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeAxis> {
+    let periods = options.list_periods().into_iter().filter(|_| options.is_key_chart);
+    periods.filter_map(|period| find_band(period, axis)).collect()
+}
+
+fn find_band(period: ImpactPeriod, axis: TimeAxis) -> Option<TimeAxis> {
+    let start = period.began.millis().max(axis.start);
+    let end = period.ended?.millis().min(axis.end);
+    (start < end).then_some(TimeAxis { start, end })
 }
 
 /// `marks` are in time order, and `width` is that of the plot in pixels.
 pub(super) fn name_marks(marks: &[TimeMark], width: f64) -> String {
     let mut groups: Vec<Group> = marks.iter().map(|mark| Group { marks: vec![*mark] }).collect();
+    while groups.len() > MAX_LABELS {
+        merge_closest(&mut groups);
+    }
     loop {
         // Each bit of a choice puts one name on the left.
         let is_left = |choice: u32, position: usize| choice >> position & 1 == 1;
@@ -120,9 +135,20 @@ impl Group {
         self.marks.last().map_or(0.0, |mark| mark.x)
     }
 
+    /// The first mark of each name.
+    fn list_named(&self) -> Vec<&TimeMark> {
+        let mut named: Vec<&TimeMark> = Vec::new();
+        for mark in &self.marks {
+            if named.iter().all(|earlier| earlier.name != mark.name) {
+                named.push(mark);
+            }
+        }
+        named
+    }
+
     /// The left and right end of its lines and its label, in pixels.
     fn measure_extent(&self, is_left: bool, width: f64) -> (f64, f64) {
-        let names: Vec<&str> = self.marks.iter().map(|mark| mark.name).collect();
+        let names: Vec<&str> = self.list_named().iter().map(|mark| mark.name).collect();
         let label = PADDING + measure(&names.join(", "));
         let [first, last] = [self.first_x(), self.last_x()].map(|x| x / 100.0 * width);
         if is_left { (first - label, last) } else { (first, last + label) }
@@ -140,7 +166,7 @@ impl Group {
     fn draw_at(&self, x: f64, dx: f64, anchor: &str) -> String {
         let draw_name =
             |mark: &TimeMark| format!("<tspan fill=\"{}\">{}</tspan>", mark.ink, mark.name);
-        let names = self.marks.iter().map(draw_name).collect::<Vec<_>>().join(", ");
+        let names = self.list_named().into_iter().map(draw_name).collect::<Vec<_>>().join(", ");
         format!(
             "<text x=\"{x:.2}%\" y=\"{BASELINE}\" dx=\"{dx}\" text-anchor=\"{anchor}\" \
              font-weight=\"600\">{names}</text>"

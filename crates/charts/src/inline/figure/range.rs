@@ -8,13 +8,13 @@
 //! For example, a query covers 01:00 to 03:32, and the trigger is at 03:22. The ten minutes from there
 //! get a lead of two, so the figure starts at 03:20.
 
+use super::FigureOptions;
 use super::selection::{Extremes, ShownLine};
 use crate::crop::find_step;
 use crate::inline::axis::TimeAxis;
 use crate::model::Line;
 use evidence::reading::ShiftKind;
 use evidence::time::{Micros, Window};
-use ledger::rules::KeyTimes;
 
 /// The lead shows the normal level, as a share of what follows.
 const LEAD_PERCENT: i64 = 20;
@@ -30,16 +30,18 @@ const REACH_PERCENT: i64 = 50;
 const MARGIN_PERCENT: i64 = 5;
 const FINAL_GAP_PERCENT: i64 = 15;
 
-pub(super) fn list_key_times(times: KeyTimes) -> impl Iterator<Item = i64> {
+pub(super) fn list_key_times(options: &FigureOptions) -> impl Iterator<Item = i64> {
+    let times = options.times;
     let all = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
-    all.into_iter().flatten().map(Micros::millis)
+    let edges = options.periods.iter().flat_map(|period| [Some(period.began), period.ended]);
+    all.into_iter().chain(edges).flatten().chain(options.fixes.iter().copied()).map(Micros::millis)
 }
 
 /// `window` is the time that was queried. `None` without samples.
 pub(super) fn choose_range(
     shown: &[ShownLine],
     window: Window,
-    times: KeyTimes,
+    options: &FigureOptions,
 ) -> Option<TimeAxis> {
     let sample_times = || shown.iter().flat_map(|one| one.line.samples()).map(|(at, _)| at);
     let data = TimeAxis { start: sample_times().min()?, end: sample_times().max()? };
@@ -48,16 +50,16 @@ pub(super) fn choose_range(
     let share = |percent: i64| length * percent / 100;
 
     let reach = data.start - share(REACH_PERCENT)..=data.end + share(REACH_PERCENT);
-    let key_times: Vec<i64> = list_key_times(times).filter(|at| reach.contains(at)).collect();
+    let key_times: Vec<i64> = list_key_times(options).filter(|at| reach.contains(at)).collect();
     let mut range = data;
     let is_in_data = |at: &i64| (data.start..data.end).contains(at);
-    let is_start_known = times.trigger.or(times.impact_began).is_some();
+    let is_start_known = options.times.trigger.is_some() || !options.list_periods().is_empty();
     if is_start_known && key_times.iter().any(is_in_data) {
         let of_lines = shown.iter().flat_map(|one| list_moments(one, data));
         let moments: Vec<i64> = key_times.iter().copied().chain(of_lines).collect();
         let first = *moments.iter().min()?;
         let last = *moments.iter().max()?;
-        if times.impact_ended.or(times.fix).is_some() {
+        if options.is_over() {
             range.end = data.end.min(last + ((last - first) / 2).max(MIN_TAIL_MILLIS).max(steps));
         }
         range.start = data.start.max(first - ((range.end - first) * LEAD_PERCENT / 100).max(steps));

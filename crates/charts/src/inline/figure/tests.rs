@@ -120,6 +120,26 @@ fn a_key_chart_has_an_impact_band_only_if_both_its_ends_are_known() {
 }
 
 #[test]
+fn a_key_chart_shades_each_period_and_not_the_time_between() {
+    let all = [series(&[], levels(&[(0.1, 10), (9.0, 10), (0.1, 60), (9.0, 10)]))];
+    let mut options = FigureOptions { is_key_chart: true, ..claim("") };
+    options.times.impact_began = Some(at(100));
+    options.times.fix = Some(at(190));
+    options.fixes = vec![at(190)];
+    let period = ledger::rules::ImpactPeriod::new;
+    options.periods = vec![period(at(100), Some(at(200))), period(at(800), None)];
+    let open = draw("latency_seconds", "s", &all, &options);
+    let texts = list_texts(&chart(&open).svg).concat();
+    assert!(texts.contains("Fix") && texts.contains("Began again"), "{texts}");
+
+    options.periods[1].ended = Some(at(880));
+    let axis = TimeAxis { start: at(0).millis(), end: at(900).millis() };
+    let bands = marks::list_impact_bands(&options, axis);
+    let lengths: Vec<i64> = bands.iter().map(|band| band.end - band.start).collect();
+    assert_eq!(lengths, [100_000, 80_000]);
+}
+
+#[test]
 fn marks_without_room_between_them_share_a_label() {
     let mut options = FigureOptions { is_key_chart: true, ..claim("") };
     options.times.trigger = Some(at(300));

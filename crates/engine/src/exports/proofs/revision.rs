@@ -16,7 +16,7 @@ use evidence::time::Micros;
 use ledger::evidence_title::title_evidence;
 use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
-use ledger::rules::{absence_of, find_key_times, incident_start};
+use ledger::rules::{absence_of, find_key_times, incident_start, list_fixes, list_impact_periods};
 use ledger::state::State;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -34,6 +34,10 @@ impl<'a> Revisions<'a> {
         let times = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
         let mut shared = DefaultHasher::new();
         times.map(|at| at.map(Micros::millis)).hash(&mut shared);
+        list_impact_periods(state).hash(&mut shared);
+        for fix in list_fixes(state) {
+            fix.done.as_ref().map(|done| done.at).hash(&mut shared);
+        }
         (incident_start(state).millis(), state.redactions.len()).hash(&mut shared);
         state.alert().map(|alert| (alert.name, alert.chart, alert.threshold)).hash(&mut shared);
         Self { context, shared }
