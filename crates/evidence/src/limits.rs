@@ -24,17 +24,45 @@ pub struct SizeLimits {
     pub(crate) kept_mib: usize,
     /// The limit on one JSON document of traces.
     pub(crate) document_mib: usize,
+    /// The bounds of the limit on the text of all lines of a tool's reply, which grows with the reply.
+    pub(crate) min_lines_bytes: usize,
+    pub(crate) max_lines_bytes: usize,
+    /// The limit on a key in the JSON of a reply.
+    pub(crate) key_chars: usize,
+    /// How many times as long as that JSON the names of all its fields may be.
+    pub(crate) name_growth: usize,
 }
 
 impl SizeLimits {
     /// With these limits, reading and analyzing fit one job's share of the memory.
-    pub const CURRENT: Self =
-        Self { json_values: MAX_VALUES, spans: MAX_SPANS, kept_mib: 128, document_mib: 256 };
+    pub const CURRENT: Self = Self {
+        json_values: MAX_VALUES,
+        spans: MAX_SPANS,
+        kept_mib: 128,
+        document_mib: 256,
+        // The lines of any reply may have this size, which costs little memory.
+        min_lines_bytes: 8 * 1024 * 1024,
+        // The lines of the largest reply that a source accepts by default fit, with their dotted names.
+        max_lines_bytes: 48 * 1024 * 1024,
+        // A longer key is data rather than a name. The raw response has it whole.
+        key_chars: 200,
+        // That is also what parsing the JSON may cost, and far more than real names need.
+        name_growth: 20,
+    };
 
     /// These limits admit everything that release 0.3.0 read. Its 300 MiB of text, 2 million spans
-    /// and 16 million attributes together take less than 1 GiB.
-    pub const EARLIER: Self =
-        Self { json_values: u64::MAX, spans: 2_000_000, kept_mib: 1_024, document_mib: 300 };
+    /// and 16 million attributes together take less than 1 GiB. They also admit the replies of
+    /// release 0.4.0, which did not limit their lines or keys.
+    pub const EARLIER: Self = Self {
+        json_values: u64::MAX,
+        spans: 2_000_000,
+        kept_mib: 1_024,
+        document_mib: 300,
+        min_lines_bytes: usize::MAX,
+        max_lines_bytes: usize::MAX,
+        key_chars: usize::MAX,
+        name_growth: usize::MAX,
+    };
 
     /// Runs `read` on this thread with these limits instead of the current ones.
     pub fn apply<T>(self, read: impl FnOnce() -> T) -> T {

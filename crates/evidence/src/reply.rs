@@ -48,8 +48,8 @@ pub fn read(query: &Query, status: u16, body: &[u8]) -> Reading {
         Ok(content) => content,
         Err(failure) => return *failure,
     };
-    let max_bytes = rows::choose_max_bytes(body.len());
-    let mut reading = Reader { now: query.window.end, depth: 0, max_bytes }.read_content(&content);
+    let budget = rows::Budget::of_reply(body.len());
+    let mut reading = Reader { now: query.window.end, depth: 0, budget }.read_content(&content);
     if reading.reason.is_some() {
         return reading;
     }
@@ -58,7 +58,7 @@ pub fn read(query: &Query, status: u16, body: &[u8]) -> Reading {
         reading.headline = Headline::new(text, "");
         reading.data = Data::Nothing;
     }
-    rows::limit(&mut reading, max_bytes);
+    rows::limit(&mut reading, budget);
     let fitted = fit_query(query, &reading.data);
     apply_query_context(&mut reading, &fitted);
     notes::add_members(&mut reading, content.others.iter());
@@ -91,8 +91,7 @@ struct Reader {
     now: Micros,
     /// How many objects and strings were entered on the way to the data.
     depth: usize,
-    /// The limit on the text of all lines together.
-    max_bytes: usize,
+    budget: rows::Budget,
 }
 
 impl Reader {
@@ -136,7 +135,7 @@ impl Reader {
             return self.list_parts(document);
         }
         if let Some(table) = delimited::read(document.text) {
-            let mut reading = self.read_records(&table.records.iter().collect::<Vec<&Json>>());
+            let mut reading = self.read_records(table.records.list());
             notes::add_prose(&mut reading, table.prose.into_iter());
             return reading;
         }

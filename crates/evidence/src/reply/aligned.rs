@@ -3,8 +3,7 @@
 //! The header is in capitals, with at least two spaces between names, and every cell starts below its
 //! name. For example, `web   3 (5m ago)   2d` below `POD   RESTARTS     AGE` is a record of three cells.
 
-use super::delimited::{MAX_CELLS, is_name, to_record};
-use crate::json::Json;
+use super::delimited::{Records, is_name};
 
 /// One space may be within a name or a cell.
 const GAP: &str = "  ";
@@ -13,7 +12,7 @@ const MIN_COLUMNS: usize = 3;
 /// Bounds the work for each row, which may be short.
 const MAX_COLUMNS: usize = 100;
 
-pub(super) fn read_records(body: &str) -> Option<Vec<Json>> {
+pub(super) fn read_records(body: &str) -> Option<Records> {
     let mut lines = body.lines();
     let header = lines.next()?.trim_end();
     let names = header.split(GAP).map(str::trim).filter(|name| !name.is_empty());
@@ -25,12 +24,12 @@ pub(super) fn read_records(body: &str) -> Option<Vec<Json>> {
         return None;
     }
     let widths = measure_columns(header, &names)?;
-    let mut records = Vec::new();
+    let mut records = Records::new(&names);
     for line in lines {
-        if records.len() * names.len() > MAX_CELLS {
+        if records.is_full() {
             return None;
         }
-        records.push(to_record(&names, split_row(line, &widths)?.into_iter()));
+        records.push(split_row(line, &widths)?.into_iter());
     }
     if records.is_empty() { None } else { Some(records) }
 }

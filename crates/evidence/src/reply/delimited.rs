@@ -16,13 +16,51 @@ const MAX_TITLE_LINES: usize = 4;
 /// A longer name, or one of more words, is a sentence or a value.
 pub(super) const MAX_NAME_BYTES: usize = 100;
 const MAX_NAME_WORDS: usize = 3;
-/// Each cell is held with a copy of its column's name. A larger table is read as text.
+/// Each cell becomes a value in memory. A larger table is read as text.
 pub(super) const MAX_CELLS: usize = 1_000_000;
 
 pub(super) struct Delimited<'a> {
-    /// Objects whose members are text, or null for an empty cell.
-    pub records: Vec<Json>,
+    pub records: Records,
     pub prose: Vec<&'a str>,
+}
+
+/// The rows of a table. A record repeats the names of all columns, so each is made only when it is read.
+pub(super) struct Records {
+    names: Vec<String>,
+    /// Row by row.
+    cells: StringRecord,
+}
+
+impl Records {
+    pub fn new(names: &[&str]) -> Self {
+        let names = names.iter().map(|name| (*name).to_owned()).collect();
+        Self { names, cells: StringRecord::new() }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.cells.is_empty()
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.cells.len() > MAX_CELLS
+    }
+
+    /// `row` must have a cell for each name. Further cells are ignored.
+    pub fn push<'a>(&mut self, row: impl Iterator<Item = &'a str>) {
+        self.cells.extend(row.take(self.names.len()));
+    }
+
+    /// Objects whose members are text, or null for an empty cell.
+    pub fn list(&self) -> impl ExactSizeIterator<Item = Json> + Clone {
+        let starts = (0..self.cells.len()).step_by(self.names.len().max(1));
+        starts.map(move |start| {
+            let to_member = |(name, position): (&String, usize)| {
+                let cell = self.cells.get(position).filter(|cell| !cell.is_empty());
+                (name.clone(), cell.map_or(Json::Null, |cell| Json::Text(cell.to_owned())))
+            };
+            Json::Object(self.names.iter().zip(start..).map(to_member).collect())
+        })
+    }
 }
 
 pub(super) fn read(text: &str) -> Option<Delimited<'_>> {
@@ -77,7 +115,7 @@ fn find_gap(text: &str) -> usize {
     end
 }
 
-fn read_records(body: &str, separator: u8) -> Option<Vec<Json>> {
+fn read_records(body: &str, separator: u8) -> Option<Records> {
     let mut builder = ReaderBuilder::new();
     builder.delimiter(separator).has_headers(false).flexible(true).trim(Trim::All);
     builder.quoting(separator != b'|');
@@ -93,7 +131,7 @@ fn read_records(body: &str, separator: u8) -> Option<Vec<Json>> {
     if !are_distinct || !has_margins || !names.iter().all(|name| is_name(name)) {
         return None;
     }
-    let mut records = Vec::new();
+    let mut records = Records::new(&names);
     for (position, row) in rows.enumerate() {
         let row = row.ok()?;
         if position == 0 && is_rule(&row, margin > 0) {
@@ -101,21 +139,13 @@ fn read_records(body: &str, separator: u8) -> Option<Vec<Json>> {
         }
         let mut margins = row.iter().take(margin).chain(row.iter().skip(margin + width));
         let is_even = row.len() == header.len() && margins.all(str::is_empty);
-        if !is_even || records.len() * width > MAX_CELLS {
+        if !is_even || records.is_full() {
             return None;
         }
-        records.push(to_record(&names, row.iter().skip(margin)));
+        records.push(row.iter().skip(margin));
     }
     // A header alone cannot be told from a line of text.
     if records.is_empty() { None } else { Some(records) }
-}
-
-pub(super) fn to_record<'a>(names: &[&str], cells: impl Iterator<Item = &'a str>) -> Json {
-    let to_member = |(name, cell): (&&str, &str)| {
-        let value = if cell.is_empty() { Json::Null } else { Json::Text(cell.to_owned()) };
-        ((*name).to_owned(), value)
-    };
-    Json::Object(names.iter().zip(cells).map(to_member).collect())
 }
 
 pub(super) fn is_name(text: &str) -> bool {

@@ -6,7 +6,7 @@
 use crate::display::shorten;
 use crate::entries::LogTimeParser;
 use crate::json::{self, Json};
-use crate::limits::MAX_VALUES;
+use crate::limits::{MAX_VALUES, SizeLimits};
 use crate::time::Micros;
 use serde_json::value::RawValue;
 
@@ -17,11 +17,6 @@ pub(super) const MAX_PROSE_BYTES: usize = 1_000;
 /// Each field repeats the keys above it, so long keys over many values would multiply the memory.
 /// Names count against the limit on values, at about the size of one value in memory.
 const NAME_BYTES_PER_VALUE: usize = 128;
-/// The names of all fields may be this many times as long as their JSON. That is also what parsing it
-/// may cost, and far more than real names need.
-const MAX_NAME_GROWTH: usize = 20;
-/// A longer key is data rather than a name. The raw response has it whole.
-const MAX_KEY_CHARS: usize = 200;
 
 pub(super) enum Part<'a> {
     Prose(&'a str),
@@ -118,22 +113,23 @@ impl<'a> Document<'a> {
 /// `None` if the JSON is invalid or exceeds a limit. `values` counts those of the whole text.
 pub(super) fn parse_json(text: &str, values: &mut u64) -> Option<Json> {
     let mut value = json::parse_within(text, values).ok()?;
-    shorten_keys(&mut value);
+    let SizeLimits { key_chars, name_growth, .. } = SizeLimits::active();
+    shorten_keys(&mut value, key_chars);
     let name_bytes = measure_names(&value, 0);
     *values = values.saturating_add((name_bytes / NAME_BYTES_PER_VALUE) as u64);
-    let fits = *values <= MAX_VALUES && name_bytes / MAX_NAME_GROWTH <= text.len();
+    let fits = *values <= MAX_VALUES && name_bytes / name_growth <= text.len();
     fits.then_some(value)
 }
 
-fn shorten_keys(value: &mut Json) {
+fn shorten_keys(value: &mut Json, max_chars: usize) {
     match value {
-        Json::List(items) => items.iter_mut().for_each(shorten_keys),
+        Json::List(items) => items.iter_mut().for_each(|item| shorten_keys(item, max_chars)),
         Json::Object(members) => {
             for (key, member) in members {
-                if key.len() > MAX_KEY_CHARS {
-                    *key = shorten(key, MAX_KEY_CHARS);
+                if key.len() > max_chars {
+                    *key = shorten(key, max_chars);
                 }
-                shorten_keys(member);
+                shorten_keys(member, max_chars);
             }
         }
         _ => {}

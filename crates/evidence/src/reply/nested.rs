@@ -34,7 +34,7 @@ impl Reader {
         if records.is_empty() && others.clone().any(|(_, other)| !other.items().is_empty()) {
             return None;
         }
-        let mut reading = self.read_records(&records.iter().collect::<Vec<&Json>>());
+        let mut reading = self.read_records(records.iter());
         notes::add_members(&mut reading, others);
         Some(reading)
     }
@@ -62,7 +62,7 @@ impl Reader {
         }
         let document = Document::split(&lines, self.now);
         let records: Vec<&Json> = document.list_values().collect();
-        if records.is_empty() { None } else { Some(self.read_records(&records)) }
+        if records.is_empty() { None } else { Some(self.read_records(records.into_iter())) }
     }
 }
 

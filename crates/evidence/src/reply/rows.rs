@@ -9,10 +9,12 @@ use crate::display::{format_grouped, shorten};
 use crate::entries::flatten::flatten;
 use crate::entries::{LogTimeParser, Timestamp, is_json_object};
 use crate::json::Json;
+use crate::limits::SizeLimits;
 use crate::number::Number;
 use crate::reading::{Cell, ColumnRole, Data, Headline, Line, Outcome, Reading, Remark, Total};
 use crate::search::{TableBuilder, message_of};
 use crate::telemetry::is_identifier;
+use std::borrow::Borrow;
 use std::collections::HashMap;
 
 /// A row takes over 100 bytes even if it is empty, so the size of a reply does not bound its rows.
@@ -24,27 +26,42 @@ const SAMPLE_SIZE: usize = 200;
 /// Each line repeats the names of its fields, so the lines can be far larger than their reply. Real
 /// ones are at most a few times as large.
 const MAX_GROWTH: usize = 8;
-/// The lines of any reply may have this size, which costs little memory.
-const MIN_LINES_BYTES: usize = 8 * 1024 * 1024;
-/// The lines of the largest reply that a source accepts by default fit, with their dotted names.
-const MAX_LINES_BYTES: usize = 48 * 1024 * 1024;
 
-/// The limit on the text of all lines of a reply.
-pub(super) fn choose_max_bytes(reply_bytes: usize) -> usize {
-    let grown = reply_bytes.saturating_mul(MAX_GROWTH).clamp(MIN_LINES_BYTES, MAX_LINES_BYTES);
-    // A source may be configured to accept larger replies.
-    grown.max(reply_bytes)
+/// What is left of the limits on the lines of a reply.
+#[derive(Clone, Copy)]
+pub(super) struct Budget {
+    lines: usize,
+    /// Of the text of all lines together.
+    bytes: usize,
 }
 
-fn measure_line(line: &Line) -> usize {
-    let fields = line.fields.iter().map(|(name, value)| name.len() + value.len());
-    line.message.len() + fields.sum::<usize>()
+impl Budget {
+    pub(super) fn of_reply(reply_bytes: usize) -> Self {
+        let SizeLimits { min_lines_bytes, max_lines_bytes, .. } = SizeLimits::active();
+        let grown = reply_bytes.saturating_mul(MAX_GROWTH).clamp(min_lines_bytes, max_lines_bytes);
+        // A source may be configured to accept larger replies.
+        Self { lines: MAX_ROWS, bytes: grown.max(reply_bytes) }
+    }
+
+    fn has_room(self) -> bool {
+        self.lines > 0 && self.bytes > 0
+    }
+
+    fn spend(&mut self, line: &Line) {
+        let fields = line.fields.iter().map(|(name, value)| name.len() + value.len());
+        self.lines = self.lines.saturating_sub(1);
+        self.bytes = self.bytes.saturating_sub(line.message.len() + fields.sum::<usize>());
+    }
 }
 
 impl Reader {
-    pub(super) fn read_records(self, records: &[&Json]) -> Reading {
+    /// Takes one record at a time, and none beyond the limits.
+    pub(super) fn read_records<Record: Borrow<Json>>(
+        self,
+        records: impl ExactSizeIterator<Item = Record> + Clone,
+    ) -> Reading {
         let sample: Vec<String> =
-            records.iter().take(SAMPLE_SIZE).map(|record| write_record(record)).collect();
+            records.clone().take(SAMPLE_SIZE).map(|record| write_record(record.borrow())).collect();
         let mut lines = Lines::new(&sample.join("\n"), self);
         let is_logged = |text: &&String| {
             let parsed = lines.times.parse_json(text);
@@ -55,7 +72,12 @@ impl Reader {
         if 2 * sample.iter().filter(is_logged).count() <= sample.len() {
             return build_table(records, lines.times);
         }
-        records.iter().for_each(|record| lines.add_record(record));
+        for record in records {
+            if !lines.has_room() {
+                break;
+            }
+            lines.add_record(record.borrow());
+        }
         lines.finish()
     }
 
@@ -111,8 +133,8 @@ pub(super) fn count(count: usize, noun: &str) -> Headline {
     Headline::new(count.to_string(), format!("{noun}{plural}"))
 }
 
-/// Applies the limits on rows and lines to those of any reader.
-pub(super) fn limit(reading: &mut Reading, max_bytes: usize) {
+/// Applies the limits on rows and lines to those of any reader, such as the hits of a search.
+pub(super) fn limit(reading: &mut Reading, mut budget: Budget) {
     if let Data::Table(table) = &mut reading.data
         && table.rows.len() > MAX_ROWS
     {
@@ -120,13 +142,12 @@ pub(super) fn limit(reading: &mut Reading, max_bytes: usize) {
         note_unread_rows(reading, MAX_ROWS);
     }
     let Data::Lines { lines, .. } = &mut reading.data else { return };
-    let mut bytes = 0;
-    let has_room = |line: &&Line| {
-        let before = bytes;
-        bytes += measure_line(line);
-        before < max_bytes
+    let admit = |line: &&Line| {
+        let has_room = budget.has_room();
+        budget.spend(line);
+        has_room
     };
-    let kept = lines.iter().take(MAX_ROWS).take_while(has_room).count();
+    let kept = lines.iter().take_while(admit).count();
     let has_more = lines.len() > kept;
     lines.truncate(kept);
     let mut has_long_line = false;
@@ -174,8 +195,7 @@ struct Lines {
     lines: Vec<Line>,
     /// How many JSON values were parsed from the lines.
     values: u64,
-    /// How much more text the lines may have.
-    remaining_bytes: usize,
+    budget: Budget,
     has_more: bool,
     has_local_time: bool,
 }
@@ -187,7 +207,7 @@ impl Lines {
             times: LogTimeParser::new(sample, reader.now),
             lines: Vec::new(),
             values: 0,
-            remaining_bytes: reader.max_bytes,
+            budget: reader.budget,
             has_more: false,
             has_local_time: false,
         }
@@ -195,7 +215,7 @@ impl Lines {
 
     /// Call it before each line that is to be added.
     fn has_room(&mut self) -> bool {
-        self.has_more = self.lines.len() >= MAX_ROWS || self.remaining_bytes == 0;
+        self.has_more = !self.budget.has_room();
         !self.has_more
     }
 
@@ -208,7 +228,7 @@ impl Lines {
             fields,
             origin: Default::default(),
         };
-        self.remaining_bytes = self.remaining_bytes.saturating_sub(measure_line(&line));
+        self.budget.spend(&line);
         self.lines.push(line);
     }
 
@@ -287,12 +307,17 @@ impl Lines {
 
 /// A column of numbers is a value, unless its name says that it identifies a row. A name that a
 /// record repeats, as after a join, gets further columns: `id`, `id (2)`.
-fn build_table(records: &[&Json], times: LogTimeParser) -> Reading {
+fn build_table<Record: Borrow<Json>>(
+    records: impl ExactSizeIterator<Item = Record>,
+    times: LogTimeParser,
+) -> Reading {
+    let has_more_records = records.len() > MAX_ROWS;
     let mut builder = TableBuilder::default();
-    for record in records.iter().take(MAX_ROWS) {
+    for record in records.take(MAX_ROWS) {
+        let record: &Json = record.borrow();
         let mut row = Vec::new();
         let mut uses: HashMap<String, usize> = HashMap::new();
-        flatten("", *record, &mut |name, value: &Json| {
+        flatten("", record, &mut |name, value: &Json| {
             let used = uses.entry(name.to_owned()).or_default();
             *used += 1;
             let column = if *used == 1 { name.to_owned() } else { format!("{name} ({used})") };
@@ -317,7 +342,7 @@ fn build_table(records: &[&Json], times: LogTimeParser) -> Reading {
         return build_empty();
     }
     let mut reading = Reading::succeeded(Outcome::Value, count(size, "row"), Data::Table(table));
-    if dropped_rows > 0 || records.len() > MAX_ROWS {
+    if dropped_rows > 0 || has_more_records {
         note_unread_rows(&mut reading, size);
     }
     if has_more_columns {

@@ -93,7 +93,7 @@ impl Reader {
         }
         read_series(items)
             .or_else(|| self.read_streams(items))
-            .or_else(|| Some(self.read_records(items)))
+            .or_else(|| Some(self.read_records(items.iter().copied())))
     }
 
     fn read_wrapper(self, object: &Json, members: &[(String, Json)]) -> Option<Reading> {

@@ -1,4 +1,5 @@
 use super::{MAY_BE_AN_ERROR, MAY_BE_INCOMPLETE, find_failure, fit_query, read};
+use crate::limits::SizeLimits;
 use crate::query::{Query, Statement};
 use crate::reading::{Cell, Data, Line, Outcome, Reading, Total};
 use crate::time::{Micros, Window};
@@ -282,6 +283,22 @@ fn unreadable_json_is_text_with_a_warning() {
         assert_eq!(list_lines(&reading).len(), 1);
         assert!(join_notes(&reading).contains("shown as text"), "{}", join_notes(&reading));
     }
+}
+
+#[test]
+fn a_reply_of_an_earlier_release_keeps_its_keys_and_lines() {
+    let key = "k".repeat(300);
+    let record = format!(r#"[{{"{key}":1}}]"#);
+    let read_header = || format_table(&read_text(&record)).remove(0);
+    assert_ne!(read_header(), key);
+    assert_eq!(SizeLimits::EARLIER.apply(read_header), key);
+
+    // Each line has 10 names of 100 bytes, so 9,000 lines exceed 8 MiB.
+    let names: Vec<String> = (0..10).map(|index| format!("n{index:099}")).collect();
+    let row = format!("2026-09-10T13:00:00Z,error,Failed{}\n", ",a".repeat(10));
+    let log = format!("time,level,message,{}\n{}", names.join(","), row.repeat(9_000));
+    assert!(read_text(&log).truncated.is_some());
+    assert_eq!(list_lines(&SizeLimits::EARLIER.apply(|| read_text(&log))).len(), 9_000);
 }
 
 #[test]
