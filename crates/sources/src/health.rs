@@ -14,7 +14,7 @@ pub struct Health {
     pub state: HealthState,
     /// The last reported product and version.
     pub build: Option<String>,
-    /// Positive if the source's clock is ahead. Accurate to about a second.
+    /// How far, at least, the source's clock is ahead. Negative if it is behind.
     pub clock_skew_ms: Option<i64>,
     pub checked_at: Option<Micros>,
 }
@@ -79,7 +79,7 @@ pub(super) async fn probe(target: &Source, clock: &Clock) -> Health {
     target.set_health(Health {
         state,
         build: build.or(before.build),
-        clock_skew_ms: skew(&fetched, now),
+        clock_skew_ms: skew(&fetched, now, millis),
         checked_at: Some(now),
     })
 }
@@ -106,7 +106,28 @@ async fn find_failure(target: &Source, fetched: &Response) -> Option<Reason> {
     target.limit_time(target.client.find_probe_failure(target, fetched)).await.ok()?
 }
 
-fn skew(fetched: &Response, now: Micros) -> Option<i64> {
-    let theirs = fetched.date?.duration_since(UNIX_EPOCH).ok()?;
-    Some(i64::try_from(theirs.as_millis()).ok()?.saturating_sub(now.millis()))
+fn skew(fetched: &Response, received: Micros, request_ms: u32) -> Option<i64> {
+    let date = fetched.date?.duration_since(UNIX_EPOCH).ok()?;
+    let date_ms = i64::try_from(date.as_millis()).ok()?;
+    Some(find_least_skew(date_ms.saturating_sub(received.millis()), request_ms))
+}
+
+/// The smallest skew that explains how far a `Date` header was ahead when it arrived. The header is
+/// rounded down to the second, and was written at some time during the request.
+fn find_least_skew(ahead_ms: i64, request_ms: u32) -> i64 {
+    0_i64.clamp(ahead_ms, ahead_ms.saturating_add(1_000 + i64::from(request_ms)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::find_least_skew;
+
+    #[test]
+    fn the_rounding_of_a_date_and_a_slow_response_are_no_skew() {
+        // Equal clocks: the source answers at 12:00:00.990, and that arrives 30 ms or 3 s later.
+        assert_eq!(find_least_skew(-1_020, 40), 0);
+        assert_eq!(find_least_skew(-3_990, 3_010), 0);
+        assert_eq!(find_least_skew(-6_000, 0), -5_000);
+        assert_eq!(find_least_skew(5_000, 40), 5_000);
+    }
 }

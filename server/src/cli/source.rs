@@ -106,7 +106,8 @@ fn describe_health(card: &SourceCard) -> String {
     lines.extend(
         card.health
             .clock_skew_ms
-            .iter()
+            // Servers reuse a `Date` header for up to a second.
+            .filter(|skew_ms| skew_ms.unsigned_abs() >= 1_000)
             .map(|skew_ms| format!("its clock differs by {skew_ms} ms")),
     );
     lines.push(format!("query languages: {}", card.languages.join(", ")));
