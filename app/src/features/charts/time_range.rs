@@ -9,6 +9,7 @@ use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::event::IncidentState;
+use ledger::view::header::Header;
 use leptos::prelude::*;
 
 const RECENT: [(&str, &str); 5] = [
@@ -120,6 +121,26 @@ pub(crate) fn default_range(page: PageContext) -> Range {
     IncidentSpan::of(page).map_or_else(last_hour, IncidentSpan::default_range)
 }
 
+/// Lets a form that repeats an earlier query run to now while the incident goes on, so that it does
+/// not miss the newest data.
+pub(crate) fn extend_to_now(page: PageContext, from: &str, to: &mut String) {
+    let is_ongoing = find_end(&page.header.read_untracked()).is_none();
+    if is_ongoing && is_recent(from, use_wall_clock().get_untracked()) {
+        "now".clone_into(to);
+    }
+}
+
+/// A range from an earlier time until now would have too coarse a step.
+fn is_recent(from: &str, now: Micros) -> bool {
+    parse_timestamp(from, now).is_ok_and(|start| start.plus_secs(MAX_DEFAULT_SECS) >= now)
+}
+
+/// When the incident was resolved, or else closed.
+fn find_end(header: &Header) -> Option<Micros> {
+    let resolved = (header.state == IncidentState::Resolved).then_some(header.state_since);
+    resolved.or(header.closed.as_ref().map(|(closed, _)| closed.at))
+}
+
 fn list_presets(page: PageContext) -> Vec<(&'static str, Range)> {
     let incident = IncidentSpan::of(page).into_iter().flat_map(|span| {
         [("Whole incident", span.whole()), ("Around the onset", span.around_onset())]
@@ -137,7 +158,7 @@ struct IncidentSpan {
 impl IncidentSpan {
     fn of(page: PageContext) -> Option<Self> {
         let (header, now) = (page.header.read_untracked(), use_wall_clock().get_untracked());
-        let end = if header.state == IncidentState::Resolved { header.state_since } else { now };
+        let end = find_end(&header).unwrap_or(now);
         Some(Self { onset: header.onset.filter(|onset| *onset <= end)?, end, now })
     }
 
@@ -184,6 +205,13 @@ mod tests {
 
     /// 10 Sep 2026 13:00 UTC.
     const ONSET: Micros = Micros(1_789_045_200_000_000);
+
+    #[test]
+    fn only_a_recent_range_is_extended() {
+        let from = "2026-09-10 13:00:00Z";
+        assert!(is_recent(from, ONSET.plus_secs(HOUR_SECS)));
+        assert!(!is_recent(from, ONSET.plus_secs(24 * HOUR_SECS)));
+    }
 
     #[test]
     fn the_default_starts_before_the_onset_and_stays_near_it_for_an_old_incident() {

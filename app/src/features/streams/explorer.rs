@@ -2,12 +2,14 @@
 
 use crate::api::codec::from_json;
 use crate::api::streams::StreamData;
+use crate::features::charts::time_range::extend_to_now;
 use crate::features::logs::{Search, SearchBar, find_any_search, find_search};
 use crate::features::query::editor::NamedWindows;
 use crate::features::query::examples::Examples;
 use crate::features::query::fields::Fields;
 use crate::features::query::purpose::Purpose;
 use crate::features::query::requested::{LinkedRun, take_run_request};
+use crate::ui::page::PageContext;
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::effect;
 use crate::ui::stream_context::StreamContext;
@@ -38,22 +40,38 @@ pub(super) struct Explorer {
 }
 
 impl Explorer {
-    pub(super) fn new(data: Memo<StreamData>, purpose: Purpose, linked_run: LinkedRun) -> Self {
+    pub(super) fn new(
+        page: PageContext,
+        data: Memo<StreamData>,
+        is_recording: bool,
+        purpose: Purpose,
+        linked_run: LinkedRun,
+    ) -> Self {
         let expanded = Memo::new(move |_| find_expanded_search(&data.read()));
         let history = data.read_untracked().workspace.history.clone();
         let own =
             || history.iter().filter(|row| row.by.by.is_me).filter_map(|row| row.query.as_ref());
         let url = use_location().search;
         let linked = Memo::new(move |_| find_linked_search(&url.read()));
+        // A result that the address names keeps its time range, and a recording answers no other.
+        let extend = move |from: &str, to: &mut String| {
+            if !is_recording && find_param(&url.read_untracked(), "e").is_none() {
+                extend_to_now(page, from, to);
+            }
+        };
+        let resume = move |mut query: LogQuery| {
+            extend(&query.from, &mut query.to);
+            query
+        };
         let last = linked
             .get_untracked()
-            .or_else(|| expanded.get_untracked().map(|(_, query)| query))
-            .or_else(|| own().find_map(find_any_search));
+            .or_else(|| expanded.get_untracked().map(|(_, query)| resume(query)))
+            .or_else(|| own().find_map(find_any_search).map(resume));
         let search = Search::new(last.unwrap_or_default()).with_purpose(purpose);
         provide_context(search);
         effect(move |has_run: Option<()>| {
             if let (Some((id, query)), Some(())) = (expanded.get(), has_run) {
-                search.follow(id, query);
+                search.follow(id, resume(query));
             }
         });
         let stream = expect_context::<StreamContext>();
@@ -69,8 +87,11 @@ impl Explorer {
 
         let last_typed =
             own().next().filter(|query| query.ask.exploration().is_none()).map(Fields::of);
-        let last_typed =
+        let mut last_typed =
             last_typed.filter(|fields| ["dsl", "esql"].contains(&fields.language.as_str()));
+        if let Some(fields) = &mut last_typed {
+            extend(&fields.from, &mut fields.to);
+        }
         let is_default = last_typed.is_none();
         let is_chosen = Memo::new(move |_| {
             let has = |name: &str| find_param(&url.read(), name).is_some();

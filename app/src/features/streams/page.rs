@@ -148,9 +148,11 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
         incident: None,
         question: question.read().as_ref().and_then(|row| row.window),
     });
-    let explorer = source
-        .filter(|source| has_explorer(&source.read_untracked(), &examples))
-        .map(|_| Explorer::new(data, purpose, linked_run));
+    let explorer =
+        source.filter(|source| has_explorer(&source.read_untracked(), &examples)).map(|source| {
+            let is_recording = source.read_untracked().recording;
+            Explorer::new(page, data, is_recording, purpose, linked_run)
+        });
     let editor = move || match (access.get(), source) {
         (QueryAccess::Runs, Some(source)) if can_write.get() => match explorer {
             Some(explorer) if explorer.is_chosen.get() => {
