@@ -160,8 +160,10 @@ impl Summary {
         let chips = self.chips();
         let origin = move || match &self.written.read().status {
             Some(written) => Some(short_time(written.at)),
+            None if self.description.read().is_empty() => None,
             None => {
-                (!self.description.read().is_empty()).then(|| "From the description".into_any())
+                let opened = short_time(self.page.header.read().opened.at);
+                Some(vec!["From the description, as of ".into_any(), opened].into_any())
             }
         };
         let text = move || {
