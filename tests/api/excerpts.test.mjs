@@ -61,7 +61,7 @@ async function proveWithGit(query, text) {
 test("of a whole search, the line with the claim's words is shown, with those like it counted", async () => {
   const proof = await proveWithHits("The pool timed out.");
   assert.deepEqual(listFenced(proof), ["13:00:07 ERROR pool timed out after 2167 ms"]);
-  assert.match(proof, /First of 4 like it, all on web-2, until 13:00:37/);
+  assert.match(proof, /First of 4 like it, all on web-2, the latest at 13:00:37/);
 });
 
 test("the claim's number chooses among lines that are alike, in any unit", async () => {

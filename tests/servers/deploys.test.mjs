@@ -117,3 +117,15 @@ test("the services that came nearest in a quiet window are not among the leads",
   assert.deepEqual(services, []);
   assert.deepEqual(nearest.map(({ name, state }) => [name, state]), [["mail", "within_noise"]]);
 });
+
+test("failures that last until the samples end have not ended", async (t) => {
+  // From the fifteenth minute, 30 of 150 requests fail in a burst every 30 seconds. The last scrape is at 10:20:00, between two bursts.
+  const write = (status, value) =>
+    Array.from({ length: 121 }, (_, n) => `http_server_requests_seconds_count{job="mail",uri="/",status="${status}"} ${value(10 * n)} ${START + 10 * n}\n`).join("");
+  const failed = (secs) => 30 * Math.max(0, Math.floor((secs - 880) / 30));
+  const samples = write(200, (secs) => 5 * secs - failed(secs)) + write(500, failed);
+  const read = await scan(t, await serveSamples(`${samples}# EOF\n`), [2, 12, 15, 25].map(minute));
+  const { services } = await read("?max_bytes=100000");
+  assert.match(JSON.stringify(services), /% of .*fail/);
+  assert.doesNotMatch(JSON.stringify(services), /until/);
+});

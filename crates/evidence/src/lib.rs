@@ -17,6 +17,8 @@ pub mod capture_time;
 pub mod code;
 mod compat;
 pub mod connector;
+#[cfg(feature = "readers")]
+pub mod data_end;
 pub mod display;
 #[cfg(feature = "readers")]
 pub mod dsl;

@@ -7,6 +7,7 @@ use evidence::promql::{infer_share_unit, mark_counters};
 use evidence::query::Query;
 use evidence::reading::{Data, Reading, Summary};
 use evidence::reply::fit_query;
+use evidence::time::Window;
 
 /// Parses a response and truncates its data to `max_series`. The outcome and headline cover all
 /// series.
@@ -33,11 +34,7 @@ pub(super) fn summarize(query: &Query, fetched: &Response, max_series: usize) ->
     let (series, items) = reading.data.counts();
     let query = fit_query(query, &reading.data);
     reduce_to_measurement(&mut reading, query.ask.text());
-    let counters = match &reading.data {
-        Data::Series { series } => mark_counters(query.ask.text(), series),
-        _ => Vec::new(),
-    };
-    reading.describe_change_with(Some(query.window), &counters);
+    write_headline(&mut reading, &query);
     if let Data::Series { series } = &reading.data
         && series.iter().any(|one| !one.points.is_empty())
         && let Some(unit) = infer_share_unit(query.ask.text(), series)
@@ -46,6 +43,22 @@ pub(super) fn summarize(query: &Query, fetched: &Response, max_series: usize) ->
     }
     note_truncation(&mut reading, max_series);
     Summary { series, items, ..reading.summary() }
+}
+
+/// Names the largest change before the end of the data.
+fn write_headline(reading: &mut Reading, query: &Query) {
+    let last_match = reading.cut_at_data_end(query).and_then(|end| end.last_match);
+    let counters = match &reading.data {
+        Data::Series { series } => mark_counters(query.ask.text(), series),
+        _ => Vec::new(),
+    };
+    let window = Window { end: last_match.unwrap_or(query.window.end), ..query.window };
+    reading.describe_change_with(Some(window), &counters);
+    if let Some(at) = last_match {
+        let is_one_day = query.window.start.day() == query.window.end.day();
+        let time = if is_one_day { at.clock() } else { at.day_time() };
+        reading.headline.text.insert_str(0, &format!("no matches after {time}; "));
+    }
 }
 
 fn parse_untruncated(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
@@ -66,5 +79,33 @@ fn note_truncation(reading: &mut Reading, max_series: usize) {
             "the first {max_series} of {} series are shown; the raw response contains all of them{limited}",
             series.len()
         ));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use evidence::number::Number;
+    use evidence::query::Ask;
+    use evidence::reading::{Headline, Outcome, Point, Series};
+    use evidence::time::Micros;
+
+    #[test]
+    fn the_end_of_the_lines_is_no_recovery() {
+        // There are 40 errors a minute from the 20th minute, and no lines from the 30th.
+        let to_point = |minute: i64| Point {
+            at: Micros::from_secs(60 * minute),
+            value: Number::count(if (20..30).contains(&minute) { 40 } else { 0 }),
+        };
+        let series = vec![Series::new(Vec::new(), (0..60).map(to_point).collect(), 0)];
+        let mut reading =
+            Reading::succeeded(Outcome::Value, Headline::default(), Data::Series { series });
+        let text = r#"{"aggs":{"inquest_series":{"date_histogram":{"fixed_interval":"60s"}}}}"#;
+        let window = Window { start: Micros(0), end: Micros::from_secs(3_600) };
+        write_headline(&mut reading, &Query { ask: Ask::dsl("logs", text, "@timestamp"), window });
+        assert_eq!(
+            reading.headline.text,
+            "no matches after 00:30:00; rose at 00:20:00 from 0 to 40"
+        );
     }
 }

@@ -26,6 +26,8 @@ use std::collections::BTreeSet;
 /// More make a scope hard to read. The query has them all.
 const MAX_SCOPE_LABELS: usize = 4;
 const MAX_NAMED_INSTANCES: usize = 2;
+/// A service that lacks this many samples at the end of the window has stopped. One may only be late.
+const MISSING_SAMPLES: i64 = 2;
 const ABSENT: &str = "No series";
 
 #[derive(Clone, Copy)]
@@ -188,9 +190,7 @@ impl Describer<'_> {
             Some(answer) => answer,
             None => &Answer::estimate(track, values, self.grid),
         };
-        // Such a query goes on returning zero after the data ends.
-        let end = if part.is_absent_zero { track.service_end } else { i64::MAX };
-        let figures = answer.read(statistic, self.grid, end);
+        let figures = answer.read(statistic, self.grid, self.find_data_end(part));
         let unit = find_unit(track);
         let format = |figure: Option<Figure>| {
             figure.map_or(ABSENT.to_owned(), |figure| format_figure(figure.value, &unit))
@@ -216,6 +216,14 @@ impl Describer<'_> {
         };
         let requests = figures.after.map(|figure| self.count_requests(values, figure.at));
         Measured { shift, requests }
+    }
+
+    /// After the last sample of its service, a rate fades, and a query may go on returning zero.
+    fn find_data_end(&self, Part { track, members, is_absent_zero, .. }: &Part<'_>) -> i64 {
+        let spacings = members.iter().map(|member| member.raw.find_spacing());
+        let spacing = spacings.fold(self.grid.recent.step, i64::max);
+        let has_stopped = self.grid.recent.end - track.service_end >= MISSING_SAMPLES * spacing;
+        if has_stopped || *is_absent_zero { track.service_end } else { i64::MAX }
     }
 
     /// In the minute that ends at this time.

@@ -73,10 +73,18 @@ pub(super) async fn add_leads(
                 ScanStatus::Stopped("the baseline has no lines. Choose another".to_owned());
             return Ok(events);
         }
+        if patterns.sample.total == 0 {
+            scan.status = ScanStatus::Stopped("the window has no lines. Choose another".to_owned());
+            return Ok(events);
+        }
         if has_unhealthy_baseline(&patterns) {
             skipped.push(UNHEALTHY_BASELINE.to_owned());
         }
-        let rows = choose_patterns(patterns.patterns);
+        let data_end = patterns.patterns.iter().filter_map(|row| row.current.last).max();
+        let mut rows = choose_patterns(patterns.patterns);
+        for row in &mut rows {
+            sentence::clear_cut_trend(row, scan.windows.incident.start, data_end);
+        }
         view.patterns.extend(to_leads(context, evidence, rows, instances).await);
         done += 1;
     }

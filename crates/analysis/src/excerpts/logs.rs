@@ -347,8 +347,8 @@ fn count_alike(kind: Kind, miner: Miner, tallies: &HashMap<Kind, Tally>) -> Opti
     Some(sum)
 }
 
-/// Such as `First of 35 like it, all on rating-02, until 03:29:31`. Of an incomplete result, only the
-/// least count is known.
+/// Such as `First of 35 like it, all on rating-02, the latest at 03:29:31`. Of an incomplete result,
+/// only the least count is known.
 fn describe_alike(tally: &Tally, at: Option<Micros>, is_complete: bool) -> String {
     let count = format_grouped(tally.count as u64);
     if tally.count == 1 {
@@ -362,7 +362,7 @@ fn describe_alike(tally: &Tally, at: Option<Micros>, is_complete: bool) -> Strin
         Some((first, last)) if first.secs() < last.secs() => {
             let format = if first.day() == last.day() { Micros::clock } else { Micros::day_time };
             if is_first {
-                format!("until {}", format(last))
+                format!("the latest at {}", format(last))
             } else {
                 format!("from {} to {}", format(first), format(last))
             }

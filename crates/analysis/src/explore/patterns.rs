@@ -71,7 +71,7 @@ pub(super) fn find_patterns_with_roles(
         return PatternsView { patterns, sample: current.size(), baseline: None };
     };
     // Logs may begin after the baseline does, or end before the window does. That time has no rate.
-    let current_window = coverage::trim_end(current);
+    let current_window = coverage::trim_end(current, baseline);
     let baseline_window = coverage::trim_start(baseline);
     let comparisons =
         mined.compare(to_duration(current_window), to_duration(baseline_window), &confirmed);

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 #[doc(hidden)]
 pub use crate::telemetry::unit_of_field;
 
-pub(super) const AGGREGATION: &str = "inquest_series";
+pub(crate) const AGGREGATION: &str = "inquest_series";
 /// The percentiles that are requested.
 pub const PERCENTILES: [u8; 3] = [50, 95, 99];
 /// A watch keeps the length of its window, so only an edited query could have more.

@@ -8,6 +8,7 @@ use api::changes::{PatternLead, Sentence, Windows};
 use api::explore::{Change, PatternRow, Severity};
 use evidence::display::shorten;
 use evidence::stack_trace::describe_briefly;
+use evidence::time::Micros;
 
 /// With an exception and its frame, this fills one line of a row.
 const MAX_MESSAGE_CHARS: usize = 80;
@@ -81,6 +82,16 @@ fn has_ended_early(PatternRow { trend, current, .. }: &PatternRow) -> bool {
     !current.is_estimate && !second_half.is_empty() && second_half.iter().all(|count| *count == 0)
 }
 
+/// Removes a trend that falls to zero only because all lines end, so that the pattern does not read as
+/// one that stopped. `start` is that of the window, and `data_end` the time of its last line.
+pub(super) fn clear_cut_trend(pattern: &mut PatternRow, start: Micros, data_end: Option<Micros>) {
+    let Some((last, data_end)) = pattern.current.last.zip(data_end) else { return };
+    let is_in_second_half = last.secs() - start.secs() >= data_end.secs() - last.secs();
+    if pattern.change == Some(Change::Shrunk) && has_ended_early(pattern) && is_in_second_half {
+        pattern.trend.clear();
+    }
+}
+
 /// The root exception with its own message, or else with the pattern's.
 fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) -> String {
     let template = template.lines().next().unwrap_or_default().replace("<*>", "…");
@@ -124,7 +135,7 @@ fn name_frame(frame: &str) -> String {
 mod tests {
     use super::*;
     use api::explore::Tally;
-    use evidence::time::{Micros, Window};
+    use evidence::time::Window;
     use ledger::id::EvidenceId;
 
     fn lead(pattern: PatternRow) -> PatternLead {
@@ -176,6 +187,25 @@ mod tests {
         assert_eq!(describe(&steady).text, "No longer logs “Sent … for …”");
         assert_eq!(describe(&steady).detail, "last at 00:10:03");
         assert!(!has_stopped(&ended(tally(400, 10, 30)), windows));
+    }
+
+    #[test]
+    fn a_line_that_ends_with_all_others_has_not_stopped() {
+        let describe_with_end = |data_end_secs| {
+            let mut pattern = PatternRow {
+                template: "Sent".to_owned(),
+                baseline: tally(400, 1, 299),
+                current: tally(30, 600, 700),
+                trend: vec![20, 10, 0, 0],
+                change: Some(Change::Shrunk),
+                ..PatternRow::default()
+            };
+            let [start, data_end] = [600, data_end_secs].map(Micros::from_secs);
+            clear_cut_trend(&mut pattern, start, Some(data_end));
+            describe(&lead(pattern)).text
+        };
+        assert_eq!(describe_with_end(701), "Less frequent log line “Sent”");
+        assert_eq!(describe_with_end(899), "No longer logs “Sent”");
     }
 
     #[test]

@@ -79,3 +79,22 @@ fn counts_are_not_used_if_the_filters_miss_sampled_lines() {
     assert_ne!(row.change, Some(Change::New));
     assert!(row.baseline.is_estimate && row.filters.is_empty());
 }
+
+#[test]
+fn lines_that_end_early_have_not_become_rarer() {
+    // One line a second, in a window of four minutes.
+    let sample_until = |last_secs: u32| {
+        let mut sample = make_sample(last_secs, 1);
+        sample.lines.retain(|(line, _)| line.message == FULL);
+        for (line, _) in &mut sample.lines {
+            line.at = Some(Micros::from_secs(i64::from(line.id.index) - 1));
+        }
+        sample.total = last_secs.into();
+        sample.window.end = Micros::from_secs(240);
+        sample
+    };
+    for last_secs in [20, 110] {
+        let row = find_row(&sample_until(last_secs), &sample_until(240), &[]);
+        assert_eq!((row.change, row.ratio.map(f64::round)), (Some(Change::Unchanged), Some(1.0)));
+    }
+}

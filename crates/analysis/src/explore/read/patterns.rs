@@ -35,8 +35,8 @@ impl Reader<'_> {
             self.accept_optional(loaded, "The baseline")
         };
         let baseline_window = baseline.as_ref().map(|baseline| baseline.window);
-        if baseline.is_some()
-            && let Some(end) = find_early_end(&current)
+        if let Some(baseline) = &baseline
+            && let Some(end) = find_early_end(&current, baseline)
         {
             let end = end.day_time();
             self.note(&format!(

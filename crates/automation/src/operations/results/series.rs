@@ -7,6 +7,7 @@ use super::text::fill_text;
 use crate::paging::Pager;
 use crate::problem::Problem;
 use engine::align_series;
+use evidence::data_end::DataEnd;
 use evidence::number::Number;
 use evidence::promql::mark_counters;
 use evidence::query::Query;
@@ -14,6 +15,7 @@ use evidence::reading::{Cell, Point, Series, Shift, rank_changes_with};
 use evidence::time::{Micros, Window};
 use serde::Serialize;
 use serde_json::Value;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
@@ -192,8 +194,12 @@ fn page_series(all: &[Series], query: &Query, pager: Pager) -> Paged {
     let mut ranked: Vec<_> =
         all.iter().enumerate().map(|(index, series)| (peak(series), index, series)).collect();
     let counters = mark_counters(query.ask.text(), all);
+    let mut measured = Cow::Borrowed(all);
+    if let Some(end) = DataEnd::find(all, query) {
+        end.cut(measured.to_mut());
+    }
     let changes: BTreeMap<_, _> =
-        (rank_changes_with(all, Some(query.window), &counters).into_iter().enumerate())
+        (rank_changes_with(&measured, Some(query.window), &counters).into_iter().enumerate())
             .map(|(rank, (index, shift))| (index, (rank, shift)))
             .collect();
     let rank = |index: usize| changes.get(&index).map_or(usize::MAX, |(rank, _)| *rank);

@@ -29,11 +29,15 @@ pub(crate) async fn load_figure(
         }
         let (query, reading) = parse_response(record, bytes)?;
         let is_truncated = reading.truncated.is_some();
+        let last_match = reading.find_data_end(query).and_then(|end| end.last_match);
         let mut figure =
             read_for_chart(query, reading, None, unit.as_deref(), |data, params| match data {
                 Data::Series { series } => Figure::of_series(series, params, &options),
                 _ => Chart::of_result(data, params)?.to_figure(&options),
             })?;
+        if let Some(at) = last_match {
+            figure.add_detail(&format!("No matches after {}", at.day_time()));
+        }
         if is_truncated {
             figure.add_detail("Truncated result");
         }
