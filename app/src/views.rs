@@ -6,14 +6,14 @@
 use crate::layout::navigation::Navigation;
 use ledger::actor::Names;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
-use ledger::state::{Action, State};
+use ledger::state::State;
 use ledger::view::chip::Chip;
 use ledger::view::drafts::Drafts;
 use ledger::view::header::Header;
 use ledger::view::inbox::{Message, list_current};
 use ledger::view::overview::Overview;
 use ledger::view::work::{Work, list_work};
-use ledger::view::{action_list, chat, chip, drafts, header, hypothesis_board, overview, steps};
+use ledger::view::{chat, chip, drafts, header, hypothesis_board, overview, steps};
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,
@@ -28,7 +28,6 @@ pub(crate) struct Views {
     pub(crate) drafts: fn(&State) -> Drafts,
     pub(crate) chat_copy: fn(&State, &Slug, &str) -> String,
     pub(crate) chart_revision: fn(&State) -> u64,
-    pub(crate) action_status: fn(&State, &Action) -> String,
     pub(crate) chip: fn(&State, AnyId) -> Option<Chip>,
     pub(crate) find_items: fn(&State, &str, &str, usize) -> Vec<Chip>,
 }
@@ -46,7 +45,6 @@ pub(crate) static VIEWS: Views = Views {
     drafts: drafts::draft_summary,
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,
-    action_status: action_list::describe_status,
     chip: chip::chip,
     find_items: chip::find_items,
 };

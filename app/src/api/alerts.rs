@@ -8,6 +8,7 @@ use super::{people::create_incident, request::request_context};
 use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
+use ledger::command::CommandResult;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -32,6 +33,43 @@ pub struct AlertScreen {
     /// Plain text.
     pub(crate) others: String,
     pub(crate) map: String,
+    /// What the chart measures, as plain text.
+    #[serde(default)]
+    pub(crate) title: String,
+    /// The state of the alert, and its value now.
+    #[serde(default)]
+    pub(crate) now: String,
+    /// The state of the other alerts.
+    #[serde(default)]
+    pub(crate) other_alerts: String,
+    /// Set while the source is read. After this time, `now` no longer describes the present.
+    #[serde(default)]
+    pub(crate) current_until: Option<Micros>,
+    #[serde(default)]
+    pub(crate) offers: Vec<Offer>,
+    /// The label of the button that starts a pass. Empty if none can be started.
+    #[serde(default)]
+    pub(crate) scan: String,
+}
+
+/// Something that Inquest has noticed, and that is recorded only if a person chooses.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Offer {
+    pub label: String,
+    /// The address of its dialog. Empty if it adds a timeline entry at once.
+    pub dialog: String,
+    /// Those of that entry.
+    pub fields: Vec<(String, String)>,
+    pub needs_coordinator: bool,
+}
+
+/// Starts the first pass of an alert that had none, or repeats its scans up to now.
+#[server(prefix = "/rpc", endpoint = "scan-again")]
+pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.alerts()?.scan_again(&session, &slug).await?;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    Ok(ledger::decide::summarize_events(&state, &[]))
 }
 
 #[server(prefix = "/rpc", endpoint = "firing-alerts", input = GetUrl, output = Text)]
@@ -90,7 +128,7 @@ pub async fn load_alert_screen(
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
         return Ok(None);
     };
-    Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, report).await))
+    Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await))
 }
 
 #[cfg(feature = "ssr")]
@@ -99,14 +137,20 @@ pub(super) async fn draw_alert_screen(
     session: &api::backend::Session,
     slug: &Slug,
     state: &ledger::state::State,
+    at: Option<Micros>,
     report: api::alerts::AlertReport,
 ) -> AlertScreen {
     use crate::features::overview::first_screen::{Scene, is_first_screen};
+    // An earlier time has no present. After a failure here, the page shows only what is stored.
+    let present = match at {
+        None => alerts.read_present(session, slug).await.unwrap_or_default(),
+        Some(_) => None,
+    };
     let mut chart = None;
-    if is_first_screen(state) {
+    if is_first_screen(state) || present.is_some() {
         // Without it the overview shows the pinned chart's card, which says why it cannot be read.
         chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
     }
     let api::alerts::AlertReport { view, leads, skipped, .. } = report;
-    Scene { slug, state, view, chart, leads, skipped }.draw()
+    Scene { slug, state, view, chart, leads, skipped, present }.draw()
 }

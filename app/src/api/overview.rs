@@ -67,7 +67,7 @@ pub async fn load_overview_page(
         && let Ok(Some(report)) = alerts.report_alert(&session, &slug, state).await
     {
         alert = Some(report.view.clone());
-        let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, report);
+        let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, at, report);
         alert_screen = Some(screen.await);
     }
     let view = OverviewData {

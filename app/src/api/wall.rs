@@ -39,7 +39,7 @@ pub async fn load_wall(
         match alerts.report_alert(&session, &slug, state).await {
             Ok(Some(report)) => {
                 let screen =
-                    super::alerts::draw_alert_screen(alerts, &session, &slug, state, report);
+                    super::alerts::draw_alert_screen(alerts, &session, &slug, state, at, report);
                 alert = Some(screen.await);
             }
             Ok(None) => {}

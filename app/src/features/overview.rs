@@ -7,6 +7,10 @@ pub(crate) mod dialogs;
 #[cfg(feature = "ssr")]
 pub(crate) mod first_screen;
 pub(crate) mod first_steps;
+#[cfg(feature = "ssr")]
+mod offers;
 pub(crate) mod page;
+#[cfg(feature = "ssr")]
+mod present;
 pub(crate) mod summary;
 mod work;

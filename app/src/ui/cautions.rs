@@ -4,7 +4,7 @@
 use super::icon::Icon;
 use super::status::{Tone, label};
 use ledger::id::{ActionId, AnyId, EvidenceId};
-use ledger::view::cautions::Cautions;
+use ledger::view::cautions::{Cautions, DetailedOutcome};
 use ledger::view::work::PendingAction;
 use leptos::prelude::*;
 
@@ -49,6 +49,10 @@ impl PageCautions {
 
     pub(crate) fn find_retraction_warning(self, id: AnyId) -> Option<String> {
         self.0?.try_read()?.find_retraction_warning(id).map(str::to_owned)
+    }
+
+    pub(crate) fn find_outcome(self, id: ActionId) -> Option<DetailedOutcome> {
+        self.0?.try_read()?.find_outcome(id).cloned()
     }
 
     pub(crate) fn find_pending(self, id: ActionId) -> Option<PendingAction> {

@@ -10,6 +10,7 @@ pub mod calculation;
 pub mod changes;
 pub mod comparison;
 mod compat;
+pub mod course;
 pub mod diagnosis;
 pub mod dumps;
 pub mod excerpts;

@@ -11,6 +11,9 @@ use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::state::{Action, State};
 use ledger::text::citations;
 
+/// An early reading needs this much of the window after the action.
+pub const MIN_EARLY_SECS: i64 = 10;
+
 /// Links an action to a hypothesis by citing it, which flags the action if the hypothesis is
 /// retracted or ruled out. An empty text stays empty, so that it is refused.
 pub fn cite_hypothesis(text: String, hypothesis: Option<HypothesisId>) -> String {
@@ -42,7 +45,8 @@ impl<'a> MeasurementSteps<'a> {
         Self { services, session, slug, command_id }
     }
 
-    /// Measures `action`, after setting its metric if `effect` is given.
+    /// Measures `action`, after setting its metric if `effect` is given. An action that was done only
+    /// just now is left to Inquest.
     pub async fn measure(
         self,
         action: ActionId,
@@ -58,10 +62,16 @@ impl<'a> MeasurementSteps<'a> {
                     .await?
                     .seq;
             }
-            services.measure_action(session, slug, self.step_id(&action.to_string()), action).await
+            if arrives_by_itself(&services.load_snapshot(session, slug, None).await?.state, action)
+            {
+                return Ok(None);
+            }
+            let id = self.step_id(&action.to_string());
+            services.measure_action(session, slug, id, action).await.map(Some)
         };
         let hint = match steps.await {
-            Ok(measured) => {
+            Ok(None) => None,
+            Ok(Some(measured)) => {
                 saved.seq = saved.seq.max(measured.seq);
                 measured.hint
             }
@@ -96,6 +106,15 @@ impl<'a> MeasurementSteps<'a> {
     fn step_id(self, step: &str) -> CommandId {
         CommandId(format!("{:.64}-{step}", self.command_id.0))
     }
+}
+
+/// Whether it is too early to measure the action, and Inquest will do so later.
+fn arrives_by_itself(state: &State, id: ActionId) -> bool {
+    state.actions.get(&id).is_some_and(|action| {
+        let first_reading = effect_windows(state, action)
+            .map(|(_, after)| after.start.plus_secs(MIN_EARLY_SECS).min(after.end));
+        state.find_measuring_sponsor(action).is_some() && Some(state.at) < first_reading
+    })
 }
 
 fn is_affected(state: &State, other: &Action, action: ActionId, at: Micros) -> bool {

@@ -1,5 +1,9 @@
 //! Starting an incident from an alert.
 
+mod present;
+
+pub use present::{Firing, Outage, Present};
+
 use crate::changes::{ServicesView, Windows};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -40,6 +44,19 @@ pub trait Alerts: Send + Sync {
     ) -> Result<Option<AlertChart>, ApiError> {
         Ok(None)
     }
+    /// How the alert's metric stands now. `None` if the incident is over, or has no such metric on a
+    /// live source. However often it is called, the source is read at most every 15 seconds.
+    async fn read_present(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Option<Present>, ApiError> {
+        Ok(None)
+    }
+    /// Starts the first pass of an alert that had none, or repeats its scans up to now.
+    async fn scan_again(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Like [`Self::describe_alert`], with the leads in full.
     async fn report_alert(
         &self,
@@ -75,6 +92,9 @@ pub struct AlertView {
     pub headline: String,
     pub leads: Vec<String>,
     pub skipped: Vec<String>,
+    /// The end of the time that the leads describe.
+    #[serde(default)]
+    pub scanned_until: Option<Micros>,
 }
 
 /// The series behind an alert, cropped to its data.
@@ -98,6 +118,16 @@ pub struct AlertChart {
     /// Of the series that moved most. Gaps have no point.
     pub points: Vec<(Micros, f64)>,
     pub evidence: Option<EvidenceId>,
+}
+
+impl AlertChart {
+    /// What follows the figure, such as `at worst until 14:03:00, up from 94 ms`.
+    pub fn qualify_figure(&self) -> String {
+        let mut text = "at worst".to_owned();
+        text.extend(self.points.last().map(|(at, _)| format!(" until {}", at.clock())));
+        text.extend((!self.comparison.is_empty()).then(|| format!(", {}", self.comparison)));
+        text
+    }
 }
 
 /// What the first pass found, without the leads that were dismissed since.

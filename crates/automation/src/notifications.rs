@@ -1,11 +1,15 @@
-//! Posts status changes, leads and retractions to a Slack-compatible webhook.
+//! Posts status changes, leads, the state of alerts, verdicts and retractions to a Slack-compatible
+//! webhook.
+
+mod course;
 
 use api::alerts::Alerts;
 use api::error::ApiError;
 use engine::{Change, ChangeFeed, Engine, command_line_session};
 use evidence::secrets::mask;
-use ledger::alert::PassStatus;
+use ledger::alert::{PassStatus, STEADY_SECS};
 use ledger::event::{Event, IncidentState};
+use ledger::id::LedgerId;
 use ledger::text::one_line;
 use ledger::view::chip::chip;
 use reqwest::header::CONTENT_TYPE;
@@ -13,9 +17,11 @@ use reqwest::redirect::Policy;
 use reqwest::{Client, Proxy, StatusCode};
 use serde_json::json;
 use sources::config::Secret;
+use std::collections::HashMap;
 use std::error::Error;
 use std::time::Duration;
 use tokio::sync::watch;
+use tokio::time::Instant;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -32,6 +38,9 @@ pub struct Notifier {
     feed: ChangeFeed,
     client: Client,
     url: Secret,
+    /// The last change of each incident whose alerts are flapping, and when it has been steady for long
+    /// enough to be posted.
+    withheld: HashMap<LedgerId, (Change, Instant)>,
 }
 
 impl Notifier {
@@ -51,7 +60,13 @@ impl Notifier {
             client = client.proxy(proxy);
         }
         let client = client.build().map_err(engine::failed)?;
-        Ok(Self { feed: engine.follow_changes().await?, engine, client, url })
+        Ok(Self {
+            feed: engine.follow_changes().await?,
+            engine,
+            client,
+            url,
+            withheld: HashMap::new(),
+        })
     }
 
     /// Returns once `stopped` has changed and the remaining changes are posted.
@@ -61,19 +76,48 @@ impl Notifier {
             is_running = tokio::time::timeout(POLL_INTERVAL, stopped.changed()).await.is_err();
             // The engine logs a failure, and the next poll reads the same events.
             for change in self.feed.poll().await.unwrap_or_default() {
-                if describe(&change.event).is_some() {
+                if course::concerns_alert(&change.event) {
+                    self.follow_alerts(change).await;
+                } else if describe(&change.event).is_some() {
                     self.deliver(&change).await;
                 }
             }
+            let now = Instant::now();
+            let steady: Vec<_> = self.withheld.extract_if(|_, (_, due)| *due <= now).collect();
+            for (_, (change, _)) in steady {
+                self.try_post(&change).await;
+            }
+        }
+    }
+
+    /// Posts that all alerts have resolved or that one fires again, unless they keep doing so.
+    async fn follow_alerts(&mut self, change: Change) {
+        let Some(state) = wait_for_store(|| self.engine.state(&change.ledger)).await else {
+            return;
+        };
+        let Some(flaps) = course::find_change(&state, change.seq).map(|found| found.flaps) else {
+            return;
+        };
+        drop(state);
+        self.withheld.remove(&change.ledger);
+        if flaps <= 1 {
+            self.deliver(&change).await;
+        } else {
+            let due = Instant::now() + Duration::from_secs(STEADY_SECS.unsigned_abs());
+            self.withheld.insert(change.ledger.clone(), (change, due));
         }
     }
 
     /// A crash between the two steps makes another server post the change again.
     async fn deliver(&self, change: &Change) {
+        self.try_post(change).await;
+        wait_for_store(|| self.feed.acknowledge(change)).await;
+    }
+
+    async fn try_post(&self, change: &Change) {
         if let Err(failure) = self.post(change).await {
             tracing::warn!(error = %failure.cause, "could not post to the webhook");
         }
-        wait_for_store(|| self.feed.acknowledge(change)).await;
     }
 
     async fn format_message(&self, change: &Change) -> Option<String> {
@@ -88,9 +132,18 @@ impl Notifier {
         {
             news = format!("{news}: \"{}\"", preview.text);
         }
+        if course::concerns_alert(&change.event) {
+            news = course::describe_change(&state, &course::find_change(&state, change.seq)?);
+        }
+        if let Some(action) = course::find_verdict(&change.event) {
+            news = course::describe_verdict(&state, action)?;
+        }
         if let Some(status) = PassStatus::find_end(&change.event) {
-            // The chat knows of the closing, and has heard about the source from earlier passes.
-            if matches!(status, PassStatus::Closed | PassStatus::LeftOut) {
+            // The chat knows of the closing, and has heard about the source from earlier passes. Who
+            // scans again is looking at the result.
+            if matches!(status, PassStatus::Closed | PassStatus::LeftOut)
+                || state.alert()?.is_rescanned
+            {
                 return None;
             }
             let session = command_line_session();
@@ -100,8 +153,9 @@ impl Notifier {
             }
             let leads = alert.leads.iter().map(|lead| format!("• {lead}"));
             let lines = [news].into_iter().chain(alert.onset).chain([alert.headline]).chain(leads);
+            let until = alert.scanned_until.map(|at| format!("As of {} UTC.", at.clock()));
             let lines: Vec<_> =
-                lines.chain(alert.skipped).filter(|line| !line.is_empty()).collect();
+                lines.chain(until).chain(alert.skipped).filter(|line| !line.is_empty()).collect();
             news = lines.join("\n");
         }
         let may_be_redacted =
@@ -195,6 +249,10 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         Event::IncidentReopened { why } => ("reopened".to_owned(), why),
         Event::ClaimRetracted { claim, why, .. } => (format!("{claim} was retracted"), why),
         _ if PassStatus::find_end(event).is_some() => ("first pass ended".to_owned(), ""),
+        // Their words come from the state.
+        _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {
+            (String::new(), "")
+        }
         _ => return None,
     })
 }

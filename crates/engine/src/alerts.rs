@@ -8,6 +8,7 @@ mod first_pass;
 mod lanes;
 mod leads;
 mod ranking;
+mod rescan;
 mod rule;
 mod scans;
 mod windows;
@@ -18,7 +19,7 @@ pub(crate) use leads::Leads;
 use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use api::alerts::{AlertChart, AlertReport, AlertView, Alerts};
+use api::alerts::{AlertChart, AlertReport, AlertView, Alerts, Present};
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -129,6 +130,24 @@ impl Alerts for Engine {
         }
         report.leads = leads.and_then(|leads| leads.bring_up_to_date(state));
         Ok(Some(report))
+    }
+
+    async fn read_present(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Option<Present>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let viewer = signed_in(session)?.actor.id.clone();
+        Self(self.0.clone(), None).read_alert_present(ledger, state, viewer).await
+    }
+
+    async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        // In a task, so that a recorded pass starts even if the client disconnects.
+        let start = async move { engine.start_pass_again(&actor, ledger, &state).await };
+        tokio::spawn(start).await.map_err(failed)?
     }
 
     async fn load_alert_chart(

@@ -6,6 +6,5 @@ pub(crate) mod effects;
 pub(crate) mod entries;
 pub(crate) mod execute;
 pub(crate) mod feeds;
-pub(crate) mod measure_action;
 pub(crate) mod redact;
 pub(crate) mod upload;

@@ -21,6 +21,7 @@ mod deliveries;
 pub mod drawing;
 pub mod exports;
 mod files;
+mod following;
 pub mod ids;
 mod incidents;
 mod numbers;
@@ -108,6 +109,7 @@ struct Inner {
     deletions: commands::deletion::AppliedDeletions,
     runs: queries::runs::Runs,
     watches: queries::watch::Watches,
+    followed: following::Followed,
     first_passes: alerts::FirstPasses,
     deliveries: deliveries::DeliveryCounts,
     /// Keeps this server's setup link valid.
@@ -179,6 +181,7 @@ impl Engine {
             deletions: commands::deletion::AppliedDeletions::default(),
             runs: queries::runs::Runs::default(),
             watches: queries::watch::Watches::default(),
+            followed: following::Followed::default(),
             first_passes: alerts::FirstPasses::default(),
             deliveries: deliveries::DeliveryCounts::default(),
             setup_link: Default::default(),

@@ -7,6 +7,7 @@ mod metrics;
 mod numbers;
 mod parse;
 mod threshold;
+mod zero_fill;
 
 pub use counters::mark_counters;
 pub use literals::quote;
@@ -14,7 +15,8 @@ pub use lookback::{measure_delay, measure_lookback};
 pub use metrics::{Metric, split_by_metric};
 pub use numbers::{filters_result, infer_share_unit, scaled_unit_of, share_unit_of, unit_of};
 pub use parse::{check_structure, parse};
-pub use threshold::{Threshold, find_threshold, remove_threshold};
+pub use threshold::{Threshold, find_threshold, infer_firing_side, remove_threshold};
+pub use zero_fill::{add_zero_fill, strip_zero_fill};
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;
@@ -221,7 +223,7 @@ fn is_equality(matcher: &Matcher, label: &str) -> bool {
 }
 
 /// Every selector of an expression, in the order of the text.
-fn selectors(expr: &Expr) -> Vec<VectorSelector> {
+pub fn selectors(expr: &Expr) -> Vec<VectorSelector> {
     match expr {
         Expr::VectorSelector(selector) => vec![selector.clone()],
         Expr::MatrixSelector(selector) => vec![selector.vs.clone()],

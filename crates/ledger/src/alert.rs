@@ -1,7 +1,10 @@
 //! The alert that an incident began with, and what Inquest's first pass made of it.
 
+mod firings;
 mod first_pass;
+mod metric;
 
+pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
 pub use first_pass::{MAX_PASS_SECS, PassStatus};
 
 use crate::event::{
@@ -40,6 +43,15 @@ pub struct Alert {
     /// The number in the rule, if it fires above or below one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub threshold: Option<String>,
+    /// The labels that select its series, and so its own state among those of its rule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub labels: Option<Vec<(String, String)>>,
+    /// The last event after which Inquest has brought the chart up to date.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charted_through: Option<u64>,
+    /// Whether somebody has had the scans repeated.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_rescanned: bool,
     /// Until when the first pass may run; `None` without one. [`State::first_pass`] has its status.
     pub deadline: Option<Micros>,
     pub is_finished: bool,

@@ -385,7 +385,9 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
                 return Vec::new();
             }
             // Nobody asked for this result, and it may hold what was redacted while it was fetched.
-            if !state.redactions.is_empty() && state.is_from_first_pass(*evidence) {
+            let asked = state.evidence.get(evidence).map_or(0, |record| record.recorded.seq);
+            let has_redaction = state.redactions.iter().any(|done| done.stamp.seq > asked);
+            if has_redaction && state.is_from_first_pass(*evidence) {
                 return Vec::new();
             }
             vec![Event::QueryAnswered {

@@ -8,6 +8,7 @@ pub mod actor;
 pub mod agents;
 pub mod alert;
 pub mod apply;
+pub mod assessment;
 pub mod calculations;
 pub mod command;
 mod compat;

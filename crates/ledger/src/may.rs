@@ -406,7 +406,9 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             }
             _ => contributes,
         },
-        Rule::Ask(_) if access == AccessLevel::System => state.permits_first_pass(),
+        Rule::Ask(stream) if access == AccessLevel::System => {
+            state.permits_first_pass() || state.permits_following(stream)
+        }
         Rule::Ask(stream) => {
             may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?)
         }

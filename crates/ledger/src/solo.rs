@@ -250,7 +250,7 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
 }
 
 /// Whether the webhook added this evidence. People can add files to its stream too.
-pub(crate) fn is_notification(state: &State, id: EvidenceId) -> bool {
+pub fn is_notification(state: &State, id: EvidenceId) -> bool {
     let Some(record) = state.evidence.get(&id) else { return false };
     let EvidenceKind::Material { title, .. } = &record.what else { return false };
     title == NOTIFICATION_TITLE

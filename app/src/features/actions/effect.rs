@@ -3,13 +3,14 @@
 use crate::features::charts::chart::{Chart, chart_url};
 use crate::features::charts::menu::ChartMenu;
 use crate::live::live_view;
+use crate::ui::cautions::PageCautions;
 use crate::ui::chip::chip_list;
 use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, notice};
 use ledger::event::{Direction, Measurement};
 use ledger::id::{ActionId, Slug};
-use ledger::rules::{SeriesChange, compare_series, describe_change, format_measured};
+use ledger::rules::{SeriesChange, compare_series, format_measured};
 use ledger::text::Prose;
 use ledger::view::action::EffectRow;
 use ledger::view::action_list::list_doubts;
@@ -67,7 +68,11 @@ fn render_measurement(
     chips: Signal<Chips>,
 ) -> AnyView {
     let url = chart_url(&expect_context::<Slug>(), id);
-    let text = Prose(describe_change(before, after));
+    let cautions = PageCautions::current();
+    let summary = move || {
+        let text = Prose(cautions.find_outcome(id)?.figures);
+        Some(view! { <InlineProse text chips/> })
+    };
     let changes = compare_series(before, after);
     let series_charts = render_series_charts(&url, &changes);
     let doubts = live_view(String::new(), move |live| {
@@ -80,7 +85,7 @@ fn render_measurement(
     view! {
         <section class="stack">
             <div class="cluster"><h3 class="grow">"Effect"</h3> <ChartMenu id/></div>
-            <p class="change-summary"><InlineProse text chips/></p>
+            <p class="change-summary">{summary}</p>
             {warning}
             <Chart address=url sentence=title/>
             {series_charts}

@@ -1,15 +1,13 @@
 //! Action rows and their menus.
 
 use super::controls::{render_action_controls, render_assignee};
-use crate::live::{Live, live_view};
-use crate::ui::cautions::render_retraction_flag;
+use crate::ui::cautions::{PageCautions, render_retraction_flag};
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::markdown::render_one_line;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
-use crate::ui::reactive::effect;
 use crate::ui::status::{self, Tone, empty_state};
 use crate::ui::time::short_time;
 use ledger::view::action_list::{ActionStatus, ActionSummary, OutcomeCaveat};
@@ -58,8 +56,7 @@ pub(crate) fn ActionButtons() -> impl IntoView {
     dialog_button("Add action", "button", "new-action", &[])
 }
 
-#[component]
-pub(crate) fn ActionBadge(status: ActionStatus) -> impl IntoView {
+fn render_badge(status: ActionStatus, text: &str) -> AnyView {
     let (tone, symbol) = match status {
         ActionStatus::Proposed => (Tone::Warning, Icon::Clock),
         ActionStatus::Approved => (Tone::Info, Icon::Check),
@@ -70,23 +67,26 @@ pub(crate) fn ActionBadge(status: ActionStatus) -> impl IntoView {
         ActionStatus::Worse => (Tone::Danger, Icon::Stop),
         ActionStatus::Mixed => (Tone::Warning, Icon::Warn),
     };
-    status::status(tone, symbol, status.label())
+    status::status(tone, symbol, text)
 }
 
 pub(super) fn render_outcome(action: &ActionSummary) -> AnyView {
-    if action.status == ActionStatus::Inconclusive {
-        // The summary does not say why, for example that it is an early reading.
-        let (id, live) = (action.id, use_context::<Live>().unwrap_or_default());
-        effect(move |_| live.request_state());
-        let text = live_view(action.status.label().to_owned(), move |incident| {
-            Some((incident.views.action_status)(&incident.state, incident.state.actions.get(&id)?))
-        });
-        let badge = move || status::status(Tone::Unknown, Icon::Ask, &text.get());
-        return view! { <span class="meta">{badge}</span> }.into_any();
-    }
-    let (status, caveat) =
-        (action.status, action.caveat.map(|caveat| format!(" ({})", caveat.label())));
-    view! { <span class="meta"><ActionBadge status/> {caveat}</span> }.into_any()
+    let (id, status, caveat, cautions) =
+        (action.id, action.status, action.caveat, PageCautions::current());
+    let outcome = move || {
+        let (badge, notes) = match cautions.find_outcome(id) {
+            Some(found) => {
+                let look = if found.is_still_failing { ActionStatus::Mixed } else { status };
+                (render_badge(look, &found.label), found.notes)
+            }
+            None => {
+                let notes = caveat.map_or("", OutcomeCaveat::label).to_owned();
+                (render_badge(status, status.label()), notes)
+            }
+        };
+        view! { {badge} {(!notes.is_empty()).then(|| format!(" ({notes})"))} }.into_any()
+    };
+    view! { <span class="meta">{outcome}</span> }.into_any()
 }
 
 /// The label and dialog of each step that moves the action forward.

@@ -137,24 +137,29 @@ fn draw_title(event: &Event) -> String {
     html
 }
 
-/// For the overview, where each line is a link to `page`.
+/// For the overview, where each line is a link to `page` if one is given.
 #[cfg(feature = "ssr")]
-pub(crate) fn draw_change_lines(axis: Axis, events: &[Event], page: &str) -> String {
+pub(crate) fn draw_change_lines(axis: Axis, events: &[Event], page: Option<&str>) -> String {
     let ChangeLines { shown, folded, fold_label } = ChangeLines::choose(axis, events);
-    let page = escape_html(page);
+    let page = page.map(escape_html);
     let mut items = String::new();
     for event in &shown {
         let Placement { class, style } = place_change(axis, event);
-        items += &format!(
-            "<li class=\"{class}\" style=\"{style}\">\
-             <a class=\"change-face\" href=\"{page}\">{}</a></li>",
-            draw_change(axis, event)
-        );
+        let change = draw_change(axis, event);
+        let face = match &page {
+            Some(page) => format!("<a class=\"change-face\" href=\"{page}\">{change}</a>"),
+            None => format!("<span class=\"change-face\">{change}</span>"),
+        };
+        items += &format!("<li class=\"{class}\" style=\"{style}\">{face}</li>");
     }
     if !folded.is_empty() {
-        items += &format!(
-            "<li class=\"older\"><a class=\"link\" href=\"{page}?all_changes=true\">{fold_label}</a></li>"
-        );
+        let face = match &page {
+            Some(page) => {
+                format!("<a class=\"link\" href=\"{page}?all_changes=true\">{fold_label}</a>")
+            }
+            None => format!("<span class=\"meta\">{fold_label}</span>"),
+        };
+        items += &format!("<li class=\"older\">{face}</li>");
     }
     if items.is_empty() {
         return items;

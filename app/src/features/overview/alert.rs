@@ -1,17 +1,27 @@
-//! The alert that the incident began with, and the leads of its first pass.
+//! The alert that the incident began with, its present, and the leads of its first pass.
 
-use crate::api::alerts::{AlertScreen, load_alert_screen};
+use crate::api::alerts::{AlertScreen, Offer, ScanAgain, load_alert_screen};
+use crate::api::timeline::SaveEntry;
 use crate::features::charts::refresh::keep_current;
 use crate::features::query::requested::request_linked_run;
 use crate::live::Live;
 use crate::ui::dialog::{dialog_button, dialog_url};
+use crate::ui::list::CollectView;
+use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
+use crate::ui::time::use_clock;
 use leptos::prelude::*;
+use server_fn::ServerFn;
 use std::time::Duration;
 
 /// A pass whose server is gone ends without an event.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The server reads the source at most every 15 seconds, however often pages ask.
+const PRESENT_INTERVAL: Duration = Duration::from_secs(5);
+/// In place of a reading that has not been renewed.
+const LATE: &str = "<p><span class=\"status warning\"><span class=\"icon i-warn\"></span>\
+                    No current value.</span> This page has not been updated for a minute.</p>";
 
 /// `initial` shows the incident at `seq`.
 pub(crate) fn follow_alert(
@@ -35,7 +45,9 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
         let attribute_seq = live.shown(|incident| {
             incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
         });
-        (page.header.read().onset, attribute_seq.filter(|latest| *latest > seq))
+        let header = page.header.read();
+        let status = (header.state, header.closed.is_some(), live.past.at.get());
+        (header.onset, status, attribute_seq.filter(|latest| *latest > seq))
     });
     effect(move |previous: Option<()>| {
         inputs.with(|_| ());
@@ -43,58 +55,135 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
             is_stale.set(true);
         }
     });
+    let interval = Memo::new(move |_| match loaded.read().as_ref()? {
+        alert if alert.is_running => Some(POLL_INTERVAL),
+        alert => alert.current_until.map(|_| PRESENT_INTERVAL),
+    });
+    // A page that nobody can see costs the source nothing.
+    let reload = move || {
+        if !document().hidden() {
+            is_stale.set(true);
+        }
+    };
     effect(move |_| {
-        if loaded.read().as_ref().is_some_and(|alert| alert.is_running)
-            && let Ok(timer) = set_timeout_with_handle(move || is_stale.set(true), POLL_INTERVAL)
+        if let Some(Ok(timer)) = interval.get().map(|every| set_interval_with_handle(reload, every))
         {
             on_cleanup(move || timer.clear());
         }
     });
 }
 
-pub(super) fn render_alert(page: PageContext, alert: AlertScreen) -> AnyView {
-    let AlertScreen { is_running, has_onset, caption, plot, .. } = alert;
-    let edit_onset = (has_onset && page.can_write()).then(|| {
+/// One part of the screen, which is drawn again only if it has changed.
+fn select(alert: Memo<Option<AlertScreen>>, part: fn(&AlertScreen) -> &String) -> Memo<String> {
+    Memo::new(move |_| alert.read().as_ref().map(part).cloned().unwrap_or_default())
+}
+
+/// The state of the alert and its value, unless the page has lost its server.
+pub(crate) fn follow_now(alert: Memo<Option<AlertScreen>>) -> Memo<String> {
+    let clock = use_clock();
+    Memo::new(move |_| match alert.read().as_ref() {
+        Some(alert) if alert.current_until.is_some_and(|until| until < clock.get()) => {
+            LATE.to_owned()
+        }
+        Some(alert) => alert.now.clone(),
+        None => String::new(),
+    })
+}
+
+pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) -> AnyView {
+    let has = move |test: fn(&AlertScreen) -> bool| {
+        Memo::new(move |_| alert.read().as_ref().is_some_and(test))
+    };
+    let (has_onset, is_running) = (has(|alert| alert.has_onset), has(|alert| alert.is_running));
+    let has_leads = has(|alert| !alert.leads.is_empty());
+    let edit_onset = move || {
         let url = dialog_url("milestone-time", &[("milestone", "onset")]);
-        view! { <a class="link" href=url aria-label="Edit the start of impact">"Edit"</a> }
+        (has_onset.get() && page.can_write()).then(
+            || view! { <a class="link" href=url aria-label="Edit the start of impact">"Edit"</a> },
+        )
+    };
+    let status = move || {
+        is_running.get().then(|| {
+            view! { <p role="status">"First pass running " <progress aria-hidden="true"></progress></p> }
+        })
+    };
+    let (caption, plot) =
+        (select(alert, |alert| &alert.caption), select(alert, |alert| &alert.plot));
+    let (now, others) = (follow_now(alert), select(alert, |alert| &alert.other_alerts));
+    let is_live = has(|alert| alert.current_until.is_some());
+    let class = move || match (plot.read().is_empty(), is_live.get()) {
+        (true, _) => "overview-alert",
+        (false, true) => "card scene overview-alert live",
+        (false, false) => "card scene overview-alert",
+    };
+    let offers = Memo::new(move |_| {
+        alert.read().as_ref().map(|alert| alert.offers.clone()).unwrap_or_default()
     });
-    let status = is_running.then(|| {
-        view! { <p role="status">"First pass running " <progress aria-hidden="true"></progress></p> }
-    });
-    let has_card = !plot.is_empty();
-    let class = if has_card { "card scene overview-alert" } else { "overview-alert" };
+    let scan = select(alert, |alert| &alert.scan);
     view! {
         <section class=class aria-label="Alert">
             <div class="alert-title"><div class="drawn" inner_html=caption></div> {edit_onset}</div>
-            <div inner_html=plot></div>
+            <div class="alert-now" inner_html=now></div>
+            <div class="alert-course" inner_html=plot></div>
+            <div class="alert-others" inner_html=others></div>
             {status}
+            <div class="cluster alert-offers">
+                {move || offers.get().into_iter().map(|offer| render_offer(page, offer)).collect_view()}
+                {move || if has_leads.get() { None } else { render_scan(page, scan.get()) }}
+            </div>
         </section>
     }
     .into_any()
 }
 
-pub(super) fn render_leads(page: PageContext, alert: &AlertScreen) -> Option<AnyView> {
-    if alert.leads.is_empty() {
-        return None;
+fn render_offer(page: PageContext, offer: Offer) -> AnyView {
+    let Offer { label, dialog, fields, needs_coordinator } = offer;
+    if !page.can_write() || needs_coordinator && !page.can_decide() {
+        ().into_any()
+    } else if dialog.is_empty() {
+        render_command(label, "button", SaveEntry::url(), &fields)
+    } else {
+        view! { <a class="button" href=dialog>{label}</a> }.into_any()
     }
-    let leads = alert.leads.clone();
-    let others = alert.others.clone();
-    let add = page
-        .can_write()
-        .then(|| dialog_button("Add hypothesis", "button quiet", "new-hypothesis", &[]));
-    let card = view! {
-        <section class="card overview-leads" aria-label="Leads">
-            <div inner_html=leads on:click=|event| request_linked_run(&event)></div>
-            <footer class="card-footer">
-                <a class="button" class:primary=alert.is_first_screen href=page.path("changes")>
-                    "Open What changed"
-                </a>
-                {add}
-                <span class="meta push">{others}</span>
-            </footer>
-        </section>
-    };
-    Some(card.into_any())
+}
+
+fn render_scan(page: PageContext, label: String) -> Option<AnyView> {
+    (page.can_write() && !label.is_empty())
+        .then(|| render_command(label, "button quiet", ScanAgain::url(), &[]))
+}
+
+/// The leads are drawn again only if they have changed, so that a reading leaves the focus in them.
+pub(super) fn follow_leads(
+    page: PageContext,
+    alert: Memo<Option<AlertScreen>>,
+    is_first_screen: Memo<bool>,
+) -> impl Fn() -> Option<AnyView> + Copy + Send + 'static {
+    let (leads, others) =
+        (select(alert, |alert| &alert.leads), select(alert, |alert| &alert.others));
+    let (scan, has_leads) =
+        (select(alert, |alert| &alert.scan), Memo::new(move |_| !leads.read().is_empty()));
+    move || {
+        if !has_leads.get() {
+            return None;
+        }
+        let add = page
+            .can_write()
+            .then(|| dialog_button("Add hypothesis", "button quiet", "new-hypothesis", &[]));
+        let card = view! {
+            <section class="card overview-leads" aria-label="Leads">
+                <div inner_html=leads on:click=|event| request_linked_run(&event)></div>
+                <footer class="card-footer">
+                    <a class="button" class:primary=is_first_screen href=page.path("changes")>
+                        "Open What changed"
+                    </a>
+                    {add}
+                    {move || render_scan(page, scan.get())}
+                    <span class="meta push">{others}</span>
+                </footer>
+            </section>
+        };
+        Some(card.into_any())
+    }
 }
 
 pub(super) fn render_map(map: String) -> AnyView {

@@ -1,5 +1,7 @@
-//! Draws the alert and the leads of its first pass, with the parts of "What changed".
+//! Draws the alert, its present and the leads of its first pass, with the parts of "What changed".
 
+use super::offers::list_offers;
+use super::present::{draw_now, draw_other_alerts};
 use crate::api::alerts::AlertScreen;
 use crate::features::changes::alert_chart::draw_alert_chart;
 use crate::features::changes::axis::Axis;
@@ -7,19 +9,23 @@ use crate::features::changes::change_lines::draw_change_lines;
 use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::features::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::features::changes::map::draw_map;
-use api::alerts::{AlertChart, AlertView, FirstLeads};
+use api::alerts::{AlertChart, AlertView, FirstLeads, Present};
 use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
 use ledger::state::State;
-use ledger::text::escape_html;
+use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
 
 /// In pixels.
 const CHART_HEIGHT: f64 = 200.0;
 /// The chart always shows this much before the onset, where the trigger usually is.
 const LEAD_IN_SECS: i64 = 900;
+/// A page that has had no new reading for this long has lost its server.
+const CURRENT_SECS: i64 = 60;
+/// About one line beneath the chart.
+const MAX_ACTION_CHARS: usize = 60;
 
 pub(crate) struct Scene<'a> {
     pub slug: &'a Slug,
@@ -28,6 +34,8 @@ pub(crate) struct Scene<'a> {
     pub chart: Option<AlertChart>,
     pub leads: Option<FirstLeads>,
     pub skipped: Vec<String>,
+    /// `None` if the source is not read for this incident, or the page shows an earlier time.
+    pub present: Option<Present>,
 }
 
 /// Whether the alert fills the overview. From the first hypothesis on, only its leads remain.
@@ -37,14 +45,29 @@ pub(crate) fn is_first_screen(state: &State) -> bool {
 }
 
 impl Scene<'_> {
-    pub fn draw(&self) -> AlertScreen {
+    pub fn draw(mut self) -> AlertScreen {
+        if let (Some(present), Some(chart)) = (self.present.as_ref(), self.chart.as_mut())
+            && !present.points.is_empty()
+        {
+            chart.points.clone_from(&present.points);
+            chart.figure = present.describe();
+            chart.comparison.clear();
+        }
         let mut screen = AlertScreen {
             is_first_screen: is_first_screen(self.state),
             is_running: self.view.is_running,
             caption: self.draw_caption(),
             has_onset: self.view.onset.is_some(),
+            title: self.chart.as_ref().map(|chart| chart.title.clone()).unwrap_or_default(),
+            now: draw_now(self.state, self.present.as_ref()),
+            other_alerts: draw_other_alerts(self.state),
+            scan: self.name_scan().to_owned(),
             ..AlertScreen::default()
         };
+        if let Some(present) = &self.present {
+            screen.current_until = Some(present.read_at.plus_secs(CURRENT_SECS));
+            screen.offers = list_offers(self.state, present, self.leads.as_ref());
+        }
         if let Some(leads) = &self.leads {
             screen.leads = self.draw_leads(leads);
             screen.others = describe_others(leads);
@@ -53,15 +76,28 @@ impl Scene<'_> {
             let skipped = escape_html(&self.skipped.join(" "));
             screen.leads += &format!("<p class=\"scene meta\">{skipped}</p>");
         }
-        if !screen.is_first_screen {
-            return screen;
+        if screen.is_first_screen || self.find_live().is_some() {
+            screen.chart = self.chart.as_ref().and(self.state.find_alert_chart());
+            screen.plot = self.draw_plot().unwrap_or_default();
         }
-        screen.chart = self.chart.as_ref().and_then(|chart| chart.evidence);
-        screen.plot = self.draw_plot().unwrap_or_default();
-        if let Some(leads) = &self.leads {
+        if let Some(leads) = self.leads.as_ref().filter(|_| screen.is_first_screen) {
             screen.map = draw_map(&list_involved(leads), &leads.view.edges, &self.link_changes());
         }
         screen
+    }
+
+    /// The reading, if the chart shows it instead of stored evidence.
+    fn find_live(&self) -> Option<&Present> {
+        self.present.as_ref().filter(|present| !present.points.is_empty())
+    }
+
+    fn name_scan(&self) -> &'static str {
+        let is_over = self.state.past_onset().is_some();
+        match self.state.alert().map(|alert| alert.deadline) {
+            _ if is_over || self.view.is_running || !self.state.redactions.is_empty() => "",
+            Some(None) => "Chart and scan",
+            _ => "Scan again",
+        }
     }
 
     fn link_changes(&self) -> String {
@@ -71,7 +107,8 @@ impl Scene<'_> {
     fn draw_caption(&self) -> String {
         let name = self.draw_name();
         let runbook = self.draw_runbook();
-        let Some(chart) = &self.chart else {
+        let is_drawn = is_first_screen(self.state) || self.find_live().is_some();
+        let Some(chart) = self.chart.as_ref().filter(|_| is_drawn) else {
             return format!("<h2>{name}</h2>{runbook}{}", self.draw_onset());
         };
         // The chart has the time.
@@ -84,11 +121,14 @@ impl Scene<'_> {
         let is_repeated = self.state.alert().is_some_and(|alert| alert.name == chart.title);
         let name =
             if is_repeated { String::new() } else { format!("<span class=\"meta\">{name}</span>") };
+        let heading = format!("<div class=\"alert-name\"><h2>{title}</h2> {name} {runbook}</div>");
+        if self.find_live().is_some() {
+            return heading + &onset;
+        }
         format!(
-            "<div class=\"alert-name\"><h2>{title}</h2> {name} {runbook}</div>\
-             <p><span class=\"figure\">{}</span> <span class=\"dim\">{}</span></p>{onset}",
+            "{heading}<p><span class=\"figure\">{}</span> <span class=\"dim\">{}</span></p>{onset}",
             escape_html(&chart.figure),
-            escape_html(&chart.comparison),
+            escape_html(&chart.qualify_figure()),
         )
     }
 
@@ -108,17 +148,38 @@ impl Scene<'_> {
 
     fn draw_plot(&self) -> Option<String> {
         let axis = self.choose_axis()?;
-        let changes = self.leads.iter().flat_map(|leads| &leads.view.events);
-        let changes: Vec<Event> = changes
-            .filter(|change| !self.state.is_lead_dismissed(&change.to_key()))
-            .cloned()
-            .collect();
+        let leads = self.leads.iter().filter(|_| is_first_screen(self.state));
+        let detected = leads.flat_map(|leads| &leads.view.events);
+        let mut changes = self.list_actions();
+        changes.extend(
+            detected.filter(|change| !self.state.is_lead_dismissed(&change.to_key())).cloned(),
+        );
         let mut plot = String::new();
         if let Some(chart) = &self.chart {
             let drawing = draw_alert_chart(axis, chart, &changes, CHART_HEIGHT);
             plot = format!("<div class=\"chart alert-plot\">{drawing}</div>");
         }
-        Some(plot + &draw_change_lines(axis, &changes, &self.link_changes()))
+        // A link would lose the focus with every reading.
+        let page = self.find_live().is_none().then(|| self.link_changes());
+        Some(plot + &draw_change_lines(axis, &changes, page.as_deref()))
+    }
+
+    /// The actions that were done, as changes on a chart that runs to now. The newest comes first.
+    fn list_actions(&self) -> Vec<Event> {
+        let actions = self.state.actions.values().rev().filter(|_| self.find_live().is_some());
+        let active = actions.filter(|action| self.state.retraction_of(action.id).is_none());
+        let changes = active.filter_map(|action| {
+            Some(Event {
+                kind: EventKind::Timeline,
+                at: action.done.as_ref()?.at,
+                title: one_line(
+                    self.state.title(action.id).unwrap_or(&action.text),
+                    MAX_ACTION_CHARS,
+                ),
+                ..Event::default()
+            })
+        });
+        changes.collect()
     }
 
     /// From the baseline to the end of the alert's data. Before the first scan, the baseline is empty.
@@ -136,7 +197,8 @@ impl Scene<'_> {
             _ => Window { start, end: start },
         };
         // A rollback often comes after the end of the alert's data, and must still be on the axis.
-        let alert_end = data.end.max(chart.fired);
+        let now = self.find_live().map(|present| present.read_at);
+        let alert_end = now.unwrap_or(data.end).max(chart.fired);
         let changes = self.leads.iter().flat_map(|leads| &leads.view.events);
         let deploys = changes.filter(|change| change.kind == EventKind::Deploy);
         let end = deploys
@@ -159,6 +221,10 @@ impl Scene<'_> {
             }
             Some(_) => lines.push("Leads to check, not causes.".to_owned()),
             None => {}
+        }
+        if let Some(windows) = leads.windows {
+            let until = Present::format_time(windows.incident.end, self.state.at);
+            lines.push(format!("As of {until}."));
         }
         let mut html = format!(
             "<header class=\"scene\"><h2 class=\"headline\">{}</h2><p>{}</p></header>",

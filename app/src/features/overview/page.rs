@@ -3,7 +3,7 @@
 //! The hypotheses come before the charts and the leads, whose height depends on the data, so that
 //! they are always on the first screen.
 
-use super::alert::{follow_alert, render_alert, render_leads, render_map};
+use super::alert::{follow_alert, follow_leads, render_alert, render_map};
 use super::cards::{InvestigationCards, NoteCard, TimelineCard};
 use super::decisions::render_decisions;
 use super::first_steps::FirstSteps;
@@ -72,12 +72,11 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let alert = follow_alert(page, alert_screen, charts.seq);
     let is_first_screen =
         Memo::new(move |_| alert.read().as_ref().is_some_and(|alert| alert.is_first_screen));
-    let alert_chart = Signal::derive(move || alert.read().as_ref()?.chart);
-    let map = move || {
-        let map = alert.read().as_ref()?.map.clone();
-        (!map.is_empty()).then(|| render_map(map))
-    };
-    let leads = move || render_leads(page, alert.read().as_ref()?);
+    let alert_chart = Signal::from(Memo::new(move |_| alert.read().as_ref()?.chart));
+    let map =
+        Memo::new(move |_| Some(alert.read().as_ref()?.map.clone()).filter(|map| !map.is_empty()));
+    let leads = follow_leads(page, alert, is_first_screen);
+    let has_alert = alert.read_untracked().is_some();
     let summary = Summary::new(page, summary, drafts, is_first_screen);
     let setup = Memo::new(move |_| {
         let setup = overview.read().setup.clone();
@@ -104,7 +103,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                     <div class="overview-investigation">
                         <InvestigationCards page overview remarks steps/>
                     </div>
-                    {move || alert.get().map(|alert| render_alert(page, alert))}
+                    {has_alert.then(|| render_alert(page, alert))}
                     {move || if is_first_screen.get() { leads() } else { None }}
                     <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart/></div>
                     <TimelineCard page overview is_first_screen/>
@@ -112,7 +111,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                 </div>
                 <div class="overview-rail">
                     {render_work(page, overview, work)}
-                    {map}
+                    {move || map.get().map(render_map)}
                     <NoteCard page overview actions footer=summary.render_missing(chat_text)/>
                 </div>
             </div>

@@ -7,7 +7,7 @@ use super::panels::{
 };
 use crate::api::wall::{WallData, load_wall};
 use crate::features::charts::cards::follow_cards;
-use crate::features::overview::alert::follow_alert;
+use crate::features::overview::alert::{follow_alert, follow_now};
 use crate::format::{capitalize, severity_class, state_class, state_word};
 use crate::layout::clock::PageClock;
 use crate::layout::connection::ConnectionNotice;
@@ -77,6 +77,15 @@ fn render_wall(page: PageContext, data: WallData) -> AnyView {
     let wall = live_view(data.wall, |incident| Some(build_wall(&incident.state, &incident.names)));
     let alert = follow_alert(page, data.alert, data.charts.seq);
     let charts = follow_cards(page, data.charts);
+    let now = follow_now(alert);
+    let other_alerts = move || alert.get().map(|alert| alert.other_alerts).unwrap_or_default();
+    let live_plot = Memo::new(move |_| {
+        let alert = alert.get().filter(|alert| alert.current_until.is_some())?;
+        Some(alert.plot).filter(|plot| !plot.is_empty())
+    });
+    let title = move || {
+        live_plot.read().as_ref().and(alert.get()).map(|alert| view! { <h2>{alert.title}</h2> })
+    };
 
     let live = use_context::<Live>().unwrap_or_default();
     let panels: [NodeRef<Section>; 6] = std::array::from_fn(|_| NodeRef::new());
@@ -112,7 +121,13 @@ fn render_wall(page: PageContext, data: WallData) -> AnyView {
             </div>
             <div class="wall-row wall-middle">
                 <section node_ref=chart class="wall-chart" aria-label="Key chart">
-                    {move || render_key_chart(&charts.read())}
+                    {title}
+                    <div class="wall-now" inner_html=now></div>
+                    <div class="wall-now" inner_html=other_alerts></div>
+                    {move || match live_plot.get() {
+                        Some(plot) => Some(view! { <div class="wall-plot" inner_html=plot></div> }.into_any()),
+                        None => render_key_chart(&charts.read()),
+                    }}
                 </section>
                 <section node_ref=explanation aria-label="Explanation">
                     {move || render_hypotheses(wall.get())} {leads}

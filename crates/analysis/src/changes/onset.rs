@@ -78,7 +78,7 @@ impl Onset {
             .filter(|sample| sample.value.is_finite())
             .collect();
         let (earlier, later) = all.split_at(all.partition_point(|sample| sample.at <= window.end));
-        let samples = earlier.chunk_by(|one, next| is_near(one.at, next.at)).next_back()?;
+        let samples = select_last_run(earlier, window)?;
         let alerting = samples.last().filter(|last| is_near(last.at, window.end))?.value;
         let Some(Change { levels, last_normal }) = find_change(samples, alerting) else {
             let at = samples.first()?.at;
@@ -104,6 +104,21 @@ impl Onset {
             ended: find_recovery(later, levels),
         })
     }
+}
+
+/// The samples since the last long gap. A series that appeared within the window exists only while
+/// something fails, so for it any gap as long as a recovery is one.
+fn select_last_run(samples: &[Sample], window: Window) -> Option<&[Sample]> {
+    let gaps = samples
+        .iter()
+        .zip(samples.iter().skip(1))
+        .map(|(one, next)| next.at.secs() - one.at.secs());
+    let max_gap_secs = if is_near(window.start, samples.first()?.at) {
+        MAX_GAP_SECS
+    } else {
+        (gaps.min().unwrap_or(0) + MIN_RECOVERY_SECS).min(MAX_GAP_SECS)
+    };
+    samples.chunk_by(|one, next| next.at.secs() - one.at.secs() <= max_gap_secs).next_back()
 }
 
 struct Change {

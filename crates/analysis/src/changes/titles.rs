@@ -37,9 +37,6 @@ impl Untitled {
     pub fn finish(self, instances: &[Instance]) -> Event {
         let Self { mut event, variant, mut places, is_partial } = self;
         places.remove("");
-        if variant == Variant::Rollback {
-            event.mark_as_rollback();
-        }
         if let Some(service) = find_service(&event.subject, instances) {
             service.clone_into(&mut event.subject);
         }
@@ -201,12 +198,6 @@ mod tests {
         let event = finish(EventKind::Deploy, Variant::Plain, "mail", "10.0.0.2:8080");
         assert_eq!(event.title, "mail 1.1 deployed, on mail-02 only");
         assert_eq!(list_titles(&event), ["mail 1.1 deployed", "mail deployed", "mail rolled back"]);
-    }
-
-    #[test]
-    fn only_a_return_to_a_version_is_a_rollback() {
-        assert!(finish(EventKind::Deploy, Variant::Rollback, "mail", "").is_rollback());
-        assert!(!finish(EventKind::Deploy, Variant::Plain, "mail", "").is_rollback());
     }
 
     #[test]

@@ -21,7 +21,6 @@ pub struct Event {
     pub detail: String,
     pub before: String,
     pub after: String,
-    /// It also holds the mark of a rollback, which [`Self::list_labels`] leaves out.
     pub labels: Vec<LabelChange>,
     /// Whether it is the last deploy of its service.
     pub is_live: bool,
@@ -69,26 +68,7 @@ const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
     (EventKind::Timeline, ChangeKind::Timeline),
 ];
 
-/// An event cannot gain a field, and clients expect a rollback to have the kind of a deploy. So it is
-/// marked by a label, whose name is of a form that Prometheus reserves.
-const ROLLBACK_LABEL: &str = "__rollback__";
-
 impl Event {
-    /// Whether it is a deploy of a version that has run before. Scans of 0.4.0 and earlier do not say.
-    pub fn is_rollback(&self) -> bool {
-        self.labels.iter().any(|label| label.name == ROLLBACK_LABEL)
-    }
-
-    pub fn mark_as_rollback(&mut self) {
-        let name = ROLLBACK_LABEL.to_owned();
-        self.labels.push(LabelChange { name, before: String::new(), after: String::new() });
-    }
-
-    /// The labels of the source that changed.
-    pub fn list_labels(&self) -> impl Iterator<Item = &LabelChange> {
-        self.labels.iter().filter(|label| label.name != ROLLBACK_LABEL)
-    }
-
     /// Such as `E-4:17`.
     pub fn cite(&self) -> Option<String> {
         cite(self.evidence, self.row)
@@ -103,7 +83,7 @@ impl Event {
     pub fn find_revisions(&self) -> Option<(String, String)> {
         let find = |version: &str, read: fn(&LabelChange) -> &str| {
             let labels: Vec<(&str, &str)> =
-                self.list_labels().map(|label| (label.name.as_str(), read(label))).collect();
+                self.labels.iter().map(|label| (label.name.as_str(), read(label))).collect();
             find_revision(&self.subject, &labels).or_else(|| name_release(&self.subject, version))
         };
         let before = find(&self.before, |label| &label.before)?;
@@ -114,9 +94,9 @@ impl Event {
     /// `None` for a kind that [`Change`] cannot express.
     pub fn to_change(&self) -> Option<Change> {
         let (_, kind) = RELEASED_KINDS.into_iter().find(|(kind, _)| *kind == self.kind)?;
-        let Self { at, subject, title, detail, before, after, evidence, query, entry, .. } =
-            self.clone();
-        let labels = self.list_labels().cloned().collect();
+        let Self {
+            at, subject, title, detail, before, after, labels, evidence, query, entry, ..
+        } = self.clone();
         Some(Change {
             kind,
             at,
@@ -170,16 +150,6 @@ impl From<Change> for Event {
 #[cfg(test)]
 mod tests {
     use super::{Change, ChangeKind, Event, EventKind, EvidenceId, Micros};
-
-    #[test]
-    fn a_rollback_is_known_after_storage_and_has_no_further_label() {
-        let mut event = Event { kind: EventKind::Deploy, ..Event::default() };
-        assert!(!event.is_rollback());
-        event.mark_as_rollback();
-        let stored: Event = serde_json::from_str(&serde_json::to_string(&event).unwrap()).unwrap();
-        assert!(stored.is_rollback());
-        assert!(stored.to_change().unwrap().labels.is_empty());
-    }
 
     #[test]
     fn a_change_survives_conversion_to_an_event() {

@@ -10,17 +10,18 @@ use api::actions::{MeasurementSteps, cite_hypothesis};
 use api::batch::Batch;
 use api::records::EffectForm;
 use api::services::Effects;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
+use ledger::assessment::{Assessment, Judgement};
 use ledger::command::{ActionCommand, Command, CommandResult, NewMoment};
 use ledger::event::{
     self, Attribute, Effect, Measurement, Milestone, MomentKind, Occurred, Precision, Role,
 };
 use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
-use ledger::rules::{
-    MeasurementStage, describe_change, likely_duplicate, measured_windows, measurement_stage,
-};
+use ledger::rules::{MeasurementStage, likely_duplicate, measured_windows, measurement_stage};
 use ledger::state::{Action, State};
-use ledger::view::action_list::{ActionStatus, action_status, describe_status};
+use ledger::view::action_list::{
+    ActionStatus, action_status, describe_measurement, describe_status, find_current_assessment,
+};
 use serde::{Deserialize, Serialize};
 use sources::Source;
 use std::collections::BTreeSet;
@@ -202,6 +203,41 @@ pub(crate) struct ActionEffect {
     change: Option<String>,
     before: Option<MeasuredWindow>,
     after: Option<MeasuredWindow>,
+    verdict: Option<DetailedVerdict>,
+}
+
+/// The outcome in more detail. An outcome that was reported or is outdated has none.
+#[derive(Serialize, ToSchema)]
+struct DetailedVerdict {
+    /// `recovered`, `recovered_briefly`, `improved`, `still_failing`, `no_effect`, `worse`, `mixed`,
+    /// `already_recovering`, `too_early`, `no_data` or `lost_traffic`.
+    #[schema(value_type = String)]
+    kind: Judgement,
+    /// The mean just before the action.
+    before: Option<f64>,
+    /// The mean since the recovery, or else at the end of the data.
+    after: Option<f64>,
+    /// The level before the incident.
+    normal: Option<f64>,
+    threshold: Option<f64>,
+    recovered_at: Option<String>,
+    failed_again_at: Option<String>,
+    data_ended_at: Option<String>,
+}
+
+impl From<Assessment> for DetailedVerdict {
+    fn from(found: Assessment) -> Self {
+        Self {
+            kind: found.judgement,
+            before: found.before.map(|level| level.value),
+            after: found.after.map(|level| level.value),
+            normal: found.normal,
+            threshold: found.threshold,
+            recovered_at: found.recovered_at.map(Micros::rfc3339),
+            failed_again_at: found.failed_again_at.map(Micros::rfc3339),
+            data_ended_at: found.data_ended_at.map(Micros::rfc3339),
+        }
+    }
 }
 
 #[derive(Serialize, ToSchema)]
@@ -244,14 +280,14 @@ impl ActionEffect {
             .zip(measured_windows(state, action))
             .map(|((_, before, after), windows)| (side(before, windows.0), side(after, windows.1)))
             .unzip();
-        let change = measured.map(|(_, before, after)| describe_change(before, after));
         Some(Self {
             outcome,
             basis,
             summary: describe_status(state, action),
-            change,
+            change: describe_measurement(state, action),
             before,
             after,
+            verdict: find_current_assessment(state, action).map(Into::into),
         })
     }
 }

@@ -9,8 +9,8 @@ use crate::{Engine, failed, ids};
 use api::backend::Session;
 use api::error::ApiError;
 use ledger::actor::Actor;
-use ledger::command::{Command, WatchCommand};
-use ledger::event::Event;
+use ledger::command::{Command, NewMoment, WatchCommand};
+use ledger::event::{Event, Occurred, Precision};
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::solo::plan_taking;
@@ -141,4 +141,12 @@ impl Engine {
         };
         self.authorize_source(&actor.id, source).await
     }
+}
+
+/// Fails unless the actor may add to the incident's record. It guards work that Inquest then does
+/// under its own name.
+pub(crate) fn authorize_contributor(state: &State, actor: &Actor) -> Result<(), ApiError> {
+    let entry = NewMoment::at(Occurred::point(state.at, Precision::Second), "");
+    may(state, actor, Act::Write(&Command::AddMoments { moments: vec![entry] }))?;
+    Ok(())
 }

@@ -19,11 +19,13 @@ use crate::commands::execute::system_actor;
 use crate::queries::runs::RunRequest;
 use crate::{ids, series_of};
 use analysis::changes::Onset;
+use analysis::course::fill_absent_errors;
 use analysis::registry::EvidenceStore;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
 use evidence::promql::{
-    Threshold, find_threshold, measure_delay, measure_lookback, parse, remove_threshold,
+    Threshold, find_threshold, infer_firing_side, measure_delay, measure_lookback, parse,
+    remove_threshold,
 };
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
@@ -78,6 +80,8 @@ struct Measurement {
     held_since: Micros,
     /// How far back the rule's expression reads, as `[5m]` does.
     lookback_secs: i64,
+    /// Whether the rule fires for high values, if its text says so without a threshold.
+    fires_above: Option<bool>,
 }
 
 struct Chart {
@@ -116,9 +120,11 @@ impl FirstPass {
         let turn = self.wait_for_turn(&rule.target.source, Lane::Charts).await?;
         let labels = self.find_own_labels(&turn, &rule).await?;
         let text = write_measurement(&rule, &labels)?;
-        let measurement = Measurement { text, labels, started, held_since, lookback_secs };
+        let fires_above = condition.as_ref().and_then(infer_firing_side);
+        let measurement =
+            Measurement { text, labels, started, held_since, lookback_secs, fires_above };
         let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
-        self.record(|state| list_chart_events(state, &chart, threshold)).await?;
+        self.record(|state| list_chart_events(state, &chart, &measurement, threshold)).await?;
 
         let mut estimate =
             chart.estimate.ok_or_else(|| Skip::because("the chart shows no clear change"))?;
@@ -181,7 +187,7 @@ impl FirstPass {
         let window = Window { start, end: start.plus_secs(secs_before + SECS_AFTER).min(now) };
         let max_points = self.engine.find_source(&turn.source)?.max_points.min(MAX_POINTS);
         let step_secs = default_step(window, max_points);
-        let ask = Ask::promql_range(&measurement.text, step_secs);
+        let ask = Ask::promql_range(fill_absent_errors(&measurement.text), step_secs);
         let measurement = measurement.clone();
         let estimate = move |all: Vec<Series>| {
             if all.is_empty() { None } else { Some(measurement.find_onset(&all, start, None)) }
@@ -311,7 +317,12 @@ fn to_secs(range: Duration) -> i64 {
 }
 
 /// Names and pins the chart, and records it with its onset in the alert.
-fn list_chart_events(state: &State, chart: &Chart, threshold: Option<Threshold>) -> Vec<Event> {
+fn list_chart_events(
+    state: &State,
+    chart: &Chart,
+    measurement: &Measurement,
+    threshold: Option<Threshold>,
+) -> Vec<Event> {
     let name = state.alert().unwrap_or_default().name;
     let item = Some(chart.id.into());
     let mut events = vec![
@@ -320,8 +331,10 @@ fn list_chart_events(state: &State, chart: &Chart, threshold: Option<Threshold>)
     ];
     let has_risen = chart.estimate.and_then(|onset| onset.has_risen);
     let fires_above = threshold.map(|threshold| !threshold.fires_below).or(has_risen);
+    let fires_above = fires_above.or(measurement.fires_above);
     events.extend(update_alert(state, |alert| {
         alert.chart = Some(chart.id);
+        alert.labels = Some(measurement.labels.clone());
         alert.onset = chart.estimate.map(|onset| onset.at);
         alert.threshold = threshold.map(|threshold| threshold.value.to_string());
         alert.recovery =

@@ -140,9 +140,6 @@ fn list_changes(rows: &ServicesView, onset: Option<Micros>) -> Vec<Event> {
 fn excerpt_change(change: &Event) -> Event {
     let mut excerpt = change.clone();
     excerpt.labels.clear();
-    if change.is_rollback() {
-        excerpt.mark_as_rollback();
-    }
     excerpt.query.clear();
     for text in [&mut excerpt.subject, &mut excerpt.detail, &mut excerpt.before, &mut excerpt.after]
     {
@@ -190,14 +187,6 @@ mod tests {
         let changes = list_changes(&rows, Some(Micros::from_secs(100)));
         let times: Vec<i64> = changes.iter().map(|change| change.at.secs()).collect();
         assert_eq!(times, [200, 50, 300]);
-    }
-
-    #[test]
-    fn a_rollback_stays_one() {
-        let mut change = Event { kind: EventKind::Deploy, ..Event::default() };
-        assert!(!excerpt_change(&change).is_rollback());
-        change.mark_as_rollback();
-        assert!(excerpt_change(&change).is_rollback());
     }
 
     #[test]

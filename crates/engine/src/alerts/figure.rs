@@ -1,9 +1,8 @@
 //! Reduces the chart of an alert to one line and one figure.
 //!
-//! The line is the series that moved most. If it stops before the chart ends, its last samples are
-//! dropped: Prometheus goes on computing a range from fewer and fewer samples, and repeats a plain
-//! value for five minutes. The figure is the worst value since the onset, and it is compared with the
-//! median before the onset.
+//! The line is the series that moved most. Like the chart, it ends where its own
+//! [data ends](evidence::data_end). The figure is the worst value since the onset, and it is compared
+//! with the median before the onset.
 //!
 //! For example, `rate(errors_total[1m]) > 2` fires at 14:00, and the data ends at 14:03. The series
 //! goes on until 14:04, and is cut at 14:03. With a median of 0.1 before the onset and a peak of 9
@@ -12,8 +11,8 @@
 use crate::Engine;
 use api::alerts::AlertChart;
 use api::error::ApiError;
+use evidence::data_end::Tail;
 use evidence::display::{format_value, query_title};
-use evidence::promql::{measure_lookback, parse};
 use evidence::query::Query;
 use evidence::statistics::median;
 use evidence::time::Micros;
@@ -22,11 +21,6 @@ use ledger::event::Direction;
 use ledger::id::LedgerId;
 use ledger::state::State;
 use ledger::view::timeline;
-
-/// A series that lacks this many samples at the end of the chart has stopped. One may only be late.
-const MISSING_SAMPLES: i64 = 2;
-/// How long Prometheus repeats the last sample of a series.
-const STALE_SECS: i64 = 300;
 
 type Point = (Micros, f64);
 
@@ -37,7 +31,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
     ) -> Result<Option<AlertChart>, ApiError> {
-        let (Some(alert), Some(id)) = (state.alert(), state.find_alert_chart()) else {
+        let (Some(alert), Some(id)) = (state.alert(), state.find_fullest_alert_chart()) else {
             return Ok(None);
         };
         let chart = match self.load_chart(ledger, state, id.into(), true, None).await {
@@ -45,12 +39,16 @@ impl Engine {
             chart => chart?,
         };
         let query = &state.find_run(id).ok_or(ApiError::Missing)?.query;
-        let lines = chart.list_samples().into_iter().filter(|line| !line.is_empty());
+        let lines = chart.list_samples();
+        let chart_end = lines.iter().filter_map(|line| line.last()).map(|(at, _)| *at).max();
+        let lines = lines.into_iter().filter(|line| !line.is_empty());
         let by_spread =
             |one: &Vec<Point>, other: &Vec<Point>| spread(one).total_cmp(&spread(other));
         let Some(mut points) = lines.max_by(by_spread) else { return Ok(None) };
-        let data_end = find_data_end(&points, query).max(alert.started);
-        points.retain(|(at, _)| *at <= data_end);
+        let tail = Tail::of(query).zip(chart_end);
+        if let Some(data_end) = tail.and_then(|(tail, end)| tail.find_start(&points, end)) {
+            points.retain(|(at, _)| *at <= data_end.max(alert.started));
+        }
 
         let onset = timeline::onset(state).unwrap_or(alert.started).min(alert.started);
         let mut summary = summarize(&alert, points, onset, chart.unit());
@@ -82,21 +80,6 @@ fn summarize(alert: &Alert, points: Vec<Point>, onset: Micros, unit: &str) -> Al
     chart.fired = alert.started;
     chart.points = points;
     chart
-}
-
-/// The time of the last point that rests on all the data that the query reads.
-fn find_data_end(points: &[Point], query: &Query) -> Micros {
-    let [.., (previous, _), (last, last_value)] = points else { return query.window.end };
-    let step_secs = last.secs() - previous.secs();
-    if query.window.end.secs() - last.secs() < MISSING_SAMPLES * step_secs {
-        return *last;
-    }
-    let lookback = parse(query.ask.text()).map(|expr| measure_lookback(&expr)).unwrap_or_default();
-    if !lookback.is_zero() {
-        return last.plus_secs(-i64::try_from(lookback.as_secs()).unwrap_or(STALE_SECS));
-    }
-    let repeats = points.iter().rev().take_while(|(_, value)| value.total_cmp(last_value).is_eq());
-    repeats.last().map_or(*last, |(at, _)| *at).max(last.plus_secs(-STALE_SECS))
 }
 
 /// The query's title without its groups, which a single line does not have.

@@ -55,6 +55,8 @@ pub(super) struct FirstPass {
     /// The pass uses only the sources that this account may use.
     pub opener: ActorId,
     pub firing: FiringAlert,
+    /// Whether it only repeats the scans of an earlier pass, up to now.
+    pub is_rescan: bool,
     /// Wakes the task that publishes the leads.
     pub scan_ended: Notify,
     /// Never held across an await.
@@ -122,6 +124,7 @@ impl FirstPass {
             ledger,
             opener,
             firing,
+            is_rescan: false,
             scan_ended: Notify::new(),
             omissions: Mutex::default(),
         }
@@ -137,7 +140,7 @@ impl FirstPass {
         Ok(())
     }
 
-    async fn run(self, _lease: Lease) {
+    pub async fn run(self, _lease: Lease) {
         // A stopping server records no end. The one that takes over does, and can still post it to
         // the chat.
         let status = tokio::select! {
@@ -169,7 +172,14 @@ impl FirstPass {
     /// Draws the chart and runs all scans at once. Each scan waits for the chart's windows if it
     /// must.
     async fn work(&self) {
-        let windows = async { self.choose_windows(self.chart().await).await }.boxed().shared();
+        let windows = async {
+            if self.is_rescan {
+                self.choose_latest_windows().await
+            } else {
+                self.choose_windows(self.chart().await).await
+            }
+        };
+        let windows = windows.boxed().shared();
         let targets = self.list_targets().await;
         let scans = targets.iter().map(|target| self.scan(target, windows.clone()));
         let groups = async {

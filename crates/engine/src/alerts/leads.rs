@@ -34,7 +34,7 @@ pub(crate) struct Leads {
     pub scans: Vec<EvidenceId>,
     /// Empty without a scan.
     headline: String,
-    windows: Option<Windows>,
+    pub(super) windows: Option<Windows>,
     /// The rows that are listed, in the order in which to check them.
     view: ServicesView,
     /// How many other services there are.
@@ -94,6 +94,7 @@ impl Leads {
     /// redaction can recall them, so they quote no log line.
     pub(super) fn describe(self, state: &State, view: &mut AlertView) {
         let Some(current) = self.bring_up_to_date(state) else { return };
+        view.scanned_until = current.windows.map(|windows| windows.incident.end);
         let services = current.view.services.iter();
         let leads = services.filter(|service| service.state != ServiceState::WithinNoise);
         view.leads = leads.take(MAX_POSTED).map(write_line).collect();

@@ -9,8 +9,12 @@
 
 use super::chart::Timing;
 use super::first_pass::FirstPass;
+use super::leads::Leads;
+use crate::following::MAX_ONGOING_SECS;
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
+use ledger::event::Attribute;
+use ledger::rules::list_impact_periods;
 use ledger::view::timeline;
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
@@ -22,6 +26,8 @@ const MIN_WINDOW_SECS: i64 = 120;
 /// A fault begins before its symptom shows, so the baseline ends at least this long before the
 /// onset.
 const MIN_GAP_SECS: i64 = 120;
+/// A repeated scan covers at most this long, so that its cost stays like that of the first.
+const MAX_RESCAN_SECS: i64 = 1_800;
 /// Half of that gap, so that a shared baseline still ends before the onset.
 const MAX_SHIFT_SECS: i64 = MIN_GAP_SECS / 2;
 /// More than the different onsets of one storm.
@@ -70,6 +76,26 @@ impl FirstPass {
             now: Micros::from_secs(self.engine.query_now(&state).secs()),
         };
         self.engine.0.first_passes.windows.align(place_windows(times, timing))
+    }
+
+    /// The baseline of the earlier scans, and the last period of the impact up to now. An old incident
+    /// keeps the windows that it had.
+    pub(super) async fn choose_latest_windows(&self) -> Windows {
+        let state = self.engine.state(&self.ledger).await.unwrap_or_default();
+        let leads = state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse);
+        let earlier = match leads.and_then(|leads| leads.windows) {
+            Some(windows) => windows,
+            None => self.choose_windows(Timing::default()).await,
+        };
+        let now = Micros::from_secs(self.engine.query_now(&state).secs());
+        let began =
+            list_impact_periods(&state).last().map_or(self.firing.started, |last| last.began);
+        if began.plus_secs(MAX_ONGOING_SECS) < now {
+            return earlier;
+        }
+        let start = Micros::from_secs(began.secs())
+            .clamp(now.plus_secs(-MAX_RESCAN_SECS), now.plus_secs(-MIN_WINDOW_SECS));
+        Windows { baseline: earlier.baseline, incident: Window { start, end: now } }
     }
 }
 

@@ -117,7 +117,7 @@ impl Effects for Engine {
 
 impl Engine {
     /// Computes the statistics of two results. An empty result is measured as zero points.
-    pub(crate) async fn measure_windows(
+    async fn measure_windows(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -147,7 +147,7 @@ impl Engine {
     }
 }
 
-fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
+pub(crate) fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
     Some(series_of(parse_measurement(record, bytes)?.1.data))
 }
 
@@ -202,7 +202,7 @@ fn compare_with(
     (record(before), record(after))
 }
 
-fn check_fits(measured: &(Measurement, Measurement)) -> Result<(), ApiError> {
+pub(crate) fn check_fits(measured: &(Measurement, Measurement)) -> Result<(), ApiError> {
     if serde_json::to_vec(measured).map_err(failed)?.len() <= MAX_MEASUREMENT_BYTES {
         return Ok(());
     }

@@ -34,8 +34,9 @@ use evidence::reading::{Data, Reading, Series};
 use evidence::reply::fit_query;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId};
-use ledger::rules::{Verdict, describe_change, verdict_of};
+use ledger::rules::{Verdict, current_verdict, describe_change};
 use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::view::action_list::describe_measurement;
 use markers::list_markers;
 use std::sync::Arc;
 use store::blobs::BlobStore;
@@ -126,7 +127,7 @@ fn result_chart(
     read_for_chart(query, reading, zoom, set_unit, Chart::of_result)
 }
 
-/// Passes `draw` the data that is to be charted, with the series that changed first.
+/// Passes `draw` the data that is to be charted: up to its end, with the series that changed first.
 fn read_for_chart<T>(
     query: &Query,
     mut reading: Reading,
@@ -136,6 +137,7 @@ fn read_for_chart<T>(
 ) -> Option<T> {
     let query = &*fit_query(query, &reading.data);
     reduce_for_chart(&mut reading, query);
+    reading.cut_at_data_end(query);
     reading.data.put_changes_first();
     let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
     let unit = set_unit.or_else(|| promql::infer_share_unit(query.ask.text(), series));
@@ -175,10 +177,7 @@ async fn build_effect_chart(
     else {
         return Err(ApiError::Missing);
     };
-    let mut first =
-        parse_evidence(bodies, ledger, state, before.evidence, parse_series_result).await?;
-    let mut second =
-        parse_evidence(bodies, ledger, state, after.evidence, parse_series_result).await?;
+    let [mut first, mut second] = effects::load_sides(bodies, ledger, state, action).await?;
     let after_id = after.evidence;
     let (before, after) = match series {
         None => (before, after),
@@ -192,6 +191,10 @@ async fn build_effect_chart(
     let all = first.series.iter().chain(&second.series);
     let unit =
         state.find_unit(after_id).or_else(|| promql::infer_share_unit(effect.ask.text(), all));
+    let change = match series {
+        None => describe_measurement(state, action).unwrap_or_default(),
+        Some(_) => describe_change(before, after),
+    };
     let chart = EffectChart {
         before: Side { window: first.window, series: &first.series },
         after: Side { window: second.window, series: &second.series },
@@ -203,7 +206,7 @@ async fn build_effect_chart(
             .ok()
             .zip(before.high.parse().ok())
             .filter(|_| before.series.is_empty()),
-        expected: (verdict_of(action) != Some(Verdict::StatedAfterwards))
+        expected: (current_verdict(state, action) != Some(Verdict::StatedAfterwards))
             .then_some(effect.direction),
         unit: unit.unwrap_or(&first.unit),
         step_secs: first.step_secs,
@@ -214,7 +217,7 @@ async fn build_effect_chart(
             series.map_or_else(String::new, |series| format!("{series}. ")),
             before.evidence,
             after.evidence,
-            describe_change(before, after).replace('`', "")
+            change.replace('`', "")
         ),
     };
     chart.to_chart().ok_or(ApiError::Missing)

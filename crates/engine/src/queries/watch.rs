@@ -5,9 +5,10 @@
 //! to take its lease runs it.
 
 use crate::{Engine, failed};
+use analysis::course::fill_absent_errors;
 use api::error::ApiError;
 use evidence::mcp::ToolCall;
-use evidence::query::Query;
+use evidence::query::{Ask, Query, QueryKind};
 use evidence::reading::{Reading, Reason, Summary};
 use evidence::time::{Micros, Window};
 use ledger::command::SystemCommand;
@@ -90,7 +91,7 @@ impl Engine {
         }
     }
 
-    /// Runs due watches forever. Spawn it once.
+    /// Runs due watches, and follows the alerts and actions of open incidents, forever. Spawn it once.
     pub async fn keep_watching(self) {
         let discover = async {
             let mut seen = HashSet::new();
@@ -100,7 +101,7 @@ impl Engine {
                 tokio::time::sleep(DISCOVERY_INTERVAL).await;
             }
         };
-        tokio::join!(discover, self.keep_running_due_watches());
+        tokio::join!(discover, self.keep_running_due_watches(), self.keep_following());
     }
 
     async fn discover_watches(&self, seen: &mut HashSet<[u8; 32]>) -> Result<(), ApiError> {
@@ -224,9 +225,17 @@ fn find_next_reading(state: &State) -> Option<(EvidenceId, Micros)> {
     Some((watch.evidence, next.unwrap_or(watch.pinned.at)))
 }
 
-/// The same query over a window of the same length that ends now.
+/// The same query over a window of the same length that ends now. Errors that are absent while their
+/// traffic goes on are zero.
 fn shift_to(query: &Query, now: Micros) -> Query {
     let length = query.window.end.0.saturating_sub(query.window.start.0);
     let window = Window { start: Micros(now.0.saturating_sub(length)), end: now };
-    Query { ask: query.ask.clone(), window }
+    let ask = match query.ask.kind() {
+        QueryKind::PromqlRange { text, step_secs, .. } if fill_absent_errors(text) != text => {
+            Ask::promql_range(fill_absent_errors(text), step_secs)
+        }
+        QueryKind::PromqlInstant { text, .. } => Ask::promql_instant(fill_absent_errors(text)),
+        _ => query.ask.clone(),
+    };
+    Query { ask, window }
 }

@@ -29,6 +29,12 @@ pub struct FiringAlert {
 }
 
 impl FiringAlert {
+    /// An alert of which only the name and the start are known.
+    pub fn new(name: String, started: Micros) -> Self {
+        let (labels, runbook) = (Vec::new(), String::new());
+        Self { name, started, labels, runbook, expression: None, source: None }
+    }
+
     /// Whether the alert has no other value for this label.
     pub fn allows(&self, name: &str, value: &str) -> bool {
         self.labels.iter().all(|label| label.0 != name || label.1 == value)

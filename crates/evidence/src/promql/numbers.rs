@@ -1,6 +1,6 @@
 //! Infers the unit of a query's values, and whether an empty result is expected.
 
-use super::{SyntaxError, name_of, parse, selectors};
+use super::{SyntaxError, name_of, parse, selectors, strip_zero_fill};
 use crate::kafka::has_context;
 use crate::reading::Series;
 use crate::telemetry::unit_of_name;
@@ -141,7 +141,8 @@ fn is_literal(expr: &Expr, value: f64) -> bool {
 }
 
 fn parse_measurement(text: &str) -> Result<Expr, SyntaxError> {
-    parse(text).map(|expr| if has_context(text) { strip_context(expr) } else { expr })
+    let expr = parse(strip_zero_fill(text))?;
+    Ok(if has_context(text) { strip_context(expr) } else { expr })
 }
 
 /// Context series are appended with `or`, and say nothing about the measurement's unit or gaps.

@@ -57,6 +57,19 @@ pub fn find_threshold(condition: &Expr) -> Option<Threshold> {
     }
 }
 
+/// Whether a rule without a threshold fires for high values: `absent(up)` does, and `up == 0` does not.
+/// `None` for any other form.
+pub fn infer_firing_side(condition: &Expr) -> Option<bool> {
+    match unwrap(condition) {
+        Expr::Call(call) if call.func.name == "absent" => Some(true),
+        Expr::Binary(binary) if binary.op.id() == token::T_EQLC => {
+            matches!(unwrap(&binary.rhs), Expr::NumberLiteral(number) if number.val == 0.0)
+                .then_some(false)
+        }
+        _ => None,
+    }
+}
+
 /// One for each branch of an `or`. `None` if there is no threshold. One inside the measurement
 /// stays, as in `count(up == 0) > 1`.
 fn find_measurements(expr: &Expr) -> Option<Vec<Expr>> {

@@ -38,6 +38,9 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                     (reopened.closed, reopened.seen, reopened.taken) = (None, None, None);
                 }
             }
+            if *attribute == Attribute::Assessment {
+                return Ok(Touched::ACTIONS);
+            }
             if attribute.is_internal() && item.is_some() {
                 return Ok(Touched::EVIDENCE);
             }

@@ -69,7 +69,8 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
 }
 
 /// A measured action keeps its metric, so that an unwelcome result cannot be replaced by another's.
-/// Its windows may change, which marks the metric as chosen afterwards.
+/// Its windows may change, which marks the metric as chosen afterwards. So does replacing the metric
+/// that Inquest chose.
 fn choose_metric(
     context: &Context<'_>,
     action: ActionId,
@@ -87,7 +88,8 @@ fn choose_metric(
     if same.is_some_and(|(_, current)| setup(current) == setup(effect)) {
         return Ok(Decision::default());
     }
-    if existing.measured.is_some() && same.is_none() {
+    if existing.measured.is_some() && same.is_none() && !context.state.has_default_metric(existing)
+    {
         return Err(context.conflict(
             format!("{action} has already been measured"),
             "Change only the windows, or select Compare another metric on its page.",

@@ -7,6 +7,7 @@
 use super::promql::{Expression, Matcher, list_metrics, parse};
 use super::{capitalize, is_opaque, join_words, spell_name};
 use evidence::display::query_title;
+use evidence::promql::strip_zero_fill;
 use evidence::query::Ask;
 use std::collections::BTreeSet;
 
@@ -50,7 +51,7 @@ enum Form {
 
 /// `None` if the query is too complex.
 pub(super) fn describe(ask: &Ask) -> Option<String> {
-    if let Some(mut measured) = parse(ask.text()).as_ref().and_then(measure) {
+    if let Some(mut measured) = parse(strip_zero_fill(ask.text())).as_ref().and_then(measure) {
         // This only hides the series in which nothing happened.
         measured.threshold.take_if(|threshold| threshold == "above 0");
         return Some(measured.to_title());

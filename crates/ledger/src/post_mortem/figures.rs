@@ -7,7 +7,7 @@ use super::sections::prose;
 use crate::event::Material;
 use crate::id::{AnyId, EvidenceId};
 use crate::proof::ProofRequest;
-use crate::rules::{incident_start, supporting_results, symptom_results};
+use crate::rules::{supporting_results, symptom_results};
 use crate::state::{Action, Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::action_list::{ActionStatus, action_status, describe_status};
@@ -20,7 +20,7 @@ pub(super) fn choose_key_chart(state: &State) -> Option<ProofRequest> {
     let first_over_time = |ids: Vec<EvidenceId>| {
         ids.into_iter().find(|id| is_over_time(state, *id)).map(ProofRequest::KeyChart)
     };
-    let alert_chart = state.find_alert_chart().map(|id| find_fullest_run(state, id));
+    let alert_chart = state.find_fullest_alert_chart();
     first_over_time(alert_chart.into_iter().chain(list_pinned(state)).collect())
         .or_else(|| Some(ProofRequest::Effect(find_measured_fix(state)?.id)))
         .or_else(|| first_over_time(symptom_results(state)))
@@ -31,26 +31,6 @@ fn is_over_time(state: &State, id: EvidenceId) -> bool {
     let summary = state.evidence.get(&id).and_then(|record| record.summary());
     state.retraction_of(id).is_none()
         && summary.is_some_and(|summary| summary.series > 0 && summary.items > summary.series)
-}
-
-/// The alert's chart ends when the incident was opened. A later run of its query that still starts
-/// before the impact shows the recovery too.
-fn find_fullest_run(state: &State, id: EvidenceId) -> EvidenceId {
-    let Some(run) = state.evidence.get(&id).and_then(|record| record.run()) else { return id };
-    let began = incident_start(state);
-    let mut fullest = id;
-    let mut end = run.query.window.end;
-    for &peer in state.shapes.get(&run.shape_key()).into_iter().flatten() {
-        let Some(other) = state.evidence.get(&peer).and_then(|record| record.run()) else {
-            continue;
-        };
-        let window = other.query.window;
-        if window.start < began && window.end > end && is_over_time(state, peer) {
-            fullest = peer;
-            end = window.end;
-        }
-    }
-    fullest
 }
 
 /// The evidence that is pinned to the post-mortem, then to the overview. It may repeat.

@@ -5,12 +5,12 @@ use super::format::{cite, format_time, single_line, stream_name};
 use super::sections::{prose, table};
 use crate::event::{Attribute, Score};
 use crate::rules::{
-    CausalRole, already_seen, backing_findings, causal_role, describe_change, describe_objections,
-    ruling_findings, score_of, test_result,
+    CausalRole, already_seen, backing_findings, causal_role, describe_objections, ruling_findings,
+    score_of, test_result,
 };
 use crate::state::{Action, Hypothesis, Refuter, State};
 use crate::text::{code_span, escape_markdown};
-use crate::view::action_list::describe_status;
+use crate::view::action_list::{describe_measurement, describe_status};
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
 use crate::view::war_room::median;
@@ -164,12 +164,13 @@ pub(super) fn list_actions(state: &State) -> Vec<Block> {
 
 fn describe_effect(state: &State, action: &Action) -> String {
     let mut text = format!("**{}**", describe_status(state, action));
-    if let Some((_, before, after)) = &action.measured {
-        text.push_str(&format!(
-            ": {}{}",
-            describe_change(before, after),
-            cite([before.evidence, after.evidence])
-        ));
+    if let (Some((_, before, after)), Some(change)) =
+        (&action.measured, describe_measurement(state, action))
+    {
+        let checks = state.find_assessment(action).and_then(|found| found.checks);
+        let mut cited = vec![before.evidence, checks.unwrap_or(after.evidence)];
+        cited.dedup();
+        text.push_str(&format!(": {change}{}", cite(cited)));
         if let Some((_, effect)) = &action.expects {
             text.push_str(&format!("\nMetric: {}", code_span(effect.ask.text())));
         }

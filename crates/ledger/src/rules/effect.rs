@@ -1,10 +1,15 @@
-//! Evaluates the effect of an action.
+//! Evaluates the effect of an action by its medians, for a measurement that has no
+//! [assessment](crate::assessment): one of results that a person ran, or of an earlier release.
 
 use super::{
     MeasurementStage, lookback_secs, measured_windows, measurement_stage, milestone_times,
 };
+use crate::assessment::Judgement;
 use crate::event::{Direction, Measurement};
 use crate::state::{Action, State};
+use crate::view::action_list::{
+    ActionStatus, OutcomeCaveat, action_status, find_current_assessment,
+};
 use evidence::display::{format_relative_change, format_rounded, format_significant};
 use evidence::reduce::MIN_POINTS;
 use evidence::time::Micros;
@@ -99,8 +104,22 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
     Some(if is_late { Verdict::StatedAfterwards } else { verdict })
 }
 
-/// Like [`verdict_of`], but gives no verdict for an early reading or an outdated measurement.
+/// Like [`verdict_of`], but follows the action's assessment if it has one, and gives no verdict for an
+/// outdated measurement, or for an early reading of the medians.
 pub fn current_verdict(state: &State, action: &Action) -> Option<Verdict> {
+    if let Some(assessment) = find_current_assessment(state, action) {
+        return Some(match action_status(state, action) {
+            (_, Some(OutcomeCaveat::MetricChosenAfterwards)) => Verdict::StatedAfterwards,
+            (ActionStatus::Improved, _) => Verdict::Improved,
+            (ActionStatus::NoEffect, _) => Verdict::None,
+            (ActionStatus::Worse, _) => Verdict::Worse,
+            (ActionStatus::Mixed, _) => Verdict::Mixed,
+            _ if assessment.judgement == Judgement::TooEarly => {
+                Verdict::Unmeasured(Unmeasured::TooFewPoints)
+            }
+            _ => Verdict::Incomplete,
+        });
+    }
     match measurement_stage(state, action) {
         None | Some(MeasurementStage::Final) => verdict_of(action),
         Some(_) => Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)),

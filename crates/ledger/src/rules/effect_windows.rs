@@ -67,6 +67,9 @@ pub(crate) fn requested_windows(action: &Action) -> Option<(Window, Window)> {
 
 /// The windows of the stored measurement, if there is one.
 pub fn measured_windows(state: &State, action: &Action) -> Option<(Window, Window)> {
+    if let Some(assessment) = state.find_assessment(action) {
+        return Some((assessment.window_before, assessment.window_after));
+    }
     let (_, before, after) = action.measured.as_ref()?;
     let window = |side: &Measurement| Some(state.find_run(side.evidence)?.query.window);
     window(before).zip(window(after))
@@ -91,15 +94,17 @@ pub fn measurement_stage(state: &State, action: &Action) -> Option<MeasurementSt
     })
 }
 
-/// The first change on the timeline that happened while the action's effect was measured, and so
-/// may be its real cause.
+/// The first change on the timeline that happened while the action's effect was measured and before
+/// any recovery, and so may be the real cause.
 pub(crate) fn find_competing_change(state: &State, action: &Action) -> Option<Micros> {
     let (_, after) = measured_windows(state, action)?;
     let start = latest_possible_time(action.done.as_ref()?.at).plus_secs(OWN_CHANGE_SECS);
     let changes = state.moments.values().filter(|entry| {
         entry.kind == MomentKind::Change && state.retraction_of(entry.id).is_none()
     });
-    changes.map(|entry| entry.occurred.at).filter(|at| start < *at && *at < after.end).min()
+    let recovered = state.find_assessment(action).and_then(|found| found.recovered_at);
+    let end = recovered.unwrap_or(after.end);
+    changes.map(|entry| entry.occurred.at).filter(|at| start < *at && *at < end).min()
 }
 
 /// The longest range selector in the metric, or 0 if it has none. The text is scanned because the

@@ -140,7 +140,7 @@ impl State {
     }
 
     /// Whether the entry starts a period of impact other than the first.
-    pub(crate) fn is_further_onset(&self, id: MomentId) -> bool {
+    pub fn is_further_onset(&self, id: MomentId) -> bool {
         self.attribute(Some(id.into()), Attribute::FurtherOnset).is_some()
             && self.milestones.get(&Milestone::Onset) != Some(&id)
     }

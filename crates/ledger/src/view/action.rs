@@ -6,11 +6,10 @@ use crate::event::{Effect, Measurement, Score};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
 use crate::rules::{
     Verdict, current_verdict, effect_windows, latest_possible_time, measured_windows, score_of,
-    stated_afterwards,
 };
 use crate::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
-use crate::view::action_list::describe_outcome;
+use crate::view::action_list::{describe_outcome, is_picked_afterwards};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradiction_row};
@@ -242,7 +241,7 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         let run = |window: Window| latest_run(context, effect, window);
         EffectRow {
             effect: effect.clone(),
-            stated_afterwards: stated_afterwards(action).then_some(stated.at),
+            stated_afterwards: is_picked_afterwards(context.state, action).then_some(stated.at),
             windows: windows_of(context.state, action),
             runs: planned.map_or((None, None), |(before, after)| (run(before), run(after))),
             measured: action

@@ -1,12 +1,13 @@
 //! The status and outcome of each action.
 
 use crate::actor::Names;
+use crate::assessment::{Assessment, Judgement};
 use crate::event::{Attribute, StatedOutcome};
 use crate::id::{ActionId, ActorId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
-    MeasurementStage, Verdict, describe_effect, early_verdict, find_competing_change,
-    measured_verdict, measurement_stage, stated_afterwards,
+    MeasurementStage, Verdict, describe_change, describe_effect, early_verdict,
+    find_competing_change, measured_verdict, measurement_stage, stated_afterwards,
 };
 use crate::state::{Action, State};
 use crate::text::Prose;
@@ -128,9 +129,35 @@ pub fn describe_pending_actions(state: &State) -> Option<String> {
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
+/// The action's assessment, unless another action or the onset has moved into its windows.
+pub fn find_current_assessment(state: &State, action: &Action) -> Option<Assessment> {
+    let assessment = state.find_assessment(action)?;
+    let stage = measurement_stage(state, action)?;
+    matches!(stage, MeasurementStage::Early | MeasurementStage::Final).then_some(assessment)
+}
+
+/// Whether the metric could have been picked for its result. The alert chose its own beforehand.
+pub(crate) fn is_picked_afterwards(state: &State, action: &Action) -> bool {
+    stated_afterwards(action)
+        && action.expects.as_ref().is_some_and(|(_, effect)| !state.is_alert_metric(effect))
+}
+
+/// The values before and after a measured action, in note markup.
+pub fn describe_measurement(state: &State, action: &Action) -> Option<String> {
+    let (_, before, after) = action.measured.as_ref()?;
+    Some(match state.find_assessment(action) {
+        Some(found) => format!("{} ({})", found.describe_values(), found.describe_extent()),
+        None => describe_change(before, after),
+    })
+}
+
 /// A measurement takes precedence over a reported outcome.
 pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<OutcomeCaveat>) {
-    let late = stated_afterwards(action).then_some(OutcomeCaveat::MetricChosenAfterwards);
+    let late = is_picked_afterwards(state, action).then_some(OutcomeCaveat::MetricChosenAfterwards);
+    if let Some(assessment) = find_current_assessment(state, action) {
+        let status = assessment.judgement.to_status();
+        return (status, late.filter(|_| status != ActionStatus::Inconclusive));
+    }
     let reported = Some(OutcomeCaveat::Reported);
     if measurement_stage(state, action).is_some_and(|stage| stage != MeasurementStage::Final) {
         return (ActionStatus::Inconclusive, None);
@@ -153,25 +180,43 @@ pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<Ou
     }
 }
 
+/// The outcome without its caveats, such as `Better, but still failing`.
+pub fn name_outcome(state: &State, action: &Action) -> String {
+    match (find_current_assessment(state, action), action_status(state, action).0) {
+        (Some(assessment), _) => assessment.name_verdict(),
+        (None, ActionStatus::Inconclusive) => describe_inconclusive(state, action),
+        (None, status) => status.label().to_owned(),
+    }
+}
+
 /// For example, `Improved (reported, not measured)`.
 pub fn describe_status(state: &State, action: &Action) -> String {
-    match action_status(state, action) {
-        (ActionStatus::Inconclusive, _) => {
-            let mut text = describe_inconclusive(state, action);
-            if let Some(outcome) = state.stated_outcome(action.id) {
-                text.push_str(&format!(" (reported: {})", outcome.label()));
-            }
-            text
-        }
-        (status, caveat) => {
-            let caveat = caveat.map(|caveat| caveat.label().to_owned());
-            let notes: Vec<String> = caveat.into_iter().chain(list_doubts(state, action)).collect();
-            match notes.as_slice() {
-                [] => status.label().to_owned(),
-                notes => format!("{} ({})", status.label(), notes.join("; ")),
-            }
-        }
+    match list_outcome_notes(state, action).as_slice() {
+        [] => name_outcome(state, action),
+        notes => format!("{} ({})", name_outcome(state, action), notes.join("; ")),
     }
+}
+
+/// Whether its status is "improved" although the failure goes on.
+pub fn is_better_but_failing(state: &State, action: &Action) -> bool {
+    find_current_assessment(state, action)
+        .is_some_and(|found| found.judgement == Judgement::StillFailing)
+}
+
+/// What a reader of [`name_outcome`] must know too.
+pub fn list_outcome_notes(state: &State, action: &Action) -> Vec<String> {
+    let (status, caveat) = action_status(state, action);
+    let mut notes = Vec::from_iter(caveat.map(|caveat| caveat.label().to_owned()));
+    if let Some(assessment) = find_current_assessment(state, action) {
+        notes.extend(assessment.is_early().then(|| assessment.describe_extent()));
+        notes.extend(assessment.list_remarks());
+    }
+    notes.extend(list_doubts(state, action));
+    if status == ActionStatus::Inconclusive {
+        let reported = state.stated_outcome(action.id);
+        notes.extend(reported.map(|outcome| format!("reported: {}", outcome.label())));
+    }
+    notes
 }
 
 /// What speaks against crediting a measured change to the action.
@@ -215,6 +260,7 @@ fn describe_inconclusive(state: &State, action: &Action) -> String {
 /// The outcome for a title: like [`describe_effect`], but never at odds with [`describe_status`].
 pub fn describe_outcome(state: &State, action: &Action) -> String {
     match (measurement_stage(state, action), state.stated_outcome(action.id)) {
+        _ if state.find_assessment(action).is_some() => describe_status(state, action),
         (Some(MeasurementStage::Final), _) | (None, None) => describe_effect(action),
         _ => describe_status(state, action),
     }

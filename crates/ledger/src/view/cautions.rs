@@ -5,7 +5,9 @@ use crate::id::{ActionId, AnyId};
 use crate::retraction_impact::RetractionImpact;
 use crate::stale::check_pending_action;
 use crate::state::State;
-use crate::view::action_list::pending_actions;
+use crate::view::action_list::{
+    describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions,
+};
 use crate::view::work::PendingAction;
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +18,23 @@ pub struct Cautions {
     /// The hypotheses and actions whose basis no longer holds, each with its warning.
     flagged: Vec<(AnyId, String)>,
     pending: Vec<PendingAction>,
+    #[serde(default)]
+    outcomes: Vec<DetailedOutcome>,
+}
+
+/// The outcome of an action whose status alone would say too little.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DetailedOutcome {
+    id: ActionId,
+    /// Such as `Better, but still failing`.
+    pub label: String,
+    /// Such as `failed again at 14:05:00`; may be empty.
+    pub notes: String,
+    /// The values before and after it, in note markup.
+    pub figures: String,
+    /// Whether it reads as good news although the failure goes on.
+    pub is_still_failing: bool,
 }
 
 /// The items that have the same suppliers.
@@ -56,7 +75,21 @@ impl Cautions {
             }
             cautions.pending.push(PendingAction::new(state, names, &impact, action));
         }
+        for action in state.actions.values().filter(|action| action.measured.is_some()) {
+            cautions.outcomes.push(DetailedOutcome {
+                id: action.id,
+                label: name_outcome(state, action),
+                notes: list_outcome_notes(state, action).join("; "),
+                figures: describe_measurement(state, action).unwrap_or_default(),
+                is_still_failing: is_better_but_failing(state, action),
+            });
+        }
         cautions
+    }
+
+    /// `None` unless the action was measured.
+    pub fn find_outcome(&self, id: ActionId) -> Option<&DetailedOutcome> {
+        self.outcomes.iter().find(|outcome| outcome.id == id)
     }
 
     /// `None` once the action is done or declined.

@@ -4,6 +4,7 @@
 //! `Root cause: The pool leaks (H-1). Trigger: Release 4.2 went out (F-1).` It is offered for a field
 //! that is empty, [stale](crate::stale), or older than what the draft reports.
 
+use crate::assessment::Judgement;
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
@@ -231,7 +232,13 @@ fn draft_test(state: &State, hypotheses: &[&Hypothesis]) -> Option<Draft> {
 fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
     if let Some((action, done)) = find_latest_done(state) {
         let is_about_action = written.cites.iter().any(|cite| cite.id == action.id.into());
+        let is_failing = state.find_assessment(action).is_some_and(|found| {
+            found.judgement == Judgement::StillFailing || found.failed_again_at.is_some()
+        });
         let text = match action_status(state, action).0 {
+            ActionStatus::Improved if is_failing => {
+                format!("Check whether {} is enough.", action.id)
+            }
             ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
             ActionStatus::NotMeasured | ActionStatus::Inconclusive => {
                 format!("Check whether {} helped.", action.id)

@@ -1,7 +1,7 @@
 //! The alert that opened an incident, and whether its first pass ran.
 
 use crate::context::{Context, non_empty};
-use api::alerts::{AlertReport, Alerts};
+use api::alerts::{AlertReport, Alerts, Firing, Present};
 use api::services::Services;
 use ledger::alert::PassStatus;
 use serde::Serialize;
@@ -15,6 +15,14 @@ pub(super) struct OpeningAlert {
     measures: Option<String>,
     /// The chart's worst value since the onset, such as `8.9 s, up from 94 ms`.
     worst: Option<String>,
+    /// The end of that chart.
+    worst_until: Option<String>,
+    /// Whether it is firing, and since when.
+    state: Option<String>,
+    /// Its value now, or why that is unknown. It cannot be cited.
+    now: Option<String>,
+    /// The end of the time that `leads` and `changes` describe.
+    scanned_until: Option<String>,
     /// The number in its rule.
     threshold: Option<String>,
     /// The chart.
@@ -54,12 +62,20 @@ pub(super) async fn describe_alert(
     // Without its figures, the chart is still cited, and get_evidence says why it cannot be read.
     let chart = context.engine().load_alert_chart(context.session(), slug, state).await;
     let chart = chart.unwrap_or_default().unwrap_or_default();
+    let present = context.engine().read_present(context.session(), slug).await.unwrap_or_default();
+    let now = context.engine().now();
+    let scanned = report.leads.as_ref().and_then(|leads| leads.windows);
+    let worst_until = chart.points.last().map(|(at, _)| at.rfc3339());
     let mut figures = vec![chart.figure, chart.comparison];
     figures.retain(|figure| !figure.is_empty());
     Some(OpeningAlert {
         fired_at: alert.started.rfc3339(),
         measures: non_empty(&chart.title).filter(|title| *title != alert.name),
         worst: non_empty(&figures.join(", ")),
+        worst_until,
+        state: Firing::find(state, present.as_ref()).map(|firing| firing.describe(now)),
+        now: present.as_ref().map(Present::describe),
+        scanned_until: scanned.map(|windows| windows.incident.end.rfc3339()),
         threshold: alert.threshold,
         cite: state.find_alert_chart().map(String::from),
         onset: report.view.onset.clone(),

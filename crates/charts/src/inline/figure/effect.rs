@@ -33,6 +33,8 @@ pub struct EffectFigure<'a> {
     /// What weakens the verdict. May be empty.
     pub caveat: &'a str,
     pub rows: Vec<EffectRow<'a>>,
+    /// Set if the two levels of a row are means over these stretches, and no medians of the windows.
+    pub means: Option<[Option<Window>; 2]>,
 }
 
 /// One comparison. Each pair is of the window before and the window after.
@@ -73,6 +75,7 @@ impl<'a> EffectFigure<'a> {
             tone,
             caveat: "",
             rows: Vec::new(),
+            means: None,
         }
     }
 
@@ -104,13 +107,25 @@ impl<'a> EffectFigure<'a> {
     }
 
     fn list_spans(&self) -> [TimeAxis; 2] {
-        self.windows
-            .map(|window| TimeAxis { start: window.start.millis(), end: window.end.millis() })
+        self.windows.map(to_span)
+    }
+
+    /// The times that the two levels describe.
+    fn list_level_windows(&self) -> [Window; 2] {
+        let ([before, after], [earlier, later]) = (self.windows, self.means.unwrap_or_default());
+        [earlier.unwrap_or(before), later.unwrap_or(after)]
+    }
+
+    fn name_statistic(&self) -> &'static str {
+        if self.means.is_some() { "Mean" } else { "Median" }
     }
 
     fn axis(&self) -> TimeAxis {
-        let [before, after] = self.list_spans();
-        TimeAxis { start: before.start.min(self.done.millis()), end: after.end }
+        let ([before, after], [level, _]) = (self.list_spans(), self.list_level_windows());
+        TimeAxis {
+            start: before.start.min(level.start.millis()).min(self.done.millis()),
+            end: after.end,
+        }
     }
 
     fn draw(&self, row: &EffectRow<'_>) -> Drawing {
@@ -125,7 +140,7 @@ impl<'a> EffectFigure<'a> {
         let series = row.series.iter().flat_map(|side| side.iter().take(MAX_POOLED_LINES));
         let lines: Vec<ShownLine> = series.map(to_line).collect();
         let shades = spans.into_iter().zip(["Before", "After"]);
-        let medians = row.medians.into_iter().zip(spans);
+        let medians = row.medians.into_iter().zip(self.list_level_windows().map(to_span));
         let plot = LinePlot {
             axis,
             height: HEIGHT,
@@ -156,24 +171,31 @@ impl<'a> EffectFigure<'a> {
 
     fn write_medians(&self, row: &EffectRow<'_>) -> String {
         let [before, after] = row.format_medians().map(|text| escape(&text).replace(' ', "\u{a0}"));
-        let lengths = match self.windows.map(format_length) {
+        let lengths = match self.list_level_windows().map(format_length) {
             [before, after] if before == after => format!("{before} before and after"),
             [before, after] => format!("{before} before and {after} after"),
         };
         let name =
             if row.name.is_empty() { String::new() } else { format!("{}: ", escape(&row.name)) };
         format!(
-            "<strong>{before} → {after}</strong> <small>{name}Medians (dashed) of {lengths}</small>"
+            "<strong>{before} → {after}</strong> <small>{name}{}s (dashed) of {lengths}</small>",
+            self.name_statistic()
         )
     }
 
     fn describe(&self, row: &EffectRow<'_>) -> String {
         let times = TimeFormat::new(self.axis());
         let [before, after] = row.format_medians();
-        let [earlier, later] = self.list_spans().map(|span| times.format_span(span));
+        let [earlier, later] =
+            self.list_level_windows().map(|window| times.format_span(to_span(window)));
         let subject = if row.name.is_empty() { String::new() } else { format!(" of {}", row.name) };
-        format!("Median{subject}: {before} before ({earlier}), {after} after ({later}).")
+        let statistic = self.name_statistic();
+        format!("{statistic}{subject}: {before} before ({earlier}), {after} after ({later}).")
     }
+}
+
+fn to_span(window: Window) -> TimeAxis {
+    TimeAxis { start: window.start.millis(), end: window.end.millis() }
 }
 
 fn format_length(window: Window) -> String {

@@ -284,6 +284,7 @@ fn labels_stay_text() {
 fn an_effect_has_its_verdict_its_medians_and_its_windows() {
     let before = series(&[], levels(&[(0.47, 8)]));
     let figure = EffectFigure {
+        means: None,
         windows: [Window { start: at(0), end: at(70) }, Window { start: at(120), end: at(190) }],
         done: at(73),
         is_fix: true,

@@ -9,7 +9,6 @@ use crate::{Engine, is_redacted, raw_of};
 use analysis::registry::{Context, Registry};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use api::error::ApiError;
-use charts::Chart;
 use charts::inline::ChartSummary;
 use evidence::reading::Outcome;
 use evidence::time::Window;
@@ -21,7 +20,7 @@ use ledger::rules::{
 };
 use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::text::{escape_html, headline};
-use ledger::view::action_list::{ActionStatus, action_status};
+use ledger::view::action_list::{ActionStatus, action_status, is_better_but_failing};
 use ledger::view::chip::chip;
 use ledger::view::describe_result;
 
@@ -175,9 +174,9 @@ impl CardBuilder<'_> {
             }
         }
         let chart = self.engine.load_chart(self.ledger, self.state, id, false, None).await;
-        if let Ok(chart) = &chart
+        if chart.is_ok()
             && self.state.find_alert_chart().map(AnyId::from) == Some(id)
-            && let Some(ChartSummary { figure, detail, html }) = self.crop_alert(chart).await
+            && let Some(ChartSummary { figure, detail, html }) = self.crop_alert().await
         {
             return ChartCard { figure, detail, html, ..card };
         }
@@ -213,15 +212,14 @@ impl CardBuilder<'_> {
         card
     }
 
-    /// The alert's chart within its data, and with the figure of the first screen.
-    async fn crop_alert(&self, chart: &Chart) -> Option<ChartSummary> {
+    /// The fullest run of the alert's chart within its data, and with the figure of the first screen.
+    async fn crop_alert(&self) -> Option<ChartSummary> {
         let alert = self.engine.summarize_alert_chart(self.ledger, self.state).await.ok()??;
         let data = Window { start: alert.points.first()?.0, end: alert.points.last()?.0 };
-        let html = chart.clone().crop(data).summarize()?.html;
-        let detail = match alert.comparison.as_str() {
-            "" => "at worst".to_owned(),
-            comparison => format!("at worst, {comparison}"),
-        };
+        let html =
+            self.engine.load_chart(self.ledger, self.state, alert.evidence?.into(), false, None);
+        let html = html.await.ok()?.crop(data).summarize()?.html;
+        let detail = alert.qualify_figure();
         Some(ChartSummary { figure: alert.figure, detail, html })
     }
 }
@@ -239,6 +237,8 @@ fn list_actions(
     let latest = shown.rev().take(MAX_ACTIONS).map(|action| {
         let title = state.title(action.id).unwrap_or(&action.text);
         let verdict = match (current_verdict(state, action), action_status(state, action).0) {
+            // A card has no room to say more than "improved", which would read as a cure.
+            _ if is_better_but_failing(state, action) => None,
             (Some(Verdict::StatedAfterwards), ActionStatus::Improved) => Some(Verdict::Improved),
             (Some(Verdict::StatedAfterwards), ActionStatus::NoEffect) => Some(Verdict::None),
             (Some(Verdict::StatedAfterwards), ActionStatus::Worse) => Some(Verdict::Worse),

@@ -3,21 +3,26 @@
 //! Of several series, it shows the one whose median moved most in the direction of the verdict, and
 //! for a mixed verdict one of each direction.
 
-use super::{parse_evidence, parse_series_result};
+use super::{SeriesResult, parse_evidence, parse_series_result};
 use crate::analyses::StoredEvidence;
 use crate::commands::effects::series_namer;
+use analysis::selection::within;
 use api::error::ApiError;
 use charts::distinguishing_names;
 use charts::inline::{EffectFigure, EffectRow, Tone, name_unit};
-use evidence::promql::{infer_share_unit, split_by_metric};
+use evidence::promql::{infer_share_unit, split_by_metric, strip_zero_fill};
 use evidence::reading::Series;
 use ledger::event::Measurement;
 use ledger::evidence_title::title_evidence;
-use ledger::id::ActionId;
+use ledger::id::{ActionId, LedgerId};
 use ledger::proof::{Proof, ProofContent};
-use ledger::rules::{SeriesChange, compare_series, find_key_times};
+use ledger::rules::{SeriesChange, compare_series, list_fixes};
 use ledger::state::{Action, State};
-use ledger::view::action_list::{ActionStatus, action_status, list_doubts};
+use ledger::view::action_list::{
+    ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts,
+    name_outcome,
+};
+use store::blobs::BlobStore;
 
 /// `Missing` unless the action was measured.
 pub(crate) async fn prove_effect(
@@ -32,15 +37,15 @@ pub(crate) async fn prove_effect(
         return Err(ApiError::Missing);
     };
     let record = state.evidence.get(&after.evidence).ok_or(ApiError::Missing)?;
-    let first = parse_evidence(bodies, ledger, state, before.evidence, parse_series_result).await?;
-    let second = parse_evidence(bodies, ledger, state, after.evidence, parse_series_result).await?;
+    let [first, second] = load_sides(bodies, ledger, state, action).await?;
+    let assessment = state.find_assessment(action);
 
     let name_of = series_namer(&first.series, &second.series);
     let earlier_count = first.series.len();
     let mut all = first.series;
     all.extend(second.series);
     let names = distinguishing_names(&all);
-    let query = effect.ask.text();
+    let query = strip_zero_fill(effect.ask.text());
     let metrics = split_by_metric(query, &all);
     let set_unit = state.find_unit(after.evidence).or_else(|| infer_share_unit(query, &all));
     let known_unit = if metrics.len() > 1 { "" } else { set_unit.unwrap_or(&first.unit) };
@@ -57,14 +62,26 @@ pub(crate) async fn prove_effect(
 
     let (verdict, tone) = judge(state, action);
     let caveat = list_caveats(state, action).join("; ");
-    let mut figure = EffectFigure::new([first.window, second.window], done.at, verdict, tone);
-    figure.is_fix = find_key_times(state).fix == Some(done.at);
+    let mut figure = EffectFigure::new([first.window, second.window], done.at, &verdict, tone);
+    figure.is_fix = list_fixes(state).iter().any(|fix| fix.id == id);
     figure.step_secs = first.step_secs;
     figure.caveat = &caveat;
-    figure.rows = choose_series(before, after).into_iter().filter_map(build_row).collect();
+    figure.rows = match &assessment {
+        Some(assessment) => {
+            let levels = [assessment.before, assessment.after];
+            figure.means = Some(levels.map(|level| level.map(|level| level.window)));
+            let row = build_row("").map(|mut row| {
+                row.medians = levels.map(|level| level.map(|level| level.value));
+                row
+            });
+            Vec::from_iter(row)
+        }
+        None => choose_series(before, after).into_iter().filter_map(build_row).collect(),
+    };
     let only_after = after.series.keys().filter(|key| !before.series.contains_key(*key));
     let detail = match (before.series.len() + only_after.count()).saturating_sub(figure.rows.len())
     {
+        _ if assessment.is_some() => String::new(),
         0 => String::new(),
         omitted => format!("{omitted} other series not shown"),
     };
@@ -98,20 +115,47 @@ fn find_median(measurement: &Measurement, key: &str) -> Option<f64> {
     own.median.parse().ok().filter(|median: &f64| median.is_finite())
 }
 
-fn judge(state: &State, action: &Action) -> (&'static str, Tone) {
+fn judge(state: &State, action: &Action) -> (String, Tone) {
     let (status, _) = action_status(state, action);
-    match status {
-        ActionStatus::Improved => (status.label(), Tone::Success),
-        ActionStatus::Worse => (status.label(), Tone::Danger),
-        ActionStatus::Mixed => (status.label(), Tone::Warning),
-        // Its label blames a lack of data, but the windows may also be outdated.
-        ActionStatus::Inconclusive => ("Inconclusive", Tone::Warning),
-        _ => (status.label(), Tone::Neutral),
+    let tone = match status {
+        ActionStatus::Improved if !is_better_but_failing(state, action) => Tone::Success,
+        ActionStatus::Worse => Tone::Danger,
+        ActionStatus::Improved | ActionStatus::Mixed | ActionStatus::Inconclusive => Tone::Warning,
+        _ => Tone::Neutral,
+    };
+    // Its label blames a lack of data, but the windows may also be outdated.
+    if status == ActionStatus::Inconclusive && find_current_assessment(state, action).is_none() {
+        return ("Inconclusive".to_owned(), tone);
     }
+    (name_outcome(state, action), tone)
+}
+
+/// The metric of a measured action in the window before it, and in the window after it.
+pub(super) async fn load_sides(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    action: &Action,
+) -> Result<[SeriesResult; 2], ApiError> {
+    let (_, before, after) = action.measured.as_ref().ok_or(ApiError::Missing)?;
+    let load = |id| parse_evidence(bodies, ledger, state, id, parse_series_result);
+    let mut sides = [load(before.evidence).await?, load(after.evidence).await?];
+    // An assessment has one result for both windows.
+    if let Some(found) = state.find_assessment(action) {
+        for (side, window) in sides.iter_mut().zip([found.window_before, found.window_after]) {
+            (side.series, side.window) = (within(&side.series, window), window);
+        }
+    }
+    Ok(sides)
 }
 
 fn list_caveats(state: &State, action: &Action) -> Vec<String> {
     let (_, caveat) = action_status(state, action);
     let caveat = caveat.map(|caveat| caveat.label().to_owned());
-    caveat.into_iter().chain(list_doubts(state, action)).collect()
+    let remarks = state.find_assessment(action).map(|found| found.list_remarks());
+    caveat
+        .into_iter()
+        .chain(remarks.into_iter().flatten())
+        .chain(list_doubts(state, action))
+        .collect()
 }

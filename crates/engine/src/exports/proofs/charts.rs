@@ -36,7 +36,7 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let ask = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
     let mut title = title_evidence(state, record);
-    if let Some(alert) = state.alert().filter(|alert| alert.chart == Some(id)) {
+    if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
         options.threshold = alert.threshold.and_then(|threshold| threshold.parse().ok());
         // The first pass names the chart after the alert, which does not say what is measured.
         if let Some(ask) = ask

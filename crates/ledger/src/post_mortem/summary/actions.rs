@@ -11,7 +11,8 @@ use crate::post_mortem::wording::join_sentences;
 use crate::rules::{MeasurementStage, list_done_actions, list_fixes, measurement_stage};
 use crate::state::{Action, State};
 use crate::view::action_list::{
-    ActionStatus, OutcomeCaveat, action_status, describe_status, list_doubts, pending_actions,
+    ActionStatus, OutcomeCaveat, action_status, describe_status, find_current_assessment,
+    is_better_but_failing, list_doubts, name_outcome, pending_actions,
 };
 use crate::view::context::describe_result;
 use evidence::reading::Headline;
@@ -51,7 +52,7 @@ fn list_done(state: &State, is_wanted: fn(ActionStatus) -> bool) -> Vec<&Action>
 /// Its outcome, and whether that was measured or only reported.
 pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag {
     let (status, caveat) = action_status(state, action);
-    let outcome = status.label().to_lowercase();
+    let outcome = name_outcome(state, action).to_lowercase();
     let tone = match status {
         ActionStatus::Proposed | ActionStatus::Approved | ActionStatus::Declined => {
             return Tag::new(status.label(), TagTone::Neutral);
@@ -70,14 +71,14 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
         _ if caveat == Some(OutcomeCaveat::Reported) => {
             return Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful);
         }
-        ActionStatus::Improved => TagTone::Good,
-        ActionStatus::Mixed => TagTone::Doubtful,
+        ActionStatus::Improved if !is_better_but_failing(state, action) => TagTone::Good,
+        ActionStatus::Improved | ActionStatus::Mixed => TagTone::Doubtful,
         ActionStatus::NoEffect | ActionStatus::Worse => TagTone::Bad,
     };
     Tag::new(format!("Measured: {outcome}"), tone)
 }
 
-/// The management version has no timeline, so its rows tell the time and the medians.
+/// The management version has no timeline, so its rows tell the time and the values.
 fn describe_action(state: &State, action: &Action, profile: Profile) -> Statement {
     let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
     let text = join_sentences([action.text.as_str(), note.unwrap_or_default()].map(single_line));
@@ -88,11 +89,19 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
             let format = TimeFormat::choose(state, [time].into_iter());
             remarks.push(format!("Done at {}.", format.format(time)));
         }
-        remarks.extend(describe_medians(state, action));
+        remarks.extend(describe_values(state, action));
     }
     if let (_, Some(caveat @ OutcomeCaveat::MetricChosenAfterwards)) = action_status(state, action)
     {
         remarks.push(format!("{}.", capitalize(caveat.label())));
+    }
+    // The tag of an inconclusive action already has these.
+    if let Some(assessment) = find_current_assessment(state, action)
+        && assessment.judgement.to_status() != ActionStatus::Inconclusive
+    {
+        let extent = assessment.is_early().then(|| assessment.describe_extent());
+        let notes = extent.into_iter().chain(assessment.list_remarks());
+        remarks.extend(notes.map(|note| capitalize(&note) + "."));
     }
     remarks.extend(list_doubts(state, action).iter().map(|doubt| capitalize(doubt) + "."));
     Statement {
@@ -102,12 +111,9 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
     }
 }
 
-/// The metric of an action and its medians. `None` if it has several series.
-fn describe_medians(state: &State, action: &Action) -> Option<String> {
+/// The metric of an action and its values. `None` for the medians of several series.
+fn describe_values(state: &State, action: &Action) -> Option<String> {
     let (_, before, after) = action.measured.as_ref()?;
-    if before.series.len() > 1 || before.median.is_empty() || after.median.is_empty() {
-        return None;
-    }
     let record = state.evidence.get(&after.evidence)?;
     let unit = describe_result(state, record).headline.unit;
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
@@ -117,6 +123,12 @@ fn describe_medians(state: &State, action: &Action) -> Option<String> {
     } else {
         "The measured metric".to_owned()
     };
+    if let Some(assessment) = state.find_assessment(action) {
+        return Some(format!("{title}: {}.", assessment.describe_values()));
+    }
+    if before.series.len() > 1 || before.median.is_empty() || after.median.is_empty() {
+        return None;
+    }
     Some(format!(
         "{title}: a median of {} before, and {} after.",
         format(&before.median),

@@ -71,11 +71,9 @@ pub(super) struct FieldChange {
 }
 
 impl SystemChange {
-    pub fn new(event: Event, cite: Option<String>) -> Self {
-        let labels = event.list_labels().cloned();
-        let labels = labels.map(|label| (label.name, vec![label.before, label.after]));
+    pub fn new(Event { kind, at, title, detail, labels, .. }: Event, cite: Option<String>) -> Self {
+        let labels = labels.into_iter().map(|label| (label.name, vec![label.before, label.after]));
         let labels = Some(BTreeMap::from_iter(labels)).filter(|labels| !labels.is_empty());
-        let Event { kind, at, title, detail, .. } = event;
         Self { kind, at: at.rfc3339(), title, detail: non_empty(&detail), labels, cite }
     }
 }

@@ -1,0 +1,106 @@
+//! Lists what Inquest has noticed and a person may want to record: a recovery, a relapse, a rollback,
+//! and the status that follows.
+
+use crate::api::alerts::Offer;
+use crate::features::changes::change_lines::name_event;
+use crate::ui::dialog::dialog_url;
+use api::alerts::{FirstLeads, Present};
+use api::changes::{Event, EventKind};
+use evidence::time::Micros;
+use ledger::event::IncidentState;
+use ledger::rules::{incident_start, list_impact_periods};
+use ledger::state::State;
+
+/// An action this close to a detected rollback is taken to be that rollback.
+const SAME_ACTION_SECS: i64 = 120;
+
+pub(super) fn list_offers(
+    state: &State,
+    present: &Present,
+    leads: Option<&FirstLeads>,
+) -> Vec<Offer> {
+    let offers = [
+        offer_recovery(state, present),
+        offer_relapse(state, present),
+        leads.and_then(|leads| offer_rollback(state, leads)),
+        offer_status(state, present),
+    ];
+    offers.into_iter().flatten().collect()
+}
+
+/// The end of the oldest period of the impact that has none yet.
+fn offer_recovery(state: &State, present: &Present) -> Option<Offer> {
+    let periods = list_impact_periods(state);
+    let next_starts = periods.iter().skip(1).map(|next| Some(next.began)).chain([None]);
+    let mut open = periods.iter().zip(next_starts).filter(|(period, _)| period.ended.is_none());
+    let at = open.find_map(|(period, next)| {
+        let ends = present.outages.iter().filter_map(|outage| outage.ended);
+        let end = match next {
+            Some(next) => ends.filter(|end| *end <= next).max(),
+            None => present.find_recovery(),
+        };
+        end.filter(|end| period.began < *end)
+    })?;
+    let label = format!("Record recovery at {}", Present::format_time(at, present.read_at));
+    Some(offer_entry(label, at, "The alert's metric recovered", ("entry_type", "recovery")))
+}
+
+/// For an outage after a recorded recovery, of which no notification has told.
+fn offer_relapse(state: &State, present: &Present) -> Option<Offer> {
+    let recovered = list_impact_periods(state).last()?.ended?;
+    let at =
+        present.outages.last().map(|outage| outage.began).filter(|began| *began > recovered)?;
+    let label =
+        format!("Record that impact began again at {}", Present::format_time(at, present.read_at));
+    Some(offer_entry(label, at, "The alert's metric began to fail again", ("milestone", "onset")))
+}
+
+fn offer_entry(label: String, at: Micros, text: &str, meaning: (&str, &str)) -> Offer {
+    let time = at.rfc3339();
+    let fields = [("text", text), ("at", &time), ("precision", "about"), meaning];
+    let fields = fields.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+    Offer { label, fields, ..Offer::default() }
+}
+
+/// A rollback is a deploy that brings back the version which an earlier one replaced.
+fn offer_rollback(state: &State, leads: &FirstLeads) -> Option<Offer> {
+    let is_recorded = |at: Micros| {
+        let mut done = state.actions.values().filter_map(|action| action.done.as_ref());
+        done.any(|done| (done.at.secs() - at.secs()).abs() <= SAME_ACTION_SECS)
+    };
+    let deploys = || leads.view.events.iter().filter(|change| change.kind == EventKind::Deploy);
+    let undoes = |change: &Event, earlier: &Event| {
+        earlier.at < change.at
+            && earlier.subject == change.subject
+            && earlier.before == change.after
+    };
+    let change = deploys()
+        .filter(|change| {
+            !change.after.is_empty() && deploys().any(|earlier| undoes(change, earlier))
+        })
+        .filter(|change| change.at > incident_start(state) && !is_recorded(change.at))
+        .max_by_key(|change| change.at)?;
+    let text = format!("{} ({})", name_event(change), change.cite()?);
+    Some(Offer {
+        label: format!("Record the rollback of {}", change.subject),
+        dialog: dialog_url("measure-change", &[("text", &text), ("time", &change.at.day_time())]),
+        ..Offer::default()
+    })
+}
+
+fn offer_status(state: &State, present: &Present) -> Option<Offer> {
+    let incident = state.incident.as_ref()?;
+    let has_relapsed = (present.outages.last())
+        .is_some_and(|outage| outage.ended.is_none() && outage.began > incident.state_since);
+    let status = match incident.state {
+        IncidentState::Investigating if present.find_recovery().is_some() => "mitigated",
+        IncidentState::Mitigated if has_relapsed => "investigating",
+        _ => return None,
+    };
+    Some(Offer {
+        label: format!("Mark as {status}"),
+        dialog: dialog_url("change-status", &[("state", status)]),
+        needs_coordinator: true,
+        ..Offer::default()
+    })
+}

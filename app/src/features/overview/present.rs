@@ -1,0 +1,124 @@
+//! Draws the present of an incident: the state of its alerts, the value now and the latest verdict.
+//!
+//! The functions return markup in which all text is escaped. It has no links, because it is replaced
+//! with every reading, which would take the focus from them.
+
+use crate::ui::icon::Icon;
+use crate::ui::status::Tone;
+use api::alerts::{Firing, Present};
+use ledger::assessment::{Assessment, Judgement};
+use ledger::state::{Action, State};
+use ledger::text::{escape_html, one_line};
+use ledger::view::action_list::{ActionStatus, find_current_assessment, list_doubts};
+
+/// More would push the leads off the first screen.
+const MAX_OTHER_ALERTS: usize = 3;
+const MAX_TEXT_CHARS: usize = 120;
+
+/// The state of the alert that the incident began with, and what the reading shows.
+pub(super) fn draw_now(state: &State, present: Option<&Present>) -> String {
+    let now = present.map_or(state.at, |present| present.read_at);
+    let mut html = String::new();
+    if let Some(firing) = Firing::find(state, present) {
+        // An alert also resolves when its service is gone, so only a healthy value is good news.
+        let (tone, symbol) = match (firing.is_firing, present.and_then(Present::find_recovery)) {
+            (true, _) => (Tone::Danger, Icon::Bell),
+            (false, Some(_)) => (Tone::Success, Icon::Ok),
+            (false, None) => (Tone::Neutral, Icon::Bell),
+        };
+        html += &format!("<p>{}</p>", draw_label("badge", tone, symbol, &firing.describe(now)));
+    }
+    let Some(present) = present else { return html };
+    html += &match present.format_figure() {
+        Some(figure) => format!(
+            "<p class=\"now-value\"><span class=\"figure\">{}</span> {} \
+             <span class=\"meta\">As of {}</span></p>",
+            escape_html(&figure),
+            escape_html(&present.qualify_figure()),
+            present.format_as_of(),
+        ),
+        None => {
+            let problem = escape_html(present.problem.as_deref().unwrap_or_default());
+            format!(
+                "<p>{} {problem}</p>",
+                draw_label("status", Tone::Warning, Icon::Warn, "No current value.")
+            )
+        }
+    };
+    html + &draw_verdict(state, present).unwrap_or_default()
+}
+
+/// That of the action that is being measured, or else of the last one.
+fn draw_verdict(state: &State, present: &Present) -> Option<String> {
+    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+    let (action, done) = active
+        .filter_map(|action| Some((action, action.done.as_ref()?.at)))
+        .max_by_key(|(_, done)| *done)?;
+    let is_own =
+        |found: &&Assessment| present.action == Some(action.id) && found.window_before.end == done;
+    let live = present.assessment.as_ref().filter(is_own).cloned();
+    let verdict = match live.or_else(|| find_current_assessment(state, action)) {
+        Some(assessment) => draw_assessment(state, action, &assessment),
+        None => String::new(),
+    };
+    Some(format!(
+        "<div class=\"now-action\"><p>Last action, at {}: <b>{}</b></p>{verdict}</div>",
+        Present::format_time(done, present.read_at),
+        escape_html(&one_line(state.title(action.id).unwrap_or(&action.text), MAX_TEXT_CHARS)),
+    ))
+}
+
+fn draw_assessment(state: &State, action: &Action, assessment: &Assessment) -> String {
+    let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
+        (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
+        _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
+        (_, ActionStatus::Improved) => (Tone::Success, Icon::Ok),
+        (_, ActionStatus::NoEffect) => (Tone::Neutral, Icon::Equal),
+        (_, ActionStatus::Worse) => (Tone::Danger, Icon::Stop),
+        _ => (Tone::Unknown, Icon::Ask),
+    };
+    let mut notes = assessment.list_remarks();
+    notes.extend(list_doubts(state, action));
+    notes.push(assessment.describe_extent());
+    format!(
+        "<p>{} {}</p><p class=\"meta\">{}</p>",
+        draw_label("status", tone, symbol, &assessment.name_verdict()),
+        escape_html(&assessment.describe_values()),
+        escape_html(&crate::format::capitalize(&notes.join("; "))),
+    )
+}
+
+/// The alerts besides the one that the incident began with, as their notifications tell.
+pub(super) fn draw_other_alerts(state: &State) -> String {
+    let is_closed = state.incident.as_ref().is_none_or(|incident| incident.closed.is_some());
+    let mut alerts = state.list_reported_alerts();
+    alerts.retain(|alert| !alert.is_opening && !is_closed);
+    let mut items = String::new();
+    for alert in alerts.iter().take(MAX_OTHER_ALERTS) {
+        let tone = if alert.is_firing { Tone::Danger } else { Tone::Neutral };
+        let label =
+            draw_label("status", tone, Icon::Bell, &Firing::of_report(alert).describe(state.at));
+        items +=
+            &format!("<li>{label} {}</li>", escape_html(&one_line(&alert.text, MAX_TEXT_CHARS)));
+    }
+    if let Some(rest) = alerts.get(MAX_OTHER_ALERTS..).filter(|rest| !rest.is_empty()) {
+        let firing = rest.iter().filter(|alert| alert.is_firing).count();
+        items += &format!(
+            "<li class=\"meta\">The timeline has {} more, {firing} of them firing.</li>",
+            rest.len()
+        );
+    }
+    if items.is_empty() {
+        return items;
+    }
+    format!("<ul class=\"other-alerts\" aria-label=\"Other alerts\">{items}</ul>")
+}
+
+fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {
+    format!(
+        "<span class=\"{class} {}\"><span class=\"{}\"></span>{}</span>",
+        tone.class(),
+        symbol.class(),
+        escape_html(text)
+    )
+}

@@ -1,0 +1,345 @@
+//! Judges what an action did to a metric.
+//!
+//! Each line is judged by itself, and the first matching row applies:
+//!
+//! | The line | Verdict |
+//! |---|---|
+//! | Recovered, and most of the way was made before the action | Already recovering |
+//! | Recovered | Recovered, or only briefly |
+//! | Ends, or has lost its traffic, before it shows anything | No data, or traffic fell |
+//! | Has too few samples, or looks healthy but not yet for long enough | Too early |
+//! | Fell by more than its noise and its earlier slope explain | Better but still failing, or improved |
+//! | Rose by more than those explain | Worse |
+//! | Did neither | No effect |
+//!
+//! Of several lines, the least reassuring one decides. Those that end or begin near the action, as the
+//! series of replaced pods do, are joined first.
+
+use super::lines::{Course, Line, Sample};
+use super::outages::{Reference, Scale, Span, Subject};
+use super::trend::{
+    find_largest_fall, find_slope, list_levels, measure_jitter, measure_level, select,
+};
+use evidence::time::{Micros, Window};
+use ledger::assessment::{Assessment, Judgement, Level};
+
+/// The earlier course is taken from this many holds, or about five minutes.
+const EARLIER_HOLDS: i64 = 5;
+/// The latest level is that of this many holds. Bad news waits as long, because a rollout takes time,
+/// and a recovery that lasts less is brief.
+const SETTLED_HOLDS: i64 = 2;
+/// A smaller share of the way from normal is no change that a responder would care about.
+const MIN_FALL_SHARE: f64 = 0.15;
+const MIN_RISE_SHARE: f64 = 0.25;
+/// A steady fall will go on, so it counts sooner.
+const MIN_STEADY_FALL_SHARE: f64 = 0.05;
+/// The same for a metric that was not failing, as a share of its level.
+const MIN_SHARE_OF_LEVEL: f64 = 0.05;
+/// Chance explains a difference of this many standard errors.
+const CHANCE_ERRORS: f64 = 3.0;
+/// A change must exceed the largest earlier swing by this factor.
+const SWING_FACTOR: f64 = 1.25;
+/// If this share of an improvement came before the action, or follows from the slope before it, the
+/// action gets no credit.
+const EARLIER_SHARE: f64 = 0.5;
+
+/// From the least reassuring to the most.
+const ORDER: [Judgement; 10] = [
+    Judgement::NoData,
+    Judgement::LostTraffic,
+    Judgement::Worse,
+    Judgement::TooEarly,
+    Judgement::NoEffect,
+    Judgement::StillFailing,
+    Judgement::RecoveredBriefly,
+    Judgement::AlreadyRecovering,
+    Judgement::Improved,
+    Judgement::Recovered,
+];
+
+/// The verdict on one line.
+struct Judged {
+    assessment: Assessment,
+    was_failing: bool,
+}
+
+/// One line around an action.
+struct Case<'a> {
+    subject: Subject<'a>,
+    scale: Option<Scale>,
+    /// The outage that was under way at the action, or else the last one before it.
+    outage: Option<Span>,
+    next_outage: Option<Span>,
+    done: i64,
+    /// The window after the action.
+    start: i64,
+    end: i64,
+}
+
+impl Course {
+    /// Fills in `blank`, whose window before the action ends at the action.
+    pub fn assess(&self, blank: &Assessment, reference: Reference) -> Assessment {
+        let (done, end) = (blank.window_before.end.secs(), blank.window_after.end.secs());
+        let last = self.data_end.unwrap_or(end).min(end);
+        let is_lasting = |line: &&Line| {
+            line.has_value_within(done - self.hold_secs, done)
+                && line.has_value_within(last - self.patience_secs, last)
+        };
+        let (mut lines, passing): (Vec<&Line>, Vec<&Line>) =
+            self.lines.iter().partition(is_lasting);
+        let joined = Line::join(passing);
+        if lines.is_empty() || joined.has_value_within(done - self.hold_secs, end) {
+            lines.push(&joined);
+        }
+        let judge = |line| Case::new(Subject::new(self, line, reference), blank).judge(blank);
+        combine(lines.into_iter().map(judge).collect()).unwrap_or_else(|| blank.clone())
+    }
+}
+
+fn combine(mut all: Vec<Judged>) -> Option<Assessment> {
+    use Judgement::{Improved, Mixed, NoEffect, Recovered, StillFailing, Worse};
+    let has_failing = all.iter().any(|line| line.was_failing);
+    let has = |all: &[Judged], wanted: &[Judgement]| {
+        all.iter().any(|line| wanted.contains(&line.assessment.judgement))
+    };
+    let has_better = has(&all, &[Recovered, Improved, StillFailing]);
+    // The healthy peers of a failing line matter only if they got worse.
+    all.retain(|line| match line.assessment.judgement {
+        Worse => true,
+        NoEffect if has_better => line.was_failing,
+        _ => line.was_failing || !has_failing,
+    });
+    let rank = |line: &Judged| {
+        let position = ORDER.iter().position(|judgement| *judgement == line.assessment.judgement);
+        (position, std::cmp::Reverse(line.assessment.recovered_at))
+    };
+    let mut assessment = all.into_iter().min_by_key(rank)?.assessment;
+    assessment.judgement = match assessment.judgement {
+        Worse if has_better => Mixed,
+        NoEffect if has_better => StillFailing,
+        judgement => judgement,
+    };
+    Some(assessment)
+}
+
+impl<'a> Case<'a> {
+    fn new(mut subject: Subject<'a>, blank: &Assessment) -> Self {
+        let (start, end) = (blank.window_after.start.secs(), blank.window_after.end.secs());
+        let done = blank.window_before.end.secs();
+        subject.samples.retain(|sample| sample.secs <= end);
+        let from = subject.reference.onset.unwrap_or(blank.window_before.start).secs();
+        let scale = subject.find_scale(from.min(blank.window_before.start.secs()), done);
+        let spans = scale.map(|scale| subject.list_spans(scale)).unwrap_or_default();
+        let outage = spans.iter().rfind(|span| span.began < done).copied();
+        let next_outage = spans.iter().find(|span| span.began >= done).copied();
+        Self { subject, scale, outage, next_outage, done, start, end }
+    }
+
+    fn course(&self) -> &'a Course {
+        self.subject.course
+    }
+
+    fn select(&self, start: i64, end: i64) -> &[Sample] {
+        select(&self.subject.samples, start, end)
+    }
+
+    /// The last minutes of the outage before the action, or of the line if it was not failing.
+    fn list_earlier(&self, holds: i64) -> &[Sample] {
+        let start = self.done - holds * self.course().hold_secs;
+        let began = self.outage.filter(|outage| outage.ended.is_none_or(|ended| ended > start));
+        self.select(began.map_or(start, |outage| outage.began.max(start)), self.done)
+    }
+
+    fn to_level(&self, samples: &[Sample]) -> Option<Level> {
+        let start = Micros::from_secs(samples.first()?.secs - self.course().step_secs);
+        let window = Window { start, end: Micros::from_secs(samples.last()?.secs) };
+        Some(Level { value: self.course().restore(measure_level(samples)?), window })
+    }
+
+    fn judge(&self, blank: &Assessment) -> Judged {
+        let course = self.course();
+        let mut assessment = blank.clone();
+        assessment.threshold = self.subject.reference.threshold;
+        assessment.normal = self.subject.find_baseline().map(|found| course.restore(found.level));
+        assessment.before = self.to_level(self.list_earlier(1));
+        let last = self.subject.samples.last().map_or(self.done, |sample| sample.secs);
+        let data_end = if self.has_lost_traffic() { course.data_end.unwrap_or(last) } else { last };
+        let has_ended = data_end + course.patience_secs < self.end;
+        assessment.data_ended_at = has_ended.then(|| Micros::from_secs(data_end));
+
+        let tolerance = course.step_secs;
+        match self.outage.zip(self.outage.and_then(|outage| outage.ended)) {
+            // A line that had recovered and fails after the action got worse.
+            Some((outage, ended))
+                if ended + tolerance >= self.done || self.next_outage.is_none() =>
+            {
+                self.describe_recovery(outage, ended, &mut assessment);
+            }
+            _ => {
+                let latest =
+                    self.select(self.start.max(last - SETTLED_HOLDS * course.hold_secs), last);
+                assessment.after = self.to_level(latest);
+                assessment.judgement = self.judge_levels(latest, has_ended, blank.is_early());
+            }
+        }
+        Judged { assessment, was_failing: self.outage.is_some() }
+    }
+
+    fn describe_recovery(&self, outage: Span, ended: i64, assessment: &mut Assessment) {
+        let course = self.course();
+        let until = self.next_outage.map_or(self.end, |next| next.began);
+        let healthy = self.select(ended, until);
+        assessment.after = self.to_level(healthy);
+        assessment.failed_again_at = self.next_outage.map(|next| Micros::from_secs(next.began));
+        if let Some(last) = healthy.last().filter(|_| course.form.counts_requests) {
+            let traffic = course.measure_traffic(self.subject.line, ended, last.secs);
+            assessment.requests = traffic.map(|rate| (rate * (last.secs - ended) as f64).round());
+        }
+        // The time of a recovery is known only to within a step.
+        let was_over = ended + course.step_secs < self.done;
+        let recovered = if was_over { ended } else { (ended - course.lag_secs).max(self.done) };
+        assessment.recovered_at = Some(Micros::from_secs(recovered));
+        if was_over {
+            let last_hold = self.select(outage.began.max(ended - course.hold_secs), ended);
+            assessment.before = self.to_level(last_hold);
+        }
+        let level = measure_level(healthy).unwrap_or_default();
+        assessment.judgement = if was_over || self.was_improving(level, ended) {
+            Judgement::AlreadyRecovering
+        } else if self.next_outage.is_some() && until - ended < SETTLED_HOLDS * course.hold_secs {
+            Judgement::RecoveredBriefly
+        } else {
+            Judgement::Recovered
+        };
+    }
+
+    /// Whether the course before the action explains most of the fall to `level`, reached at `secs`.
+    fn was_improving(&self, level: f64, secs: i64) -> bool {
+        let hold_secs = self.course().hold_secs;
+        let earlier = self.list_earlier(EARLIER_HOLDS);
+        let levels = list_levels(earlier, hold_secs);
+        let peak = levels.iter().copied().reduce(f64::max);
+        let (Some(peak), Some(recent)) = (peak, levels.last()) else { return false };
+        // A line that swings has had such a fall before its peak, and came back from it.
+        let began = self.outage.map_or(self.done, |outage| outage.began);
+        let mut older = list_levels(self.select(began, self.done), hold_secs);
+        let since_peak = levels.iter().rev().take_while(|level| **level < peak).count();
+        older.truncate(older.len().saturating_sub(since_peak));
+        let swing = SWING_FACTOR * find_largest_fall(&older);
+        let fallen = peak - recent;
+        let expected = -self.find_earlier_slope().unwrap_or(0.0) * (secs - self.done) as f64;
+        fallen > swing.max(CHANCE_ERRORS * self.measure_error(earlier))
+            && fallen + expected > EARLIER_SHARE * (peak - level)
+    }
+
+    fn find_earlier_slope(&self) -> Option<f64> {
+        find_slope(self.list_earlier(SETTLED_HOLDS))
+            .or_else(|| find_slope(self.list_earlier(EARLIER_HOLDS)))
+    }
+
+    /// The standard error of the difference between two levels.
+    fn measure_error(&self, samples: &[Sample]) -> f64 {
+        let count = self.course().hold_secs / self.course().step_secs;
+        measure_jitter(samples) * (2.0 / count as f64).sqrt()
+    }
+
+    fn has_lost_traffic(&self) -> bool {
+        let course = self.course();
+        let end = course.data_end.unwrap_or(self.end).min(self.end);
+        let began = self.outage.map_or(self.done, |outage| outage.began);
+        let start = end - course.hold_secs;
+        start >= self.done && !self.subject.has_traffic(began, start, end)
+    }
+
+    /// For a line that has not recovered. `latest` are its last samples after the action.
+    fn judge_levels(&self, latest: &[Sample], has_ended: bool, is_open: bool) -> Judgement {
+        let course = self.course();
+        let measured_secs =
+            latest.last().map_or(0, |last| last.secs - self.start + course.step_secs);
+        let undecided = match (has_ended, self.has_lost_traffic()) {
+            (true, _) => Judgement::NoData,
+            (false, true) => Judgement::LostTraffic,
+            (false, false) => Judgement::TooEarly,
+        };
+        let Some(before) = measure_level(self.list_earlier(1)) else { return Judgement::NoData };
+        let Some(after) = measure_level(latest).filter(|_| measured_secs >= course.hold_secs)
+        else {
+            return undecided;
+        };
+        if self.may_be_recovering() {
+            return undecided;
+        }
+        let is_settled = measured_secs >= SETTLED_HOLDS * course.hold_secs + course.lag_secs;
+        let judgement = self.compare(before, after, latest);
+        let is_better = matches!(judgement, Judgement::Improved | Judgement::StillFailing);
+        let is_clear = match judgement {
+            _ if undecided == Judgement::LostTraffic => {
+                !is_better && latest.len() > 1 && !has_ended && self.is_failing_at_end()
+            }
+            _ if has_ended => is_settled,
+            _ if is_better => true,
+            // The next action has closed the window, so no more will be known.
+            _ if !is_open => measured_secs >= course.hold_secs + course.lag_secs,
+            _ => is_settled && find_slope(latest).is_none_or(|slope| slope > 0.0),
+        };
+        if is_clear { judgement } else { undecided }
+    }
+
+    fn is_failing_at_end(&self) -> bool {
+        let last = self.select(self.end - self.course().patience_secs, self.end).last();
+        self.scale.zip(last).is_some_and(|(scale, last)| last.value > scale.edge)
+    }
+
+    /// Whether the line ends in healthy samples that are still too few for a recovery.
+    fn may_be_recovering(&self) -> bool {
+        let (Some(scale), Some(outage)) = (self.scale, self.outage) else { return false };
+        let after = self.select(self.done, self.end).iter().rev();
+        let healthy = after.take_while(|sample| sample.value <= scale.healthy).count();
+        healthy > 0 && self.course().measure_secs(healthy) <= outage.hold_secs
+    }
+
+    fn compare(&self, before: f64, after: f64, latest: &[Sample]) -> Judgement {
+        let hold_secs = self.course().hold_secs;
+        let earlier = self.list_earlier(EARLIER_HOLDS);
+        let swing = SWING_FACTOR * find_largest_fall(&list_levels(earlier, hold_secs));
+        let chance = CHANCE_ERRORS * self.measure_error(earlier).min(self.measure_error(latest));
+        let way =
+            self.outage.and(self.scale).map(|scale| before - scale.normal.unwrap_or(scale.alarm));
+        let least = |share: f64| {
+            let material = way.map_or(MIN_SHARE_OF_LEVEL * before.abs(), |way| share * way.abs());
+            material.max(chance)
+        };
+        // A level is the mean of a stretch, so a rising line was higher at the action, and goes on.
+        let rise = self.find_earlier_slope().unwrap_or(0.0).max(0.0);
+        let end = latest.last().map_or(self.end, |last| last.secs);
+        let is_falling = find_slope(latest).is_some_and(|slope| slope < 0.0);
+        let fall = if is_falling {
+            before + rise * hold_secs as f64 / 2.0 - after
+        } else {
+            before - after
+        };
+        let least_fall = least(if is_falling { MIN_STEADY_FALL_SHARE } else { MIN_FALL_SHARE });
+        if fall > least_fall && self.was_improving(after, end) {
+            Judgement::AlreadyRecovering
+        } else if fall > least_fall.max(swing) {
+            let limit =
+                self.outage.and(self.scale).map(|scale| scale.edge.max(self.find_limit(scale)));
+            if limit.is_some_and(|limit| after > limit) {
+                Judgement::StillFailing
+            } else {
+                Judgement::Improved
+            }
+        } else if after - before - rise * (end - self.done + hold_secs) as f64
+            > least(MIN_RISE_SHARE).max(swing)
+        {
+            Judgement::Worse
+        } else {
+            Judgement::NoEffect
+        }
+    }
+
+    /// A level beyond it is still failing.
+    fn find_limit(&self, scale: Scale) -> f64 {
+        if self.subject.reference.threshold.is_some() { scale.alarm } else { scale.edge }
+    }
+}

@@ -1,0 +1,157 @@
+//! How an alert's metric stands now.
+
+use evidence::display::format_value;
+use evidence::time::Micros;
+use ledger::alert::ReportedAlert;
+use ledger::assessment::Assessment;
+use ledger::id::ActionId;
+use ledger::state::State;
+use serde::{Deserialize, Serialize};
+
+/// A usual step, and a rule's usual interval.
+const MAX_DIFFERENCE_SECS: i64 = 60;
+
+/// A reading of the source. It is not stored as evidence.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Present {
+    pub read_at: Micros,
+    /// A sentence on why there is no current value.
+    pub problem: Option<String>,
+    /// The state of the alert's rule, if the source records it.
+    pub firing: Option<Firing>,
+    /// As [`format_value`] names it; may be empty.
+    pub unit: String,
+    /// The level since the last outage if that has ended, and otherwise the newest value.
+    pub value: Option<f64>,
+    /// Whether the last outage has ended, and the newest value is healthy too.
+    pub is_healthy: bool,
+    /// The time of the newest sample.
+    pub data_end: Option<Micros>,
+    /// The level before the incident.
+    pub normal: Option<f64>,
+    /// The worst value of the last outage.
+    pub worst: Option<f64>,
+    /// Since the incident's onset, oldest first.
+    pub outages: Vec<Outage>,
+    /// The worst series at each time.
+    pub points: Vec<(Micros, f64)>,
+    /// The action that is being measured, and its verdict so far.
+    pub action: Option<ActionId>,
+    pub assessment: Option<Assessment>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Firing {
+    pub is_firing: bool,
+    /// When it last fired, or resolved.
+    pub since: Micros,
+    /// Whether only the last notification says so. That can lag by minutes.
+    pub is_reported: bool,
+}
+
+/// A time in which the metric was failing. Both ends are estimates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Outage {
+    pub began: Micros,
+    pub ended: Option<Micros>,
+}
+
+impl Firing {
+    pub fn new(is_firing: bool, since: Micros) -> Self {
+        Self { is_firing, since, is_reported: false }
+    }
+
+    pub fn of_report(alert: &ReportedAlert) -> Self {
+        Self { is_firing: alert.is_firing, since: alert.since, is_reported: true }
+    }
+
+    /// The state of the alert that the incident began with. `None` if it is unknown, as it is once the
+    /// incident is closed and gets no more notifications.
+    pub fn find(state: &State, present: Option<&Present>) -> Option<Self> {
+        state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
+        let alerts = state.list_reported_alerts();
+        let reported = alerts.iter().find(|alert| alert.is_opening).map(Self::of_report);
+        let Some((read_at, read)) = present.and_then(|found| Some((found.read_at, found.firing?)))
+        else {
+            return reported;
+        };
+        let Some(reported) = reported else { return Some(read) };
+        // A reading has only whole steps, and a notification has the exact time.
+        let is_same = reported.is_firing == read.is_firing
+            && (reported.since.secs() - read.since.secs()).abs() <= MAX_DIFFERENCE_SECS;
+        // The newest step of a reading may be a little older than the reading.
+        let is_newer =
+            reported.since > read.since && reported.since.plus_secs(MAX_DIFFERENCE_SECS) > read_at;
+        Some(match (is_same, is_newer) {
+            (true, _) => Self { since: reported.since, ..read },
+            (false, true) => reported,
+            (false, false) => read,
+        })
+    }
+
+    /// Such as `Firing since 18:56:19`.
+    pub fn describe(self, now: Micros) -> String {
+        let state = if self.is_firing { "Firing since" } else { "Resolved at" };
+        let origin = if self.is_reported { ", as last reported" } else { "" };
+        format!("{state} {}{origin}", Present::format_time(self.since, now))
+    }
+}
+
+impl Outage {
+    pub fn new(began: Micros, ended: Option<Micros>) -> Self {
+        Self { began, ended }
+    }
+}
+
+impl Present {
+    /// `18:56:19`, with the day unless it is that of `now`.
+    pub fn format_time(at: Micros, now: Micros) -> String {
+        if at.day() == now.day() { at.clock() } else { at.short() }
+    }
+
+    /// When the metric became healthy, if a current reading shows that it still is.
+    pub fn find_recovery(&self) -> Option<Micros> {
+        self.outages.last()?.ended.filter(|_| self.is_healthy && self.problem.is_none())
+    }
+
+    /// Such as `54% now, normally 0% (as of 18:57:40)`.
+    pub fn describe(&self) -> String {
+        match self.format_figure() {
+            Some(figure) => {
+                format!("{figure} {} (as of {})", self.qualify_figure(), self.format_as_of())
+            }
+            None => format!("No current value. {}", self.problem.as_deref().unwrap_or_default()),
+        }
+    }
+
+    /// The time of the newest sample, or else of the reading.
+    pub fn format_as_of(&self) -> String {
+        let at = self.data_end.filter(|_| self.problem.is_none()).unwrap_or(self.read_at);
+        Self::format_time(at, self.read_at)
+    }
+
+    /// The value, such as `54%`. `None` without a current one.
+    pub fn format_figure(&self) -> Option<String> {
+        self.value.filter(|_| self.problem.is_none()).map(|value| format_value(value, &self.unit))
+    }
+
+    /// What follows the figure, such as `since 18:58:04, from 54% at worst`.
+    pub fn qualify_figure(&self) -> String {
+        let format = |value: f64| format_value(value, &self.unit);
+        let time = |at: Micros| Self::format_time(at, self.read_at);
+        let mut text = "now".to_owned();
+        if let Some(recovered) = self.find_recovery() {
+            text = format!("since {}", time(recovered));
+            text.extend(self.worst.map(|worst| format!(", from {} at worst", format(worst))));
+            return text;
+        }
+        text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
+        if let [_, .., again @ Outage { ended: None, .. }] = self.outages.as_slice() {
+            text += &format!(". It began to fail again at about {}", time(again.began));
+        }
+        text
+    }
+}

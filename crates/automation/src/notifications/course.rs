@@ -1,0 +1,75 @@
+//! What the chat hears as an incident goes on: the state of its alerts, and the verdicts on its actions.
+
+use ledger::alert::{FiringChange, STEADY_SECS};
+use ledger::assessment::{Assessment, Judgement};
+use ledger::event::{Attribute, Event, MomentKind};
+use ledger::id::{ActionId, AnyId};
+use ledger::solo::WEBHOOK_LABEL;
+use ledger::state::State;
+use ledger::text::one_line;
+use ledger::view::action_list::{describe_status, find_current_assessment};
+
+/// A verdict may well go from no effect to better to recovered. One that changes more often is posted
+/// again only when it is final.
+const MAX_EARLY_VERDICTS: u32 = 4;
+const MAX_TEXT_CHARS: usize = 200;
+
+/// Whether the event may say that an alert has fired or resolved.
+pub(super) fn concerns_alert(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::MomentAdded { kind: MomentKind::Alert, .. } | Event::MomentCorrected { .. }
+    )
+}
+
+/// The change that this event made known, unless a later one has overtaken it. Only an incident that
+/// Alertmanager opened has its notifications, and not a list that somebody has imported.
+pub(super) fn find_change(state: &State, seq: u64) -> Option<FiringChange> {
+    state.incident.as_ref().filter(|incident| incident.labels.contains_key(WEBHOOK_LABEL))?;
+    state.list_firing_changes().pop().filter(|change| change.known.seq == seq)
+}
+
+pub(super) fn describe_change(state: &State, change: &FiringChange) -> String {
+    let at = change.at.clock();
+    let mut news = format!("all alerts have resolved, at {at} UTC");
+    if change.is_firing {
+        let alerts = state.list_reported_alerts();
+        let own = alerts.iter().find(|alert| alert.is_firing && alert.since == change.at);
+        let text = own.map(|alert| one_line(&alert.text, MAX_TEXT_CHARS)).unwrap_or_default();
+        news = format!("an alert is firing again, since {at} UTC\n{text}");
+    }
+    if change.flaps == 1 {
+        news += &format!(
+            "\nThe alerts keep firing and resolving. The next message comes once they have been \
+             steady for {} minutes.",
+            STEADY_SECS / 60
+        );
+    }
+    news
+}
+
+/// The action, if the event records a verdict on it that the chat should hear.
+pub(super) fn find_verdict(event: &Event) -> Option<ActionId> {
+    let Event::AttributeSet { item, attribute: Attribute::Assessment, value, .. } = event else {
+        return None;
+    };
+    let (Some(AnyId::ActionId(action)), assessment) = (item, Assessment::parse(value)?) else {
+        return None;
+    };
+    let is_due = match assessment.revision {
+        ..=MAX_EARLY_VERDICTS => assessment.is_news,
+        _ => !assessment.is_early(),
+    };
+    (is_due && assessment.judgement != Judgement::TooEarly).then_some(*action)
+}
+
+/// `None` if the action has lost its verdict meanwhile.
+pub(super) fn describe_verdict(state: &State, id: ActionId) -> Option<String> {
+    let action = state.actions.get(&id)?;
+    let values = find_current_assessment(state, action)?.describe_values();
+    let text = one_line(&action.text, MAX_TEXT_CHARS);
+    Some(format!(
+        "the effect of {id}, \"{text}\"\n{}: {values}. Times are UTC.",
+        describe_status(state, action)
+    ))
+}

@@ -1,0 +1,83 @@
+//! Starts a first pass later, or repeats its scans up to now, when a person asks for that.
+
+use super::first_pass::{FirstPass, name_lease};
+use crate::access::source_access::authorize_contributor;
+use crate::exports::charts::parse_evidence;
+use crate::refusal::refuse;
+use crate::{Engine, failed, ids};
+use api::error::ApiError;
+use evidence::paste::{Context, FiringAlert, read_alert};
+use ledger::actor::Actor;
+use ledger::alert::{MAX_PASS_SECS, PassStatus};
+use ledger::id::LedgerId;
+use ledger::solo::is_notification;
+use ledger::state::State;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+const OPERATION: &str = "could not scan";
+const USE_THE_PAGE: &str = "Scan the sources on What changed instead.";
+
+impl Engine {
+    /// Does nothing while a pass is running. The pass uses only the sources that the actor may use.
+    pub(super) async fn start_pass_again(
+        &self,
+        actor: &Actor,
+        ledger: LedgerId,
+        state: &State,
+    ) -> Result<(), ApiError> {
+        authorize_contributor(state, actor)?;
+        let alert = state
+            .alert()
+            .ok_or_else(|| refuse(OPERATION, "the incident has no alert", USE_THE_PAGE))?;
+        if state.find_pass_interruption().is_some() {
+            return Err(refuse(OPERATION, "something in the incident was redacted", USE_THE_PAGE));
+        }
+        // Without a chart, the whole pass runs, which needs the alert's labels and expression.
+        let notified = match alert.chart {
+            None => self.read_first_notification(&ledger, state).await?,
+            Some(_) => None,
+        };
+        let is_rescan = notified.is_none();
+        let firing = notified.unwrap_or_else(|| FiringAlert::new(alert.name, alert.started));
+        let lease = self.coordination().hold(&name_lease(&ledger)).await.map_err(failed)?;
+        let deadline = self.clock.now().plus_secs(MAX_PASS_SECS);
+        let has_started = AtomicBool::new(false);
+        let derive = |state: &State| {
+            let alert = state.alert().filter(|_| !state.has_running_pass());
+            has_started.store(alert.is_some(), Ordering::Relaxed);
+            let Some(mut alert) = alert else { return Vec::new() };
+            alert.is_rescanned = alert.deadline.replace(deadline).is_some();
+            alert.is_finished = false;
+            alert.skipped.clear();
+            if alert.is_rescanned {
+                vec![alert.to_event(), PassStatus::Running.to_event()]
+            } else {
+                alert.list_first_events(state)
+            }
+        };
+        self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
+        if has_started.into_inner() {
+            // Without the caller's token, whose limits do not apply to Inquest.
+            let mut pass =
+                FirstPass::new(Self(self.0.clone(), None), ledger, actor.id.clone(), firing);
+            pass.is_rescan = is_rescan;
+            tokio::spawn(pass.run(lease));
+        }
+        Ok(())
+    }
+
+    async fn read_first_notification(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Option<FiringAlert>, ApiError> {
+        let Some(id) = state.evidence.keys().copied().find(|id| is_notification(state, *id)) else {
+            return Ok(None);
+        };
+        let (sources, now) = (self.sources.known(), self.clock.now());
+        let read = move |_: &_, bytes: &[u8]| {
+            Some(read_alert(&String::from_utf8_lossy(bytes), &Context::new(&sources, now)))
+        };
+        parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await
+    }
+}

@@ -1,0 +1,132 @@
+//! Stores the alert's chart again when the incident has moved on, so that the record covers all of it.
+//!
+//! That is when all alerts have resolved, one fires again, a recovery is recorded, or the incident is
+//! mitigated or resolved. An alert that fires again also gets its own onset from that chart.
+
+use super::course::{Answers, BASELINE_SECS};
+use super::{MAX_DELAY_SECS, MAX_ONGOING_SECS};
+use crate::commands::execute::system_actor;
+use crate::{Engine, ids};
+use api::alerts::Outage;
+use api::error::ApiError;
+use evidence::time::{Micros, Window};
+use ledger::event::{CitationKind, Cite, Effect, EntryType, Event, IncidentState};
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::rules::{incident_start, list_further_onset_events, list_impact_periods};
+use ledger::state::{LifecycleChange, Stamp, State};
+
+/// How much the chart of an old incident shows after the last known time.
+const AFTERMATH_SECS: i64 = 600;
+const FURTHER_ONSET_TEXT: &str =
+    "The alert's metric began to fail again, as estimated from its chart";
+
+pub(super) struct ChartWork {
+    effect: Effect,
+    /// The event that calls for it.
+    seq: u64,
+    /// Set if an alert has fired again since the last chart.
+    fired_again: Option<Micros>,
+}
+
+impl Engine {
+    pub(super) fn find_chart_work(&self, state: &State) -> Option<ChartWork> {
+        let effect =
+            state.find_alert_metric().filter(|effect| self.is_live_source(&effect.source))?;
+        state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
+        let charted = state.alert()?.charted_through.unwrap_or(0);
+        let is_new = |stamp: &Stamp| {
+            stamp.seq > charted && self.clock.now() < stamp.at.plus_secs(MAX_DELAY_SECS)
+        };
+        let mut changes = state.list_firing_changes();
+        changes.retain(|change| change.flaps == 0 && is_new(&change.known));
+        let recoveries = (state.timeline_entries())
+            .filter(|entry| state.entry_type(entry.id) == Some(EntryType::Recovery))
+            .map(|entry| &entry.recorded);
+        let endings = state.lifecycle.iter().filter(|entry| {
+            matches!(entry.change, LifecycleChange::Status(status) if status != IncidentState::Investigating)
+        });
+        let stamps = changes.iter().map(|change| &change.known).chain(recoveries);
+        let stamps = stamps.chain(endings.map(|entry| &entry.stamp)).filter(|stamp| is_new(stamp));
+        let seq = stamps.map(|stamp| stamp.seq).max()?;
+        let fired_again = changes.iter().rfind(|change| change.is_firing).map(|change| change.at);
+        Some(ChartWork { effect, seq, fired_again })
+    }
+
+    /// The caller holds the incident's lease.
+    pub(super) async fn update_alert_chart(&self, ledger: &LedgerId) -> Result<(), ApiError> {
+        let state = self.state(ledger).await?;
+        let (Some(work), Some(incident)) = (self.find_chart_work(&state), &state.incident) else {
+            return Ok(());
+        };
+        if !self.may_query_unasked(&work.effect.source).await {
+            return Ok(());
+        }
+        self.authorize_source(&incident.opened.by, &work.effect.source).await?;
+        let request =
+            self.plan_course(&state, &work.effect, choose_window(&state, self.clock.now()))?;
+        let known = state.find_fullest_alert_chart().and_then(|id| state.find_run(id));
+        let is_longer = known.is_none_or(|run| run.query.window.end < request.window.end);
+        drop(state);
+        let mut relapse = None;
+        if is_longer || work.fired_again.is_some() {
+            let (actor, has_checks) = (system_actor(), work.fired_again.is_some());
+            let runs =
+                self.store_course(&actor, ledger, &ids::command(), &request, has_checks).await?;
+            if let Some(fired) = work.fired_again {
+                let read = move |answers: Answers| {
+                    request.read(&answers).find_condition(request.reference)
+                };
+                let outages = self.read_stored_course(ledger, runs, read).await?.outages;
+                relapse = Relapse::find(&outages, fired, runs.values);
+            }
+        }
+        let derive = |state: &State| {
+            let Some(mut alert) = state.alert() else { return Vec::new() };
+            alert.charted_through = Some(work.seq);
+            let mut events = vec![alert.to_event()];
+            events.extend(relapse.iter().flat_map(|relapse| relapse.list_events(state)));
+            events
+        };
+        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+    }
+}
+
+/// From the baseline to now, or for an old incident to its last known time.
+fn choose_window(state: &State, now: Micros) -> Window {
+    let began = incident_start(state);
+    let start = began.plus_secs(-BASELINE_SECS);
+    if now < began.plus_secs(MAX_ONGOING_SECS) {
+        return Window { start, end: now };
+    }
+    let changes = state.list_firing_changes().into_iter().map(|change| change.at);
+    let ends = list_impact_periods(state).into_iter().filter_map(|period| period.ended);
+    let actions = state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
+    let last = changes.chain(ends).chain(actions).fold(began, Micros::max);
+    Window { start, end: last.plus_secs(AFTERMATH_SECS).min(now) }
+}
+
+/// The outage behind an alert that fired again.
+struct Relapse {
+    began: Micros,
+    /// When the outage before it ended.
+    previous: Micros,
+    chart: EvidenceId,
+}
+
+impl Relapse {
+    fn find(outages: &[Outage], fired: Micros, chart: EvidenceId) -> Option<Self> {
+        let mut earlier = outages.iter().rev().filter(|outage| outage.began <= fired);
+        let (own, previous) = (earlier.next()?, earlier.next()?);
+        Some(Self { began: own.began, previous: previous.ended?, chart })
+    }
+
+    /// Empty if somebody has already recorded an onset for it.
+    fn list_events(&self, state: &State) -> Vec<Event> {
+        let mut later = state.timeline_entries().filter(|entry| entry.occurred.at >= self.previous);
+        if later.any(|entry| state.is_further_onset(entry.id)) {
+            return Vec::new();
+        }
+        let cite = Cite { id: self.chart.into(), line: None, how: CitationKind::RestsOn };
+        list_further_onset_events(state, self.began, FURTHER_ONSET_TEXT.to_owned(), vec![cite])
+    }
+}

@@ -1,0 +1,231 @@
+//! Measures an action, when somebody asks and by itself, and records the verdict.
+//!
+//! While the window after the action is open, the shared reading of its metric shows the verdict so
+//! far. Whenever that is clear and new, and once more when the window ends, the course is stored as
+//! evidence and judged from there.
+
+use super::course::{Answers, OPERATION, Request};
+use super::{MAX_DELAY_SECS, name_lease};
+use crate::access::source_access::authorize_contributor;
+use crate::commands::effects::check_fits;
+use crate::commands::execute::system_actor;
+use crate::refusal::refuse;
+use crate::{Engine, compare_windows, failed, ids};
+use analysis::course::Course;
+use analysis::selection::within;
+use api::actions::MIN_EARLY_SECS;
+use api::error::ApiError;
+use evidence::reading::Series;
+use evidence::time::{Micros, Window};
+use ledger::actor::Actor;
+use ledger::assessment::{Assessment, Judgement};
+use ledger::command::CommandResult;
+use ledger::event::{Effect, Event};
+use ledger::id::{ActionId, CommandId, LedgerId};
+use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
+use ledger::state::{Action, State};
+use ledger::view::action_list::find_current_assessment;
+use ledger::view::timeline::onset;
+
+impl Engine {
+    /// Inquest queries the alert's own metric under its own name. Any other needs the metric's stream.
+    pub(crate) async fn query_and_measure(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        let found = state.actions.get(&action).ok_or(ApiError::Missing)?;
+        let (Some(effect), Some((_, after))) =
+            (state.choose_metric(found), effect_windows(state, found))
+        else {
+            let why = format!("{action} is not done or has no metric");
+            return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
+        };
+        authorize_contributor(state, actor)?;
+        check_measurable(action, after, self.clock.now())?;
+        let sponsor =
+            state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
+        let author = match sponsor {
+            Some(sponsor) => {
+                self.authorize_source(sponsor, &effect.source).await?;
+                system_actor()
+            }
+            None => actor.clone(),
+        };
+        let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
+        self.adopt_alert_metric(ledger, action).await?;
+        self.store_measurement(&author, ledger, command_id, action).await?;
+        let state = self.state(ledger).await?;
+        let hint = onset(&state).is_none().then(|| {
+            "The incident has no start time, so the verdict has no healthy level to compare with."
+                .to_owned()
+        });
+        Ok(CommandResult { hint, ..ledger::decide::summarize_events(&state, &[]) })
+    }
+
+    /// The actions that Inquest is still to measure by itself.
+    pub(super) fn list_open_measurements(&self, state: &State) -> Vec<ActionId> {
+        let is_open = |action: &Action| {
+            let (done, (_, after)) = action.done.as_ref().zip(effect_windows(state, action))?;
+            state.find_measuring_sponsor(action)?;
+            let chosen = action.expects.as_ref().map(|(stamp, _)| stamp.at);
+            let due = after.end.max(done.latest_stamp().at).max(chosen.unwrap_or_default());
+            Some(
+                after.start < after.end
+                    && self.clock.now() < due.plus_secs(MAX_DELAY_SECS)
+                    && self.is_live_source(&state.choose_metric(action)?.source)
+                    && measurement_stage(state, action) != Some(MeasurementStage::Final),
+            )
+        };
+        let open = state.actions.values().filter(|action| is_open(action) == Some(true));
+        open.map(|action| action.id).collect()
+    }
+
+    /// Stores a measurement if one is due. The caller holds the incident's lease.
+    pub(super) async fn continue_measuring(
+        &self,
+        ledger: &LedgerId,
+        id: ActionId,
+    ) -> Result<(), ApiError> {
+        self.adopt_alert_metric(ledger, id).await?;
+        let state = self.state(ledger).await?;
+        let action =
+            state.actions.get(&id).filter(|_| self.list_open_measurements(&state).contains(&id));
+        let Some(action) = action else { return Ok(()) };
+        let (Some((_, effect)), Some((_, after)), Some(sponsor)) =
+            (&action.expects, effect_windows(&state, action), state.find_measuring_sponsor(action))
+        else {
+            return Ok(());
+        };
+        let now = self.clock.now();
+        if check_measurable(id, after, now).is_err()
+            || !self.may_query_unasked(&effect.source).await
+        {
+            return Ok(());
+        }
+        self.authorize_source(sponsor, &effect.source).await?;
+        if now < after.end {
+            let present = self.read_shared(ledger, &state, effect, sponsor).await?;
+            let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
+            let is_newer = present.action == Some(id) && Some(present.read_at) > measured;
+            let stored = find_current_assessment(&state, action);
+            let is_news = |found: &Assessment| {
+                found.judgement != Judgement::TooEarly
+                    && stored.as_ref().is_none_or(|stored| !stored.agrees_with(found))
+            };
+            if !is_newer || !present.assessment.as_ref().is_some_and(is_news) {
+                return Ok(());
+            }
+        }
+        drop(state);
+        self.store_measurement(&system_actor(), ledger, &ids::command(), id).await
+    }
+
+    /// Gives an action without a metric that of the alert.
+    async fn adopt_alert_metric(&self, ledger: &LedgerId, id: ActionId) -> Result<(), ApiError> {
+        let derive = |state: &State| {
+            let action = state.actions.get(&id).filter(|action| action.expects.is_none());
+            let effect = action.and_then(|action| state.choose_metric(action)).map(Box::new);
+            Vec::from_iter(effect.map(|effect| Event::MetricChosen { action: id, effect }))
+        };
+        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+    }
+
+    async fn store_measurement(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        id: ActionId,
+    ) -> Result<(), ApiError> {
+        let state = self.state(ledger).await?;
+        let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
+        let blank = setup.to_blank(self.clock.now());
+        let (start, end) = (blank.window_before.start, blank.window_after.end);
+        let request = self.plan_recent_course(&state, &setup.effect, start, end)?;
+        drop(state);
+        let runs = self.store_course(actor, ledger, command_id, &request, true).await?;
+        let judge = move |answers: Answers| {
+            let assessment = assess(&request, &request.read(&answers), &answers.values, &blank);
+            let [before, after] = [blank.window_before, blank.window_after]
+                .map(|window| within(&answers.values, window));
+            (assessment, compare_windows((runs.values, &before), (runs.values, &after)))
+        };
+        let (mut assessment, measured) = self.read_stored_course(ledger, runs, judge).await?;
+        check_fits(&measured)?;
+        // Recording this would make a mistyped metric final.
+        if measured.0.points == 0 && measured.1.points == 0 {
+            let why = "the metric has no data in either window";
+            return Err(refuse(OPERATION, why, "Change the metric."));
+        }
+        assessment.checks = runs.checks;
+        let derive = |state: &State| {
+            // The time, the metric or a neighbour of the action may have changed meanwhile.
+            if Setup::find(state, id).as_ref() != Some(&setup) {
+                return Vec::new();
+            }
+            let (before, after) = measured.clone();
+            let assessment = count_revision(state, id, assessment.clone());
+            vec![Event::EffectMeasured { action: id, before, after }, assessment.to_event(id)]
+        };
+        self.record_events(ledger, &actor.id, derive).await
+    }
+}
+
+/// What the measurement of an action depends on.
+#[derive(PartialEq)]
+pub(super) struct Setup {
+    pub effect: Effect,
+    pub before: Window,
+    pub after: Window,
+}
+
+impl Setup {
+    /// `None` unless the action is done and has a metric.
+    pub fn find(state: &State, id: ActionId) -> Option<Self> {
+        let action = state.actions.get(&id)?;
+        let (before, after) = effect_windows(state, action)?;
+        Some(Self { effect: state.choose_metric(action)?, before, after })
+    }
+
+    /// An assessment with only the windows, as far as they have passed.
+    pub fn to_blank(&self, now: Micros) -> Assessment {
+        let end = self.after.end.min(now).max(self.after.start);
+        Assessment::new(self.before, Window { end, ..self.after }, self.after.secs())
+    }
+}
+
+pub(super) fn assess(
+    request: &Request,
+    course: &Course,
+    values: &[Series],
+    blank: &Assessment,
+) -> Assessment {
+    let mut assessment = course.assess(blank, request.reference);
+    assessment.unit = request.find_unit(values);
+    assessment
+}
+
+fn count_revision(state: &State, id: ActionId, mut assessment: Assessment) -> Assessment {
+    let earlier = state.actions.get(&id).and_then(|action| state.find_assessment(action));
+    assessment.is_news = earlier.as_ref().is_none_or(|earlier| !earlier.agrees_with(&assessment));
+    assessment.revision =
+        earlier.map_or(0, |earlier| earlier.revision) + u32::from(assessment.is_news);
+    assessment
+}
+
+fn check_measurable(action: ActionId, after: Window, now: Micros) -> Result<(), ApiError> {
+    if after.start == after.end {
+        let why = format!("the next action was done before {action} had settled");
+        return Err(refuse(OPERATION, why, "Measure the later action, or shorten the wait."));
+    }
+    let earliest = after.start.plus_secs(MIN_EARLY_SECS).min(after.end);
+    if now < earliest {
+        let why =
+            format!("the first reading of {action} is possible at {} UTC", earliest.day_time());
+        return Err(refuse(OPERATION, why, "Measure it then."));
+    }
+    Ok(())
+}

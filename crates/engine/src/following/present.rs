@@ -1,0 +1,185 @@
+//! Reads how a metric stands now, at most once in 15 seconds for each incident.
+//!
+//! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
+//! watch, it obeys the source's policy and queue, skips a stressed source and stores no response. The
+//! servers share it.
+
+use super::course::{Answers, Request};
+use super::measure::{Setup, assess};
+use crate::parsing::compute;
+use crate::{Engine, failed};
+use analysis::course::Course;
+use api::alerts::Present;
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::event::{Direction, Effect, IncidentState};
+use ledger::id::{ActorId, LedgerId};
+use ledger::state::State;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::time::Duration;
+use store::coordination::Retention;
+
+const INTERVAL_SECS: i64 = 15;
+/// A reading that has outlasted three intervals no longer describes the present.
+const MAX_AGE_SECS: i64 = 3 * INTERVAL_SECS;
+/// A page waits this long for a slow source, and then shows what is known.
+const MAX_WAIT: Duration = Duration::from_secs(1);
+const RETENTION: Retention = Retention::Expiring(Duration::from_secs(300));
+
+impl Engine {
+    /// `None` if the incident is over, or its alert has no metric on a live source.
+    pub(crate) async fn read_alert_present(
+        &self,
+        ledger: LedgerId,
+        state: Arc<State>,
+        viewer: ActorId,
+    ) -> Result<Option<Present>, ApiError> {
+        let is_ongoing = (state.incident.as_ref())
+            .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
+        let effect = state.find_alert_metric().filter(|effect| self.is_live_source(&effect.source));
+        let Some(effect) = effect.filter(|_| is_ongoing) else { return Ok(None) };
+        let (source, now) = (effect.source.clone(), self.clock.now());
+        match self.authorize_source(&viewer, &source).await {
+            Err(ApiError::Refused { .. }) => {
+                return Ok(Some(explain(now, format!("You have no access to {source}."))));
+            }
+            authorized => authorized?,
+        }
+        if !self.may_query_unasked(&source).await {
+            return Ok(Some(explain(now, format!("{source} is stressed or paused."))));
+        }
+        let key = name_reading(&ledger, &effect);
+        let engine = self.clone();
+        // In a task, so that a slow reading is there for the next request.
+        let reading =
+            tokio::spawn(
+                async move { engine.read_shared(&ledger, &state, &effect, &viewer).await },
+            );
+        let present = match tokio::time::timeout(MAX_WAIT, reading).await {
+            Ok(read) => read.map_err(failed)??,
+            Err(_) => self.coordination().get(&key).await.map_err(failed)?,
+        };
+        if present.read_at.plus_secs(MAX_AGE_SECS) < now {
+            return Ok(Some(explain(now, format!("{source} has not answered yet."))));
+        }
+        Ok(Some(present))
+    }
+
+    /// The caller has authorized `who` for the source.
+    pub(super) async fn read_shared(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        effect: &Effect,
+        who: &ActorId,
+    ) -> Result<Present, ApiError> {
+        let (coordination, key) = (self.coordination(), name_reading(ledger, effect));
+        let is_fresh = |known: &Present| self.clock.now() < known.read_at.plus_secs(INTERVAL_SECS);
+        let known: Present = coordination.get(&key).await.map_err(failed)?;
+        if is_fresh(&known) {
+            return Ok(known);
+        }
+        let lease_name = format!("{key}/reader");
+        let Some(_lease) = coordination.try_lock(&lease_name).await.map_err(failed)? else {
+            // Somebody else is reading. Their result counts however long it takes.
+            drop(coordination.lock(&lease_name).await.map_err(failed)?);
+            return coordination.get(&key).await.map_err(failed);
+        };
+        let known: Present = coordination.get(&key).await.map_err(failed)?;
+        if is_fresh(&known) {
+            return Ok(known);
+        }
+        let present = self.take_present(ledger, state, effect, who).await?;
+        let replace = |shared: &mut Present, _: &[_]| shared.clone_from(&present);
+        coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
+        Ok(present)
+    }
+
+    async fn take_present(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        effect: &Effect,
+        who: &ActorId,
+    ) -> Result<Present, ApiError> {
+        let now = self.clock.now();
+        let is_measured_now = |setup: &Setup| {
+            (setup.after.start..setup.after.end).contains(&now)
+                && name_reading(ledger, &setup.effect) == name_reading(ledger, effect)
+        };
+        let mut active = state.actions.keys().filter(|id| state.retraction_of(**id).is_none());
+        let open =
+            active.find_map(|id| Some((*id, Setup::find(state, *id).filter(is_measured_now)?)));
+        let needed_start = open.as_ref().map_or(now, |(_, setup)| setup.before.start);
+        let request = self.plan_recent_course(state, effect, needed_start, now)?;
+        let answers = match self.peek_course(ledger, who, &request).await {
+            Ok(answers) => answers,
+            Err(why) => {
+                return Ok(explain(now, format!("{} could not be read: {why}.", effect.source)));
+            }
+        };
+        compute(ledger, move || {
+            let course = request.read(&answers);
+            let mut present = describe(&request, &course, &answers, now);
+            if let Some((id, setup)) = open {
+                present.action = Some(id);
+                present.assessment =
+                    Some(assess(&request, &course, &answers.values, &setup.to_blank(now)));
+            }
+            present
+        })
+        .await
+    }
+}
+
+fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) -> Present {
+    let condition = course.find_condition(request.reference);
+    let mut present = Present::default();
+    present.read_at = now;
+    present.unit = request.find_unit(&answers.values);
+    present.points = course.list_points();
+    present.data_end = course.find_data_end();
+    present.normal = condition.normal;
+    present.value = condition.recovered.or(course.find_newest_value());
+    present.is_healthy = condition.recovered.is_some();
+    present.outages = condition.outages;
+    if let Some(outage) = present.outages.last() {
+        let during = present.points.iter().filter(|(at, _)| *at >= outage.began);
+        let worse = if request.effect.direction == Direction::Down { f64::max } else { f64::min };
+        present.worst = during.map(|(_, value)| *value).reduce(worse);
+    }
+    // An alert also resolves when its data ends, and a source without data records no alert.
+    present.firing = course.find_firing().filter(|firing| firing.is_firing || course.is_current());
+    let has_value = course.find_newest_value().is_some();
+    present.problem = match present.data_end {
+        None => Some(format!(
+            "The metric has no data since {}.",
+            Present::format_time(request.window.start, now)
+        )),
+        Some(end) if !course.is_current() => {
+            Some(format!("The data ends at {}.", Present::format_time(end, now)))
+        }
+        Some(_) if condition.has_lost_traffic && (!has_value || !condition.is_failing) => {
+            Some("Most of the traffic has gone, so the metric says little.".to_owned())
+        }
+        Some(_) if !has_value => Some("The metric has no value at the moment.".to_owned()),
+        Some(_) => None,
+    };
+    present
+}
+
+fn explain(now: Micros, problem: String) -> Present {
+    let mut present = Present::default();
+    present.read_at = now;
+    present.problem = Some(problem);
+    present
+}
+
+/// The name holds no text of the metric, which a redaction could not reach there.
+fn name_reading(ledger: &LedgerId, effect: &Effect) -> String {
+    let mut hasher = DefaultHasher::new();
+    let text = evidence::promql::strip_zero_fill(effect.ask.text());
+    (&effect.source, text, effect.direction).hash(&mut hasher);
+    format!("present/{ledger}/{:x}", hasher.finish())
+}

@@ -1,0 +1,130 @@
+//! When the incident's alerts fired and resolved, as the spans on its timeline tell.
+//!
+//! For example, one alert fires from 10:00 to 10:08, another from 10:02 to 10:09, and the first again
+//! from 10:15. The incident then has two changes: all resolved at 10:09, and one fired again at 10:15.
+
+use crate::event::MomentKind;
+use crate::state::{Moment, Stamp, State};
+use evidence::time::Micros;
+use std::collections::BTreeMap;
+
+/// Changes that are closer together than this belong to one run of flapping.
+pub const STEADY_SECS: i64 = 600;
+/// A failed fix gives three changes: resolved, fired again, and resolved for good.
+const MAX_STEADY_CHANGES: usize = 3;
+
+/// What was last reported of one alert.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ReportedAlert {
+    /// That of its latest timeline entry, in Markdown.
+    pub text: String,
+    pub is_firing: bool,
+    /// When it last fired, or resolved.
+    pub since: Micros,
+    /// Whether the incident began with it.
+    pub is_opening: bool,
+}
+
+/// The moment at which the last alert resolved, or one fired after that.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FiringChange {
+    pub at: Micros,
+    pub is_firing: bool,
+    /// The event that made it known.
+    pub known: Stamp,
+    /// How many changes its run has so far, beyond those that a failed fix explains.
+    pub flaps: usize,
+}
+
+/// One time for which an alert fired.
+struct Span<'a> {
+    entry: &'a Moment,
+    end: Option<Micros>,
+}
+
+impl State {
+    /// The firing ones come first.
+    pub fn list_reported_alerts(&self) -> Vec<ReportedAlert> {
+        let started = self.alert().map(|alert| alert.started.secs());
+        let mut has_opening = false;
+        let mut alerts = Vec::new();
+        for spans in self.group_spans().into_values() {
+            let (Some(first), Some(last)) = (spans.first(), spans.last()) else { continue };
+            let is_opening = !has_opening && Some(first.entry.occurred.at.secs()) == started;
+            has_opening |= is_opening;
+            alerts.push(ReportedAlert {
+                text: last.entry.text.clone(),
+                is_firing: last.end.is_none(),
+                since: last.end.unwrap_or(last.entry.occurred.at),
+                is_opening,
+            });
+        }
+        alerts.sort_by_key(|alert| (!alert.is_firing, alert.since));
+        alerts
+    }
+
+    /// Oldest first. The first alert is no change.
+    pub fn list_firing_changes(&self) -> Vec<FiringChange> {
+        let mut spans: Vec<Span<'_>> = self.group_spans().into_values().flatten().collect();
+        spans.sort_by_key(|span| span.entry.occurred.at);
+        let mut changes = Vec::new();
+        // The end of the spans so far, unless another one overlaps them.
+        let mut resolution: Option<FiringChange> = None;
+        for Span { entry, end } in spans {
+            let start = entry.occurred.at;
+            if let Some(resolved) = resolution.take_if(|resolved| resolved.at < start) {
+                let known = entry.recorded.clone();
+                changes.push(resolved);
+                changes.push(FiringChange { at: start, is_firing: true, known, flaps: 0 });
+            }
+            let Some(at) = end else { return count_flaps(changes) };
+            let known = entry.corrected.as_ref().unwrap_or(&entry.recorded);
+            let latest = resolution.get_or_insert_with(|| FiringChange {
+                at,
+                is_firing: false,
+                known: known.clone(),
+                flaps: 0,
+            });
+            latest.at = latest.at.max(at);
+            if known.seq > latest.known.seq {
+                latest.known = known.clone();
+            }
+        }
+        changes.extend(resolution);
+        count_flaps(changes)
+    }
+
+    /// The spans of each alert, oldest first. An entry that is only an instant tells no state.
+    fn group_spans(&self) -> BTreeMap<&str, Vec<Span<'_>>> {
+        let mut groups: BTreeMap<&str, Vec<Span<'_>>> = BTreeMap::new();
+        for entry in self.timeline_entries() {
+            let is_span = entry.occurred.open || entry.occurred.until.is_some();
+            if entry.kind == MomentKind::Alert && is_span && self.retraction_of(entry.id).is_none()
+            {
+                let key = if entry.told.id.is_empty() { &entry.text } else { &entry.told.id };
+                groups.entry(key).or_default().push(Span { entry, end: entry.occurred.until });
+            }
+        }
+        for spans in groups.values_mut() {
+            spans.sort_by_key(|span| span.entry.occurred.at);
+            // Alertmanager reports no end if the alert fires again before its next notification.
+            let mut next_start = None;
+            for span in spans.iter_mut().rev() {
+                span.end = span.end.or(next_start);
+                next_start = Some(span.entry.occurred.at);
+            }
+        }
+        groups
+    }
+}
+
+fn count_flaps(mut changes: Vec<FiringChange>) -> Vec<FiringChange> {
+    for run in changes.chunk_by_mut(|one, next| next.at < one.at.plus_secs(STEADY_SECS)) {
+        for (change, flaps) in run.iter_mut().skip(MAX_STEADY_CHANGES).zip(1..) {
+            change.flaps = flaps;
+        }
+    }
+    changes
+}

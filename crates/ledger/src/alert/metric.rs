@@ -1,0 +1,111 @@
+//! The alert's own metric, and what Inquest may measure under its own name.
+
+use crate::event::{Attribute, Effect};
+use crate::id::{ActorId, EvidenceId, StreamKey};
+use crate::rules::incident_start;
+use crate::state::{Action, Evidence, State};
+use evidence::promql::strip_zero_fill;
+use evidence::query::Ask;
+
+/// The length of each window of an action whose metric Inquest chooses.
+const WINDOW_SECS: u32 = 600;
+/// The released form of a metric has a step. A measurement chooses a finer one.
+const STEP_SECS: u32 = 30;
+
+impl State {
+    /// The alert's chart as the metric of an action. `None` unless it is known which way is better.
+    pub fn find_alert_metric(&self) -> Option<Effect> {
+        let record = self.evidence.get(&self.find_alert_chart()?)?;
+        let run = record.run()?;
+        Some(Effect {
+            stream: record.stream.clone(),
+            source: run.source.clone(),
+            ask: Ask::promql_range(run.query.ask.text(), STEP_SECS),
+            direction: self.alert()?.recovery?,
+            before_secs: WINDOW_SECS,
+            settle_secs: 0,
+            after_secs: WINDOW_SECS,
+        })
+    }
+
+    /// Whether the effect is that the alert's chart moves the way in which the alert recovers.
+    pub fn is_alert_metric(&self, effect: &Effect) -> bool {
+        self.find_alert_metric().is_some_and(|own| {
+            own.source == effect.source
+                && own.direction == effect.direction
+                && measure_the_same(&own.ask, &effect.ask)
+        })
+    }
+
+    /// The runs of the alert's chart over time that are not retracted, oldest first.
+    pub fn list_alert_charts(&self) -> Vec<EvidenceId> {
+        let Some(own) = self.find_alert_chart().and_then(|id| self.find_run(id)) else {
+            return Vec::new();
+        };
+        let is_chart = |record: &Evidence| {
+            let has_points = record.summary().is_some_and(|summary| summary.items > summary.series);
+            has_points
+                && self.retraction_of(record.id).is_none()
+                && record.run().is_some_and(|run| {
+                    run.source == own.source && measure_the_same(&run.query.ask, &own.query.ask)
+                })
+        };
+        self.evidence.values().filter(|record| is_chart(record)).map(|record| record.id).collect()
+    }
+
+    /// Of the runs of the alert's chart that start before the impact, the one that reaches furthest.
+    pub fn find_fullest_alert_chart(&self) -> Option<EvidenceId> {
+        let (first, began) = (self.find_alert_chart()?, incident_start(self));
+        let window_of = |id: &EvidenceId| self.find_run(*id).map(|run| run.query.window);
+        let mut charts = self.list_alert_charts();
+        charts.retain(|id| window_of(id).is_some_and(|window| window.start < began));
+        charts.into_iter().chain([first]).max_by_key(|id| window_of(id).map(|window| window.end))
+    }
+
+    /// The action's metric, or else the alert's, unless somebody has reported the outcome instead.
+    pub fn choose_metric(&self, action: &Action) -> Option<Effect> {
+        match &action.expects {
+            Some((_, effect)) => Some(effect.clone()),
+            None if self.stated_outcome(action.id).is_some() => None,
+            None => self.find_alert_metric(),
+        }
+    }
+
+    /// The account with whose access Inquest measures the action by itself. For the alert's metric
+    /// it is the one that opened the incident. Any other metric needs the owner of its stream to have
+    /// chosen it or recorded the action, or else a coordinator could query through Inquest.
+    pub fn find_measuring_sponsor(&self, action: &Action) -> Option<&ActorId> {
+        let incident = self.incident.as_ref().filter(|incident| incident.closed.is_none())?;
+        let done = action.done.as_ref().filter(|_| self.retraction_of(action.id).is_none())?;
+        let effect = self.choose_metric(action)?;
+        if self.is_alert_metric(&effect) {
+            return Some(&incident.opened.by);
+        }
+        let (chosen, _) = action.expects.as_ref()?;
+        let owner = self.stream(&effect.stream)?.owner.as_ref()?;
+        let may_query = *owner != incident.coordinator || incident.solo;
+        (may_query && [&chosen.by, &done.recorded.by].contains(&owner)).then_some(owner)
+    }
+
+    /// Whether Inquest chose the action's metric, because nobody else had.
+    pub(crate) fn has_default_metric(&self, action: &Action) -> bool {
+        let inquest = self.authored_attribute(None, Attribute::Alert).map(|alert| &alert.stamp.by);
+        action.expects.as_ref().is_some_and(|(chosen, _)| Some(&chosen.by) == inquest)
+    }
+
+    /// Whether Inquest may query the stream after its first pass, for the alert's chart or an action.
+    pub(crate) fn permits_following(&self, stream: &StreamKey) -> bool {
+        let is_measured = |action: &Action| {
+            action.expects.as_ref().is_some_and(|(_, effect)| effect.stream == *stream)
+                && self.find_measuring_sponsor(action).is_some()
+        };
+        !self.has_running_pass()
+            && (self.find_alert_metric().is_some_and(|effect| effect.stream == *stream)
+                || self.actions.values().any(|action| is_measured(action)))
+    }
+}
+
+fn measure_the_same(one: &Ask, other: &Ask) -> bool {
+    let compact = |ask: &Ask| strip_zero_fill(ask.text()).split_whitespace().collect::<String>();
+    compact(one) == compact(other)
+}

@@ -1,0 +1,216 @@
+//! The verdict on an action, in more detail than the released [`ActionStatus`] can hold.
+//!
+//! The server reaches it from the course of the action's metric, and records it in the same write as
+//! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
+
+use crate::event::{Attribute, Event};
+use crate::id::{ActionId, EvidenceId};
+use crate::state::{Action, State};
+use crate::view::action_list::ActionStatus;
+use evidence::display::{format_duration, format_value};
+use evidence::time::{Micros, Window};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Judgement {
+    /// The metric is back at its healthy level, and the traffic goes on.
+    Recovered,
+    /// It was back, but failed again almost at once.
+    RecoveredBriefly,
+    /// It has clearly improved, but is not known to be healthy.
+    Improved,
+    /// It has clearly improved, and is still at a level that counts as failing.
+    StillFailing,
+    NoEffect,
+    Worse,
+    /// Some series improved, and others got worse.
+    Mixed,
+    /// The improvement began before the action.
+    AlreadyRecovering,
+    TooEarly,
+    /// The series end before they show an effect.
+    NoData,
+    /// Most of the traffic has gone, so fewer failures prove nothing.
+    LostTraffic,
+}
+
+impl Judgement {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Recovered => "Recovered",
+            Self::RecoveredBriefly => "Recovered only briefly",
+            Self::Improved => "Improved",
+            Self::StillFailing => "Better, but still failing",
+            Self::NoEffect => "No effect",
+            Self::Worse => "Worse",
+            Self::Mixed => "Mixed",
+            Self::AlreadyRecovering => "Already recovering before the action",
+            Self::TooEarly => "Too early to tell",
+            Self::NoData => "No data after the action",
+            Self::LostTraffic => "Traffic fell, so the effect is unknown",
+        }
+    }
+
+    /// The nearest released value.
+    pub fn to_status(self) -> ActionStatus {
+        match self {
+            Self::Recovered | Self::Improved | Self::StillFailing => ActionStatus::Improved,
+            Self::NoEffect => ActionStatus::NoEffect,
+            Self::Worse => ActionStatus::Worse,
+            Self::Mixed | Self::RecoveredBriefly => ActionStatus::Mixed,
+            Self::AlreadyRecovering | Self::TooEarly | Self::NoData | Self::LostTraffic => {
+                ActionStatus::Inconclusive
+            }
+        }
+    }
+}
+
+/// The mean of a metric over a stretch of time. A share is weighted by its traffic.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Level {
+    pub value: f64,
+    pub window: Window,
+}
+
+/// It is stored, so its JSON must stay readable.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Assessment {
+    pub judgement: Judgement,
+    pub window_before: Window,
+    /// The part of the window after the action that had passed.
+    pub window_after: Window,
+    /// The whole length of that window.
+    pub planned_secs: i64,
+    /// As [`format_value`] names it; may be empty.
+    pub unit: String,
+    /// Just before the action.
+    pub before: Option<Level>,
+    /// Since the recovery, or else at the end of the data.
+    pub after: Option<Level>,
+    /// The level before the incident.
+    pub normal: Option<f64>,
+    /// That of the alert, if this is its metric.
+    pub threshold: Option<f64>,
+    pub recovered_at: Option<Micros>,
+    pub failed_again_at: Option<Micros>,
+    /// Set if the data ends before the window does.
+    pub data_ended_at: Option<Micros>,
+    /// About how many requests `after` covers.
+    pub requests: Option<f64>,
+    /// The run that has the traffic, and the values without the metric's range.
+    pub checks: Option<EvidenceId>,
+    /// How many different verdicts the action has had, including this one.
+    pub revision: u32,
+    /// Whether it differs from the verdict before it.
+    pub is_news: bool,
+}
+
+impl Assessment {
+    /// It has no figures yet.
+    pub fn new(window_before: Window, window_after: Window, planned_secs: i64) -> Self {
+        Self {
+            judgement: Judgement::TooEarly,
+            window_before,
+            window_after,
+            planned_secs,
+            unit: String::new(),
+            before: None,
+            after: None,
+            normal: None,
+            threshold: None,
+            recovered_at: None,
+            failed_again_at: None,
+            data_ended_at: None,
+            requests: None,
+            checks: None,
+            revision: 0,
+            is_news: false,
+        }
+    }
+
+    pub fn parse(value: &str) -> Option<Self> {
+        serde_json::from_str(value).ok()
+    }
+
+    pub fn to_event(&self, action: ActionId) -> Event {
+        let (item, value) = (Some(action.into()), json!(self).to_string());
+        Event::AttributeSet { item, attribute: Attribute::Assessment, value, cites: Vec::new() }
+    }
+
+    /// Whether the two tell a responder the same, whatever their figures.
+    pub fn agrees_with(&self, other: &Self) -> bool {
+        self.judgement == other.judgement
+            && self.failed_again_at.is_some() == other.failed_again_at.is_some()
+    }
+
+    pub fn is_early(&self) -> bool {
+        self.window_after.secs() < self.planned_secs
+    }
+
+    /// The label, with "so far" if the rest of the window may well change it.
+    pub fn name_verdict(&self) -> String {
+        use Judgement::{Improved, NoEffect, StillFailing, Worse};
+        let is_open = matches!(self.judgement, Improved | NoEffect | StillFailing | Worse);
+        let ending = if is_open && self.is_early() { " so far" } else { "" };
+        format!("{}{ending}", self.judgement.label())
+    }
+
+    /// Such as `3 min of 10 min measured, as of 19:01:00`.
+    pub fn describe_extent(&self) -> String {
+        let Window { start, end } = self.window_after;
+        let measured = format_duration(self.data_ended_at.unwrap_or(end).0 - start.0);
+        if !self.is_early() {
+            return format!("{measured} measured");
+        }
+        let planned = format_duration(Micros::from_secs(self.planned_secs).0);
+        format!("{measured} of {planned} measured, as of {}", end.clock())
+    }
+
+    /// Such as `0% since 18:58:04, from 54%, over about 809 requests`.
+    pub fn describe_values(&self) -> String {
+        let format = |value: f64| format_value(value, &self.unit);
+        let mut text = match (self.before, self.after, self.recovered_at) {
+            (Some(before), Some(after), Some(recovered)) => {
+                let period = match self.failed_again_at {
+                    Some(end) => format!("between {} and {}", recovered.clock(), end.clock()),
+                    None => format!("since {}", recovered.clock()),
+                };
+                format!("{} {period}, from {}", format(after.value), format(before.value))
+            }
+            (Some(before), Some(after), None) => {
+                format!("{} after the action, from {}", format(after.value), format(before.value))
+            }
+            (Some(before), None, _) => format!("{} before the action", format(before.value)),
+            (None, ..) => return "no data before the action".to_owned(),
+        };
+        if let Some(requests) = self.requests {
+            text += &format!(", over about {} requests", format_value(requests, ""));
+        }
+        if self.recovered_at.is_none() {
+            text.extend(self.normal.map(|normal| format!("; normally {}", format(normal))));
+            let threshold = self.threshold.map(format);
+            text.extend(threshold.map(|value| format!("; the alert's threshold is {value}")));
+        }
+        text
+    }
+
+    /// What a reader of the verdict must know too.
+    pub fn list_remarks(&self) -> Vec<String> {
+        let relapse = self.failed_again_at.map(|at| format!("failed again at {}", at.clock()));
+        let end = self.data_ended_at.map(|at| format!("the data ends at {}", at.clock()));
+        relapse.into_iter().chain(end).collect()
+    }
+}
+
+impl State {
+    /// `None` unless it belongs to the action's present measurement.
+    pub fn find_assessment(&self, action: &Action) -> Option<Assessment> {
+        let (measured, ..) = action.measured.as_ref()?;
+        let value = self.authored_attribute(Some(action.id.into()), Attribute::Assessment)?;
+        Assessment::parse(&value.text).filter(|_| value.stamp.seq > measured.seq)
+    }
+}
