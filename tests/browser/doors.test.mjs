@@ -254,6 +254,8 @@ const writes = [
   ["publish-version", { profile: "internal", why: "With evidence.", appendices: "evidence" }, CONTRIBUTORS],
   ["look-for-text", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
   ["redact", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
+  // The incident has no alert to scan for.
+  ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["change-state", { state: "mitigated", why: "" }, COORDINATOR],
   ["change-severity", { severity: "3", why: "" }, COORDINATOR],
   ["describe-incident", { title: "Another title", onset: "", description: "" }, COORDINATOR],

@@ -1,16 +1,11 @@
 // Incidents from a real Alertmanager, and notifications to a chat webhook.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
+import { startAlertmanager } from "../support/live.mjs";
 import { until } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
-import { findFirst } from "../browser/support.mjs";
 
 let room, chat, token, api;
 const [messages, requested] = [[], []];
@@ -47,21 +42,6 @@ after(async () => {
   chat?.close();
 });
 
-async function startAlertmanager(context) {
-  const webhook = { url: `${room.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: token } } };
-  const route = { receiver: "inquest", group_by: ["alertname"], group_wait: "0s", group_interval: "1s" };
-  await writeFile(join(room.data, "alertmanager.yml"), JSON.stringify({ route, receivers: [{ name: "inquest", webhook_configs: [webhook] }] }));
-  const flags = ["--config.file=alertmanager.yml", "--storage.path=alerts", "--web.listen-address=127.0.0.1:0", "--cluster.listen-address="];
-  const server = spawn(findFirst("prometheus-alertmanager", "alertmanager"), flags, { cwd: room.data, stdio: ["ignore", "ignore", "pipe"] });
-  const ended = once(server, "exit");
-  context.after(() => server.kill() && ended);
-  for await (const line of createInterface({ input: server.stderr })) {
-    const address = line.match(/address=(127\.0\.0\.1:[1-9]\d*)/);
-    if (address) return `http://${address[1]}`;
-  }
-  throw new Error("Alertmanager exited before it listened");
-}
-
 test("status changes and retractions reach the chat in order, as plain text", async () => {
   const { call } = restClient(room.address, token, `/incidents/${room.slug}`);
   for (const text of ["full", "empty"]) await call("/evidence", { stream: "metrics", title: "df", text });
@@ -74,7 +54,8 @@ test("status changes and retractions reach the chat in order, as plain text", as
 });
 
 test("a real Alertmanager opens an incident and ends the alert on its timeline", async (context) => {
-  const address = await startAlertmanager(context);
+  const webhook = { url: `${room.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: token } } };
+  const address = await startAlertmanager(context, room.data, webhook);
   const alert = { labels: { alertname: "Errors", severity: "critical" }, annotations: { summary: "Checkout fails" }, startsAt: "2024-03-01T10:00:00Z" };
   const send = (body) => fetch(`${address}/api/v2/alerts`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify([body]) });
   const listIncidents = async () => (await api.call("/incidents")).items.filter(({ title }) => title === "Checkout fails");

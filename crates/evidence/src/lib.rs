@@ -63,6 +63,7 @@ pub mod timeline;
 pub mod traces;
 pub mod transport;
 pub mod units;
+pub mod zero_fill;
 
 #[doc(hidden)]
 pub use crate::compat::moments;

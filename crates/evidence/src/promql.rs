@@ -7,7 +7,6 @@ mod metrics;
 mod numbers;
 mod parse;
 mod threshold;
-mod zero_fill;
 
 pub use counters::mark_counters;
 pub use literals::quote;
@@ -16,7 +15,6 @@ pub use metrics::{Metric, split_by_metric};
 pub use numbers::{filters_result, infer_share_unit, scaled_unit_of, share_unit_of, unit_of};
 pub use parse::{check_structure, parse};
 pub use threshold::{Threshold, find_threshold, infer_firing_side, remove_threshold};
-pub use zero_fill::{add_zero_fill, strip_zero_fill};
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;

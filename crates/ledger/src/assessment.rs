@@ -49,7 +49,7 @@ impl Judgement {
             Self::Mixed => "Mixed",
             Self::AlreadyRecovering => "Already recovering before the action",
             Self::TooEarly => "Too early to tell",
-            Self::NoData => "No data after the action",
+            Self::NoData => "No data to compare",
             Self::LostTraffic => "Traffic fell, so the effect is unknown",
         }
     }

@@ -69,8 +69,8 @@ pub(super) struct Scale {
 pub(super) struct Span {
     pub began: i64,
     pub ended: Option<i64>,
-    /// How long the line must be healthy for this outage to end.
-    pub hold_secs: i64,
+    /// The longest time for which the line looked healthy and then failed again.
+    pub lull_secs: i64,
 }
 
 /// A line, and what is needed to judge it.
@@ -183,7 +183,11 @@ impl<'a> Subject<'a> {
         let mut from = i64::MIN;
         while let Some(began) = self.find_beginning(scale, from) {
             let lull_secs = spans.last().and_then(|last| Some(began - last.ended?));
-            let span = self.follow(scale, began, lull_secs.filter(|secs| *secs <= MAX_LULL_SECS));
+            let span = self.follow(
+                scale,
+                began,
+                lull_secs.filter(|secs| *secs <= MAX_LULL_SECS).unwrap_or(0),
+            );
             spans.push(span);
             let Some(ended) = span.ended else { break };
             from = ended;
@@ -209,25 +213,27 @@ impl<'a> Subject<'a> {
     }
 
     /// Follows an outage to its end, if the samples show one.
-    fn follow(&self, scale: Scale, began: i64, earlier_lull_secs: Option<i64>) -> Span {
-        let Course { step_secs, hold_secs: least_hold_secs, .. } = *self.course;
-        let extend =
-            |hold_secs: i64, lull_secs: i64| hold_secs.max((2 * lull_secs).min(MAX_HOLD_SECS));
-        let mut hold_secs = extend(least_hold_secs, earlier_lull_secs.unwrap_or(0));
+    fn follow(&self, scale: Scale, began: i64, mut lull_secs: i64) -> Span {
         let samples = select(&self.samples, began, i64::MAX);
         let is_failing = |sample: &Sample| sample.value > scale.edge;
         let runs = samples.chunk_by(|one, next| is_failing(one) == is_failing(next));
         for calm in runs.skip(1).filter(|run| !run.iter().any(is_failing)) {
-            let mut starts = calm.iter().map(|sample| sample.secs - step_secs);
+            let hold_secs = self.choose_hold(lull_secs);
+            let mut starts = calm.iter().map(|sample| sample.secs - self.course.step_secs);
             let ended = starts.find(|start| self.has_recovered(scale, began, *start, hold_secs));
             if ended.is_some() {
-                return Span { began, ended, hold_secs };
+                return Span { began, ended, lull_secs };
             }
             if calm.last().map(|sample| sample.secs) < samples.last().map(|sample| sample.secs) {
-                hold_secs = extend(hold_secs, self.course.measure_secs(calm.len()));
+                lull_secs = lull_secs.max(self.course.measure_secs(calm.len()));
             }
         }
-        Span { began, ended: None, hold_secs }
+        Span { began, ended: None, lull_secs }
+    }
+
+    /// How long the line must be healthy for an outage with such a lull to end.
+    pub fn choose_hold(&self, lull_secs: i64) -> i64 {
+        self.course.hold_secs.max((2 * lull_secs).min(MAX_HOLD_SECS))
     }
 
     fn has_recovered(&self, scale: Scale, began: i64, start: i64, hold_secs: i64) -> bool {

@@ -1,6 +1,7 @@
 //! Writes the two queries from which the course of a metric is read.
 
-use evidence::promql::{add_zero_fill, measure_lookback, parse, quote, selectors, strip_zero_fill};
+use evidence::promql::{measure_lookback, parse, quote, selectors};
+use evidence::zero_fill::{add_zero_fill, strip_zero_fill};
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::token::{T_COUNT, T_DIV, T_LOR, T_MUL, T_SUB, T_SUM};
 use promql_parser::parser::{BinaryExpr, Call, Expr, LabelModifier, VectorSelector};
@@ -21,6 +22,8 @@ const RATES: [&str; 3] = ["rate", "irate", "increase"];
 const SUMMARIES: [&str; 4] = ["avg_over_time", "min_over_time", "max_over_time", "last_over_time"];
 /// A series whose last sample is older than this many scrape intervals has ended.
 const FRESH_INTERVALS: f64 = 1.5;
+/// Samples are counted over at least this long, so that the few that a rollout loses hardly matter.
+const MIN_COUNTED_SECS: u64 = 300;
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -267,13 +270,14 @@ fn shorten(expr: &mut Expr, keeps_scale: bool) -> Option<()> {
 }
 
 /// `irate` repeats the last rate of a series that has ended until its range is empty, so such a series
-/// is left out. The scrape interval follows from the number of samples in the range.
+/// is left out. The scrape interval follows from the number of recent samples.
 fn write_last_rate(selector: &VectorSelector, range_secs: u64) -> String {
     let sibling = choose_live_sibling(selector);
-    let limit = FRESH_INTERVALS * range_secs as f64;
+    let counted_secs = range_secs.max(MIN_COUNTED_SECS);
+    let limit = FRESH_INTERVALS * counted_secs as f64;
     format!(
         "(irate({selector}[{range_secs}s]) and time() - timestamp({selector}) \
-         < {limit} / scalar(max(count_over_time({sibling}[{range_secs}s]))))"
+         < {limit} / scalar(max(count_over_time({sibling}[{counted_secs}s]))))"
     )
 }
 

@@ -145,7 +145,9 @@ impl<'a> Case<'a> {
 
     /// The last minutes of the outage before the action, or of the line if it was not failing.
     fn list_earlier(&self, holds: i64) -> &[Sample] {
-        let start = self.done - holds * self.course().hold_secs;
+        // An outage can take its series with it, as a restart does until the first success.
+        let last = self.select(i64::MIN, self.done).last().filter(|_| self.outage.is_some());
+        let start = last.map_or(self.done, |last| last.secs) - holds * self.course().hold_secs;
         let began = self.outage.filter(|outage| outage.ended.is_none_or(|ended| ended > start));
         self.select(began.map_or(start, |outage| outage.began.max(start)), self.done)
     }
@@ -163,7 +165,9 @@ impl<'a> Case<'a> {
         assessment.normal = self.subject.find_baseline().map(|found| course.restore(found.level));
         assessment.before = self.to_level(self.list_earlier(1));
         let last = self.subject.samples.last().map_or(self.done, |sample| sample.secs);
-        let data_end = if self.has_lost_traffic() { course.data_end.unwrap_or(last) } else { last };
+        let last_scrape = course.data_end.unwrap_or(last);
+        // A line without traffic has no values, although its source goes on.
+        let data_end = if self.has_lost_traffic() { last_scrape } else { last.min(last_scrape) };
         let has_ended = data_end + course.patience_secs < self.end;
         assessment.data_ended_at = has_ended.then(|| Micros::from_secs(data_end));
 
@@ -178,8 +182,9 @@ impl<'a> Case<'a> {
             _ => {
                 let latest =
                     self.select(self.start.max(last - SETTLED_HOLDS * course.hold_secs), last);
-                assessment.after = self.to_level(latest);
                 assessment.judgement = self.judge_levels(latest, has_ended, blank.is_early());
+                let has_level = assessment.judgement != Judgement::NoData;
+                assessment.after = self.to_level(latest).filter(|_| has_level);
             }
         }
         Judged { assessment, was_failing: self.outage.is_some() }
@@ -295,7 +300,10 @@ impl<'a> Case<'a> {
         let (Some(scale), Some(outage)) = (self.scale, self.outage) else { return false };
         let after = self.select(self.done, self.end).iter().rev();
         let healthy = after.take_while(|sample| sample.value <= scale.healthy).count();
-        healthy > 0 && self.course().measure_secs(healthy) <= outage.hold_secs
+        let healthy_secs = self.course().measure_secs(healthy);
+        // A lull that is no longer than the earlier ones is no sign of anything.
+        healthy_secs > outage.lull_secs
+            && healthy_secs <= self.subject.choose_hold(outage.lull_secs)
     }
 
     fn compare(&self, before: f64, after: f64, latest: &[Sample]) -> Judgement {

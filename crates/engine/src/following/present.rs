@@ -179,7 +179,7 @@ fn explain(now: Micros, problem: String) -> Present {
 /// The name holds no text of the metric, which a redaction could not reach there.
 fn name_reading(ledger: &LedgerId, effect: &Effect) -> String {
     let mut hasher = DefaultHasher::new();
-    let text = evidence::promql::strip_zero_fill(effect.ask.text());
+    let text = evidence::zero_fill::strip_zero_fill(effect.ask.text());
     (&effect.source, text, effect.direction).hash(&mut hasher);
     format!("present/{ledger}/{:x}", hasher.finish())
 }

@@ -1,9 +1,10 @@
 //! Infers the unit of a query's values, and whether an empty result is expected.
 
-use super::{SyntaxError, name_of, parse, selectors, strip_zero_fill};
+use super::{SyntaxError, name_of, parse, selectors};
 use crate::kafka::has_context;
 use crate::reading::Series;
 use crate::telemetry::unit_of_name;
+use crate::zero_fill::strip_zero_fill;
 use promql_parser::parser::{Call, Expr, VectorSelector};
 
 /// Infers a unit such as `s` or `bytes per second` from metric names and functions; empty if it is uncertain.

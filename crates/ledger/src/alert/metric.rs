@@ -4,8 +4,8 @@ use crate::event::{Attribute, Effect};
 use crate::id::{ActorId, EvidenceId, StreamKey};
 use crate::rules::incident_start;
 use crate::state::{Action, Evidence, State};
-use evidence::promql::strip_zero_fill;
 use evidence::query::Ask;
+use evidence::zero_fill::strip_zero_fill;
 
 /// The length of each window of an action whose metric Inquest chooses.
 const WINDOW_SECS: u32 = 600;

@@ -7,8 +7,8 @@
 use super::promql::{Expression, Matcher, list_metrics, parse};
 use super::{capitalize, is_opaque, join_words, spell_name};
 use evidence::display::query_title;
-use evidence::promql::strip_zero_fill;
 use evidence::query::Ask;
+use evidence::zero_fill::strip_zero_fill;
 use std::collections::BTreeSet;
 
 /// More would not fit a caption.

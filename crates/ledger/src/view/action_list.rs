@@ -146,6 +146,8 @@ pub(crate) fn is_picked_afterwards(state: &State, action: &Action) -> bool {
 pub fn describe_measurement(state: &State, action: &Action) -> Option<String> {
     let (_, before, after) = action.measured.as_ref()?;
     Some(match state.find_assessment(action) {
+        // The status of an early reading already says how much was measured.
+        Some(found) if found.is_early() => found.describe_values(),
         Some(found) => format!("{} ({})", found.describe_values(), found.describe_extent()),
         None => describe_change(before, after),
     })

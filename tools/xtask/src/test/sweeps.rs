@@ -33,6 +33,7 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/servers/leadership-recording.test.mjs",
             "tests/servers/leadership-sources.test.mjs",
             "tests/servers/transfer.test.mjs",
+            "tests/servers/verdicts-recordings.test.mjs",
             "tests/servers/shared-storage.test.mjs",
             "tests/servers/small-disk.test.mjs",
             "tests/servers/source-describe.test.mjs",

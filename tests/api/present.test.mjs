@@ -1,0 +1,98 @@
+// What following an incident costs a source, who may make Inquest query, and what the chat hears.
+
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../browser/desk.mjs";
+import { answerAsQueue, buildGroup, describeSource, hang, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
+
+const now = () => Math.floor(Date.now() / 1000);
+
+/** A queue that has been full for five minutes, and empties at `site.fixed`. Its incident has had its first pass. */
+async function openIncident(context) {
+  const fault = now() - 300;
+  const source = await startWatchedSource(context, (request) => {
+    const data = answerAsQueue(request);
+    for (const point of data.result?.[0]?.values ?? []) point[1] = point[0] > fault && point[0] <= site.fixed ? "500" : "3";
+    return data;
+  });
+  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source));
+  const group = buildGroup("Backlog", { started: fault + 30 });
+  Object.assign(site, { source, group, fixed: Infinity });
+  site.slug = await site.notify(group);
+  await site.waitForEnd(site.slug);
+  site.look = async (desk = site.ada) => (await (await desk.get(`/rpc/overview-first-screen?slug=${site.slug}`)).json()).now;
+  site.call = (path, body) => site.api.call(`/incidents/${site.slug}${path}`, body);
+  return site;
+}
+
+describe("an incident that goes on", { concurrency: true }, () => {
+  test("many viewers cost two queries, and none cost nothing", async (context) => {
+    const site = await openIncident(context);
+    const count = () => site.source.requests.filter(({ query }) => query.includes("depth")).length;
+    const before = count();
+    await sleep(3_000);
+    assert.equal(count(), before);
+    await Promise.all(Array.from({ length: 20 }, (_, index) => site.look(index % 2 ? site.ada : site.ben)));
+    assert.match(await until("the value", async () => (await site.look()).match(/>500<.* now, normally 3 /)?.input), /Firing since/);
+    assert.equal(count(), before + 2);
+    assert.match((await site.call("/briefing")).alert.now, /^500 now, normally 3 \(as of /);
+    assert.equal(count(), before + 2);
+  });
+
+  for (const [name, answer, expected] of [["fails", () => 500, /could not be read/], ["hangs", hang, /has not answered yet/]]) {
+    test(`a source that ${name} gives no value`, async (context) => {
+      const site = await openIncident(context);
+      site.source.answer = answer;
+      const shown = await until("the problem", async () => (await site.look()).match(expected)?.input);
+      assert.match(shown, /No current value/);
+      assert.doesNotMatch(shown, /success|class="figure"/);
+    });
+  }
+
+  test("a paused source is not read", async (context) => {
+    const site = await openIncident(context);
+    await site.call("/source/mode", { stream: "metrics", mode: "paused", reason: "Overloaded" });
+    const before = site.source.requests.length;
+    assert.match(await site.look(), /metrics is stressed or paused/);
+    assert.deepEqual(site.source.requests.slice(before).filter(({ query }) => query.includes("depth")), []);
+  });
+
+  test("a verdict arrives after a restart, without a stream and without a viewer", async (context) => {
+    const site = await openIncident(context);
+    site.fixed = now() - 100;
+    await site.call("/actions", { text: "Add consumers", done_at: toTime(site.fixed) });
+    await site.restart("SIGKILL");
+    const message = await until("the verdict", () => site.chat.messages.find((text) => text.includes("the effect of A-1")));
+    assert.match(message, /"Add consumers"\nRecovered \(1 min of 10 min measured, as of [\d:]+\): 3 since [\d:]+, from 500/);
+    const { actions, evidence } = await site.loadState(site.slug);
+    assert.equal(evidence[actions["A-1"].measured[2].evidence].recorded.by, "inquest");
+  });
+
+  test("a coordinator cannot make Inquest run a query of their own", async (context) => {
+    const site = await openIncident(context);
+    const expected_effect = { stream: "metrics", query: "salaries", direction: "down" };
+    const { warnings } = await site.call("/actions", { text: "Restart", done_at: toTime(now() - 100), expected_effect });
+    assert.match(warnings.join(), /A-1 was not measured/);
+    await sleep(4_000);
+    assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
+  });
+
+  test("the chat hears of a resolution and a relapse, but not of every flap", async (context) => {
+    const site = await openIncident(context);
+    const [alert] = site.group.alerts;
+    const listNews = () => site.chat.messages.map((text) => text.split(">: ")[1]).filter((news) => /^(all alerts|an alert)/.test(news));
+    let start = Date.parse(alert.startsAt) / 1000;
+    for (let round = 0; round < 5; round += 1, start += 40) {
+      for (const change of [{ status: "firing" }, { status: "resolved", endsAt: toTime(start + 20) }]) {
+        await site.notify({ ...site.group, alerts: [{ ...alert, startsAt: toTime(start), ...change }] });
+        const expected = 2 * round + Number(change.status === "resolved");
+        if (expected <= 4) await until("the news", () => listNews().length === expected);
+      }
+    }
+    await site.call("/status", { status: "mitigated" });
+    await until("the status", () => site.chat.messages.at(-1).includes("status changed"));
+    assert.deepEqual(listNews().map((news) => news.split(",")[0]), ["all alerts have resolved", "an alert is firing again", "all alerts have resolved", "an alert is firing again"]);
+    assert.match(listNews().at(-1), /keep firing and resolving/);
+  });
+});

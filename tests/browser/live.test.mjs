@@ -1,0 +1,93 @@
+// An incident from its alert to its report, on a running application with a real Prometheus and Alertmanager.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { startLiveSite } from "../support/live.mjs";
+import { until } from "./desk.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+import { dialog, openDialog, submitDialog } from "./ui.mjs";
+
+/** A verdict needs up to 20 seconds of data, and the next reading comes within 15 more. */
+const PATIENCE_MS = 90_000;
+/** A step of the chart, a scrape, and a busy machine. */
+const TOLERANCE_SECS = 8;
+
+const isNear = (time, secs) => Math.abs(Date.parse(time) / 1000 - secs) <= TOLERANCE_SECS;
+
+test("a useless fix, a real one and a relapse show on the overview, in the chat, the briefing and the report", { timeout: 600_000 }, async (context) => {
+  const [site, browser] = await Promise.all([startLiveSite(context, { interval: "1s", range: "10s" }), launchBrowser()]);
+  context.after(() => browser.close());
+  const hear = (pattern) => until(`the message ${pattern}`, () => site.chat.messages.find((text) => pattern.test(text)), PATIENCE_MS);
+  const countScrapes = async () => Number((await (await fetch(`${site.prometheus}/api/v1/query?query=count_over_time(up[1m])`)).json().catch(() => ({}))).data?.result[0]?.value[1]);
+  await until("a healthy baseline", async () => (await countScrapes()) >= 20, PATIENCE_MS);
+
+  const broken = site.shop.deploy("1.1.0", true);
+  const [, slug] = (await hear(/first pass/)).match(/\/i\/([\w-]+)\|/);
+  const call = (path, body) => site.api.call(`/incidents/${slug}${path}`, body);
+  const { page, complaints } = await site.open(browser, site.ada, `/i/${slug}`);
+  const card = page.getByRole("region", { name: "Alert", exact: true });
+  const see = (pattern) => card.filter({ hasText: pattern }).waitFor({ timeout: PATIENCE_MS });
+  async function recordAction(text) {
+    await openDialog(page, "log-action");
+    await page.getByLabel("Describe the action").fill(text);
+    await submitDialog(dialog(page), "Add action");
+  }
+  await see(/Firing since [\d:]+\s*(49|50|51)(\.\d)?% now, normally 0% As of/);
+  assert.match((await call("/briefing")).alert.state, /^Firing since/);
+
+  await recordAction("Clear the cache");
+  await see(/Clear the cache\s*No effect so far/);
+  assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect so far/);
+  assert.match((await call("/briefing")).alert.now, /^(49|50|51)(\.\d)?% now/);
+  assert.equal(await card.getByRole("button", { name: /Record recovery/ }).count(), 0);
+
+  const fixed = site.shop.deploy("1.0.0", false);
+  await recordAction("Roll back to 1.0.0");
+  await see(/Resolved at [\d:]+\s*0% since [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
+  await hear(/all alerts have resolved/);
+  assert.match(await hear(/the effect of A-2.*\nRecovered/), /0% since/);
+  assert.match((await call("/briefing")).alert.now, /^0% since/);
+  assert.deepEqual(await findBarriers(page), []);
+  assert.equal((await call("")).status, "investigating", "nothing is recorded until a person chooses");
+  await card.getByRole("button", { name: /Record recovery/ }).click();
+  await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
+  await card.getByRole("link", { name: "Mark as mitigated" }).click();
+  await submitDialog(dialog(page), "Change status");
+
+  const wall = (await site.open(browser, site.ben, `/i/${slug}/wall`)).page;
+  const wallChart = wall.getByRole("region", { name: "Key chart" });
+  assert.match(await wallChart.innerText(), /Resolved at.*0% since/s);
+  // A shorter recovery would rightly be called brief.
+  await sleep(Math.max(0, (fixed + 30) * 1000 - Date.now()));
+  const brokenAgain = site.shop.deploy("1.1.1", true);
+  await hear(/an alert is firing again/);
+  await see(/Firing since.*% now, normally 0%\. It began to fail again at.*Failed again at/s);
+  await wallChart.filter({ hasText: /Firing since.*% now/s }).waitFor({ timeout: PATIENCE_MS });
+  assert.match((await call("/briefing")).alert.now, /It began to fail again/);
+  await card.getByRole("link", { name: "Mark as investigating" }).click();
+  await submitDialog(dialog(page), "Change status");
+  const leads = page.getByRole("region", { name: "Leads" });
+  const [scanned] = (await leads.innerText()).match(/As of [\d:]+/);
+  await leads.getByRole("button", { name: "Scan again" }).click();
+  await leads.filter({ hasNotText: scanned }).waitFor({ timeout: PATIENCE_MS });
+
+  const fixedAgain = site.shop.deploy("1.0.0", false);
+  await recordAction("Roll back again");
+  await see(/0% since.*Roll back again\s*Recovered/);
+  await card.getByRole("button", { name: /Record recovery/ }).click();
+  await hear(/the effect of A-3.*\nRecovered/);
+  await call("/status", { status: "resolved", reason: "The release is withdrawn." });
+  const times = (await call("/timeline")).items.filter(({ text }) => text.startsWith("The alert's metric")).map((entry) => entry.occurred_at).sort();
+  assert.deepEqual([fixed, brokenAgain, fixedAgain].map((secs, index) => isNear(times[index], secs)), [true, true, true], times.join());
+  assert.ok(isNear((await call("")).onset, broken));
+
+  const { evidence } = await site.loadState(slug);
+  const charts = Object.values(evidence).filter(({ what }) => what.run?.query.ask.text.endsWith(" > 0)"));
+  const fullest = charts.map(({ what }) => what.run.query.window).sort((one, other) => other.end - one.end)[0];
+  assert.ok(fullest.start / 1e6 < broken && fullest.end / 1e6 > fixedAgain);
+  const report = await call("/exports/post-mortem?format=markdown");
+  assert.match(report, /in 2 periods/);
+  assert.match(report, /## Fix\n\n.*Roll back to 1\.0\.0.*Measured: recovered.*Roll back again.*Measured: recovered.*## Did not help\n\nClear the cache.*Measured: no effect/s);
+  assert.deepEqual(complaints, []);
+});

@@ -1,0 +1,42 @@
+// Records the actions of a recorded incident, and waits for the verdicts that Inquest reaches by itself.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { until } from "../browser/desk.mjs";
+import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
+import { sample } from "../browser/stub.mjs";
+
+const toSecs = (time) => Date.parse(time) / 1000;
+const toTime = (secs) => new Date(secs * 1000).toISOString().replace(".000", "");
+/** A recovery needs a minute of healthy data. */
+const MIN_HEALTHY_SECS = 60;
+
+/** One test for each incident. The clock stands three minutes after its recovery, and truth.json has the expected values. */
+export async function testRecording(recording) {
+  const { end: dataEnd } = JSON.parse(await sample(`${recording}/truth.json`));
+  for (const incident of await listIncidents(recording)) {
+    test(`${recording}, ${incident.id}: only the real fix reads as improved`, async (context) => {
+      const metrics = await serveMetrics(recording);
+      context.after(() => metrics.stop());
+      const room = await openFromAlert({ ...incident, blind_cutoff: toTime(toSecs(incident.end) + 180) }, describeMetrics(metrics));
+      context.after(() => room.stop());
+      const mitigation = incident.mitigation ?? incident.other_events?.find(({ what }) => what.startsWith("Mitigation"));
+      const actions = [mitigation, incident.fix].filter(Boolean);
+      for (const { time } of actions) await room.rest.call("/actions", { text: "An action", done_at: time });
+      const waitForEffect = (index) =>
+        until(`the verdict on A-${index + 1}`, async () => {
+          const { effect } = await room.rest.call(`/items/A-${index + 1}`);
+          return effect.verdict && effect;
+        });
+      const effects = await Promise.all(actions.map((_, index) => waitForEffect(index)));
+      for (const { summary, change } of effects) context.diagnostic(`${summary}: ${change}`);
+      const [fix, useless] = effects.reverse();
+      if (useless) assert.notEqual(useless.outcome, "improved");
+      if (toSecs(dataEnd) - toSecs(incident.end) < MIN_HEALTHY_SECS && fix.outcome === "inconclusive") return;
+      assert.deepEqual([fix.outcome, fix.verdict.kind], ["improved", "recovered"]);
+      const errorSecs = toSecs(fix.verdict.recovered_at) - toSecs(incident.end);
+      context.diagnostic(`the recovery's time is off by ${errorSecs} s`);
+      assert.ok(Math.abs(errorSecs) <= 30);
+    });
+  }
+}
