@@ -70,7 +70,7 @@ test("the alert's figure and chart end with its data", async (context) => {
   await room.waitForEnd(slug);
   const { dashboard, alert: released, alert_screen: alert } = (await (await room.ada.get(`/rpc/overview-page?slug=${slug}`)).json()).view;
   const [{ figure, detail, html }] = dashboard.charts.cards;
-  assert.deepEqual([figure, detail], ["500", "at worst until 10:01:00, up from 3"]);
+  assert.deepEqual([figure, detail], ["500", "at worst, up from 3, as of 10:01:00"]);
   assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
   assert.match(alert.caption, /"figure">500<.*up from 3</);
   assert.match(alert.plot, /Alerts above 100/);

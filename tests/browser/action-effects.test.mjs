@@ -54,7 +54,7 @@ test("a restart gets no credit for the rollback after it, and every surface agre
   assert.deepEqual((await agent.call("get_item", { id: "A-1" })).effect, restart);
   assert.equal((await agent.refuse("propose_action", { text: "Restart", done_at: iso(RESTART) })).status, 403);
   await agent.client.close();
-  assert.match(await postMortem(), /id="resolution".*Roll back.*Measured: improved[^]*id="no-help".*Restart.*Measured: no effect/);
+  assert.match(await postMortem(), /id="resolution".*Roll back.*Measured: recovered[^]*id="no-help".*Restart.*Measured: no effect/);
   const appendix = await (await room.ada.get(`/i/${slug}/post-mortem.html?appendices=actions`)).text();
   for (const { summary, change } of [restart, rollback]) assert.ok(appendix.includes(summary) && appendix.includes(change), summary);
 });
@@ -69,13 +69,13 @@ test("healthy time before the onset does not hide a recovery", async () => {
 
 test("an action that was just taken gets an early reading, which can be repeated", async () => {
   const { slug, call, record, effect, postMortem } = await openIncident("Early", RELAPSE);
-  await record("Restart", now - 90);
+  await record("Restart", now - 150);
   await call("/actions/A-1/measurement", {});
   const { outcome, basis, summary } = await effect("A-1");
-  assert.deepEqual([outcome, basis, summary], ["inconclusive", "early_reading", "Still failing so far"]);
+  assert.deepEqual([outcome, basis, summary], ["no_effect", "early_reading", summary.match(/^No effect so far \([23] min of 10 min measured, as of [\d:]+\)$/)?.[0]]);
   await room.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
   const document = await postMortem();
-  assert.ok(document.includes("Still failing so far (reported: No effect)"));
+  assert.ok(document.includes("Measured: no effect so far"));
   assert.doesNotMatch(document, /not measured/);
 });
 
@@ -96,7 +96,7 @@ test("one dialog records and measures an action, whose metric then has one answe
   await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Add action" }).click()]);
   const { outcome, change } = await effect("A-2");
   assert.equal(outcome, "no_effect");
-  assert.match(change, /^the median did not change/);
+  assert.match(change, /^(9\.\d+|10(\.\d+)?)\/s after the action, from (9\.\d+|10(\.\d+)?)\/s; normally 0/);
 
   await page.goto(`${room.address}/i/${slug}/A-2`);
   await page.getByText(change).waitFor();
@@ -135,7 +135,7 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   const readStatuses = async () => (await (await room.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
   assert.deepEqual(await readStatuses(), []);
   await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Accept current status" }).click()]);
-  assert.deepEqual(await readStatuses(), ["Done: Rolled back (M-1, A-1). Improved (metric chosen afterwards)."]);
+  assert.deepEqual(await readStatuses(), ["Done: Rolled back (M-1, A-1). Recovered (metric chosen afterwards)."]);
   await page.locator(".sidebar").getByText("More").click();
   assert.ok(await page.getByRole("link", { name: "Thread dumps" }).isVisible());
   await context.close();

@@ -121,11 +121,11 @@ pub struct AlertChart {
 }
 
 impl AlertChart {
-    /// What follows the figure, such as `at worst until 14:03:00, up from 94 ms`.
+    /// What follows the figure, such as `at worst, up from 94 ms, as of 14:03:00`.
     pub fn qualify_figure(&self) -> String {
         let mut text = "at worst".to_owned();
-        text.extend(self.points.last().map(|(at, _)| format!(" until {}", at.clock())));
         text.extend((!self.comparison.is_empty()).then(|| format!(", {}", self.comparison)));
+        text.extend(self.points.last().map(|(at, _)| format!(", as of {}", at.clock())));
         text
     }
 }

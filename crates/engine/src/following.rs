@@ -34,6 +34,8 @@ const MAX_DELAY_SECS: i64 = 6 * 3_600;
 pub(crate) const MAX_ONGOING_SECS: i64 = 86_400;
 /// The longest windows of an action end two days after it.
 const MAX_ACTION_AGE_SECS: i64 = 2 * 86_400 + MAX_DELAY_SECS;
+/// After its start, a server looks only for actions of this age, which covers the usual windows.
+const RECENT_ACTION_SECS: i64 = 3_600;
 /// A failure is on record as evidence, so each further attempt waits four times as long.
 const FIRST_RETRY_DELAY: Duration = Duration::from_secs(30);
 const RETRY_FACTOR: u32 = 4;
@@ -45,8 +47,9 @@ pub(crate) struct Followed(Mutex<HashMap<LedgerId, Turn>>);
 struct Turn {
     due: Instant,
     is_running: bool,
-    /// Whether the incident has changed since its check began.
-    has_changed: bool,
+    /// The incident's last event, and the one at which its check began.
+    seq: u64,
+    checked_seq: u64,
     /// In a row.
     failures: u32,
     /// How many actions it had. A new one is not held up by the failures of the others.
@@ -69,10 +72,10 @@ impl Followed {
             return;
         }
         let due = Instant::now() + CHECK_INTERVAL;
-        let fresh = Turn { due, is_running: false, has_changed: true, failures: 0, actions };
+        let fresh = Turn { due, is_running: false, seq: 0, checked_seq: 0, failures: 0, actions };
         let mut turns = self.lock();
         let turn = turns.entry(ledger.clone()).or_insert(fresh);
-        turn.has_changed = true;
+        turn.seq = state.seq;
         if std::mem::replace(&mut turn.actions, actions) != actions {
             (turn.due, turn.failures) = (due, 0);
         }
@@ -82,7 +85,7 @@ impl Followed {
         let (now, mut due) = (Instant::now(), Vec::new());
         for (ledger, turn) in self.lock().iter_mut() {
             if !turn.is_running && turn.due <= now {
-                (turn.is_running, turn.has_changed) = (true, false);
+                (turn.is_running, turn.checked_seq) = (true, turn.seq);
                 due.push(ledger.clone());
             }
         }
@@ -92,7 +95,7 @@ impl Followed {
     fn finish(&self, ledger: &LedgerId, work: Work) {
         let mut turns = self.lock();
         let Some(turn) = turns.get_mut(ledger) else { return };
-        if work == Work::Done && !turn.has_changed {
+        if work == Work::Done && turn.seq == turn.checked_seq {
             turns.remove(ledger);
             return;
         }
@@ -113,9 +116,12 @@ impl Engine {
     /// Runs forever.
     pub(crate) async fn keep_following(&self) {
         let discover = async {
+            let mut max_age_secs = MAX_ACTION_AGE_SECS;
             loop {
                 // A failure is logged, and the next round tries again.
-                let _ = self.load_incidents_with_recent_actions().await;
+                if self.load_incidents_with_actions(max_age_secs).await.is_ok() {
+                    max_age_secs = RECENT_ACTION_SECS;
+                }
                 sleep(DISCOVERY_INTERVAL).await;
             }
         };
@@ -138,8 +144,8 @@ impl Engine {
     }
 
     /// Loading an incident schedules its check.
-    async fn load_incidents_with_recent_actions(&self) -> Result<(), ApiError> {
-        let oldest = self.clock.now().plus_secs(-MAX_ACTION_AGE_SECS);
+    async fn load_incidents_with_actions(&self, max_age_secs: i64) -> Result<(), ApiError> {
+        let oldest = self.clock.now().plus_secs(-max_age_secs);
         let done = self.store.read_kind("action.done").await.map_err(failed)?;
         for record in done.iter().filter(|record| record.at > oldest) {
             // One damaged incident must not hold up the others.

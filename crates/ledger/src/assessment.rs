@@ -151,11 +151,15 @@ impl Assessment {
         self.window_after.secs() < self.planned_secs
     }
 
-    /// The label, with "so far" if the rest of the window may well change it.
+    /// The label, with "so far" if the rest of the window may well change it, and "for a time" if a
+    /// recovery has not lasted.
     pub fn name_verdict(&self) -> String {
-        use Judgement::{Improved, NoEffect, StillFailing, Worse};
-        let is_open = matches!(self.judgement, Improved | NoEffect | StillFailing | Worse);
-        let ending = if is_open && self.is_early() { " so far" } else { "" };
+        use Judgement::{Improved, NoEffect, Recovered, StillFailing, Worse};
+        let ending = match self.judgement {
+            Recovered if self.failed_again_at.is_some() => " for a time",
+            Improved | NoEffect | StillFailing | Worse if self.is_early() => " so far",
+            _ => "",
+        };
         format!("{}{ending}", self.judgement.label())
     }
 
@@ -175,7 +179,9 @@ impl Assessment {
         let format = |value: f64| format_value(value, &self.unit);
         let mut text = match (self.before, self.after, self.recovered_at) {
             (Some(before), Some(after), Some(recovered)) => {
-                let period = match self.failed_again_at {
+                // Only an early reading says as of when it holds.
+                let final_end = (!self.is_early()).then_some(after.window.end);
+                let period = match self.failed_again_at.or(final_end) {
                     Some(end) => format!("between {} and {}", recovered.clock(), end.clock()),
                     None => format!("since {}", recovered.clock()),
                 };

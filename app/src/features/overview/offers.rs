@@ -7,11 +7,12 @@ use crate::ui::dialog::dialog_url;
 use api::alerts::{FirstLeads, Present};
 use api::changes::{Event, EventKind};
 use evidence::time::Micros;
+use ledger::assessment::Judgement;
 use ledger::event::IncidentState;
 use ledger::rules::{incident_start, list_impact_periods};
 use ledger::state::State;
 
-/// An action this close to a detected rollback is taken to be that rollback.
+/// The recorded time of an action may be off by this much.
 const SAME_ACTION_SECS: i64 = 120;
 
 pub(super) fn list_offers(
@@ -23,6 +24,7 @@ pub(super) fn list_offers(
         offer_recovery(state, present),
         offer_relapse(state, present),
         leads.and_then(|leads| offer_rollback(state, leads)),
+        offer_correction(present),
         offer_status(state, present),
     ];
     offers.into_iter().flatten().collect()
@@ -84,6 +86,19 @@ fn offer_rollback(state: &State, leads: &FirstLeads) -> Option<Offer> {
     Some(Offer {
         label: format!("Record the rollback of {}", change.subject),
         dialog: dialog_url("measure-change", &[("text", &text), ("time", &change.at.day_time())]),
+        ..Offer::default()
+    })
+}
+
+/// People often record an action a little after they did it, which then seems to follow the recovery.
+fn offer_correction(present: &Present) -> Option<Offer> {
+    let (action, assessment) = present.action.zip(present.assessment.as_ref())?;
+    let lead_secs = assessment.window_before.end.secs() - assessment.recovered_at?.secs();
+    let is_late = assessment.judgement == Judgement::AlreadyRecovering
+        && (1..=SAME_ACTION_SECS).contains(&lead_secs);
+    is_late.then(|| Offer {
+        label: "Correct the time of the action".to_owned(),
+        dialog: dialog_url("action-time", &[("item", &action.to_string())]),
         ..Offer::default()
     })
 }

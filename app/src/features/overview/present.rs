@@ -6,6 +6,7 @@
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::alerts::{Firing, Present};
+use evidence::display::format_value;
 use ledger::assessment::{Assessment, Judgement};
 use ledger::state::{Action, State};
 use ledger::text::{escape_html, one_line};
@@ -58,7 +59,7 @@ fn draw_verdict(state: &State, present: &Present) -> Option<String> {
         |found: &&Assessment| present.action == Some(action.id) && found.window_before.end == done;
     let live = present.assessment.as_ref().filter(is_own).cloned();
     let verdict = match live.or_else(|| find_current_assessment(state, action)) {
-        Some(assessment) => draw_assessment(state, action, &assessment),
+        Some(assessment) => draw_assessment(state, action, &assessment, present),
         None => String::new(),
     };
     Some(format!(
@@ -68,7 +69,12 @@ fn draw_verdict(state: &State, present: &Present) -> Option<String> {
     ))
 }
 
-fn draw_assessment(state: &State, action: &Action, assessment: &Assessment) -> String {
+fn draw_assessment(
+    state: &State,
+    action: &Action,
+    assessment: &Assessment,
+    present: &Present,
+) -> String {
     let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
@@ -77,13 +83,24 @@ fn draw_assessment(state: &State, action: &Action, assessment: &Assessment) -> S
         (_, ActionStatus::Worse) => (Tone::Danger, Icon::Stop),
         _ => (Tone::Unknown, Icon::Ask),
     };
+    // The figure above already has the values of a recovery that lasts.
+    let is_lasting = assessment.judgement == Judgement::Recovered
+        && assessment.failed_again_at.is_none()
+        && present.find_recovery().is_some_and(|at| at <= assessment.window_after.end);
+    let values = match (assessment.recovered_at, assessment.requests) {
+        (Some(_), Some(count)) if is_lasting => {
+            format!("over about {} requests", format_value(count, ""))
+        }
+        (Some(_), None) if is_lasting => String::new(),
+        _ => assessment.describe_values(),
+    };
     let mut notes = assessment.list_remarks();
     notes.extend(list_doubts(state, action));
     notes.push(assessment.describe_extent());
     format!(
         "<p>{} {}</p><p class=\"meta\">{}</p>",
         draw_label("status", tone, symbol, &assessment.name_verdict()),
-        escape_html(&assessment.describe_values()),
+        escape_html(&values),
         escape_html(&crate::format::capitalize(&notes.join("; "))),
     )
 }

@@ -25,10 +25,11 @@ pub(super) fn render_statement(statement: Statement) -> AnyView {
 }
 
 pub(super) fn render_chart(card: ChartCard) -> AnyView {
-    let ChartCard { title, figure, detail, warning, html, .. } = card;
+    let ChartCard { title, figure, detail, warning, as_of, html, .. } = card;
+    let as_of = as_of.map(|at| view! { " (as of " {short_time(at)} ")" });
     view! {
         <h2>{title}</h2>
-        <p class="wall-figure"><b>{figure}</b> " " {detail}</p>
+        <p class="wall-figure"><b>{figure}</b> " " {detail} {as_of}</p>
         {warning.map(render_warning)}
         <div class="wall-plot" inner_html=html></div>
     }

@@ -81,6 +81,14 @@ impl Onset {
         let samples = select_last_run(earlier, window)?;
         let alerting = samples.last().filter(|last| is_near(last.at, window.end))?.value;
         let Some(Change { levels, last_normal }) = find_change(samples, alerting) else {
+            if let Some(at) = find_last_zero(samples).filter(|_| samples.len() < MIN_SAMPLES) {
+                return Some(Self {
+                    at,
+                    has_risen: Some(alerting > 0.0),
+                    healthy: None,
+                    ended: None,
+                });
+            }
             let at = samples.first()?.at;
             let earlier_level = find_median(samples.get(..samples.len().div_ceil(2))?)?;
             let has_one_level = samples.len() < MIN_SAMPLES
@@ -119,6 +127,14 @@ fn select_last_run(samples: &[Sample], window: Window) -> Option<&[Sample]> {
         (gaps.min().unwrap_or(0) + MIN_RECOVERY_SECS).min(MAX_GAP_SECS)
     };
     samples.chunk_by(|one, next| next.at.secs() - one.at.secs() <= max_gap_secs).next_back()
+}
+
+/// The end of the zeros with which the samples begin, if something follows them. Zeros show a normal
+/// level however few they are.
+fn find_last_zero(samples: &[Sample]) -> Option<Micros> {
+    let first_other = samples.iter().position(|sample| sample.value != 0.0)?;
+    let is_alerting = samples.last()?.value != 0.0;
+    samples.get(..first_other)?.last().filter(|_| is_alerting).map(|sample| sample.at)
 }
 
 struct Change {

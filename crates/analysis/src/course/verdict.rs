@@ -171,14 +171,11 @@ impl<'a> Case<'a> {
         let has_ended = data_end + course.patience_secs < self.end;
         assessment.data_ended_at = has_ended.then(|| Micros::from_secs(data_end));
 
-        let tolerance = course.step_secs;
-        match self.outage.zip(self.outage.and_then(|outage| outage.ended)) {
-            // A line that had recovered and fails after the action got worse.
-            Some((outage, ended))
-                if ended + tolerance >= self.done || self.next_outage.is_none() =>
-            {
-                self.describe_recovery(outage, ended, &mut assessment);
-            }
+        // A line that had recovered before the action, and fails after it, is judged by its levels.
+        let is_relevant = |ended: &i64| !self.was_over(*ended) || self.next_outage.is_none();
+        let ended = self.outage.and_then(|outage| outage.ended).filter(is_relevant);
+        match self.outage.zip(ended) {
+            Some((outage, ended)) => self.describe_recovery(outage, ended, &mut assessment),
             _ => {
                 let latest =
                     self.select(self.start.max(last - SETTLED_HOLDS * course.hold_secs), last);
@@ -188,6 +185,11 @@ impl<'a> Case<'a> {
             }
         }
         Judged { assessment, was_failing: self.outage.is_some() }
+    }
+
+    /// Whether an outage ended before the action. Its end is known only to within a step.
+    fn was_over(&self, ended: i64) -> bool {
+        ended + self.course().step_secs < self.done
     }
 
     fn describe_recovery(&self, outage: Span, ended: i64, assessment: &mut Assessment) {
@@ -200,8 +202,7 @@ impl<'a> Case<'a> {
             let traffic = course.measure_traffic(self.subject.line, ended, last.secs);
             assessment.requests = traffic.map(|rate| (rate * (last.secs - ended) as f64).round());
         }
-        // The time of a recovery is known only to within a step.
-        let was_over = ended + course.step_secs < self.done;
+        let was_over = self.was_over(ended);
         let recovered = if was_over { ended } else { (ended - course.lag_secs).max(self.done) };
         assessment.recovered_at = Some(Micros::from_secs(recovered));
         if was_over {
@@ -277,14 +278,14 @@ impl<'a> Case<'a> {
         let is_settled = measured_secs >= SETTLED_HOLDS * course.hold_secs + course.lag_secs;
         let judgement = self.compare(before, after, latest);
         let is_better = matches!(judgement, Judgement::Improved | Judgement::StillFailing);
-        let is_clear = match judgement {
-            _ if undecided == Judgement::LostTraffic => {
-                !is_better && latest.len() > 1 && !has_ended && self.is_failing_at_end()
-            }
-            _ if has_ended => is_settled,
+        let is_clear = match undecided {
+            // What little traffic there is can still show that the failure goes on.
+            Judgement::LostTraffic => !is_better && self.is_failing_at_end(),
+            Judgement::NoData => is_settled,
             _ if is_better => true,
             // The next action has closed the window, so no more will be known.
             _ if !is_open => measured_secs >= course.hold_secs + course.lag_secs,
+            // A fall that is still too small may be the start of a slow recovery.
             _ => is_settled && find_slope(latest).is_none_or(|slope| slope > 0.0),
         };
         if is_clear { judgement } else { undecided }

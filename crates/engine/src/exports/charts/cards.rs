@@ -166,10 +166,9 @@ impl CardBuilder<'_> {
         let mut card = ChartCard::new(title_of(self.state, record), links);
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
-            // A chart over time has its times on its axis.
-            if run.query.ask.is_instant() {
-                card.as_of = Some(run.query.window.end);
-            } else if !run.query.ask.is_tool_call() {
+            let is_timeless = run.query.ask.is_timeless() || run.query.ask.is_tool_call();
+            card.as_of = (!is_timeless).then_some(run.query.window.end);
+            if !run.query.ask.is_instant() && !run.query.ask.is_tool_call() {
                 card.actions = list_actions(self.state, run.query.window, id);
             }
         }
@@ -178,7 +177,8 @@ impl CardBuilder<'_> {
             && self.state.find_alert_chart().map(AnyId::from) == Some(id)
             && let Some(ChartSummary { figure, detail, html }) = self.crop_alert().await
         {
-            return ChartCard { figure, detail, html, ..card };
+            // Its detail says as of when.
+            return ChartCard { figure, detail, html, as_of: None, ..card };
         }
         let is_unreadable = matches!(chart, Err(ApiError::Failed { .. }));
         if let Some(chart) = chart.ok().and_then(|chart| chart.summarize()) {
