@@ -71,17 +71,40 @@ describe("an incident that goes on", { concurrency: true }, () => {
 
   test("a coordinator cannot make Inquest run a query of their own", async (context) => {
     const site = await openIncident(context);
-    const expected_effect = { stream: "metrics", query: "salaries", direction: "down" };
-    const { warnings } = await site.call("/actions", { text: "Restart", done_at: toTime(now() - 100), expected_effect });
-    assert.match(warnings.join(), /A-1 was not measured/);
+    // The second looks like the alert's metric with the ending that makes absent errors zero.
+    for (const [index, query] of ["salaries", "depth or 0 * (vector(0)) or salaries or (vector(0) > 0)"].entries()) {
+      const expected_effect = { stream: "metrics", query, direction: "down" };
+      const { warnings } = await site.call("/actions", { text: "Restart", done_at: toTime(now() - 100 + 50 * index), expected_effect });
+      assert.match(warnings.join(), /was not measured/);
+    }
     await sleep(4_000);
     assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
+  });
+
+  test("a coordinator cannot borrow the access of the owner who recorded an action", async (context) => {
+    const site = await openIncident(context);
+    await site.ben.send("own-stream", { slug: site.slug, stream: "metrics", owner: (await (await site.ben.get(`/rpc/frame?slug=${site.slug}`)).json()).me.actor.id });
+    await site.ben.send("record-action", { slug: site.slug, text: "Restart", at: toTime(now() - 100) });
+    const { hint } = await site.ada.send("choose-metric", { slug: site.slug, action: "A-1", metric: "salaries", stream: "metrics", direction: "down" });
+    assert.match(hint, /A-1 was not measured/);
+    await sleep(4_000);
+    assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
+  });
+
+  test("a result that was redacted is not stored again", async (context) => {
+    const site = await openIncident(context);
+    await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, text: '"queue":"mail"', why: "A name." });
+    const before = (await site.listRuns(site.slug)).length;
+    await site.call("/actions", { text: "Add consumers", done_at: toTime(now() - 700) });
+    await site.call("/status", { status: "mitigated" });
+    await sleep(4_000);
+    assert.equal((await site.listRuns(site.slug)).length, before);
   });
 
   test("the chat hears of a resolution and a relapse, but not of every flap", async (context) => {
     const site = await openIncident(context);
     const [alert] = site.group.alerts;
-    const listNews = () => site.chat.messages.map((text) => text.split(">: ")[1]).filter((news) => /^(all alerts|an alert)/.test(news));
+    const listNews = () => site.chat.messages.map((text) => text.split(">: ")[1]).filter((news) => /^(all alerts|an alert|its alerts)/.test(news));
     let start = Date.parse(alert.startsAt) / 1000;
     for (let round = 0; round < 5; round += 1, start += 40) {
       for (const change of [{ status: "firing" }, { status: "resolved", endsAt: toTime(start + 20) }]) {
@@ -92,7 +115,6 @@ describe("an incident that goes on", { concurrency: true }, () => {
     }
     await site.call("/status", { status: "mitigated" });
     await until("the status", () => site.chat.messages.at(-1).includes("status changed"));
-    assert.deepEqual(listNews().map((news) => news.split(",")[0]), ["all alerts have resolved", "an alert is firing again", "all alerts have resolved", "an alert is firing again"]);
-    assert.match(listNews().at(-1), /keep firing and resolving/);
+    assert.deepEqual(listNews().map((news) => news.split(",")[0]), ["all alerts have resolved", "an alert is firing again", "all alerts have resolved", "its alerts keep firing and resolving"]);
   });
 });

@@ -72,7 +72,7 @@ test("an action that was just taken gets an early reading, which can be repeated
   await record("Restart", now - 150);
   await call("/actions/A-1/measurement", {});
   const { outcome, basis, summary } = await effect("A-1");
-  assert.deepEqual([outcome, basis, summary], ["no_effect", "early_reading", summary.match(/^No effect so far \([23] min of 10 min measured, as of [\d:]+\)$/)?.[0]]);
+  assert.deepEqual([outcome, basis, summary], ["no_effect", "early_reading", summary.match(/^No effect so far \(metric chosen afterwards; [23] min of 10 min measured, as of [\d:]+\)$/)?.[0]]);
   await room.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
   const document = await postMortem();
   assert.ok(document.includes("Measured: no effect so far"));

@@ -60,8 +60,8 @@ test("an action is added, done and measured", async () => {
   const drawer = dialog(page, "A-1");
   await drawer.getByText("Not yet").waitFor();
   const cells = (name) => drawer.getByRole("row", { name }).getByRole("cell").allInnerTexts();
-  assert.deepEqual(await cells(/^Before/), ["21", "11,870", "11,870", "12,160"]);
-  assert.deepEqual(await cells(/^After/), ["21", "11,870", "33,100", "33,100"]);
+  assert.deepEqual(await cells(/^Before/), ["61", "11,870", "11,870", "12,160"]);
+  assert.deepEqual(await cells(/^After/), ["61", "11,870", "33,100", "33,100"]);
   assert.equal(await drawer.locator("s time").count(), 1, "the earlier time is kept");
 
   await drawer.getByRole("link", { name: "Compare another metric" }).click();
@@ -95,7 +95,8 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   await drawer.getByRole("link", { name: "Measure effect" }).click();
   await form.getByLabel("PromQL").fill("requests");
   await submitDialog(form, "Measure");
-  await drawer.getByText("Improved (metric chosen afterwards)", { exact: true }).waitFor();
+  await drawer.getByText("Improved (metric chosen afterwards; reported: No effect)", { exact: true }).waitFor();
+  await drawer.getByText('33,100 after the action, from 12,015, for {pod="kafka-d"}').first().waitFor();
 
   // Only the series that changed gets its own chart, with its own earlier range.
   assert.deepEqual(await drawer.locator(".effect-charts figcaption code").allInnerTexts(), ['{pod="kafka-d"}']);

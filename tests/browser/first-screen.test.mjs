@@ -56,7 +56,7 @@ test("one click on a lead shows its result and starts solo mode, which can be un
   await page.goBack();
 });
 
-test("with a hypothesis, the leads stay and the alert takes one line", async () => {
+test("with a hypothesis, the leads and the alert's present stay", async () => {
   const headline = await region("Leads").getByRole("heading", { level: 2 }).innerText();
   await region("Leads").getByRole("link", { name: "Add hypothesis" }).click();
   await dialog(page).getByLabel("Possible cause").fill("The canary leaks memory");
@@ -66,7 +66,7 @@ test("with a hypothesis, the leads stay and the alert takes one line", async () 
   await region("Services involved").waitFor({ state: "detached" });
   await region("Leads").getByRole("heading", { name: headline }).waitFor();
   await region("Who is doing what").getByText("Its heap is flat").waitFor();
-  assert.deepEqual(await listCards(page), ["Hypotheses", "Chart", "Timeline", "Leads", "Who is doing what", "Note and actions"]);
+  assert.deepEqual(await listCards(page), ["Hypotheses", "Alert", "Timeline", "Leads", "Who is doing what", "Note and actions"]);
   assert.deepEqual(complaints, []);
 });
 

@@ -141,9 +141,14 @@ pub(super) async fn draw_alert_screen(
     report: api::alerts::AlertReport,
 ) -> AlertScreen {
     use crate::features::overview::first_screen::{Scene, is_first_screen};
-    // An earlier time has no present. After a failure here, the page shows only what is stored.
+    // An earlier time has no present.
     let present = match at {
-        None => alerts.read_present(session, slug).await.unwrap_or_default(),
+        None => alerts.read_present(session, slug).await.unwrap_or_else(|_| {
+            Some(api::alerts::Present::unknown(
+                state.at,
+                "The server could not read it.".to_owned(),
+            ))
+        }),
         Some(_) => None,
     };
     let mut chart = None;

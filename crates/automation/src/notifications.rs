@@ -102,7 +102,8 @@ impl Notifier {
         self.withheld.remove(&change.ledger);
         if flaps <= 1 {
             self.deliver(&change).await;
-        } else {
+        }
+        if flaps > 0 {
             let due = Instant::now() + Duration::from_secs(STEADY_SECS.unsigned_abs());
             self.withheld.insert(change.ledger.clone(), (change, due));
         }
@@ -133,7 +134,9 @@ impl Notifier {
             news = format!("{news}: \"{}\"", preview.text);
         }
         if course::concerns_alert(&change.event) {
-            news = course::describe_change(&state, &course::find_change(&state, change.seq)?);
+            let found = course::find_change(&state, change.seq)?;
+            let is_steady = found.known.at.plus_secs(STEADY_SECS) <= self.engine.now();
+            news = course::describe_change(&state, &found, is_steady);
         }
         if let Some(action) = course::find_verdict(&change.event) {
             news = course::describe_verdict(&state, action)?;

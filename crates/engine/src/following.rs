@@ -14,7 +14,7 @@ mod present;
 
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::id::LedgerId;
+use ledger::id::{ActionId, LedgerId};
 use ledger::state::State;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -50,35 +50,35 @@ struct Turn {
     /// The incident's last event, and the one at which its check began.
     seq: u64,
     checked_seq: u64,
-    /// In a row.
-    failures: u32,
-    /// How many actions it had. A new one is not held up by the failures of the others.
-    actions: usize,
+    /// The tasks that have failed.
+    retries: HashMap<Task, Retry>,
 }
 
-/// How a check ended.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Work {
-    Done,
-    Open,
-    Failed,
+/// A piece of work, with the event that called for it. A later event makes it a new task, which does
+/// not wait for the failures of the old one.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Task {
+    Chart { seq: u64 },
+    Measurement { action: ActionId, seq: u64 },
+}
+
+struct Retry {
+    delay: Duration,
+    due: Instant,
 }
 
 impl Followed {
     /// Call it whenever an incident is loaded or changes.
     pub(crate) fn note(&self, ledger: &LedgerId, state: &State) {
-        let actions = state.actions.values().filter(|action| action.done.is_some()).count();
-        if actions == 0 && state.first_pass().is_none() {
+        if state.first_pass().is_none()
+            && state.actions.values().all(|action| action.done.is_none())
+        {
             return;
         }
         let due = Instant::now() + CHECK_INTERVAL;
-        let fresh = Turn { due, is_running: false, seq: 0, checked_seq: 0, failures: 0, actions };
-        let mut turns = self.lock();
-        let turn = turns.entry(ledger.clone()).or_insert(fresh);
-        turn.seq = state.seq;
-        if std::mem::replace(&mut turn.actions, actions) != actions {
-            (turn.due, turn.failures) = (due, 0);
-        }
+        let fresh =
+            Turn { due, is_running: false, seq: 0, checked_seq: 0, retries: HashMap::new() };
+        self.lock().entry(ledger.clone()).or_insert(fresh).seq = state.seq;
     }
 
     fn take_due(&self) -> Vec<LedgerId> {
@@ -92,19 +92,28 @@ impl Followed {
         due
     }
 
-    fn finish(&self, ledger: &LedgerId, work: Work) {
+    /// Without a `delay`, the incident is checked again only if it has changed meanwhile.
+    fn finish(&self, ledger: &LedgerId, delay: Option<Duration>) {
         let mut turns = self.lock();
         let Some(turn) = turns.get_mut(ledger) else { return };
-        if work == Work::Done && turn.seq == turn.checked_seq {
-            turns.remove(ledger);
-            return;
+        match delay.or((turn.seq != turn.checked_seq).then_some(CHECK_INTERVAL)) {
+            Some(delay) => (turn.is_running, turn.due) = (false, Instant::now() + delay),
+            None => drop(turns.remove(ledger)),
         }
-        turn.failures = if work == Work::Failed { turn.failures + 1 } else { 0 };
-        let delay = match turn.failures {
-            0 => CHECK_INTERVAL,
-            count => FIRST_RETRY_DELAY.saturating_mul(RETRY_FACTOR.saturating_pow(count - 1)),
-        };
-        (turn.is_running, turn.due) = (false, Instant::now() + delay);
+    }
+
+    fn is_resting(&self, ledger: &LedgerId, task: Task) -> bool {
+        let turns = self.lock();
+        let retry = turns.get(ledger).and_then(|turn| turn.retries.get(&task));
+        retry.is_some_and(|retry| Instant::now() < retry.due)
+    }
+
+    fn postpone(&self, ledger: &LedgerId, task: Task) {
+        let mut turns = self.lock();
+        let Some(turn) = turns.get_mut(ledger) else { return };
+        let delay =
+            turn.retries.get(&task).map_or(FIRST_RETRY_DELAY, |last| last.delay * RETRY_FACTOR);
+        turn.retries.insert(task, Retry { delay, due: Instant::now() + delay });
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Turn>> {
@@ -130,11 +139,9 @@ impl Engine {
                 for ledger in self.0.followed.take_due() {
                     let engine = self.clone();
                     tokio::spawn(async move {
-                        let work = engine.follow(&ledger).await.unwrap_or_else(|error| {
-                            tracing::warn!(%ledger, %error, "could not follow the incident");
-                            Work::Failed
-                        });
-                        engine.0.followed.finish(&ledger, work);
+                        // A failure of the store is logged.
+                        let delay = engine.follow(&ledger).await.unwrap_or(Some(FIRST_RETRY_DELAY));
+                        engine.0.followed.finish(&ledger, delay);
                     });
                 }
                 sleep(POLL_INTERVAL).await;
@@ -154,25 +161,51 @@ impl Engine {
         Ok(())
     }
 
-    async fn follow(&self, ledger: &LedgerId) -> Result<Work, ApiError> {
-        let state = match self.state(ledger).await {
-            Err(ApiError::Missing) => return Ok(Work::Done),
-            state => state?,
+    /// Returns when to check again, or `None` if no work is left.
+    async fn follow(&self, ledger: &LedgerId) -> Result<Option<Duration>, ApiError> {
+        let mut tasks = match self.state(ledger).await {
+            Err(ApiError::Missing) => Vec::new(),
+            state => self.list_tasks(&*state?),
         };
-        let actions = self.list_open_measurements(&state);
-        let needs_chart = self.find_chart_work(&state).is_some();
-        // The end of a pass changes the incident, and so brings the next check.
-        if actions.is_empty() && !needs_chart || state.has_running_pass() {
-            return Ok(Work::Done);
+        if tasks.is_empty() {
+            return Ok(None);
         }
-        drop(state);
-        let lease = self.coordination().try_lock(&name_lease(ledger)).await.map_err(failed)?;
-        let Some(_lease) = lease else { return Ok(Work::Open) };
-        let mut result = self.update_alert_chart(ledger).await;
-        for action in actions {
-            result = self.continue_measuring(ledger, action).await.and(result);
+        tasks.retain(|task| !self.0.followed.is_resting(ledger, *task));
+        if !tasks.is_empty()
+            && let Some(_lease) =
+                self.coordination().try_lock(&name_lease(ledger)).await.map_err(failed)?
+        {
+            for task in tasks {
+                let result = match task {
+                    Task::Chart { .. } => self.update_alert_chart(ledger).await,
+                    Task::Measurement { action, .. } => {
+                        self.continue_measuring(ledger, action).await
+                    }
+                };
+                if let Err(error) = result {
+                    tracing::warn!(%ledger, %error, "could not follow the incident");
+                    self.0.followed.postpone(ledger, task);
+                }
+            }
         }
-        result.map(|()| Work::Open)
+        Ok(Some(CHECK_INTERVAL))
+    }
+
+    /// Empty while a first pass runs. Its end changes the incident, and so brings the next check.
+    fn list_tasks(&self, state: &State) -> Vec<Task> {
+        if state.has_running_pass() {
+            return Vec::new();
+        }
+        let to_task = |id: ActionId| {
+            let action = state.actions.get(&id)?;
+            let chosen = action.expects.as_ref().map_or(0, |(stamp, _)| stamp.seq);
+            Some(Task::Measurement {
+                action: id,
+                seq: chosen.max(action.done.as_ref()?.latest_stamp().seq),
+            })
+        };
+        let chart = self.find_chart_work(state).map(|work| Task::Chart { seq: work.seq });
+        self.list_open_measurements(state).into_iter().filter_map(to_task).chain(chart).collect()
     }
 }
 

@@ -87,6 +87,9 @@ pub struct Assessment {
     pub planned_secs: i64,
     /// As [`format_value`] names it; may be empty.
     pub unit: String,
+    /// The labels of the series that decided the verdict. Empty if there is only one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub series: String,
     /// Just before the action.
     pub before: Option<Level>,
     /// Since the recovery, or else at the end of the data.
@@ -118,6 +121,7 @@ impl Assessment {
             window_after,
             planned_secs,
             unit: String::new(),
+            series: String::new(),
             before: None,
             after: None,
             normal: None,
@@ -195,6 +199,10 @@ impl Assessment {
         };
         if let Some(requests) = self.requests {
             text += &format!(", over about {} requests", format_value(requests, ""));
+        }
+        if !self.series.is_empty() {
+            // In backticks, so that a label is not read as a citation.
+            text += &format!(", for `{}`", self.series.replace('`', "'"));
         }
         if self.recovered_at.is_none() {
             text.extend(self.normal.map(|normal| format!("; normally {}", format(normal))));

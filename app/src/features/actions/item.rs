@@ -21,6 +21,7 @@ use crate::ui::prose::InlineProse;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
+use evidence::zero_fill::strip_zero_fill;
 use ledger::id::ActionId;
 use ledger::rules::effect_title;
 use ledger::text::one_line;
@@ -47,7 +48,7 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
     // The action's own metric has one answer: its measurement.
     let mut others = page.beside;
     if let Some(own) = &row.effect {
-        let compact = |text: &str| text.split_whitespace().collect::<String>();
+        let compact = |text: &str| strip_zero_fill(text).split_whitespace().collect::<String>();
         others.retain(|line| compact(&line.reads) != compact(own.effect.ask.text()));
     }
     let warning = match row.marked {

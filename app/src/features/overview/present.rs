@@ -92,7 +92,7 @@ fn draw_assessment(
             format!("over about {} requests", format_value(count, ""))
         }
         (Some(_), None) if is_lasting => String::new(),
-        _ => assessment.describe_values(),
+        _ => assessment.describe_values().replace('`', ""),
     };
     let mut notes = assessment.list_remarks();
     notes.extend(list_doubts(state, action));

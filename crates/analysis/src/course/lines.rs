@@ -41,6 +41,8 @@ pub(super) struct Sample {
 /// One series of the metric, or the worst of several.
 #[derive(Clone, Default)]
 pub(super) struct Line {
+    /// The labels that tell it from the other lines. Empty for a line without others, or a joined one.
+    pub name: String,
     values: Values,
     /// Per second. Empty if it is unknown.
     traffic: Values,
@@ -64,6 +66,7 @@ pub struct Course {
     pub(super) patience_secs: i64,
     /// The time of the newest sample in the source.
     pub(super) data_end: Option<i64>,
+    start: i64,
     pub(super) end: i64,
 }
 
@@ -110,6 +113,7 @@ impl Course {
                 .max(plan.lookback_secs.min(MAX_HOLD_FOR_RANGE_SECS)),
             lag_secs: if has_latest { 0 } else { plan.lookback_secs },
             patience_secs: MISSED_SCRAPES * interval_secs + measure_delay(&scraped),
+            start: results.window.start.secs(),
             end: results.window.end.secs(),
         }
     }
@@ -144,7 +148,9 @@ impl Course {
         }
         let earlier = (0..).map(|steps| last - steps * self.step_secs);
         let start = earlier.take_while(|secs| self.firing.contains_key(secs)).last()?;
-        Some(Firing::new(true, Micros::from_secs(start)))
+        let mut firing = Firing::new(true, Micros::from_secs(start));
+        firing.began_earlier = start <= self.start;
+        Some(firing)
     }
 
     /// The time that so many samples cover.
@@ -219,7 +225,7 @@ fn list_part(checks: &[Series], part: &str) -> Vec<(Labels, Values)> {
 fn group(all: &[(Labels, Values)], traffic: &[(Labels, Values)], form: Form) -> Vec<Line> {
     let mut lines: BTreeMap<&Labels, Line> = BTreeMap::new();
     for (labels, values) in traffic {
-        lines.insert(labels, Line { values: Values::new(), traffic: values.clone() });
+        lines.insert(labels, Line { traffic: values.clone(), ..Line::default() });
     }
     for (labels, values) in all {
         let is_part = |whole: &&Labels| whole.iter().all(|label| labels.contains(label));
@@ -227,12 +233,22 @@ fn group(all: &[(Labels, Values)], traffic: &[(Labels, Values)], form: Form) -> 
         let key = if lines.contains_key(labels) { labels } else { whole().unwrap_or(labels) };
         keep_worst(&mut lines.entry(key).or_default().values, values);
     }
-    for Line { values, traffic } in lines.values_mut().filter(|_| form.is_filled) {
+    for Line { values, traffic, .. } in lines.values_mut().filter(|_| form.is_filled) {
         for (secs, _) in traffic.iter().filter(|(_, traffic)| **traffic > 0.0) {
             values.entry(*secs).or_insert(0.0);
         }
     }
-    lines.into_values().collect()
+    let mut common: Labels = lines.keys().next().map(|labels| labels.to_vec()).unwrap_or_default();
+    common.retain(|label| lines.keys().all(|labels| labels.contains(label)));
+    let name = |(labels, line): (&Labels, Line)| {
+        let own: Labels = labels.iter().filter(|label| !common.contains(label)).cloned().collect();
+        if own.is_empty() {
+            line
+        } else {
+            Line { name: Series::new(own, Vec::new(), 0).name(), ..line }
+        }
+    };
+    lines.into_iter().map(name).collect()
 }
 
 fn keep_worst(worst: &mut Values, values: &Values) {

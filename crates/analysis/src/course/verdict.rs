@@ -161,6 +161,7 @@ impl<'a> Case<'a> {
     fn judge(&self, blank: &Assessment) -> Judged {
         let course = self.course();
         let mut assessment = blank.clone();
+        assessment.series.clone_from(&self.subject.line.name);
         assessment.threshold = self.subject.reference.threshold;
         assessment.normal = self.subject.find_baseline().map(|found| course.restore(found.level));
         assessment.before = self.to_level(self.list_earlier(1));

@@ -49,6 +49,8 @@ pub struct Firing {
     pub since: Micros,
     /// Whether only the last notification says so. That can lag by minutes.
     pub is_reported: bool,
+    /// Whether it was already firing at `since`, where the reading begins.
+    pub began_earlier: bool,
 }
 
 /// A time in which the metric was failing. Both ends are estimates.
@@ -61,11 +63,11 @@ pub struct Outage {
 
 impl Firing {
     pub fn new(is_firing: bool, since: Micros) -> Self {
-        Self { is_firing, since, is_reported: false }
+        Self { is_firing, since, is_reported: false, began_earlier: false }
     }
 
     pub fn of_report(alert: &ReportedAlert) -> Self {
-        Self { is_firing: alert.is_firing, since: alert.since, is_reported: true }
+        Self { is_reported: true, ..Self::new(alert.is_firing, alert.since) }
     }
 
     /// The state of the alert that the incident began with. `None` if it is unknown, as it is once the
@@ -81,12 +83,13 @@ impl Firing {
         let Some(reported) = reported else { return Some(read) };
         // A reading has only whole steps, and a notification has the exact time.
         let is_same = reported.is_firing == read.is_firing
-            && (reported.since.secs() - read.since.secs()).abs() <= MAX_DIFFERENCE_SECS;
+            && ((reported.since.secs() - read.since.secs()).abs() <= MAX_DIFFERENCE_SECS
+                || read.began_earlier && reported.since < read.since);
         // The newest step of a reading may be a little older than the reading.
         let is_newer =
             reported.since > read.since && reported.since.plus_secs(MAX_DIFFERENCE_SECS) > read_at;
         Some(match (is_same, is_newer) {
-            (true, _) => Self { since: reported.since, ..read },
+            (true, _) => Self::new(read.is_firing, reported.since),
             (false, true) => reported,
             (false, false) => read,
         })
@@ -94,7 +97,11 @@ impl Firing {
 
     /// Such as `Firing since 18:56:19`.
     pub fn describe(self, now: Micros) -> String {
-        let state = if self.is_firing { "Firing since" } else { "Resolved at" };
+        let state = match (self.is_firing, self.began_earlier) {
+            (true, true) => "Firing since before",
+            (true, false) => "Firing since",
+            (false, _) => "Resolved at",
+        };
         let origin = if self.is_reported { ", as last reported" } else { "" };
         format!("{state} {}{origin}", Present::format_time(self.since, now))
     }
@@ -107,6 +114,11 @@ impl Outage {
 }
 
 impl Present {
+    /// `problem` is a sentence on why there is no value.
+    pub fn unknown(read_at: Micros, problem: String) -> Self {
+        Self { read_at, problem: Some(problem), ..Self::default() }
+    }
+
     /// `18:56:19`, with the day unless it is that of `now`.
     pub fn format_time(at: Micros, now: Micros) -> String {
         if at.day() == now.day() { at.clock() } else { at.short() }

@@ -29,23 +29,23 @@ pub(super) fn find_change(state: &State, seq: u64) -> Option<FiringChange> {
     state.list_firing_changes().pop().filter(|change| change.known.seq == seq)
 }
 
-pub(super) fn describe_change(state: &State, change: &FiringChange) -> String {
+/// The notice of flapping names no state, because it may be the last message for a long time.
+pub(super) fn describe_change(state: &State, change: &FiringChange, is_steady: bool) -> String {
     let at = change.at.clock();
-    let mut news = format!("all alerts have resolved, at {at} UTC");
-    if change.is_firing {
-        let alerts = state.list_reported_alerts();
-        let own = alerts.iter().find(|alert| alert.is_firing && alert.since == change.at);
-        let text = own.map(|alert| one_line(&alert.text, MAX_TEXT_CHARS)).unwrap_or_default();
-        news = format!("an alert is firing again, since {at} UTC\n{text}");
-    }
-    if change.flaps == 1 {
-        news += &format!(
-            "\nThe alerts keep firing and resolving. The next message comes once they have been \
-             steady for {} minutes.",
+    if change.flaps > 0 && !is_steady {
+        return format!(
+            "its alerts keep firing and resolving, last at {at} UTC\nThe next message comes once they \
+             have been steady for {} minutes.",
             STEADY_SECS / 60
         );
     }
-    news
+    if !change.is_firing {
+        return format!("all alerts have resolved, at {at} UTC");
+    }
+    let alerts = state.list_reported_alerts();
+    let own = alerts.iter().find(|alert| alert.is_firing && alert.since == change.at);
+    let text = own.map(|alert| one_line(&alert.text, MAX_TEXT_CHARS)).unwrap_or_default();
+    format!("an alert is firing again, since {at} UTC\n{text}")
 }
 
 /// The action, if the event records a verdict on it that the chat should hear.

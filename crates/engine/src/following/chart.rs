@@ -23,15 +23,16 @@ const FURTHER_ONSET_TEXT: &str =
 pub(super) struct ChartWork {
     effect: Effect,
     /// The event that calls for it.
-    seq: u64,
+    pub seq: u64,
     /// Set if an alert has fired again since the last chart.
     fired_again: Option<Micros>,
 }
 
 impl Engine {
     pub(super) fn find_chart_work(&self, state: &State) -> Option<ChartWork> {
-        let effect =
-            state.find_alert_metric().filter(|effect| self.is_live_source(&effect.source))?;
+        let effect = state.find_alert_metric().filter(|effect| {
+            self.is_live_source(&effect.source) && !state.has_redacted(&effect.source)
+        })?;
         state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let charted = state.alert()?.charted_through.unwrap_or(0);
         let is_new = |stamp: &Stamp| {

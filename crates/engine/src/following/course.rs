@@ -19,6 +19,7 @@ use evidence::zero_fill::strip_zero_fill;
 use ledger::actor::Actor;
 use ledger::event::{Attribute, Effect, Event};
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
+use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, State};
 use ledger::view::timeline;
 use sources::{QueryOutcome, QueryRequest};
@@ -221,6 +222,8 @@ impl Engine {
             return Ok(Runs { values, checks: None });
         };
         let mut run = to_run(text);
+        // As a probe, it stays out of the lists of results, and is redacted along with the values.
+        run.link = Some(RunLink::ProbeOf(values));
         run.describe = Some(Box::new(|id| Event::AttributeSet {
             item: Some(id.into()),
             attribute: Attribute::Title,

@@ -27,6 +27,9 @@ use ledger::state::{Action, State};
 use ledger::view::action_list::find_current_assessment;
 use ledger::view::timeline::onset;
 
+/// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
+const MAX_EARLY_REVISIONS: u32 = 8;
+
 impl Engine {
     /// Inquest queries the alert's own metric under its own name. Any other needs the metric's stream.
     pub(crate) async fn query_and_measure(
@@ -94,8 +97,8 @@ impl Engine {
         let action =
             state.actions.get(&id).filter(|_| self.list_open_measurements(&state).contains(&id));
         let Some(action) = action else { return Ok(()) };
-        let (Some((_, effect)), Some((_, after)), Some(sponsor)) =
-            (&action.expects, effect_windows(&state, action), state.find_measuring_sponsor(action))
+        let (Some(Setup { effect, after, .. }), Some(sponsor)) =
+            (Setup::find(&state, id), state.find_measuring_sponsor(action))
         else {
             return Ok(());
         };
@@ -107,7 +110,13 @@ impl Engine {
         }
         self.authorize_source(sponsor, &effect.source).await?;
         if now < after.end {
-            let present = self.read_shared(ledger, &state, effect, sponsor).await?;
+            if state
+                .find_assessment(action)
+                .is_some_and(|found| found.revision >= MAX_EARLY_REVISIONS)
+            {
+                return Ok(());
+            }
+            let present = self.read_shared(ledger, &state, &effect, sponsor).await?;
             let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
             let is_newer = present.action == Some(id) && Some(present.read_at) > measured;
             let stored = find_current_assessment(&state, action);

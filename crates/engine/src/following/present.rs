@@ -42,12 +42,12 @@ impl Engine {
         let (source, now) = (effect.source.clone(), self.clock.now());
         match self.authorize_source(&viewer, &source).await {
             Err(ApiError::Refused { .. }) => {
-                return Ok(Some(explain(now, format!("You have no access to {source}."))));
+                return Ok(Some(Present::unknown(now, format!("You have no access to {source}."))));
             }
             authorized => authorized?,
         }
         if !self.may_query_unasked(&source).await {
-            return Ok(Some(explain(now, format!("{source} is stressed or paused."))));
+            return Ok(Some(Present::unknown(now, format!("{source} is stressed or paused."))));
         }
         let key = name_reading(&ledger, &effect);
         let engine = self.clone();
@@ -61,7 +61,7 @@ impl Engine {
             Err(_) => self.coordination().get(&key).await.map_err(failed)?,
         };
         if present.read_at.plus_secs(MAX_AGE_SECS) < now {
-            return Ok(Some(explain(now, format!("{source} has not answered yet."))));
+            return Ok(Some(Present::unknown(now, format!("{source} has not answered yet."))));
         }
         Ok(Some(present))
     }
@@ -116,7 +116,10 @@ impl Engine {
         let answers = match self.peek_course(ledger, who, &request).await {
             Ok(answers) => answers,
             Err(why) => {
-                return Ok(explain(now, format!("{} could not be read: {why}.", effect.source)));
+                return Ok(Present::unknown(
+                    now,
+                    format!("{} could not be read: {why}.", effect.source),
+                ));
             }
         };
         compute(ledger, move || {
@@ -169,17 +172,9 @@ fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) 
     present
 }
 
-fn explain(now: Micros, problem: String) -> Present {
-    let mut present = Present::default();
-    present.read_at = now;
-    present.problem = Some(problem);
-    present
-}
-
 /// The name holds no text of the metric, which a redaction could not reach there.
 fn name_reading(ledger: &LedgerId, effect: &Effect) -> String {
     let mut hasher = DefaultHasher::new();
-    let text = evidence::zero_fill::strip_zero_fill(effect.ask.text());
-    (&effect.source, text, effect.direction).hash(&mut hasher);
+    (&effect.source, effect.ask.text(), effect.direction).hash(&mut hasher);
     format!("present/{ledger}/{:x}", hasher.finish())
 }

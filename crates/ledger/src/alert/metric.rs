@@ -31,9 +31,10 @@ impl State {
     /// Whether the effect is that the alert's chart moves the way in which the alert recovers.
     pub fn is_alert_metric(&self, effect: &Effect) -> bool {
         self.find_alert_metric().is_some_and(|own| {
+            let spellings = [own.ask.text(), strip_zero_fill(own.ask.text())].map(compact);
             own.source == effect.source
                 && own.direction == effect.direction
-                && measure_the_same(&own.ask, &effect.ask)
+                && spellings.contains(&compact(effect.ask.text()))
         })
     }
 
@@ -62,9 +63,14 @@ impl State {
         charts.into_iter().chain([first]).max_by_key(|id| window_of(id).map(|window| window.end))
     }
 
-    /// The action's metric, or else the alert's, unless somebody has reported the outcome instead.
+    /// The action's metric, or else the alert's, unless somebody has reported the outcome instead. The
+    /// alert's always has the alert's own text, because Inquest runs it under its own name.
     pub fn choose_metric(&self, action: &Action) -> Option<Effect> {
         match &action.expects {
+            Some((_, effect)) if self.is_alert_metric(effect) => {
+                let Effect { stream, ask, .. } = self.find_alert_metric()?;
+                Some(Effect { stream, ask, ..effect.clone() })
+            }
             Some((_, effect)) => Some(effect.clone()),
             None if self.stated_outcome(action.id).is_some() => None,
             None => self.find_alert_metric(),
@@ -73,18 +79,33 @@ impl State {
 
     /// The account with whose access Inquest measures the action by itself. For the alert's metric
     /// it is the one that opened the incident. Any other metric needs the owner of its stream to have
-    /// chosen it or recorded the action, or else a coordinator could query through Inquest.
+    /// chosen it, or to have recorded the action that had it. Otherwise a coordinator could query through Inquest.
     pub fn find_measuring_sponsor(&self, action: &Action) -> Option<&ActorId> {
         let incident = self.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let done = action.done.as_ref().filter(|_| self.retraction_of(action.id).is_none())?;
-        let effect = self.choose_metric(action)?;
+        let effect =
+            self.choose_metric(action).filter(|effect| !self.has_redacted(&effect.source))?;
         if self.is_alert_metric(&effect) {
             return Some(&incident.opened.by);
         }
         let (chosen, _) = action.expects.as_ref()?;
         let owner = self.stream(&effect.stream)?.owner.as_ref()?;
         let may_query = *owner != incident.coordinator || incident.solo;
-        (may_query && [&chosen.by, &done.recorded.by].contains(&owner)).then_some(owner)
+        let has_seen_it = done.recorded.by == *owner && chosen.seq < done.recorded.seq;
+        (may_query && (chosen.by == *owner || has_seen_it)).then_some(owner)
+    }
+
+    /// Whether a redaction has deleted a result of the source. Inquest then stores no more of them
+    /// unasked, because they could bring the text back.
+    pub fn has_redacted(&self, source: &str) -> bool {
+        let is_deleted = |record: &Evidence| {
+            let run = record.run().filter(|run| run.source == source);
+            let raw = run.and_then(|run| run.answer()?.raw.as_ref());
+            raw.is_some_and(|raw| {
+                self.redactions.iter().any(|done| done.bodies.contains(&raw.body))
+            })
+        };
+        !self.redactions.is_empty() && self.evidence.values().any(|record| is_deleted(record))
     }
 
     /// Whether Inquest chose the action's metric, because nobody else had.
@@ -100,12 +121,16 @@ impl State {
                 && self.find_measuring_sponsor(action).is_some()
         };
         !self.has_running_pass()
-            && (self.find_alert_metric().is_some_and(|effect| effect.stream == *stream)
-                || self.actions.values().any(|action| is_measured(action)))
+            && (self.find_alert_metric().is_some_and(|effect| {
+                effect.stream == *stream && !self.has_redacted(&effect.source)
+            }) || self.actions.values().any(|action| is_measured(action)))
     }
 }
 
 fn measure_the_same(one: &Ask, other: &Ask) -> bool {
-    let compact = |ask: &Ask| strip_zero_fill(ask.text()).split_whitespace().collect::<String>();
-    compact(one) == compact(other)
+    compact(strip_zero_fill(one.text())) == compact(strip_zero_fill(other.text()))
+}
+
+fn compact(text: &str) -> String {
+    text.split_whitespace().collect()
 }

@@ -136,10 +136,13 @@ pub fn find_current_assessment(state: &State, action: &Action) -> Option<Assessm
     matches!(stage, MeasurementStage::Early | MeasurementStage::Final).then_some(assessment)
 }
 
-/// Whether the metric could have been picked for its result. The alert chose its own beforehand.
+/// Whether the metric could have been picked for its result. The alert chose its own beforehand. A
+/// measurement without an assessment keeps its caveat, because it may be in a published report.
 pub(crate) fn is_picked_afterwards(state: &State, action: &Action) -> bool {
-    stated_afterwards(action)
-        && action.expects.as_ref().is_some_and(|(_, effect)| !state.is_alert_metric(effect))
+    let is_alerts =
+        action.expects.as_ref().is_some_and(|(_, effect)| state.is_alert_metric(effect));
+    let is_by_medians = action.measured.is_some() && state.find_assessment(action).is_none();
+    stated_afterwards(action) && (!is_alerts || is_by_medians)
 }
 
 /// The values before and after a measured action, in note markup.
