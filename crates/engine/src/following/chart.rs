@@ -17,6 +17,8 @@ use ledger::state::{LifecycleChange, Stamp, State};
 
 /// How much the chart of an old incident shows after the last known time.
 const AFTERMATH_SECS: i64 = 600;
+/// An alert can fire on its first failing sample, and the start of an outage shows only after several.
+const RELAPSE_SECS: i64 = 30;
 const FURTHER_ONSET_TEXT: &str =
     "The alert's metric began to fail again, as estimated from its chart";
 
@@ -59,7 +61,9 @@ impl Engine {
         let (Some(work), Some(incident)) = (self.find_chart_work(&state), &state.incident) else {
             return Ok(());
         };
-        if !self.may_query_unasked(&work.effect.source).await {
+        let is_too_soon =
+            work.fired_again.is_some_and(|at| self.clock.now() < at.plus_secs(RELAPSE_SECS));
+        if is_too_soon || !self.may_query_unasked(&work.effect.source).await {
             return Ok(());
         }
         self.authorize_source(&incident.opened.by, &work.effect.source).await?;

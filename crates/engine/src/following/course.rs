@@ -96,7 +96,7 @@ impl Engine {
         self.is_live_source(source) && !self.sources.is_stressed(source)
     }
 
-    pub(super) fn is_live_source(&self, source: &str) -> bool {
+    pub(crate) fn is_live_source(&self, source: &str) -> bool {
         self.sources.find(source).is_some_and(|source| source.recorded_until().is_none())
     }
 

@@ -167,7 +167,10 @@ impl CardBuilder<'_> {
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
             let is_timeless = run.query.ask.is_timeless() || run.query.ask.is_tool_call();
-            card.as_of = (!is_timeless).then_some(run.query.window.end);
+            // The figure of a chart over time can pass for current only if its source goes on.
+            let needs_date = run.query.ask.is_instant()
+                || !is_timeless && self.engine.is_live_source(&run.source);
+            card.as_of = needs_date.then_some(run.query.window.end);
             if !run.query.ask.is_instant() && !run.query.ask.is_tool_call() {
                 card.actions = list_actions(self.state, run.query.window, id);
             }
