@@ -64,7 +64,7 @@ export function desk(address, cookie) {
     });
   }
 
-  return { cookie, send, get, run, answered };
+  return { address, cookie, send, get, run, answered };
 }
 
 /** The query parameter that makes an export of the post-mortem as complete as it can be. */

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { toTime } from "../support/alerts.mjs";
 import { startLiveSite } from "../support/live.mjs";
 import { until } from "./desk.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -28,9 +29,10 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   const { page, complaints } = await site.open(browser, site.ada, `/i/${slug}`);
   const card = page.getByRole("region", { name: "Alert", exact: true });
   const see = (pattern) => card.filter({ hasText: pattern }).waitFor({ timeout: PATIENCE_MS });
-  async function recordAction(text) {
+  async function recordAction(text, secs = Date.now() / 1000) {
     await openDialog(page, "log-action");
     await page.getByLabel("Describe the action").fill(text);
+    await page.getByLabel("Time (UTC)").fill(toTime(Math.floor(secs)));
     await submitDialog(dialog(page), "Add action");
   }
   await see(/Firing since [\d:]+\s*(49|50|51)(\.\d)?% now, normally 0% As of/);
@@ -43,7 +45,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   assert.equal(await card.getByRole("button", { name: /Record recovery/ }).count(), 0);
 
   const fixed = site.shop.deploy("1.0.0", false);
-  await recordAction("Roll back to 1.0.0");
+  await recordAction("Roll back to 1.0.0", fixed);
   await see(/Resolved at [\d:]+\s*0% since [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), /0% since/);
@@ -52,6 +54,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   assert.equal((await call("")).status, "investigating", "nothing is recorded until a person chooses");
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
+  await page.getByRole("button", { name: "Accept current status" }).click();
   await card.getByRole("link", { name: "Mark as mitigated" }).click();
   await submitDialog(dialog(page), "Change status");
 
@@ -65,15 +68,16 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await see(/Firing since.*% now, normally 0%\. It began to fail again at.*Failed again at/s);
   await wallChart.filter({ hasText: /Firing since.*% now/s }).waitFor({ timeout: PATIENCE_MS });
   assert.match((await call("/briefing")).alert.now, /It began to fail again/);
+  await wall.getByText(/Out of date: A-2 was followed by another outage/).waitFor({ timeout: PATIENCE_MS });
   await card.getByRole("link", { name: "Mark as investigating" }).click();
   await submitDialog(dialog(page), "Change status");
   const leads = page.getByRole("region", { name: "Leads" });
-  const [scanned] = (await leads.innerText()).match(/As of [\d:]+/);
+  const [, scanned] = (await leads.innerText()).match(/(As of [\d:]+), before the last outage began/);
   await leads.getByRole("button", { name: "Scan again" }).click();
   await leads.filter({ hasNotText: scanned }).waitFor({ timeout: PATIENCE_MS });
 
   const fixedAgain = site.shop.deploy("1.0.0", false);
-  await recordAction("Roll back again");
+  await recordAction("Roll back again", fixedAgain);
   await see(/0% since.*Roll back again\s*Recovered/);
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await hear(/the effect of A-3.*\nRecovered/);

@@ -84,15 +84,23 @@ after(() => prometheus?.stop());
 /** A server whose clock stands at `now`. Its `open` posts an alert, and waits for the first pass. */
 async function startSite(now) {
   const config = `[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`;
-  const room = await startRoom(config, "metrics", freezeClock(toTime(ACTION + now).replace(".000", "")));
+  const toClock = (secs) => freezeClock(toTime(ACTION + secs).replace(".000", ""));
+  const clock = toClock(now);
+  const room = await startRoom(config, "metrics", clock);
   const token = createToken(room.data, "Alerts", { user: "Ada" });
   async function open(job, expression, started) {
     const group = buildGroup(job, { expression, labels: { job }, started: ACTION + started, base: prometheus.url });
     const { incident: slug } = await restClient(room.address, token).call("/webhooks/alertmanager", group);
     await until("the first pass", async () => !(await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, 120_000);
-    return restClient(room.address, token, `/incidents/${slug}`);
+    return { ...restClient(room.address, token, `/incidents/${slug}`), slug };
   }
-  return { open, stop: room.stop };
+  /** Returns a client of the incident on the restarted server. */
+  async function restartAt(later, slug) {
+    await room.terminate();
+    Object.assign(clock, toClock(later));
+    return restClient((await room.startAgain()).address, token, `/incidents/${slug}`);
+  }
+  return { open, restartAt, stop: room.stop };
 }
 
 for (const [stage, now] of Object.entries({ early: 170, final: 900 })) {
@@ -128,4 +136,17 @@ test("half a minute is too early, and a second outage has its own onset", async 
   context.after(() => later.stop());
   const { onset } = await (await later.open("twice", SHARE, 120)).call("");
   assert.ok(Math.abs(Date.parse(onset) / 1000 - ACTION - 20) <= 30, onset);
+});
+
+test("an action that is recorded without its time may have come just before the recovery", async (context) => {
+  const site = await startSite(40);
+  context.after(() => site.stop());
+  const job = nameJob("a fix under a long range");
+  const { call, slug } = await site.open(job, shareRule("10m"), ONSET + 120);
+  await call("/actions", { text: "An action", done_at: "now" });
+  const later = await site.restartAt(200, slug);
+  await later.call("/actions/A-1/measurement", {});
+  const { effect } = await later.call("/items/A-1");
+  assert.equal(effect.verdict.kind, "recovered");
+  assert.match(effect.summary, /the recovery began before the action was recorded/);
 });

@@ -135,7 +135,7 @@ impl Notifier {
         }
         if course::concerns_alert(&change.event) {
             let found = course::find_change(&state, change.seq)?;
-            let is_steady = found.known.at.plus_secs(STEADY_SECS) <= self.engine.now();
+            let is_steady = found.known.at.plus_secs(STEADY_SECS) <= self.engine.clock.now();
             news = course::describe_change(&state, &found, is_steady);
         }
         if let Some(action) = course::find_verdict(&change.event) {

@@ -12,6 +12,9 @@ use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+/// A recovery is dated to within about one usual scrape interval.
+const ESTIMATE_ERROR_SECS: i64 = 15;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -216,7 +219,15 @@ impl Assessment {
     pub fn list_remarks(&self) -> Vec<String> {
         let relapse = self.failed_again_at.map(|at| format!("failed again at {}", at.clock()));
         let end = self.data_ended_at.map(|at| format!("the data ends at {}", at.clock()));
-        relapse.into_iter().chain(end).collect()
+        let lead = self.find_lead_secs().filter(|_| self.judgement == Judgement::Recovered);
+        let lead = lead.map(|_| "the recovery began before the action was recorded".to_owned());
+        lead.into_iter().chain(relapse).chain(end).collect()
+    }
+
+    /// How long before the action's time the metric recovered, if that is more than the estimate's error.
+    pub fn find_lead_secs(&self) -> Option<i64> {
+        let lead_secs = self.window_before.end.secs() - self.recovered_at?.secs();
+        (lead_secs > ESTIMATE_ERROR_SECS).then_some(lead_secs)
     }
 }
 

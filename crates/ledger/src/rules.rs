@@ -45,7 +45,7 @@ pub use effect_windows::{
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
-pub use impact::{ImpactPeriod, list_further_onset_events, list_impact_periods};
+pub use impact::{ImpactPeriod, find_onset_of, list_further_onset_events, list_impact_periods};
 pub use kafka::{shows_kafka_views, uses_kafka};
 pub use key_times::{KeyTimes, find_key_times, list_fixes};
 pub(crate) use key_times::{find_past_end, find_relapse, list_done_actions};

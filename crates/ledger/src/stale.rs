@@ -7,6 +7,7 @@
 //! |---|---|
 //! | Hypothesis | It was ruled out, superseded or marked as only a trigger. If the text calls it ruled out: it was reopened |
 //! | Action | It was declined, or it is pending and its own basis was overtaken |
+//! | Action, in a status or impact | Also: the impact began again after it |
 //! | Action, in a next step | Also: it was done, or the decision that the text asks for was made |
 //! | Question, in a next step | It was answered or closed, or the hypothesis that it tests was overtaken |
 //!
@@ -174,6 +175,7 @@ fn list_cited_lapses<'a>(
             AnyId::ActionId(id) => {
                 let Some(action) = state.actions.get(&id) else { continue };
                 lapses.extend(check_progress(action, text, purpose));
+                lapses.extend(check_relapse(state, action).filter(|_| purpose == Purpose::Report));
                 if is_pending(action) {
                     lapses.extend(list_action_lapses(state, action));
                 }
@@ -221,6 +223,19 @@ fn check_hypothesis<'a>(
     }
     let reopening = find_reopening(state, hypothesis)?;
     Some(Lapse { item, verb: "reopened", stamp: &reopening.stamp })
+}
+
+/// The first onset after an action, by which Inquest or a person has recorded that it did not last.
+fn check_relapse<'a>(state: &'a State, action: &Action) -> Option<Lapse<'a>> {
+    let done = action.done.as_ref()?.at;
+    let later = state.timeline_entries().filter(|entry| entry.occurred.at > done);
+    let mut onsets = later.filter(|entry| state.is_further_onset(entry.id));
+    let onset = onsets.find(|entry| state.retraction_of(entry.id).is_none())?;
+    Some(Lapse {
+        item: action.id.into(),
+        verb: "followed by another outage, as recorded",
+        stamp: &onset.recorded,
+    })
 }
 
 fn check_progress<'a>(action: &'a Action, text: &str, purpose: Purpose) -> Option<Lapse<'a>> {

@@ -14,6 +14,7 @@ use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
+use ledger::rules::find_onset_of;
 use ledger::state::State;
 use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
@@ -222,12 +223,9 @@ impl Scene<'_> {
             Some(_) => lines.push("Leads to check, not causes.".to_owned()),
             None => {}
         }
-        if let Some(windows) = leads.windows {
-            let until = Present::format_time(windows.incident.end, self.state.at);
-            lines.push(format!("As of {until}."));
-        }
         let mut html = format!(
-            "<header class=\"scene\"><h2 class=\"headline\">{}</h2><p>{}</p></header>",
+            "<header class=\"scene\">{}<h2 class=\"headline\">{}</h2><p>{}</p></header>",
+            leads.windows.map(|windows| self.draw_date(windows.incident.end)).unwrap_or_default(),
             draw_headline_link(self.slug, leads, &escape_html(&leads.headline)),
             lines.join(" "),
         );
@@ -236,6 +234,21 @@ impl Scene<'_> {
             html += &format!("<ol>{}</ol>", rows.collect::<String>());
         }
         html
+    }
+
+    /// The leads speak in the present tense, so their time comes first, with what has happened since.
+    fn draw_date(&self, scanned: Micros) -> String {
+        let last = self.present.as_ref().and_then(|present| present.outages.last());
+        let since = match last {
+            Some(outage) if outage.began > scanned => ", before the last outage began",
+            Some(outage) if outage.ended > Some(scanned) => ", before the recovery",
+            _ => "",
+        };
+        let (tone, time) = (
+            if since.is_empty() { "neutral" } else { "warning" },
+            Present::format_time(scanned, self.state.at),
+        );
+        format!("<p class=\"badge {tone} scan-date\">As of {time}{since}</p>")
     }
 
     fn draw_lead(&self, service: &Service, rank: u32) -> String {
@@ -258,7 +271,10 @@ impl Scene<'_> {
         let scanned = self.leads.as_ref().and_then(|leads| leads.windows);
         let mut cell = String::new();
         if let (Some(windows), Some(signal)) = (scanned, service.charts.first()) {
-            cell = draw_cell(Axis { windows, onset: timeline::onset(self.state) }, signal);
+            cell = draw_cell(
+                Axis { windows, onset: find_onset_of(self.state, windows.incident) },
+                signal,
+            );
         }
         format!(
             "<li class=\"svc\"><div class=\"svc-row\"><div class=\"svc-text\">\

@@ -7,7 +7,6 @@ use crate::ui::dialog::dialog_url;
 use api::alerts::{FirstLeads, Present};
 use api::changes::{Event, EventKind};
 use evidence::time::Micros;
-use ledger::assessment::Judgement;
 use ledger::event::IncidentState;
 use ledger::rules::{incident_start, list_impact_periods};
 use ledger::state::State;
@@ -93,9 +92,7 @@ fn offer_rollback(state: &State, leads: &FirstLeads) -> Option<Offer> {
 /// People often record an action a little after they did it, which then seems to follow the recovery.
 fn offer_correction(present: &Present) -> Option<Offer> {
     let (action, assessment) = present.action.zip(present.assessment.as_ref())?;
-    let lead_secs = assessment.window_before.end.secs() - assessment.recovered_at?.secs();
-    let is_late = assessment.judgement == Judgement::AlreadyRecovering
-        && (1..=SAME_ACTION_SECS).contains(&lead_secs);
+    let is_late = assessment.find_lead_secs().is_some_and(|secs| secs <= SAME_ACTION_SECS);
     is_late.then(|| Offer {
         label: "Correct the time of the action".to_owned(),
         dialog: dialog_url("action-time", &[("item", &action.to_string())]),

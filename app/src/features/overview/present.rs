@@ -75,6 +75,11 @@ fn draw_assessment(
     assessment: &Assessment,
     present: &Present,
 ) -> String {
+    let claims_health = assessment.recovered_at.is_some() && assessment.failed_again_at.is_none();
+    if claims_health && present.problem.is_none() && !present.is_healthy {
+        let text = "The metric had recovered, but its newest value is failing";
+        return format!("<p>{}</p>", draw_label("status", Tone::Warning, Icon::Warn, text));
+    }
     let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),

@@ -93,7 +93,7 @@ fn build_rows(
     let mut patterns = view.patterns.clone();
     patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
     let has_series = !view.metrics.is_empty();
-    let onset = ledger::view::timeline::onset(state);
+    let onset = ledger::rules::find_onset_of(state, windows.incident);
     let times = Times::new(windows, onset, state.alert().map(|alert| alert.started));
     let findings = Findings { signals, events, patterns, instances, has_series };
     let mut services = services::build(findings, times);

@@ -6,7 +6,7 @@ use evidence::reading::Series;
 use evidence::statistics::median;
 use evidence::time::{Micros, Window};
 use ledger::event::Direction;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A level must hold for this many samples before it counts, so that one lucky sample does not.
 const HOLD_SAMPLES: i64 = 4;
@@ -46,6 +46,8 @@ pub(super) struct Line {
     values: Values,
     /// Per second. Empty if it is unknown.
     traffic: Values,
+    /// The times at which it is zero only because its series is absent.
+    pub absent: BTreeSet<i64>,
 }
 
 pub struct Course {
@@ -58,6 +60,8 @@ pub struct Course {
     pub(super) sign: f64,
     pub(super) form: Form,
     pub(super) step_secs: i64,
+    /// The time between two scrapes, and at least a step.
+    pub(super) interval_secs: i64,
     /// How long a level must hold before it counts.
     pub(super) hold_secs: i64,
     /// How long the lines go on showing a level that has ended.
@@ -108,6 +112,7 @@ impl Course {
             sign,
             form: plan.form,
             step_secs,
+            interval_secs,
             hold_secs: (HOLD_SAMPLES * step_secs)
                 .max(2 * interval_secs)
                 .max(plan.lookback_secs.min(MAX_HOLD_FOR_RANGE_SECS)),
@@ -189,6 +194,7 @@ impl Line {
         let mut joined = Self::default();
         for line in lines {
             keep_worst(&mut joined.values, &line.values);
+            joined.absent.extend(&line.absent);
             for (secs, traffic) in &line.traffic {
                 *joined.traffic.entry(*secs).or_default() += traffic;
             }
@@ -233,9 +239,12 @@ fn group(all: &[(Labels, Values)], traffic: &[(Labels, Values)], form: Form) -> 
         let key = if lines.contains_key(labels) { labels } else { whole().unwrap_or(labels) };
         keep_worst(&mut lines.entry(key).or_default().values, values);
     }
-    for Line { values, traffic, .. } in lines.values_mut().filter(|_| form.is_filled) {
+    for Line { values, traffic, absent, .. } in lines.values_mut().filter(|_| form.is_filled) {
         for (secs, _) in traffic.iter().filter(|(_, traffic)| **traffic > 0.0) {
-            values.entry(*secs).or_insert(0.0);
+            values.entry(*secs).or_insert_with(|| {
+                absent.insert(*secs);
+                0.0
+            });
         }
     }
     let mut common: Labels = lines.keys().next().map(|labels| labels.to_vec()).unwrap_or_default();

@@ -209,7 +209,10 @@ impl<'a> Subject<'a> {
         };
         let inside = samples.iter().position(begins)?;
         let first = samples.get(..=inside)?.iter().rev().take_while(|sample| is_failing(sample));
-        Some((first.last()?.secs - self.course.step_secs).max(from))
+        let last_healthy = first.last()?.secs - self.course.step_secs;
+        // A new series has a rate only from its second sample, and its first already had failures.
+        let is_new = self.line.absent.contains(&last_healthy);
+        Some((last_healthy - if is_new { self.course.interval_secs } else { 0 }).max(from))
     }
 
     /// Follows an outage to its end, if the samples show one.

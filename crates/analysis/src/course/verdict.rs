@@ -77,8 +77,14 @@ struct Case<'a> {
 }
 
 impl Course {
-    /// Fills in `blank`, whose window before the action ends at the action.
-    pub fn assess(&self, blank: &Assessment, reference: Reference) -> Assessment {
+    /// Fills in `blank`, whose window before the action ends at the action. With `may_be_earlier`, that
+    /// is only the time at which somebody recorded it.
+    pub fn assess(
+        &self,
+        blank: &Assessment,
+        reference: Reference,
+        may_be_earlier: bool,
+    ) -> Assessment {
         let (done, end) = (blank.window_before.end.secs(), blank.window_after.end.secs());
         let last = self.data_end.unwrap_or(end).min(end);
         let is_lasting = |line: &&Line| {
@@ -91,7 +97,9 @@ impl Course {
         if lines.is_empty() || joined.has_value_within(done - self.hold_secs, end) {
             lines.push(&joined);
         }
-        let judge = |line| Case::new(Subject::new(self, line, reference), blank).judge(blank);
+        let judge = |line| {
+            Case::new(Subject::new(self, line, reference), blank, may_be_earlier).judge(blank)
+        };
         combine(lines.into_iter().map(judge).collect()).unwrap_or_else(|| blank.clone())
     }
 }
@@ -123,7 +131,7 @@ fn combine(mut all: Vec<Judged>) -> Option<Assessment> {
 }
 
 impl<'a> Case<'a> {
-    fn new(mut subject: Subject<'a>, blank: &Assessment) -> Self {
+    fn new(mut subject: Subject<'a>, blank: &Assessment, may_be_earlier: bool) -> Self {
         let (start, end) = (blank.window_after.start.secs(), blank.window_after.end.secs());
         let done = blank.window_before.end.secs();
         subject.samples.retain(|sample| sample.secs <= end);
@@ -132,6 +140,11 @@ impl<'a> Case<'a> {
         let spans = scale.map(|scale| subject.list_spans(scale)).unwrap_or_default();
         let outage = spans.iter().rfind(|span| span.began < done).copied();
         let next_outage = spans.iter().find(|span| span.began >= done).copied();
+        // A recovery that had not yet held when the action was recorded may well be its effect.
+        let just_before = done - subject.course.hold_secs..done;
+        let ended = outage.and_then(|outage| outage.ended);
+        let done =
+            ended.filter(|ended| may_be_earlier && just_before.contains(ended)).unwrap_or(done);
         Self { subject, scale, outage, next_outage, done, start, end }
     }
 

@@ -12,9 +12,9 @@ use api::changes::{
 use evidence::display::shorten;
 use ledger::event::{Attribute, Event};
 use ledger::id::EvidenceId;
+use ledger::rules::find_onset_of;
 use ledger::state::State;
 use ledger::text::one_line;
-use ledger::view::timeline;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -61,17 +61,19 @@ impl Leads {
         if scans.is_empty() {
             return Self { seq: state.seq, ..Self::default() };
         }
-        let view = excerpt_rows(&add_targets(changes, rows), timeline::onset(state));
+        let of_comparison = rows.comparisons.first().map(|comparison| comparison.windows);
+        let windows = changes.scans.first().map(|scan| scan.windows).or(of_comparison);
+        let onset = windows.and_then(|windows| find_onset_of(state, windows.incident));
+        let view = excerpt_rows(&add_targets(changes, rows), onset);
         scans.extend(view.events.iter().filter_map(|change| change.evidence));
         scans.sort();
         scans.dedup();
-        let of_comparison = rows.comparisons.first().map(|comparison| comparison.windows);
         let unchanged = rows.services.iter().filter(|row| row.state == ServiceState::Unchanged);
         Self {
             seq: state.seq,
             scans,
             headline: shorten(&rows.summarize(changes, &|_| true), MAX_TEXT_CHARS),
-            windows: changes.scans.first().map(|scan| scan.windows).or(of_comparison),
+            windows,
             view,
             unchanged: unchanged.count(),
             lines: Vec::new(),

@@ -29,6 +29,8 @@ use ledger::view::timeline::onset;
 
 /// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
 const MAX_EARLY_REVISIONS: u32 = 8;
+/// A default time of "now" is at most this much older than the event that records it.
+const MAX_WRITE_SECS: i64 = 2;
 
 impl Engine {
     /// Inquest queries the alert's own metric under its own name. Any other needs the metric's stream.
@@ -151,13 +153,14 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let state = self.state(ledger).await?;
         let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
-        let blank = setup.to_blank(self.clock.now());
+        let (now, judged) = (self.clock.now(), setup.clone());
+        let blank = setup.to_blank(now);
         let (start, end) = (blank.window_before.start, blank.window_after.end);
         let request = self.plan_recent_course(&state, &setup.effect, start, end)?;
         drop(state);
         let runs = self.store_course(actor, ledger, command_id, &request, true).await?;
         let judge = move |answers: Answers| {
-            let assessment = assess(&request, &request.read(&answers), &answers.values, &blank);
+            let assessment = judged.assess(&request, &request.read(&answers), &answers.values, now);
             let [before, after] = [blank.window_before, blank.window_after]
                 .map(|window| within(&answers.values, window));
             (assessment, compare_windows((runs.values, &before), (runs.values, &after)))
@@ -184,11 +187,13 @@ impl Engine {
 }
 
 /// What the measurement of an action depends on.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(super) struct Setup {
     pub effect: Effect,
     pub before: Window,
     pub after: Window,
+    /// Whether nobody gave the action's time, which is then that of its record.
+    pub is_untimed: bool,
 }
 
 impl Setup {
@@ -196,25 +201,29 @@ impl Setup {
     pub fn find(state: &State, id: ActionId) -> Option<Self> {
         let action = state.actions.get(&id)?;
         let (before, after) = effect_windows(state, action)?;
-        Some(Self { effect: state.choose_metric(action)?, before, after })
+        let done = action.done.as_ref()?;
+        let is_untimed =
+            done.corrected.is_none() && done.recorded.at < done.at.plus_secs(MAX_WRITE_SECS);
+        Some(Self { effect: state.choose_metric(action)?, before, after, is_untimed })
     }
 
     /// An assessment with only the windows, as far as they have passed.
-    pub fn to_blank(&self, now: Micros) -> Assessment {
+    fn to_blank(&self, now: Micros) -> Assessment {
         let end = self.after.end.min(now).max(self.after.start);
         Assessment::new(self.before, Window { end, ..self.after }, self.after.secs())
     }
-}
 
-pub(super) fn assess(
-    request: &Request,
-    course: &Course,
-    values: &[Series],
-    blank: &Assessment,
-) -> Assessment {
-    let mut assessment = course.assess(blank, request.reference);
-    assessment.unit = request.find_unit(values);
-    assessment
+    pub fn assess(
+        &self,
+        request: &Request,
+        course: &Course,
+        values: &[Series],
+        now: Micros,
+    ) -> Assessment {
+        let mut assessment = course.assess(&self.to_blank(now), request.reference, self.is_untimed);
+        assessment.unit = request.find_unit(values);
+        assessment
+    }
 }
 
 fn count_revision(state: &State, id: ActionId, mut assessment: Assessment) -> Assessment {

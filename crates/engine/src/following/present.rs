@@ -5,7 +5,7 @@
 //! servers share it.
 
 use super::course::{Answers, Request};
-use super::measure::{Setup, assess};
+use super::measure::Setup;
 use crate::parsing::compute;
 use crate::{Engine, failed};
 use analysis::course::Course;
@@ -122,13 +122,20 @@ impl Engine {
                 ));
             }
         };
+        let done = Vec::from_iter(
+            state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at)),
+        );
         compute(ledger, move || {
             let course = request.read(&answers);
             let mut present = describe(&request, &course, &answers, now);
+            // A recovery is known only to within a step, so it is not dated just before an action.
+            for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
+                let step = *ended..=ended.plus_secs(request.step_secs.into());
+                *ended = done.iter().copied().find(|at| step.contains(at)).unwrap_or(*ended);
+            }
             if let Some((id, setup)) = open {
                 present.action = Some(id);
-                present.assessment =
-                    Some(assess(&request, &course, &answers.values, &setup.to_blank(now)));
+                present.assessment = Some(setup.assess(&request, &course, &answers.values, now));
             }
             present
         })

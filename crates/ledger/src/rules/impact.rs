@@ -14,7 +14,7 @@ use crate::event::{
 };
 use crate::id::MomentId;
 use crate::state::{Moment, State};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 
 /// A rule with a range of five minutes that must hold for another five fires this late, which can
 /// be after a short impact has ended.
@@ -129,6 +129,14 @@ pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
         last.ended = last.ended.filter(|end| has_held(state, *end));
     }
     periods
+}
+
+/// The start of the period that a scan of `window` is about: the one that began nearest to the window's
+/// start, and before its end. Without such a period, it is the incident's onset.
+pub fn find_onset_of(state: &State, window: Window) -> Option<Micros> {
+    let starts = || list_impact_periods(state).into_iter().map(|period| period.began);
+    let begun = starts().filter(|began| *began <= window.end);
+    begun.min_by_key(|began| began.0.abs_diff(window.start.0)).or_else(|| starts().next())
 }
 
 /// The first of the sorted `alerts` after a recovery, unless it is only the late first alert of the

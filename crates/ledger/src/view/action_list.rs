@@ -202,10 +202,12 @@ pub fn describe_status(state: &State, action: &Action) -> String {
     }
 }
 
-/// Whether its status is "improved" although the failure goes on.
+/// Whether its status is "improved" although the failure goes on or has come back.
 pub fn is_better_but_failing(state: &State, action: &Action) -> bool {
-    find_current_assessment(state, action)
-        .is_some_and(|found| found.judgement == Judgement::StillFailing)
+    find_current_assessment(state, action).is_some_and(|found| {
+        found.judgement == Judgement::StillFailing
+            || found.judgement == Judgement::Recovered && found.failed_again_at.is_some()
+    })
 }
 
 /// What a reader of [`name_outcome`] must know too.

@@ -4,7 +4,6 @@
 //! `Root cause: The pool leaks (H-1). Trigger: Release 4.2 went out (F-1).` It is offered for a field
 //! that is empty, [stale](crate::stale), or older than what the draft reports.
 
-use crate::assessment::Judgement;
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
@@ -15,7 +14,10 @@ use crate::stale::{
 use crate::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::steps::StepRole;
 use crate::text::{citations, skip_cited_lines};
-use crate::view::action_list::{ActionStatus, action_status, describe_status, pending_actions};
+use crate::view::action_list::{
+    ActionStatus, action_status, describe_status, find_current_assessment, is_better_but_failing,
+    pending_actions,
+};
 use crate::view::titles::{Statement, StepText, derive_title};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -170,7 +172,7 @@ fn draft_status(
         parts.push(Draft::filler(NO_EXPLANATION));
     }
     parts.extend(find_latest_done(state).map(|(action, done)| Draft {
-        text: format!("Done: {} {}.", quote_action(action), describe_status(state, action)),
+        text: format!("Done: {} {}.", quote_action(action), describe_verdict(state, action)),
         seq: find_outcome_seq(state, action, done),
     }));
     parts.into_iter().reduce(Draft::join)
@@ -232,11 +234,8 @@ fn draft_test(state: &State, hypotheses: &[&Hypothesis]) -> Option<Draft> {
 fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
     if let Some((action, done)) = find_latest_done(state) {
         let is_about_action = written.cites.iter().any(|cite| cite.id == action.id.into());
-        let is_failing = state.find_assessment(action).is_some_and(|found| {
-            found.judgement == Judgement::StillFailing || found.failed_again_at.is_some()
-        });
         let text = match action_status(state, action).0 {
-            ActionStatus::Improved if is_failing => {
+            ActionStatus::Improved if is_better_but_failing(state, action) => {
                 format!("Check whether {} is enough.", action.id)
             }
             ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
@@ -256,6 +255,15 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
     let all = state.hypotheses.values().map(AsRef::as_ref);
     let candidates: Vec<&Hypothesis> = all.filter(|found| is_candidate(state, found)).collect();
     draft_test(state, &candidates).unwrap_or_else(|| Draft::filler("Look for another explanation."))
+}
+
+/// The length of an early reading is in no evidence, so the check of a status's numbers would mark it.
+fn describe_verdict(state: &State, action: &Action) -> String {
+    let status = describe_status(state, action);
+    match find_current_assessment(state, action) {
+        Some(found) => status.replace(&found.describe_extent(), "early reading"),
+        None => status,
+    }
 }
 
 fn find_latest_done(state: &State) -> Option<(&Action, &Done)> {

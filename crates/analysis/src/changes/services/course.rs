@@ -7,6 +7,7 @@
 
 use super::row::has_moved;
 use api::changes::{Event, EventKind, MetricShift, Signal, SignalKind};
+use evidence::promql::{measure_lookback, parse};
 use evidence::time::Micros;
 
 /// What is left of a change once it is over, allowing for noise.
@@ -33,7 +34,7 @@ fn is_outage(signal: &Signal) -> bool {
 /// A service's figures look normal once its failing instance is no longer scraped. So an end counts
 /// only from when the instances that measure the signal answer again.
 fn find_end(signal: &Signal, outages: &[Signal], events: &[Event]) -> Option<Micros> {
-    let mut end = find_recovery(signal, events)?;
+    let mut end = allow_for_range(signal, find_recovery(signal, events)?);
     for outage in outages.iter().filter(|outage| outage.service == signal.service) {
         let is_of_other_instance = signal.callee.is_none()
             && signal.instance.is_some()
@@ -46,6 +47,19 @@ fn find_end(signal: &Signal, outages: &[Signal], events: &[Event]) -> Option<Mic
         }
     }
     Some(end)
+}
+
+/// Failures and slow requests show in a rate until its range has passed them, so they ended earlier.
+fn allow_for_range(signal: &Signal, normal_from: Micros) -> Micros {
+    let is_of_requests = matches!(signal.kind, SignalKind::Errors | SignalKind::Latency);
+    let query = parse(&signal.shift.query).ok().filter(|_| is_of_requests);
+    let range_secs = query.and_then(|query| i64::try_from(measure_lookback(&query).as_secs()).ok());
+    let times = signal.shift.points.iter().map(|(at, _)| *at);
+    let step_secs =
+        times.rev().find(|at| *at < normal_from).map_or(0, |at| normal_from.secs() - at.secs());
+    // The end lies within a step, and the later time claims less.
+    let end = normal_from.plus_secs((step_secs - range_secs.unwrap_or(0)).min(0));
+    if signal.shift.began < Some(end) { end } else { normal_from }
 }
 
 fn add_course(signal: &mut Signal, outages: &[Signal], events: &[Event], baseline_end: Micros) {
