@@ -117,7 +117,7 @@ impl Effects for Engine {
 
 impl Engine {
     /// Computes the statistics of two results. An empty result is measured as zero points.
-    async fn measure_windows(
+    pub(crate) async fn measure_windows(
         &self,
         ledger: &LedgerId,
         state: &State,

@@ -17,13 +17,15 @@ use api::actions::MIN_EARLY_SECS;
 use api::error::ApiError;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::actor::Actor;
+use ledger::actor::{Actor, Names};
 use ledger::assessment::{Assessment, Judgement};
-use ledger::command::CommandResult;
+use ledger::command::{ActionCommand, Command, CommandResult};
+use ledger::decide::summarize_events;
 use ledger::event::{Effect, Event};
 use ledger::id::{ActionId, CommandId, LedgerId};
 use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::state::{Action, State};
+use ledger::view::action::action_page;
 use ledger::view::action_list::find_current_assessment;
 use ledger::view::timeline::onset;
 
@@ -57,6 +59,13 @@ impl Engine {
                 self.authorize_source(sponsor, &effect.source).await?;
                 system_actor()
             }
+            None if self.authorize_stream(state, actor, &effect.stream).is_err() => {
+                match self.reuse_results(actor, (ledger, state), command_id, found).await? {
+                    Some(result) => return Ok(result),
+                    // The query is then refused, with the reason that fits the actor's role.
+                    None => actor.clone(),
+                }
+            }
             None => actor.clone(),
         };
         let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
@@ -67,7 +76,29 @@ impl Engine {
             "The incident has no start time, so the verdict has no healthy level to compare with."
                 .to_owned()
         });
-        Ok(CommandResult { hint, ..ledger::decide::summarize_events(&state, &[]) })
+        Ok(CommandResult { hint, ..summarize_events(&state, &[]) })
+    }
+
+    /// For somebody who cannot query: keeps a final verdict, or compares the medians of the results that
+    /// the stream's owner has run over the action's two windows. `None` without either.
+    async fn reuse_results(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        action: &Action,
+    ) -> Result<Option<CommandResult>, ApiError> {
+        if measurement_stage(state, action) == Some(MeasurementStage::Final) {
+            return Ok(Some(summarize_events(state, &[])));
+        }
+        let page = action_page(state, &Names::default(), &actor.id, action.id);
+        let Some((Some(before), Some(after))) = page.and_then(|page| Some(page.row.effect?.runs))
+        else {
+            return Ok(None);
+        };
+        let (before, after) = self.measure_windows(ledger, state, (before.id, after.id)).await?;
+        let command = Command::Action(ActionCommand::Measure { action: action.id, before, after });
+        Ok(Some(self.execute(actor, ledger, command_id, &command).await?.made))
     }
 
     /// The actions that Inquest is still to measure by itself.
