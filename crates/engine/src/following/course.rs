@@ -22,6 +22,7 @@ use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, State};
 use ledger::view::timeline;
+use sources::config::Connection;
 use sources::{QueryOutcome, QueryRequest};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -97,7 +98,8 @@ impl Engine {
     }
 
     pub(crate) fn is_live_source(&self, source: &str) -> bool {
-        self.sources.find(source).is_some_and(|source| source.recorded_until().is_none())
+        let source = self.sources.find(source);
+        source.is_some_and(|source| matches!(source.config().reach, Connection::Live(_)))
     }
 
     /// From the baseline, as far as that is recent, to `end`. It always includes `needed_start`.
