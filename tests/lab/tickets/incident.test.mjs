@@ -155,7 +155,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.match(await read("#proof"), /like it[^]*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
   assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: recovered/);
-  assert.match(await read("#timeline"), /pricing 3\.5\.1 deployed[^]*[\d.]+% → [^]*Medians/);
+  assert.match(await read("#timeline"), /pricing 3\.5\.1 deployed[^]*[\d.]+% → [^]*Means/);
 });
 
 test("a calculation checks a finding, and the post-mortem flags only a wrong number", async () => {
