@@ -75,6 +75,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   const [, scanned] = (await leads.innerText()).match(/(As of [\d:]+), before the last outage began/);
   await leads.getByRole("button", { name: "Scan again" }).click();
   await leads.filter({ hasNotText: scanned }).waitFor({ timeout: PATIENCE_MS });
+  assert.match(await leads.innerText(), /1\.1\.1/);
 
   const fixedAgain = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back again", fixedAgain);

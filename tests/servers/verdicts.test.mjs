@@ -131,11 +131,23 @@ test("half a minute is too early, and a second outage has its own onset", async 
   await call("/actions/A-1/measurement", {});
   const { effect } = await call("/items/A-1");
   assert.deepEqual([effect.outcome, effect.verdict.kind], ["inconclusive", "too_early"]);
+  assert.doesNotMatch(effect.change, /after the action/);
 
   const later = await startSite(200);
   context.after(() => later.stop());
   const { onset } = await (await later.open("twice", SHARE, 120)).call("");
   assert.ok(Math.abs(Date.parse(onset) / 1000 - ACTION - 20) <= 30, onset);
+});
+
+test("errors whose series is new began before their first scrape, and a failing value is as of its own", async (context) => {
+  const site = await startSite(ONSET + 130);
+  context.after(() => site.stop());
+  const { call } = await site.open(nameJob("a useless action"), SHARE, ONSET + 120);
+  const firstScrape = listScrapes().find((at) => at >= ONSET);
+  const onset = Date.parse((await call("")).onset) / 1000 - ACTION;
+  assert.ok(firstScrape - SCRAPE <= onset && onset <= firstScrape, `${onset}`);
+  const lastScrape = toTime(ACTION + listScrapes().findLast((at) => at <= ONSET + 130)).slice(11, 19);
+  assert.equal(await until("a reading", async () => (await call("/briefing")).alert.now?.match(/as of ([\d:]+)/)?.[1]), lastScrape);
 });
 
 test("an action that is recorded without its time may have come just before the recovery", async (context) => {

@@ -22,6 +22,8 @@ const MAX_NAME_CHARS: usize = 120;
 const MAX_URL_BYTES: usize = 2_000;
 /// How much a chart shows after the last thing that is known to have happened.
 pub const AFTERMATH_SECS: i64 = 600;
+/// A shorter window has too few samples, so the scan of a fresh outage starts before its onset.
+pub const MIN_SCAN_SECS: i64 = 120;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -48,6 +50,9 @@ pub struct Alert {
     /// When the errors that the scans found began, if that was shortly before the chart's onset.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_errors: Option<Micros>,
+    /// The start of the relapse that the latest scans are about. The timeline may not have it yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scanned_relapse: Option<Micros>,
     /// The number in the rule, if it fires above or below one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub threshold: Option<String>,

@@ -2,7 +2,7 @@
 //! all text is escaped. Each sentence must already have its target.
 
 use super::axis::Axis;
-use super::change_lines::{choose_icon, draw_time, draw_title};
+use super::change_lines::{choose_icon, describe_uncertainty, draw_time, draw_title};
 use super::facts::{Cell, draw_log_line, draw_qualifiers, emphasize, link_row};
 use super::lead_link::LeadLink;
 use crate::ui::icon::Icon;
@@ -38,8 +38,11 @@ pub(crate) fn draw_answer(slug: &Slug, axis: Axis, question: Question, answer: &
         (None, Question::Failing) => Icon::Warn,
         (None, _) => Icon::Bars,
     };
-    let uncertainty_secs = change.map_or(0, |change| change.uncertainty_secs);
-    let time = answer.at.map(|at| draw_time(axis, at, uncertainty_secs)).unwrap_or_default();
+    let doubt = match change {
+        Some(change) => describe_uncertainty(change),
+        None => answer.is_sampled.then(|| "The first sample that shows it".to_owned()),
+    };
+    let time = answer.at.map(|at| draw_time(axis, at, doubt)).unwrap_or_default();
     let mut facts = String::new();
     for sentence in &answer.sentences {
         facts += &format!("<p class=\"answer-fact\">{}</p>", draw_fact(slug, sentence));

@@ -91,7 +91,7 @@ pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
         choose_icon(event.kind).class(),
         escape_html(&event.detail),
         draw_title(event),
-        draw_time(axis, event.at, event.uncertainty_secs),
+        draw_time(axis, event.at, describe_uncertainty(event)),
     )
 }
 
@@ -111,11 +111,16 @@ pub(super) fn choose_icon(kind: EventKind) -> Icon {
     }
 }
 
-/// Such as `by 18:53:50`, if it may have been earlier.
-pub(super) fn draw_time(axis: Axis, at: Micros, uncertainty_secs: i64) -> String {
-    let (preposition, hint) = match uncertainty_secs {
-        0 => ("", String::new()),
-        secs => ("by ", format!(" title=\"Up to {secs} s earlier\"")),
+/// `None` if the change has its exact time.
+pub(super) fn describe_uncertainty(change: &Event) -> Option<String> {
+    (change.uncertainty_secs > 0).then(|| format!("Up to {} s earlier", change.uncertainty_secs))
+}
+
+/// Such as `by 18:53:50`, if there is a `doubt` that says why it may have been earlier.
+pub(super) fn draw_time(axis: Axis, at: Micros, doubt: Option<String>) -> String {
+    let (preposition, hint) = match doubt {
+        None => ("", String::new()),
+        Some(doubt) => ("by ", format!(" title=\"{doubt}\"")),
     };
     format!(
         "<time class=\"meta\" datetime=\"{}\"{hint}>{preposition}{}</time>",

@@ -159,11 +159,11 @@ impl Course {
     pub fn find_firing(&self) -> Option<Firing> {
         let last = *self.firing.keys().next_back()?;
         if last + self.step_secs <= self.end {
-            return Some(Firing::new(false, Micros::from_secs(last + self.step_secs)));
+            return Some(Firing::of_reading(false, Micros::from_secs(last + self.step_secs)));
         }
         let earlier = (0..).map(|steps| last - steps * self.step_secs);
         let start = earlier.take_while(|secs| self.firing.contains_key(secs)).last()?;
-        let mut firing = Firing::new(true, Micros::from_secs(start));
+        let mut firing = Firing::of_reading(true, Micros::from_secs(start));
         firing.began_earlier = start <= self.start;
         Some(firing)
     }

@@ -60,6 +60,9 @@ pub struct Firing {
     pub is_reported: bool,
     /// Whether it was already firing at `since`, where the reading begins.
     pub began_earlier: bool,
+    /// Whether `since` is a step of a reading, and not the exact time of a notification.
+    #[serde(default)]
+    pub is_approximate: bool,
 }
 
 /// A time in which the metric was failing. Both ends are estimates.
@@ -72,7 +75,11 @@ pub struct Outage {
 
 impl Firing {
     pub fn new(is_firing: bool, since: Micros) -> Self {
-        Self { is_firing, since, is_reported: false, began_earlier: false }
+        Self { is_firing, since, is_reported: false, began_earlier: false, is_approximate: false }
+    }
+
+    pub fn of_reading(is_firing: bool, step: Micros) -> Self {
+        Self { is_approximate: true, ..Self::new(is_firing, step) }
     }
 
     pub fn of_report(alert: &ReportedAlert) -> Self {
@@ -106,13 +113,14 @@ impl Firing {
 
     /// Such as `Firing since 18:56:19`.
     pub fn describe(self, now: Micros) -> String {
-        let state = match (self.is_firing, self.began_earlier) {
-            (true, true) => "Firing since before",
-            (true, false) => "Firing since",
-            (false, _) => "Resolved at",
+        let state = if self.is_firing { "Firing since" } else { "Resolved at" };
+        let hedge = match (self.began_earlier, self.is_approximate) {
+            (true, _) => " before",
+            (false, true) => " about",
+            (false, false) => "",
         };
         let origin = if self.is_reported { ", as last reported" } else { "" };
-        format!("{state} {}{origin}", Present::format_time(self.since, now))
+        format!("{state}{hedge} {}{origin}", Present::format_time(self.since, now))
     }
 }
 
@@ -193,6 +201,13 @@ impl Present {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_notification_gives_the_exact_time_of_an_alert() {
+        let at = Micros::from_secs(36_000);
+        assert_eq!(Firing::new(true, at).describe(at), "Firing since 10:00:00");
+        assert_eq!(Firing::of_reading(false, at).describe(at), "Resolved at about 10:00:00");
+    }
 
     #[test]
     fn a_relapse_is_named_only_while_the_newest_value_fails() {

@@ -32,6 +32,8 @@ pub struct Answer {
     pub service: String,
     /// `None` if the data does not show when it began.
     pub at: Option<Micros>,
+    /// Whether that is the first sample of a metric to show it, so that it began somewhat earlier.
+    pub is_sampled: bool,
     /// Such as `redis reached its memory limit`, without a full stop.
     pub title: String,
     /// Its measured link to the next answer, and its figures. At most two.
@@ -39,6 +41,13 @@ pub struct Answer {
     pub chart: Option<Signal>,
     /// Set for an answer to what changed.
     pub change: Option<Event>,
+}
+
+impl Answer {
+    /// Whether its time is only when it was first seen.
+    pub fn may_be_earlier(&self) -> bool {
+        self.is_sampled || self.change.as_ref().is_some_and(|change| change.uncertainty_secs > 0)
+    }
 }
 
 impl OrderOfEvents {

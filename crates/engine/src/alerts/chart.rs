@@ -133,6 +133,10 @@ impl FirstPass {
 
         let mut estimate =
             chart.estimate.ok_or_else(|| Skip::because("the chart shows no clear change"))?;
+        if let Some(earlier) = self.date_new_errors(&measurement, &chart).await {
+            estimate.at = earlier;
+            self.record(|state| update_alert(state, |alert| alert.onset = Some(earlier))).await?;
+        }
         // If this query fails, the chart alone gives the healthy time.
         if estimate.healthy.is_some()
             && let Ok(Some(healthy)) = self.avoid_alerts(&turn, &rule, &measurement, &chart).await
@@ -141,6 +145,18 @@ impl FirstPass {
         }
         *timing = Timing { estimate: Some(estimate), hidden_secs: measurement.hidden_secs() };
         Ok(())
+    }
+
+    /// A series of errors that is new has a rate only from its second sample, so the chart shows it a
+    /// scrape late. The course of the metric tells such a series from one that was zero.
+    async fn date_new_errors(&self, measurement: &Measurement, chart: &Chart) -> Option<Micros> {
+        let may_be_absent = fill_absent_errors(&measurement.text) != measurement.text;
+        let onset = chart.estimate.filter(|onset| may_be_absent && onset.is_from_zero)?.at;
+        let state = self.engine.state(&self.ledger).await.ok()?;
+        let end = chart.window.end.min(measurement.started.plus_secs(EVALUATION_SECS));
+        let outages = self.engine.peek_outages(&self.ledger, &state, &self.opener, end).await?;
+        let just_before = onset.plus_secs(-measurement.lookback_secs)..onset;
+        outages.iter().map(|outage| outage.began).rfind(|began| just_before.contains(began))
     }
 
     /// A rule adds labels and overwrites those of its series, so only a result shows which of the
@@ -381,7 +397,7 @@ pub(super) fn list_earlier_onset_events(state: &State, error_starts: &[Micros]) 
 }
 
 /// Changes the alert, and moves the incident's onset with it unless a person has entered one.
-fn update_alert(state: &State, change: impl FnOnce(&mut Alert)) -> Vec<Event> {
+pub(super) fn update_alert(state: &State, change: impl FnOnce(&mut Alert)) -> Vec<Event> {
     let Some(mut alert) = state.alert() else { return Vec::new() };
     change(&mut alert);
     let mut events = vec![alert.to_event()];

@@ -30,9 +30,8 @@ fn write_answer(answer: &Answer, quotes: &[String]) -> String {
         facts.push(if quotes.contains(&sentence.key) { LOGS_DIFFER } else { &sentence.text });
     }
     facts.dedup();
-    let is_estimate = answer.change.as_ref().is_some_and(|change| change.uncertainty_secs > 0);
     let time = match answer.at {
-        Some(at) if is_estimate => format!("by {} ", at.clock()),
+        Some(at) if answer.may_be_earlier() => format!("by {} ", at.clock()),
         Some(at) => format!("{} ", at.clock()),
         None => String::new(),
     };

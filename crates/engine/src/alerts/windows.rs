@@ -7,22 +7,22 @@
 //! 14:06, and the baseline 13:48 to 13:58. If another pass has just used nearly the same times,
 //! those are taken.
 
-use super::chart::Timing;
+use super::chart::{Timing, update_alert};
 use super::first_pass::FirstPass;
 use super::leads::Leads;
 use crate::following::MAX_ONGOING_SECS;
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
+use ledger::alert::MIN_SCAN_SECS;
 use ledger::event::Attribute;
 use ledger::rules::list_impact_periods;
+use ledger::state::State;
 use ledger::view::timeline;
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
 /// As on the page "What changed": the first minutes show the cause best.
 const WINDOW_SECS: i64 = 600;
-/// A shorter window has too few samples, so for a fresh alert it starts before the onset.
-const MIN_WINDOW_SECS: i64 = 120;
 /// A fault begins before its symptom shows, so the baseline ends at least this long before the
 /// onset.
 const MIN_GAP_SECS: i64 = 120;
@@ -94,9 +94,29 @@ impl FirstPass {
         if began.plus_secs(MAX_ONGOING_SECS) < now || state.is_about_past_alert() {
             return earlier;
         }
-        let start = Micros::from_secs(began.secs())
-            .clamp(now.plus_secs(-MAX_RESCAN_SECS), now.plus_secs(-MIN_WINDOW_SECS));
+        let relapse = self.find_relapse(&state).await;
+        if relapse.is_some() {
+            // If this cannot be recorded, no scan can be either.
+            let note = |state: &State| update_alert(state, |alert| alert.scanned_relapse = relapse);
+            let _ = self.record(note).await;
+        }
+        let start = Micros::from_secs(relapse.unwrap_or(began).secs())
+            .clamp(now.plus_secs(-MAX_RESCAN_SECS), now.plus_secs(-MIN_SCAN_SECS));
         Windows { baseline: earlier.baseline, incident: Window { start, end: now } }
+    }
+
+    /// When the alert's metric last began to fail after a recovery. An onset that the timeline has for
+    /// that outage is preferred, because a person may have corrected it.
+    async fn find_relapse(&self, state: &State) -> Option<Micros> {
+        let now = self.engine.query_now(state);
+        let outages = self.engine.peek_outages(&self.ledger, state, &self.opener, now).await?;
+        let [previous, last] = outages.last_chunk()?;
+        let recovered = previous.ended?;
+        let onsets = state.timeline_entries().filter(|entry| {
+            state.is_further_onset(entry.id) && state.retraction_of(entry.id).is_none()
+        });
+        let recorded = onsets.map(|entry| entry.occurred.at).filter(|at| *at >= recovered).max();
+        Some(recorded.unwrap_or(last.began))
     }
 }
 
@@ -111,11 +131,11 @@ struct Times {
 }
 
 fn place_windows(Times { onset, started, ended, now }: Times, timing: Timing) -> Windows {
-    let start = onset.min(now.plus_secs(-MIN_WINDOW_SECS));
+    let start = onset.min(now.plus_secs(-MIN_SCAN_SECS));
     let mut end = start.plus_secs(WINDOW_SECS).min(now);
     // The window ends with the recovery, so that a past alert is not mixed with the next incident.
     if let Some(recovered) = timing.estimate.and_then(|estimate| estimate.ended).or(ended) {
-        end = end.min(recovered.max(started.plus_secs(MIN_WINDOW_SECS)));
+        end = end.min(recovered.max(started.plus_secs(MIN_SCAN_SECS)));
     }
     let baseline = match timing.estimate.and_then(|estimate| estimate.healthy) {
         Some(healthy) if healthy.end.secs() + MIN_GAP_SECS <= onset.secs() => healthy,

@@ -8,6 +8,7 @@ use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed, series_of};
 use analysis::course::{Course, Plan, Reference, Results};
+use api::alerts::Outage;
 use api::error::ApiError;
 use api::records::RunStarted;
 use charts::inline::name_unit;
@@ -152,6 +153,26 @@ impl Engine {
             step_secs: u32::try_from(step_secs).map_err(failed)?,
             unit: alert.chart.and_then(|id| state.find_unit(id)).map(str::to_owned),
         })
+    }
+
+    /// The outages of the alert's metric until `end`, as the overview would have read them then. `None`
+    /// if `who` may not use the source, or if it cannot be read now. Nothing is recorded.
+    pub(crate) async fn peek_outages(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        who: &ActorId,
+        end: Micros,
+    ) -> Option<Vec<Outage>> {
+        let effect = state.find_alert_metric()?;
+        self.authorize_source(who, &effect.source).await.ok()?;
+        if !self.may_query_unasked(&effect.source).await {
+            return None;
+        }
+        let request = self.plan_recent_course(state, &effect, end, end).ok()?;
+        let answers = self.peek_course(ledger, who, &request).await.ok()?;
+        let read = move || request.read(&answers).find_condition(request.reference).outages;
+        compute(ledger, read).await.ok()
     }
 
     /// Nothing is recorded. The error says why there are no complete answers.

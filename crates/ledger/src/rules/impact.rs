@@ -9,6 +9,7 @@
 //! further onset at 11:00, the second one starts then.
 
 use super::{find_relapse, milestone_times};
+use crate::alert::MIN_SCAN_SECS;
 use crate::event::{
     Attribute, Cite, EntryType, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
 };
@@ -131,10 +132,16 @@ pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
     periods
 }
 
-/// The start of the period that a scan of `window` is about: the one that began nearest to the window's
-/// start, and before its end. Without such a period, it is the incident's onset. `None` for a period that
-/// only an alert has opened, because its impact began some unknown time before that.
+/// The start of the period that a scan of `window` is about: the relapse for which it was repeated, or
+/// else the period that began nearest to the window's start, and before its end. Without such a period, it
+/// is the incident's onset. `None` for a period that only an alert has opened, because its impact began
+/// some unknown time before that.
 pub fn find_onset_of(state: &State, window: Window) -> Option<Micros> {
+    let opening = window.start..=window.start.plus_secs(MIN_SCAN_SECS).min(window.end);
+    let relapse = state.alert().and_then(|alert| alert.scanned_relapse);
+    if relapse.is_some_and(|began| opening.contains(&began)) {
+        return relapse;
+    }
     let starts = || list_impact_periods(state).into_iter().map(|period| period.began);
     let begun = starts().filter(|began| *began <= window.end);
     let nearest = begun.min_by_key(|began| began.0.abs_diff(window.start.0));

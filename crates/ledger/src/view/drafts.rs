@@ -261,7 +261,10 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
 fn describe_verdict(state: &State, action: &Action) -> String {
     let status = describe_status(state, action);
     match find_current_assessment(state, action) {
-        Some(found) => status.replace(&found.describe_extent(), "early reading"),
+        Some(found) => {
+            let dated = format!("early reading, as of {}", found.window_after.end.clock());
+            status.replace(&found.describe_extent(), &dated)
+        }
         None => status,
     }
 }

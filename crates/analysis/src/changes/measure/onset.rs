@@ -47,6 +47,8 @@ pub struct Onset {
     /// The last normal sample, or the first of a series that appeared.
     pub at: Micros,
     pub has_risen: Option<bool>,
+    /// Whether the last normal sample is exactly zero.
+    pub is_from_zero: bool,
     /// A time before it that is clear of earlier incidents.
     pub healthy: Option<Window>,
     /// When it became normal again, and stayed so.
@@ -85,6 +87,7 @@ impl Onset {
                 return Some(Self {
                     at,
                     has_risen: Some(alerting > 0.0),
+                    is_from_zero: true,
                     healthy: None,
                     ended: None,
                 });
@@ -97,6 +100,7 @@ impl Onset {
             return has_appeared.then_some(Self {
                 at,
                 has_risen: None,
+                is_from_zero: false,
                 healthy: None,
                 ended: None,
             });
@@ -107,6 +111,7 @@ impl Onset {
         Some(Self {
             at: before.last()?.at,
             has_risen: Some(levels.rise() > 0.0),
+            is_from_zero: before.last()?.value == 0.0,
             healthy: find_healthy_time(before, levels, margin_secs, &troubled)
                 .or_else(|| find_healthy_time(before, levels, margin_secs, &[])),
             ended: find_recovery(later, levels),

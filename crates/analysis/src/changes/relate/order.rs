@@ -70,6 +70,7 @@ fn quote_signal(signal: &Signal, service: &str, title: String) -> Answer {
     answer.key.clone_from(&signal.shift.key);
     service.clone_into(&mut answer.service);
     answer.at = signal.shift.began;
+    answer.is_sampled = true;
     answer.title = title;
     answer.sentences.push(describe_signal(signal, service));
     answer.chart = find_chart(signal);

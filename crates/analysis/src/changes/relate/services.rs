@@ -1,6 +1,7 @@
 //! Makes one row per service from the signals, changes and log patterns of all scans.
 //!
 //! 1. `hosts` replaces the name of a host with that of its service, and `course` notes what has ended.
+//!    After a recovery, `relapse` notes when each signal moved again.
 //! 2. `row` gathers what is known about each service, including what its callers saw.
 //! 3. `rank` gives each row its state and its place.
 //! 4. `sentences`, `headline` and `charts` describe each row, and `edges` the map.
@@ -15,6 +16,7 @@ mod edges;
 mod headline;
 mod hosts;
 mod rank;
+mod relapse;
 pub(super) mod row;
 pub(super) mod sentences;
 #[cfg(test)]
@@ -54,6 +56,11 @@ pub(super) fn complete_signals(findings: &mut Findings, times: Times) {
         // A scan of an earlier release recorded its unit only as part of a figure.
         signal.is_share = signal.shift.after_text.ends_with('%');
         signal.text = word_stored_signal(signal);
+    }
+    if times.is_relapse {
+        for Signal { shift, .. } in &mut findings.signals {
+            shift.began = relapse::find_return(shift, times.start()).or(shift.began);
+        }
     }
     course::add_courses(&mut findings.signals, &findings.events, times.windows.baseline.end);
 }

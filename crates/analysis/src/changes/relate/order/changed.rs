@@ -13,6 +13,7 @@ use super::failing::Focus;
 use super::graph::Graph;
 use super::moved::Movement;
 use super::{Viewpoint, find_chart};
+use crate::changes::fetch::samples::divide_up;
 use crate::changes::relate::services::row::Row;
 use api::changes::{Answer, Event, EventKind, Sentence, Signal};
 use evidence::display::format_duration;
@@ -318,13 +319,14 @@ fn describe_sequel(event: &Event, Sequel { link, place, signal, began }: &Sequel
     sentence
 }
 
-/// Such as ` 17 s later`. An event may have happened earlier than it was seen.
+/// Such as ` within 17 s`. Both the event and what followed it may be earlier than they were seen, so
+/// only the longest possible delay is known.
 fn describe_delay(event: &Event, began: Micros) -> String {
-    let least_secs = began.secs() - event.at.secs();
-    let format = |secs: i64| format_duration(Micros::from_secs(secs).0);
-    match (least_secs, event.uncertainty_secs) {
-        (..=0, _) => " at about the same time".to_owned(),
-        (_, 0) => format!(" {} later", format(least_secs)),
-        (_, unknown_secs) => format!(" within {}", format(least_secs + unknown_secs)),
+    if began.secs() <= event.at.secs() {
+        return " at about the same time".to_owned();
     }
+    let most_secs = began.secs() - find_earliest(event).secs();
+    // A longer duration is written in whole minutes, which must not understate it.
+    let bound_secs = if most_secs > 60 { divide_up(most_secs, 60) * 60 } else { most_secs };
+    format!(" within {}", format_duration(Micros::from_secs(bound_secs).0))
 }

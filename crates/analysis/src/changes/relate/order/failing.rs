@@ -244,6 +244,7 @@ pub(super) fn describe(focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> Option<An
             let mut answer = quote_signal(signal, name, write_title(name, signal));
             let logged = error.and_then(|error| error.began);
             answer.at = answer.at.map(|measured| refine_start(measured, logged)).or(focus.began);
+            answer.is_sampled = answer.at != logged;
             answer
         }
         (None, Some(error)) => {

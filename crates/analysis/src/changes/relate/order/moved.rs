@@ -152,7 +152,7 @@ pub(super) fn describe(movement: &Movement<'_>) -> Answer {
         && let Some(sentence) = answer.sentences.first_mut()
     {
         answer.at = Some(filled);
-        sentence.detail = format!("began rising at {}", began.clock());
+        sentence.detail = format!("began rising by {}", began.clock());
     }
     if let Some(failing) = movement.unlinked_from {
         let mut sentence = Sentence::default();

@@ -96,7 +96,7 @@ fn a_release_that_fills_a_shared_cache_precedes_the_failing_services_own() {
     assert_eq!(name(&order.changed), ["search", "cart"]);
     assert_eq!(
         read(&order.changed[0]),
-        ["search shares cache with cart", "“Saturation” of cache began to move 10 s later"]
+        ["search shares cache with cart", "“Saturation” of cache began to move within 10 s"]
     );
     assert_eq!(order.other_changes, 1);
     assert_eq!(order.moved[0].title, "cache: Saturation reached the limit");
@@ -113,7 +113,7 @@ fn a_new_operation_links_a_release_to_the_store_that_gets_it() {
     command.new_operation = Some("rpush".to_owned());
     findings.signals.push(command);
     let order = ask(&findings, "web", "none");
-    assert_eq!(read(&order.changed[0])[1], "A new operation, rpush, appeared on cache 5 s later");
+    assert_eq!(read(&order.changed[0])[1], "A new operation, rpush, appeared on cache within 5 s");
 }
 
 #[test]

@@ -23,8 +23,9 @@ pub(in crate::operations) struct EventOrder {
 
 #[derive(Serialize, ToSchema)]
 struct OrderedEvent {
+    /// When it was first seen.
     at: Option<String>,
-    /// How much earlier it may have happened.
+    /// How much earlier it may have happened, if known.
     uncertainty_secs: Option<i64>,
     service: Option<String>,
     title: String,
