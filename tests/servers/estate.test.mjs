@@ -64,8 +64,7 @@ const LEADS = {
   "no-suffix-control-errors": { checkout: failing(0.4) },
   "no-suffix-control-latency": { checkout: slow(240) },
   "no-suffix-control-jvm": { orders: full(0.98) },
-  // A rate over four such scrapes is longer than the window, so it does not reach the true share.
-  "slow-scrape": { orders: failing() },
+  "slow-scrape": { orders: failing(0.5) },
   "slow-scrape-60": { orders: failing(0.5) },
   replicas: { orders: failing(0.5) },
   rules: { orders: { kind: "cpu", after: 1 } },

@@ -86,6 +86,16 @@ impl Grid {
         self.rate_secs().max(MIN_FIGURE_SECS).max(TWO_EXPORTS_SECS.min(2 * self.recent.step))
     }
 
+    /// The range of a figure's rate, for a series with a sample every `spacing_secs`. One that is longer
+    /// than the window would mix every value with the healthy time, so it then holds only two samples.
+    pub fn choose_range(self, spacing_secs: i64) -> i64 {
+        if spacing_secs <= self.recent.step {
+            return self.figure_secs();
+        }
+        let fits = SCRAPES_PER_RATE * spacing_secs <= self.recent.end - self.start;
+        self.figure_secs().max(spacing_secs * if fits { SCRAPES_PER_RATE } else { 2 })
+    }
+
     /// The slots that it takes to cover this time.
     pub fn count_slots(self, secs: i64) -> usize {
         usize::try_from(divide_up(secs, self.recent.step)).unwrap_or(0).max(1)

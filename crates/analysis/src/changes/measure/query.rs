@@ -14,7 +14,6 @@ use crate::changes::fetch::labels::{find_first, is_named};
 use crate::changes::fetch::promql::{
     join_matchers, match_any, match_labels, match_none, select, write_label,
 };
-use crate::changes::fetch::samples::SCRAPES_PER_RATE;
 use crate::changes::interpret::catalog::{Limit, Meaning, health};
 use crate::changes::interpret::member::{Measure, Member};
 use crate::changes::interpret::track::Track;
@@ -64,9 +63,7 @@ pub(in crate::changes) fn write_query(describer: &Describer<'_>, part: &Part<'_>
     let name = track.find_source_name();
     let matchers = write_matchers(describer, part);
     let spacing = part.members.iter().map(|member| member.raw.find_spacing()).min().unwrap_or(0);
-    let is_slow = spacing > describer.grid.recent.step;
-    let secs =
-        describer.grid.figure_secs().max(if is_slow { SCRAPES_PER_RATE * spacing } else { 0 });
+    let secs = describer.grid.choose_range(spacing);
     // The rate of the histogram's sum or count, or of the counter itself.
     let rate = |component: &str, extra: &str| {
         let matchers = join_matchers(&matchers, extra);
