@@ -11,7 +11,7 @@ mod services;
 mod signal;
 mod target;
 
-pub use commits::keep_own_commits;
+pub use commits::{keep_own_commits, write_configuration_query};
 pub use drafts::{quote_name, quote_text};
 pub use event::{Event, EventKind};
 pub use first_screen::FIRST_ROWS;

@@ -6,7 +6,9 @@ use super::change_lines::{choose_icon, describe_uncertainty, draw_time, draw_tit
 use super::facts::{Cell, draw_log_line, draw_qualifiers, emphasize, link_row};
 use super::lead_link::LeadLink;
 use crate::ui::icon::Icon;
-use api::changes::{Answer, Event, OrderOfEvents, Question, ScanKind, Sentence, Target};
+use api::changes::{
+    Answer, OrderOfEvents, Question, ScanKind, Sentence, Target, write_configuration_query,
+};
 use ledger::id::Slug;
 use ledger::text::escape_html;
 
@@ -57,7 +59,8 @@ pub(crate) fn draw_answer(slug: &Slug, axis: Axis, question: Question, answer: &
     )
 }
 
-/// The title opens the row of its service, and for a deploy also lists its commits there.
+/// The title opens the row of its service, and lists there the commits of a deploy, or for another
+/// change those to the service's configuration.
 fn draw_heading(slug: &Slug, answer: &Answer) -> String {
     let change = answer.change.as_ref();
     let title = match change {
@@ -69,7 +72,9 @@ fn draw_heading(slug: &Slug, answer: &Answer) -> String {
     }
     let link = LeadLink {
         url: link_row(&format!("/i/{slug}/changes"), &answer.service),
-        query: change.and_then(Event::write_commit_query),
+        query: change.and_then(|change| {
+            change.write_commit_query().or_else(|| write_configuration_query(&answer.service))
+        }),
     };
     let service = escape_html(&answer.service);
     format!("<a {} data-service=\"{service}\">{title}</a>", link.write_attributes())

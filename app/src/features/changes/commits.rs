@@ -1,53 +1,73 @@
-//! The commits between the two versions of a deploy.
+//! The commits between the two versions of a deploy, and those to a service's configuration.
 
 use super::page::Leads;
 use crate::features::code::links::{CodeLinks, choose_code_stream, find_code_run};
 use crate::features::evidence::notices::render_problems;
 use crate::features::evidence::result::{has_result, load_result, render_result};
-use crate::features::query::requested::take_run_request;
+use crate::features::query::requested::take_own_run_request;
 use crate::live::{Live, live_view};
 use crate::ui::chip::id_chip;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
-use api::changes::{Event, keep_own_commits};
+use api::changes::{Event, keep_own_commits, write_configuration_query};
 use api::records::{ResultContent, ResultView};
 use evidence::code::{abbreviate, field};
 use evidence::display::format_count;
+use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::describe_result;
 use leptos::prelude::*;
 
-/// Lists the commits of a deploy.
+/// A setting can do no harm for days, until a restart or more load brings it out.
+const CONFIGURATION_DAYS: i64 = 14;
+
+/// Lists some commits of a service.
 #[derive(Clone)]
 pub(super) struct CommitQuery {
     pub stream: StreamKey,
     pub text: String,
     service: String,
     /// Such as `from 1.2.0 to 1.3.0`.
-    versions: String,
+    scope: String,
+    /// Set for the commits to the configuration, which belong to no deploy.
+    window: Option<Window>,
 }
 
 impl CommitQuery {
     /// `None` without a code stream or revisions.
     pub fn find(leads: Leads, change: &Event) -> Option<Self> {
         let (before, after) = change.find_revisions()?;
-        let stream = untrack(|| {
-            choose_code_stream(leads.page, &leads.shared.read().code_streams, &change.subject)
-        })?;
         let (old, new) = change.find_versions().unwrap_or((&before, &after));
         Some(Self {
-            stream,
+            stream: choose_stream(leads, &change.subject)?,
             text: change.write_commit_query()?,
             service: change.subject.clone(),
-            versions: format!("from {old} to {new}"),
+            scope: format!("from {old} to {new}"),
+            window: None,
+        })
+    }
+
+    /// The commits to a service's configuration in the days before `end`.
+    pub fn of_configuration(leads: Leads, service: &str, end: Micros) -> Option<Self> {
+        Some(Self {
+            stream: choose_stream(leads, service)?,
+            text: write_configuration_query(service)?,
+            service: service.to_owned(),
+            scope: format!("to configuration files with its name, in {CONFIGURATION_DAYS} days"),
+            window: Some(Window { start: end.plus_secs(-CONFIGURATION_DAYS * 86_400), end }),
         })
     }
 }
 
-/// Opening the row runs the query, if the viewer may and nobody has. Others get a link. A stream
-/// without an owner is taken only after a click on the deploy.
+fn choose_stream(leads: Leads, service: &str) -> Option<StreamKey> {
+    untrack(|| choose_code_stream(leads.page, &leads.shared.read().code_streams, service))
+}
+
+/// Opening the row runs a deploy's query, if the viewer owns the stream and nobody has run it. Any other
+/// query runs only after a click that asks for it.
 pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<bool>) -> AnyView {
-    let links = CodeLinks::new(leads.page, query.stream.clone(), Some(Callback::new(|()| ())));
+    let links = CodeLinks::new(leads.page, query.stream.clone(), Some(Callback::new(|()| ())))
+        .within(query.window);
     let query = StoredValue::new(query);
     let live = use_context::<Live>().unwrap_or_default();
     let is_ready = Memo::new(move |_| is_open.get() && live.shown(|incident| incident.is_some()));
@@ -62,9 +82,9 @@ pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<b
             return was_tried == Some(true);
         }
         untrack(|| {
-            let CommitQuery { stream, text, .. } = query.get_value();
-            let is_wanted =
-                take_run_request(&text) || leads.page.header.read().me.owns.contains(&stream);
+            let CommitQuery { stream, text, window, .. } = query.get_value();
+            let is_owner = leads.page.header.read().me.owns.contains(&stream);
+            let is_wanted = take_own_run_request(&text) || is_owner && window.is_none();
             if run.get().is_none() && is_wanted && links.may_query() {
                 links.open(&text, None);
             }
@@ -74,7 +94,7 @@ pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<b
     let evidence = Memo::new(move |_| run.get().map(|(evidence, _)| evidence));
     let list = move || match evidence.get() {
         Some(evidence) => untrack(|| render_list(leads, query.get_value(), evidence)),
-        None => view! { <h4>{format!("Commits {}", query.read_value().versions)}</h4> }.into_any(),
+        None => view! { <h4>{format!("Commits {}", query.read_value().scope)}</h4> }.into_any(),
     };
     let link = move || {
         let has_result = run.get().is_some_and(|(_, is_usable)| is_usable);
@@ -96,18 +116,18 @@ fn render_list(leads: Leads, query: CommitQuery, id: EvidenceId) -> AnyView {
     let result = load_result(id, is_ready.into());
     let problems = move || outcome.read().as_ref().map(render_problems);
     let links = CodeLinks::new(leads.page, query.stream.clone(), None);
-    let shows_all = RwSignal::new(false);
+    let shows_all = RwSignal::new(query.window.is_some());
     let commits = move || {
-        let CommitQuery { service, versions, .. } = &query;
+        let CommitQuery { service, scope, window, .. } = &query;
         let loaded = result.get();
         let Some(Ok(ResultView { holds: ResultContent::Lines { lines, .. }, .. })) = &loaded else {
-            let heading = format!("Commits {versions} ");
+            let heading = format!("Commits {scope} ");
             return view! { <h4>{heading} {id_chip(id)}</h4> {render_result(loaded, "", None)} }
                 .into_any();
         };
         let listed =
             if shows_all.get() { lines.iter().collect() } else { keep_own_commits(lines, service) };
-        let heading = format!("{} {versions} ", format_count(listed.len(), "commit"));
+        let heading = format!("{} {scope} ", format_count(listed.len(), "commit"));
         let others = lines.len() - listed.len();
         let more = (others > 0).then(|| {
             let text = format!("Show {} outside {service}", format_count(others, "commit"));
@@ -118,7 +138,11 @@ fn render_list(leads: Leads, query: CommitQuery, id: EvidenceId) -> AnyView {
             let label = if line.message.is_empty() { hash } else { &line.message };
             let link = links.render(format!("show {hash}"), None, label.to_owned());
             let is_removed = line.find_field(field::SIDE) == Some(field::LEFT_SIDE);
-            let mark = if is_removed { " (removed) " } else { " " };
+            let mark = match line.at.filter(|_| window.is_some()) {
+                Some(at) => format!(" {} ", at.short()),
+                None if is_removed => " (removed) ".to_owned(),
+                None => " ".to_owned(),
+            };
             view! { <li><code>{hash.to_owned()}</code> {mark} {link}</li> }
         });
         view! { <h4>{heading} {id_chip(id)}</h4> <ul class="commit-list">{items.collect_view()}</ul> {more} }

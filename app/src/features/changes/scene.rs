@@ -34,6 +34,14 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
         first.map(|service| service.second_line.clone()).unwrap_or_default()
     });
+    // The loudest service may only pass the failure on, and must not head a page that says so below.
+    let is_beside_the_point = Memo::new(move |_| {
+        let (services, order) = (leads.services.read(), leads.order.read());
+        let mut answers = order.moved.iter().chain(&order.failing);
+        let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
+        !order.is_empty()
+            && first.is_some_and(|row| answers.all(|answer| answer.service != row.name))
+    });
     let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());
     let map = Memo::new(move |_| {
         let view = leads.services.read();
@@ -44,8 +52,10 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
     let open_row = move |event: MouseEvent| open_linked_row(leads, &event);
     view! {
         <div class="scene">
-            <h2 class="headline" aria-live="polite">{headline}</h2>
-            <p>{second_line}</p>
+            <div hidden=move || is_beside_the_point.get()>
+                <h2 class="headline" aria-live="polite">{headline}</h2>
+                <p>{second_line}</p>
+            </div>
             {render_gaps(leads)}
             <div class="scene-body">
                 <figure class="alert-figure">

@@ -33,6 +33,9 @@ pub(super) fn render_details(
 
     let commits =
         choose_commits(leads, axis, service).map(|query| render_commits(leads, query, is_open));
+    let configuration =
+        CommitQuery::of_configuration(leads, &service.name, axis.windows.incident.end)
+            .map(|query| render_commits(leads, query, is_open));
     let changes = (!service.events.is_empty()).then(|| {
         let draw =
             |event: &Event| format!("<li class=\"change-face\">{}</li>", draw_change(axis, event));
@@ -51,7 +54,7 @@ pub(super) fn render_details(
     view! {
         <div class="svc-detail" hidden=move || !is_open.get()>
             <ul class="raw">{items}</ul>
-            <div class="stack">{commits} {changes}</div>
+            <div class="stack">{commits} {configuration} {changes}</div>
             <footer class="cluster">
                 {render_record(leads, service)} {sources.collect_view()} {render_verdicts(leads, service)}
             </footer>

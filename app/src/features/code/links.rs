@@ -11,6 +11,7 @@ use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
 use api::records::{RunStarted, SourceCard};
+use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::{Progress, State};
 use leptos::ev::MouseEvent;
@@ -73,6 +74,8 @@ pub(crate) struct CodeLinks {
     /// A result to open once it has reached this browser.
     awaited: RwSignal<Option<EvidenceId>>,
     on_open: Option<Callback<()>>,
+    /// The time range of the queries, if they need one.
+    window: Option<Window>,
 }
 
 impl CodeLinks {
@@ -89,6 +92,7 @@ impl CodeLinks {
             line: StoredValue::new(None),
             awaited: RwSignal::new(None),
             on_open,
+            window: None,
         };
         let toasts = Toasts::current();
         effect(move |_| match links.run.value.get() {
@@ -111,6 +115,10 @@ impl CodeLinks {
         links
     }
 
+    pub(crate) fn within(self, window: Option<Window>) -> Self {
+        Self { window, ..self }
+    }
+
     /// Without JavaScript, and for a user who cannot query the stream, the link leads to the stream
     /// with the query filled in.
     pub(crate) fn render(self, text: String, line: Option<u32>, label: String) -> AnyView {
@@ -130,7 +138,10 @@ impl CodeLinks {
         label: String,
     ) -> AnyView {
         let stream = self.stream.get_value();
-        let path = format!("s/{stream}?text={}", Url::escape(&text));
+        let mut path = format!("s/{stream}?text={}", Url::escape(&text));
+        if let Some(Window { start, end }) = self.window {
+            path += &format!("&from={}&to={}", start.rfc3339(), end.rfc3339());
+        }
         let title = text.clone();
         let on_click = move |event: MouseEvent| {
             if !(event.ctrl_key() || event.meta_key() || event.shift_key())
@@ -166,6 +177,8 @@ impl CodeLinks {
         let may_query = self.may_query();
         if may_query && !self.run.pending.get_untracked() {
             let run_id = command_id(&self.seed.get_value(), "code", now_us().unsigned_abs());
+            let edges = self.window.map(|window| [window.start.rfc3339(), window.end.rfc3339()]);
+            let [from, to] = edges.unwrap_or_default();
             self.run.send(&[
                 ("slug", self.page.slug().0.as_str()),
                 ("command_id", run_id.0.as_str()),
@@ -173,8 +186,8 @@ impl CodeLinks {
                 ("text", text),
                 // Empty values stand for the source's defaults.
                 ("language", ""),
-                ("from", ""),
-                ("to", ""),
+                ("from", from.as_str()),
+                ("to", to.as_str()),
             ]);
         }
         may_query
