@@ -53,6 +53,19 @@ test("one request makes a link for each stream, and each joiner lands on a brief
   assert.match(await readBrief(guest, slug), /What is wrong.*No parcel gets a label.*Coordinator.*Ada.*Your first task.*Open Prometheus/s);
 });
 
+test("one request gives each person one link for all their streams", async () => {
+  const slug = await openWithStreams();
+  for (const name of ["Third", "Fourth"]) await room.ada.send("open-stream", { slug, name, source: "prometheus" });
+  const choose = (...choices) => invite(slug, [], Object.fromEntries(choices.map((choice, index) => [`invitees[${index}]`, choice])));
+  const secrets = await choose("prometheus:1", "second:2", "third:1", "fourth:");
+  assert.equal(secrets.length, 2);
+  await joinAsGuest(secrets[0], "Ida");
+  await joinAsGuest(secrets[1], "Jon");
+  assert.deepEqual(await listOwners(slug), ["Ida", "Jon", "Ida", null]);
+  await assert.rejects(choose("fourth"), /is not STREAM:PERSON/);
+  await assert.rejects(choose("fifth:1"), /there is no stream fifth/);
+});
+
 test("a link takes no stream from an investigator, and the brief says so", async () => {
   const slug = await openWithStreams();
   await room.ben.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ben") });

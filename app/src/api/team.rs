@@ -18,6 +18,7 @@ use {
     ledger::command::Command,
     ledger::may::{Act, may},
     ledger::refusal::{Refusal, RefusalKind},
+    std::collections::{BTreeMap, BTreeSet},
 };
 
 /// The links that one submission of the form created.
@@ -33,7 +34,9 @@ pub(crate) struct Invitation {
     pub streams: Vec<String>,
 }
 
-/// Creates a link for each of `streams`, or a single one if there are none or they go `together`.
+/// Creates a link for each person among the `invitees`, which are `STREAM:PERSON`, or `STREAM:` for
+/// nobody. Each of `streams` gets a link of its own, unless they go `together`. Without any stream,
+/// there is a single link.
 #[server(prefix = "/rpc", endpoint = "invite")]
 pub async fn invite(
     slug: Slug,
@@ -41,9 +44,23 @@ pub async fn invite(
     hours: u32,
     #[server(default)] streams: Vec<StreamKey>,
     #[server(default)] together: bool,
+    #[server(default)] invitees: Vec<String>,
 ) -> Result<Invitations, ApiError> {
     let (backend, session) = request_context().await?;
-    if streams.is_empty() {
+    // This also drops repeats, so one request creates at most a link per stream.
+    let mut person_by_stream: BTreeMap<StreamKey, &str> = BTreeMap::new();
+    for key in &streams {
+        person_by_stream.insert(key.clone(), if together { "" } else { key.0.as_str() });
+    }
+    for choice in &invitees {
+        let (stream, person) = choice.split_once(':').ok_or_else(|| {
+            invalid("create the link", &format!("\"{choice}\" is not STREAM:PERSON"))
+        })?;
+        if !person.is_empty() {
+            person_by_stream.insert(stream.into(), person);
+        }
+    }
+    if person_by_stream.is_empty() {
         let link = backend.create_join_link(&session, &slug, role, hours).await?;
         return Ok(Invitations { links: vec![Invitation { link, streams: Vec::new() }] });
     }
@@ -51,14 +68,20 @@ pub async fn invite(
     if role != Role::Investigator {
         return Err(invalid("create the link", "only an investigator can be invited to a stream"));
     }
-    if let Some(unknown) = streams.iter().find(|key| known.iter().all(|(other, _)| other != *key)) {
+    if let Some(unknown) =
+        person_by_stream.keys().find(|key| known.iter().all(|(other, _)| other != *key))
+    {
         return Err(invalid("create the link", &format!("there is no stream {unknown}")));
     }
-    // This also drops repeats, so one request creates at most a link per stream.
-    let chosen: Vec<_> = known.into_iter().filter(|(key, _)| streams.contains(key)).collect();
+    let mut served = BTreeSet::new();
     let mut links = Vec::new();
-    for group in chosen.chunks(if together { chosen.len() } else { 1 }) {
-        let (keys, names): (Vec<StreamKey>, Vec<String>) = group.iter().cloned().unzip();
+    for (first, _) in &known {
+        let person = person_by_stream.get(first);
+        if person.is_none() || !served.insert(person) {
+            continue;
+        }
+        let (keys, names): (Vec<StreamKey>, Vec<String>) =
+            known.iter().filter(|(key, _)| person_by_stream.get(key) == person).cloned().unzip();
         let link = backend.create_stream_link(&session, &slug, &keys, hours).await?;
         links.push(Invitation { link, streams: names });
     }

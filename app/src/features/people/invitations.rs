@@ -7,7 +7,7 @@ use crate::format::{capitalize, role_word};
 use crate::live::live_view;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::error::FormError;
-use crate::ui::field::{Checkbox, CopyField, SelectField, hidden, options};
+use crate::ui::field::{CopyField, SelectField, hidden, options};
 use crate::ui::form::{FormResponse, form_error};
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
@@ -16,6 +16,7 @@ use crate::ui::submission::Submission;
 use api::records::ActiveLink;
 use ledger::event::Role;
 use ledger::invitations::list_streams;
+use ledger::state::Stream;
 use leptos::html;
 use leptos::prelude::*;
 
@@ -39,35 +40,39 @@ pub(super) fn invite(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("Invite people", reveal_once(action, form.into_any(), show_links))
 }
 
-/// The streams that a newcomer could get. Those with a source are selected, or else only the one
-/// that the dialog was opened for.
+/// Asks who gets each stream that a newcomer could own. Two people share those with a source, unless
+/// the dialog was opened for one stream.
 fn render_streams(request: &DialogRequest<'_>, is_investigator: RwSignal<bool>) -> Option<AnyView> {
     let incident = request.state.incident.as_ref()?;
-    let available = request.state.streams.iter().filter(|stream| {
+    let mut available: Vec<_> = request.state.streams.iter().collect();
+    available.retain(|stream| {
         stream.owner.as_ref().is_none_or(|owner| incident.solo && *owner == incident.coordinator)
     });
-    let boxes: Vec<AnyView> = available
-        .map(|stream| {
-            let value = stream.key.0.clone();
-            let checked =
-                request.param("stream").map_or(stream.source.is_some(), |key| key == value);
-            let label = stream.name.clone();
-            view! { <Checkbox name="streams[]" label checked value/> }.into_any()
-        })
-        .collect();
-    if boxes.is_empty() {
+    if available.is_empty() {
         return None;
     }
-    let together = (boxes.len() > 1).then(|| {
-        view! { <Checkbox name="together" label="One link for all selected streams"/> }
-    });
+    let is_offered = |stream: &Stream| {
+        request.param("stream").map_or(stream.source.is_some(), |key| key == stream.key.0)
+    };
+    let mut turns = ["1", "2"].into_iter().cycle();
+    let mut choices = Vec::new();
+    for stream in &available {
+        let key = &stream.key;
+        let options: Vec<_> = (1..=available.len())
+            .map(|number| (format!("{key}:{number}"), format!("Person {number}")))
+            .chain([(format!("{key}:"), "Nobody".to_owned())])
+            .collect();
+        let person = if is_offered(stream) { turns.next() } else { None };
+        let value = format!("{key}:{}", person.unwrap_or_default());
+        let label = stream.name.clone();
+        choices.push(view! { <SelectField name="invitees[]" label options value/> }.into_any());
+    }
     let is_off = move || !is_investigator.get();
     let fields = view! {
         <fieldset class="field invite-streams" disabled=is_off>
-            <legend><b>"A link for each stream"</b></legend>
-            <div class="cluster">{boxes}</div>
-            <span class="meta">"Whoever opens a link owns its stream."</span>
-            {together}
+            <legend><b>"Who gets each stream"</b></legend>
+            <div class="cluster">{choices}</div>
+            <span class="meta">"Each person gets one link, and owns its streams on opening it."</span>
         </fieldset>
     };
     Some(fields.into_any())
