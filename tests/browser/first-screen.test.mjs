@@ -61,8 +61,11 @@ test("one click on a lead shows its result and starts solo mode, which can be un
   assert.equal(await page.getByRole("button", { name: "Record finding" }).count(), 0);
   await query.continue();
   await page.getByRole("button", { name: "Record finding" }).waitFor();
+  assert.equal(await page.getByText("Solo mode").count(), 0);
+  await page.getByRole("link", { name: "People", exact: true }).click();
   await page.getByRole("button", { name: "Undo" }).click();
-  await page.getByText("Solo mode is on").waitFor({ state: "detached" });
+  await page.getByText("Solo mode:").waitFor({ state: "detached" });
+  await page.goBack();
   await page.goBack();
 });
 

@@ -7,14 +7,15 @@ use super::visibility::visibility_notice;
 use crate::api::account::RevokeJoinLink;
 use crate::api::credentials::list_member_agents;
 use crate::api::people::{SetRole, read_people};
+use crate::api::team::UndoSolo;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
-use crate::live::Live;
+use crate::live::{Live, live_view};
 use crate::ui::asof::fetched_time;
 use crate::ui::dialog::{DialogForm, Modal, Overlays, dialog_button};
 use crate::ui::field::SelectField;
 use crate::ui::icon::{Icon, icon};
-use crate::ui::menu::{MenuItem, button_menu};
+use crate::ui::menu::{MenuItem, button_menu, render_command};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, resource};
 use crate::ui::reload::reloading;
@@ -27,9 +28,11 @@ use evidence::time::Micros;
 use ledger::actor::AuthMethod;
 use ledger::event::Role;
 use ledger::id::Slug;
+use ledger::solo::find_solo_start;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use serde::{Deserialize, Serialize};
+use server_fn::ServerFn;
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct People {
@@ -126,7 +129,14 @@ fn solo_notice(can_manage: Memo<bool>) -> AnyView {
     let end = move || {
         can_manage.get().then(|| dialog_button("Switch to a team", "link", "end-solo", &[]))
     };
-    notice(Tone::Info, view! { "Solo mode: the coordinator also runs queries. " {end} })
+    let can_undo = live_view(false, |live| Some(find_solo_start(&live.state).is_some()));
+    let undo = move || {
+        (can_manage.get() && can_undo.get())
+            .then(|| render_command("Undo".to_owned(), "button", UndoSolo::url(), &[]))
+    };
+    let text = view! { "Solo mode: the coordinator also runs queries. " {end} };
+    view! { <div class="cluster"><div class="grow">{notice(Tone::Info, text)}</div> {undo}</div> }
+        .into_any()
 }
 
 fn add_member_form(candidates: Vec<Colleague>) -> AnyView {

@@ -1,19 +1,16 @@
 //! One message with its controls.
 
-use crate::api::team::UndoSolo;
 use crate::features::actions::controls::render_action_controls;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
-use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, badge};
 use ledger::id::AnyId;
 use ledger::view::inbox::{Kind, Message};
 use leptos::prelude::*;
-use server_fn::ServerFn;
 
 pub(crate) fn render_message(page: PageContext, message: &Message) -> AnyView {
     let is_actionable = matches!(
@@ -74,9 +71,6 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
         }
         (Kind::Handover, _) => Some(render_link("Read the brief", page.path("brief"))),
         (Kind::Welcome, _) => Some(render_link("Read the brief", page.path("brief?welcome=1"))),
-        (Kind::SoloStarted, _) => {
-            Some(render_command("Undo".to_owned(), "button", UndoSolo::url(), &[]))
-        }
         _ => None,
     });
     controls

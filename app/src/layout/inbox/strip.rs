@@ -1,4 +1,4 @@
-//! The top of the inbox, under the header of every page.
+//! One message of the inbox, under the header of every page.
 
 use super::{Inbox, render_message};
 use crate::features::post_mortem::brief::WELCOME;
@@ -10,46 +10,41 @@ use ledger::view::inbox::{Kind, Message};
 use leptos::html;
 use leptos::prelude::*;
 
-/// More would push the page's own content off a laptop's screen.
-const MAX_ROWS: usize = 3;
-/// Tasks stay until they are done, so they must not take every row from the news.
-const MIN_UNREAD_ROWS: usize = 2;
-
 #[derive(Clone, Default, PartialEq)]
 struct Strip {
-    rows: Vec<Message>,
+    shown: Option<Message>,
     /// The messages that only the dialog has room for.
     more: usize,
-    /// Whether marking the rows as read would remove one.
-    can_clear: bool,
 }
 
 pub(crate) fn render_strip(inbox: Inbox, tab: Tab) -> AnyView {
     let page = inbox.page;
     let past = use_context::<Live>().unwrap_or_default().past;
     let strip =
-        Memo::new(move |_| if past.is_on() { Strip::default() } else { choose_rows(inbox, &tab) });
+        Memo::new(
+            move |_| if past.is_on() { Strip::default() } else { choose_message(inbox, &tab) },
+        );
     let region = NodeRef::<html::Div>::new();
     // Only what is on screen counts as read. Further messages then take its place.
     let mark_as_read = move |_| {
-        inbox.mark_as_read(&strip.get_untracked().rows);
+        inbox.mark_as_read(strip.get_untracked().shown.as_slice());
         if let Some(region) = region.get_untracked() {
             let _ = region.focus();
         }
     };
-    let is_read = move || !strip.read().can_clear;
+    let stays = move || strip.read().shown.as_ref().is_none_or(|shown| shown.kind.is_urgent());
     view! {
         <div
             class="inbox-strip"
             role="region"
             aria-label="For you"
             tabindex="-1"
-            class:filled=move || !strip.read().rows.is_empty()
+            class:filled=move || strip.read().shown.is_some()
             node_ref=region
         >
             <div class="grow" aria-live="polite">
                 <For
-                    each=move || strip.get().rows
+                    each=move || Vec::from_iter(strip.get().shown)
                     key=identify
                     children=move |message| render_message(page, &message)
                 />
@@ -58,7 +53,7 @@ pub(crate) fn render_strip(inbox: Inbox, tab: Tab) -> AnyView {
                 <a class="link" href=dialog_url("inbox", &[]) hidden=move || strip.read().more == 0>
                     {move || format!("and {} more", strip.read().more)}
                 </a>
-                <button class="button" hidden=is_read on:click=mark_as_read>"Mark as read"</button>
+                <button class="button" hidden=stays on:click=mark_as_read>"Mark as read"</button>
             </div>
         </div>
     }
@@ -71,30 +66,19 @@ fn identify(message: &Message) -> String {
     format!("{key}{heading}{text}{}{}", details.concat(), stream.is_some())
 }
 
-/// Urgent tasks stay until they are done. Unread news follows them, and then other unread tasks.
-fn choose_rows(inbox: Inbox, tab: &Tab) -> Strip {
+/// The most urgent task stays until it is done. Later news takes its place until it is read, because
+/// it may change the task.
+fn choose_message(inbox: Inbox, tab: &Tab) -> Strip {
     let mut waiting = inbox.waiting.get();
-    if inbox.page.is_alone() {
-        waiting.retain(|message| message.kind == Kind::SoloStarted);
-    }
-    waiting.retain(|message| !is_on_page(message.kind, tab));
-    let mut rows = Vec::new();
-    while rows.len() < MAX_ROWS && waiting.first().is_some_and(|first| first.kind.is_urgent()) {
-        rows.push(waiting.remove(0));
-    }
-    let max_rows = MAX_ROWS.max(rows.len() + MIN_UNREAD_ROWS);
-    let mut more = waiting.len();
-    for wants_task in [false, true] {
-        for message in &waiting {
-            let is_next = message.kind.is_task() == wants_task && inbox.is_unread(message);
-            if is_next && rows.len() < max_rows {
-                rows.push(message.clone());
-                more -= 1;
-            }
-        }
-    }
-    let can_clear = more < waiting.len();
-    if rows.is_empty() { Strip::default() } else { Strip { rows, more, can_clear } }
+    waiting.retain(|message| !inbox.page.is_alone() && !is_on_page(message.kind, tab));
+    let urgent = waiting.first().filter(|first| first.kind.is_urgent());
+    let unread = waiting.iter().find(|message| {
+        !message.kind.is_urgent()
+            && inbox.is_unread(message)
+            && urgent.is_none_or(|task| task.seq < message.seq)
+    });
+    let Some(shown) = unread.or(urgent) else { return Strip::default() };
+    Strip { shown: Some(shown.clone()), more: waiting.len() - 1 }
 }
 
 /// Whether the page shows such messages itself.

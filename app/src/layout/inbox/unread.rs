@@ -53,9 +53,8 @@ impl Inbox {
         Self { page, waiting, read }
     }
 
-    /// The notice of solo mode asks for nothing, so it does not count.
     pub(super) fn count(self) -> usize {
-        self.waiting.read().iter().filter(|message| message.kind != Kind::SoloStarted).count()
+        self.waiting.read().len()
     }
 
     pub(super) fn is_unread(self, message: &Message) -> bool {
@@ -106,7 +105,6 @@ fn notify_of_new_messages(page: PageContext, received: Memo<Vec<Message>>) {
         let mut notified = Marks::load(page, "notified-messages");
         arrived.retain(|message| {
             notified.is_new(message)
-                && message.kind != Kind::SoloStarted
                 && message.seq > loaded_at
                 && untrack(|| is_for_viewer(page, message))
         });

@@ -76,7 +76,7 @@ pub enum Kind {
     Mention,
     /// The coordinator added the viewer, who has not contributed yet.
     Welcome,
-    /// The viewer's first query started solo mode, which they can still undo.
+    /// No message has this released kind. The People page shows solo mode.
     SoloStarted,
 }
 
@@ -110,7 +110,6 @@ pub fn list_messages(state: &State, names: &Names, me: &ActorId) -> Vec<Message>
             message.is_new = false;
         }
     }
-    news.extend(decisions::find_solo_notice(&inbox));
     news.retain(|message| !messages.iter().any(|task| repeats(state, message, task)));
     news.sort_by_key(|message| (Reverse(message.seq), message.kind));
     messages.extend(news);

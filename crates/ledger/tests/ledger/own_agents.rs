@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, names, open_incident, open_private_incident, person, query, record};
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::agents::{SeatRole, Wanted, find_seat, list_takeable, plan_joining};
-use ledger::command::{Command, NewStream};
+use ledger::command::{Command, NewRefuter, NewStream};
 use ledger::event::{Attribute, Role};
 use ledger::id::{ActorId, StreamKey};
 use ledger::may::{Act, may};
@@ -183,7 +183,7 @@ fn after_a_webhook_its_query_makes_its_owner_the_coordinator_until_they_undo_it(
     assert_eq!(seat(&fixture, "max-1"), Some(SeatRole::Alone));
     assert!(may_write(&fixture, "max-1", &write_summary()));
     let messages = list_messages(&fixture.state, &names(), &"max".into());
-    assert!(messages.iter().any(|message| message.kind == Kind::SoloStarted));
+    assert!(messages.iter().all(|message| message.kind != Kind::SoloStarted));
 
     for command in plan_undo(&fixture.state).expect("his own agent is no team") {
         fixture.execute(&person("max"), command);
@@ -335,4 +335,26 @@ fn its_evidence_is_no_second_opinion_on_its_owners_finding() {
     fixture.execute(&person("carla"), record("The rate is 7.", vec![evidence]));
     let finding = fixture.state.findings.values().next().expect("a finding");
     assert!(needs_second_review(&fixture.state, finding));
+}
+
+#[test]
+fn its_test_is_a_task_for_people_only_if_it_cannot_query_the_stream() {
+    let mut fixture = open_empty();
+    join(&mut fixture, "carla-1");
+    let refuters = vec![NewRefuter::Ask {
+        observation: "The disk has room.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    }];
+    let text = "The disk is full.".into();
+    fixture.execute(&agent("carla-1"), Command::ProposeHypothesis { hunch: None, text, refuters });
+    let has_question = |fixture: &Fixture, viewer: &str| {
+        let messages = list_messages(&fixture.state, &names(), &viewer.into());
+        messages.iter().any(|message| message.kind == Kind::Question)
+    };
+    assert!(!has_question(&fixture, "carla"));
+
+    fixture.execute(&person("max"), assign("metrics", Some("max")));
+    assert!(has_question(&fixture, "max"));
 }

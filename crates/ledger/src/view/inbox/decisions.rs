@@ -7,7 +7,6 @@ use crate::id::{ActorId, AnyId, QuestionId};
 use crate::rules::{
     TestOutcome, evaluate_test, explain_ruling_out, find_reopening, is_candidate, ruled_out_at,
 };
-use crate::solo::find_solo_start;
 use crate::state::{Action, Hypothesis, LifecycleChange, Retraction, Stamp, State};
 
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
@@ -27,21 +26,6 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     news.extend(announce_status(inbox));
     news.extend(announce_handover(inbox));
     news
-}
-
-/// The viewer is told of this act of their own or their agent, because they did not ask for it.
-pub(super) fn find_solo_notice(inbox: &Inbox<'_>) -> Option<Message> {
-    if !inbox.coordinates() {
-        return None;
-    }
-    let stamp = find_solo_start(inbox.state)?;
-    let notice = inbox.address(Kind::SoloStarted, None, stamp, "Solo mode is on".to_owned());
-    let text = if stamp.by == *inbox.me {
-        "You coordinate and run the queries."
-    } else {
-        "You coordinate, and your agent runs queries."
-    };
-    Some(Message { is_new: true, text: text.to_owned(), ..notice })
 }
 
 fn announce_hypothesis(inbox: &Inbox<'_>, hypothesis: &Hypothesis) -> Option<Message> {

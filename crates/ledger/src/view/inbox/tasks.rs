@@ -1,13 +1,14 @@
 //! What waits for the viewer.
 
 use super::{Inbox, Kind, Message};
+use crate::agents::list_queryable;
 use crate::event::Role;
 use crate::id::AnyId;
 use crate::rules::{
     find_dismissal, list_open_contradictions, list_support_conflicts, root_causes, score_of,
 };
 use crate::solo::is_idle_opener;
-use crate::state::{Action, Question, Stamp};
+use crate::state::{Action, Question, Stamp, State};
 use crate::view::action_list::pending_actions;
 use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
@@ -103,6 +104,7 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
     let may_take = stream.owner.is_none() && may_query && !is_taken_by_other;
     let item = Some(question.id.into());
     let mut task = match find_status(state, inbox.context.names, question) {
+        None if is_agents_own_test(state, question) => return None,
         None if (owns || may_take) && question.asked.by != *inbox.me => {
             let asker = inbox.name(&question.asked.by);
             let heading = match question.refutes {
@@ -134,6 +136,13 @@ fn find_question_task(inbox: &Inbox<'_>, question: &Question) -> Option<Message>
         task.stream = Some(question.stream.clone());
     }
     Some(task)
+}
+
+/// Whether somebody's agent set the test in a stream that it can query itself.
+fn is_agents_own_test(state: &State, question: &Question) -> bool {
+    let asker = &question.asked.by;
+    let Some(owner) = state.find_agent_owner(asker) else { return false };
+    question.refutes.is_some() && list_queryable(state, asker, &owner).contains(&question.stream)
 }
 
 /// The viewer's texts that lost their basis or conflict with another edit. An action that is
