@@ -149,7 +149,9 @@ impl Context {
     }
 
     pub fn display_name(&self, actor: &ActorId) -> String {
-        match self.names.0.get(actor) {
+        // The incident does not know the name of a caller who has not joined it.
+        let caller = self.session().me.as_ref().filter(|me| me.actor.id == *actor);
+        match self.names.0.get(actor).or(caller.map(|me| &me.name)) {
             Some(name) if name.agent && !self.is_named_as_agent(actor, &name.name) => {
                 format!("{} (agent)", name.name)
             }
