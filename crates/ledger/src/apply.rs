@@ -364,7 +364,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             let before = std::mem::replace(&mut amended.cites, cites.clone());
             unlink_all(state, (*finding).into(), &before);
             link_all(state, (*finding).into(), cites);
-            Ok(Touched::FINDINGS)
+            Ok(Touched::FINDINGS | contradiction::end_by_amendment(state, stamp, *finding))
         }
         Event::FindingMended { finding, by, cites } => {
             get_mut(&mut state.findings, finding)?.mended =

@@ -265,7 +265,7 @@ pub enum Command {
     /// Records that several claims cannot all be true.
     NoteContradiction {
         text: String,
-        /// The conflicting claims, at least two.
+        /// At least two conflicting claims, or one finding to dispute it.
         sides: Vec<AnyId>,
     },
     ExplainContradiction {

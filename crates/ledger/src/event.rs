@@ -336,7 +336,7 @@ pub enum Event {
     ContradictionNoted {
         contradiction: ContradictionId,
         text: String,
-        /// At least two conflicting items: evidence, findings, hypotheses or timeline entries.
+        /// The conflicting evidence, findings, hypotheses or timeline entries, or one disputed claim.
         sides: Vec<AnyId>,
     },
     #[serde(rename = "contradiction.explained")]

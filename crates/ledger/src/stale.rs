@@ -6,6 +6,8 @@
 //! | Cited item | Event |
 //! |---|---|
 //! | Hypothesis | It was ruled out, superseded or marked as only a trigger. If the text calls it ruled out: it was reopened |
+//! | Finding, or a hypothesis that it supports | It was disputed, and still is |
+//! | Dispute | It was settled |
 //! | Action | It was declined, or it is pending and its own basis was overtaken |
 //! | Action, in a status or impact | Also: the impact began again after it |
 //! | Action, in a next step | Also: it was done, or the decision that the text asks for was made |
@@ -20,7 +22,7 @@
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{find_reopening, root_cause, ruled_out_at};
+use crate::rules::{find_reopening, list_disputes_of, root_cause, ruled_out_at};
 use crate::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use serde::{Deserialize, Serialize};
 
@@ -167,7 +169,20 @@ fn list_cited_lapses<'a>(
 ) -> Vec<Lapse<'a>> {
     let mut lapses = Vec::new();
     for cite in cites {
+        lapses.extend(list_disputes_of(state, cite.id).map(|dispute| Lapse {
+            item: dispute.finding.into(),
+            verb: "disputed",
+            stamp: &dispute.contradiction.noted,
+        }));
         match cite.id {
+            AnyId::ContradictionId(id) => {
+                let cited = state.contradictions.get(&id);
+                let dispute = cited.filter(|found| found.disputed_finding().is_some());
+                let Some(end) = dispute.and_then(|found| found.explained.as_ref()) else {
+                    continue;
+                };
+                lapses.push(Lapse { item: cite.id, verb: "settled", stamp: &end.stamp });
+            }
             AnyId::HypothesisId(id) => {
                 let Some(hypothesis) = state.hypotheses.get(&id) else { continue };
                 lapses.extend(check_hypothesis(state, hypothesis, text));

@@ -1,4 +1,4 @@
-//! Claims that cannot all be true. A contradiction stays open until it is explained.
+//! Claims that cannot all be true, and disputes of a single finding.
 
 use crate::layout::claims::render_author;
 use crate::ui::chip::{Chip, chip_list, id_chip};
@@ -56,8 +56,13 @@ pub(crate) fn ContradictionRows(
 fn render_row(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
     let id = row.id;
     let state = render_status(&row);
-    let explain = (row.explained.is_none() && can_write())
-        .then(|| MenuItem::item_dialog("Explain…", "explain", id));
+    let explain = (row.explained.is_none() && can_write()).then(|| {
+        MenuItem::item_dialog(
+            if is_dispute(&row) { "Uphold the finding…" } else { "Explain…" },
+            "explain",
+            id,
+        )
+    });
     let actions = explain.into_iter().chain([MenuItem::copy_link(item_url(id))]).collect();
     let sides = chip_list(row.sides.iter().map(|side| side.id), chips);
     view! {
@@ -73,8 +78,13 @@ fn render_row(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
     .into_any()
 }
 
+fn is_dispute(row: &ContradictionRow) -> bool {
+    matches!(row.sides.as_slice(), [Side { id: AnyId::FindingId(_), .. }])
+}
+
 fn render_status(row: &ContradictionRow) -> AnyView {
     match (&row.explained, &row.marked) {
+        (None, _) if is_dispute(row) => status(Tone::Warning, Icon::Warn, "Open dispute"),
         (None, _) => status(Tone::Warning, Icon::Warn, "Open"),
         (Some(_), None) => status(Tone::Success, Icon::Ok, "Explained"),
         (Some(_), Some(_)) => {
@@ -86,6 +96,7 @@ fn render_status(row: &ContradictionRow) -> AnyView {
 /// A contradiction with its sides and explanation.
 pub fn render_contradiction(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
     let state = render_status(&row);
+    let command = if is_dispute(&row) { "Uphold the finding" } else { "Explain" };
     let sides = row.sides.into_iter().map(|side| render_side(side, chips));
     let explanation = match row.explained {
         Some((text, at)) => Some(render_section(
@@ -94,7 +105,7 @@ pub fn render_contradiction(row: ContradictionRow, chips: Signal<Chips>) -> AnyV
         )),
         None => can_write().then(|| {
             let button =
-                dialog_button("Explain", "button", "explain", &[("item", &row.id.to_string())]);
+                dialog_button(command, "button", "explain", &[("item", &row.id.to_string())]);
             view! { <div>{button}</div> }.into_any()
         }),
     };

@@ -12,6 +12,7 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, ContradictionId, FindingId};
+use ledger::rules::find_dispute;
 use ledger::state::{Finding, State};
 use ledger::view::chip::chip;
 use leptos::prelude::*;
@@ -20,13 +21,15 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let state = request.state;
     let finding = || state.findings.get(&request.parse::<FindingId>("item")?);
     match request.name {
-        "amend" => Some(amend(finding()?)),
+        "amend" => Some(amend(state, finding()?)),
         "add-meaning" => add_meaning(state, finding()?.id),
         "add-reasoning" => Some(add_reasoning(finding()?)),
         "record-fix" => record_fix(state, finding()?.id),
         "verify-fix" => verify_fix(finding()?),
         "retract" => retract(state, request.parse("item")?),
         "reaffirm" => reaffirm(state, request.param("item")?),
+        "dispute-finding" => dispute(state, finding()?.id),
+        "uphold" => explain(state, find_dispute(state, finding()?.id.into())?.id),
         "new-contradiction" => Some(flag_contradiction(request.parse("item"))),
         "explain" => explain(state, request.parse("item")?),
         _ => None,
@@ -42,7 +45,10 @@ fn quote(state: &State, id: AnyId) -> Option<AnyView> {
     )
 }
 
-fn amend(finding: &Finding) -> Dialog {
+fn amend(state: &State, finding: &Finding) -> Dialog {
+    let dispute = find_dispute(state, finding.id.into());
+    let reason = if dispute.is_some() { "sharper_reading" } else { "slip" };
+    let effect = dispute.map(|_| notice(Tone::Info, "Amending this finding ends its dispute."));
     let (id, value) = (finding.id, finding.text.clone());
     let action = Submission::to::<AmendFinding>();
     let options = options(&[("slip", "Fix a typo"), ("sharper_reading", "Make it more precise")]);
@@ -51,7 +57,8 @@ fn amend(finding: &Finding) -> Dialog {
             {hidden("finding", id)}
             <TextAreaField name="text" label="Finding" value required=true/>
             {number_hints()}
-            <RadioGroup name="why" label="Reason" options value="slip"/>
+            <RadioGroup name="why" label="Reason" options value=reason/>
+            {effect}
         </DialogForm>
     };
     Dialog::new(format!("Amend {id}"), form)
@@ -143,6 +150,21 @@ fn reaffirm(state: &State, ids: &str) -> Option<Dialog> {
     Some(Dialog::new("Confirm it still holds", form))
 }
 
+fn dispute(state: &State, id: FindingId) -> Option<Dialog> {
+    let (action, claim) = (Submission::to::<NoteContradiction>(), quote(state, id.into())?);
+    let placeholder = "Why it is wrong. Cite evidence by its ID, such as E-4.";
+    let effect = "Its author and the coordinator get a task. The finding is marked as disputed \
+                  until it is retracted, amended or upheld.";
+    let form = view! {
+        <DialogForm action name=format!("dispute-{id}") submit="Dispute">
+            {hidden("sides", id)} {claim}
+            <TextAreaField name="text" label="Reason" placeholder rows=2 required=true/>
+            {notice(Tone::Info, effect)}
+        </DialogForm>
+    };
+    Some(Dialog::new(format!("Dispute {id}"), form))
+}
+
 fn flag_contradiction(side: Option<AnyId>) -> Dialog {
     let action = Submission::to::<NoteContradiction>();
     let value = side.map(|id| id.to_string()).unwrap_or_default();
@@ -155,15 +177,21 @@ fn flag_contradiction(side: Option<AnyId>) -> Dialog {
     Dialog::new("Flag a contradiction", form)
 }
 
+/// Explaining a dispute upholds its finding.
 fn explain(state: &State, id: ContradictionId) -> Option<Dialog> {
     let (action, claim) = (Submission::to::<ExplainWithEvidence>(), quote(state, id.into())?);
-    let placeholder = "How these can all be true, or which was retracted";
+    let disputed = state.contradictions.get(&id)?.disputed_finding().map(AnyId::from);
+    let finding = disputed.and_then(|finding| quote(state, finding));
+    let (submit, placeholder) = match disputed {
+        Some(_) => ("Uphold", "Why the finding holds. Its author must also cite evidence."),
+        None => ("Explain", "How these can all be true"),
+    };
     let form = view! {
-        <DialogForm action name=format!("explain-{id}") submit="Explain">
-            {hidden("contradiction", id)} {claim}
+        <DialogForm action name=format!("explain-{id}") submit>
+            {hidden("contradiction", id)} {finding} {claim}
             <TextAreaField name="text" label="Explanation" placeholder required=true/>
             <ItemPicker name="evidence" label="Evidence" kinds="EFR"/>
         </DialogForm>
     };
-    Some(Dialog::new(format!("Explain {id}"), form))
+    Some(Dialog::new(format!("{submit} {}", disputed.unwrap_or(id.into())), form))
 }

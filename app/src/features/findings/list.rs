@@ -4,7 +4,7 @@ use super::meaning::{OFFER, render_meanings};
 use crate::layout::claims::render_author;
 use crate::live::live_view;
 use crate::ui::absence::render_absence_status;
-use crate::ui::cautions::render_supplier;
+use crate::ui::cautions::{render_dispute, render_supplier};
 use crate::ui::chip::Chip;
 use crate::ui::icon::Icon;
 use crate::ui::item::context::{can_write, item_url};
@@ -84,6 +84,7 @@ fn render_flags(finding: &FindingView) -> AnyView {
         {finding.marked.is_some().then(|| warn("Cites a retracted claim"))}
         {(!finding.corroboration.against.is_empty()).then(|| warn("Contradicted"))}
         {finding.absence.filter(|absence| !absence.holds()).map(render_absence_status)}
+        {render_dispute(finding.id)}
     }
     .into_any()
 }

@@ -3,6 +3,7 @@
 use super::meaning::OFFER;
 use crate::layout::claims::render_origin;
 use crate::live::live_view;
+use crate::ui::cautions::render_dispute;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -59,7 +60,7 @@ fn render_row(page: PageContext, finding: OtherFinding) -> AnyView {
     let (text, remark) = if is_retracted {
         (view! { <s>{text}</s> }.into_any(), status(Tone::Danger, Icon::Undo, "Retracted"))
     } else {
-        (text.into_any(), view! { <span>{uses.join(", ")}</span> }.into_any())
+        (text.into_any(), view! { <span>{uses.join(", ")}</span> {render_dispute(id)} }.into_any())
     };
     let offer = move || {
         let can_link = !is_retracted && page.can_write();

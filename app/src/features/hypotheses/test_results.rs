@@ -1,6 +1,7 @@
 //! The tests of a hypothesis and their results.
 
 use crate::layout::claims::render_origin;
+use crate::ui::cautions::render_dispute;
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -92,7 +93,8 @@ fn render_claim(
     if is_retracted {
         text = view! { <s>{text}</s> }.into_any();
     }
-    view! { {text} " " {finding.map(render_origin)} }.into_any()
+    let dispute = finding.filter(|_| !is_retracted).map(render_dispute);
+    view! { {text} " " {finding.map(render_origin)} " " {dispute} }.into_any()
 }
 
 /// A statement gets a prefix, so that it cannot be mistaken for something that was observed.

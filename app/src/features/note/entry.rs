@@ -1,6 +1,7 @@
 //! One row of the running note.
 
 use crate::layout::claims::render_author;
+use crate::ui::cautions::render_dispute;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -139,7 +140,9 @@ fn render_body(
     let folded = folded_text(&entry).filter(|_| !is_expanded);
     let NoteEntry { id, text, .. } = entry;
     let mut parts = Vec::new();
+    let mut dispute = None;
     if let AnyId::FindingId(finding) = id {
+        dispute = entry.fallen.is_none().then(|| render_dispute(finding));
         parts.extend(render_verdict(finding));
     }
     parts.push(match entry.fallen {
@@ -162,6 +165,7 @@ fn render_body(
     parts.extend(
         entry.marked.map(|warning| render_retraction_warning(id, warning, chips).into_any()),
     );
+    parts.extend(dispute);
     if !entry.sharpened.is_empty() {
         parts.push(notice(
             Tone::Neutral,

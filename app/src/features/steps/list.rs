@@ -4,7 +4,7 @@ use crate::features::charts::inline::inline_chart;
 use crate::features::hypotheses::summary::status_badge;
 use crate::features::timeline::strip::{format_day, format_time};
 use crate::layout::claims::render_origin;
-use crate::ui::cautions::{render_retraction_flag, render_suppliers};
+use crate::ui::cautions::{render_dispute, render_retraction_flag, render_suppliers};
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
@@ -75,10 +75,11 @@ fn render_step(
         text = view! { <s>{text}</s> }.into_any();
     }
     let credit = step.finding.map(credit);
+    let dispute = step.finding.filter(|_| !step.is_retracted).map(render_dispute);
     view! {
         <li class:unproven=is_unproven>
             <div class="chain-role"><b>{step.label}</b> " " {time}</div>
-            <p>{text} " " {chip_list(step.finding, chips)} {credit} " " {inferred}</p>
+            <p>{text} " " {chip_list(step.finding, chips)} {credit} " " {inferred} " " {dispute}</p>
             {proof}
         </li>
     }

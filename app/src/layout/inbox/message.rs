@@ -61,6 +61,10 @@ fn list_controls(page: PageContext, message: &Message) -> Vec<AnyView> {
         (Kind::Contradiction, Some(AnyId::ContradictionId(_))) => {
             Some(render_link("Review", page.path(&id)))
         }
+        (Kind::Contradiction, Some(AnyId::FindingId(_))) => Some(
+            vec![open("Retract", "retract"), open("Amend", "amend"), open("Uphold", "uphold")]
+                .into_any(),
+        ),
         (Kind::Contradiction, _) => Some(open("Reopen", "reopen")),
         (Kind::Question | Kind::DisputedAnswer, _) => Some(open("Answer", "answer")),
         (Kind::RetractedBasis | Kind::EditConflict | Kind::UnscoredPrediction, _) => {

@@ -6,6 +6,7 @@ use crate::layout::frame::Tab;
 use crate::live::Live;
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::For;
+use ledger::id::AnyId;
 use ledger::view::inbox::{Kind, Message};
 use leptos::html;
 use leptos::prelude::*;
@@ -70,7 +71,7 @@ fn identify(message: &Message) -> String {
 /// it may change the task.
 fn choose_message(inbox: Inbox, tab: &Tab) -> Strip {
     let mut waiting = inbox.waiting.get();
-    waiting.retain(|message| !inbox.page.is_alone() && !is_on_page(message.kind, tab));
+    waiting.retain(|message| !inbox.page.is_alone() && !is_on_page(message, tab));
     let urgent = waiting.first().filter(|first| first.kind.is_urgent());
     let unread = waiting.iter().find(|message| {
         !message.kind.is_urgent()
@@ -82,13 +83,15 @@ fn choose_message(inbox: Inbox, tab: &Tab) -> Strip {
 }
 
 /// Whether the page shows such messages itself.
-fn is_on_page(kind: Kind, tab: &Tab) -> bool {
+fn is_on_page(message: &Message, tab: &Tab) -> bool {
+    let kind = message.kind;
+    let is_dispute = matches!(message.item, Some(AnyId::FindingId(_)));
     match kind {
         _ if matches!(tab, Tab::Other(title) if title == WELCOME) => {
             kind.is_task() || kind == Kind::Welcome
         }
         Kind::Decision => *tab == Tab::WarRoom,
-        Kind::Contradiction => matches!(tab, Tab::WarRoom | Tab::Hypotheses),
+        Kind::Contradiction => !is_dispute && matches!(tab, Tab::WarRoom | Tab::Hypotheses),
         _ => false,
     }
 }

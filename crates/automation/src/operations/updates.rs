@@ -43,7 +43,7 @@ struct UpdateItem {
     /// For a finding, with `hypothesis` and `at`: as in record_finding. `none` unlinks it.
     meaning: Option<String>,
     hypothesis: Option<String>,
-    /// For a test or ruled-out hypothesis: why its result is wrong. Reopens it.
+    /// Why a finding is wrong, or why to reopen a test or ruled-out hypothesis.
     dispute: Option<String>,
     /// For a hypothesis: how it contributed without being the cause.
     contributing_factor: Option<String>,
@@ -75,9 +75,12 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
     if !context.state.has(id) {
         return Err(Problem::missing_item(id));
     }
+    let mut dispute = input.dispute;
+    let objection = (dispute.take_if(|_| matches!(id, AnyId::FindingId(_))))
+        .map(|text| Command::NoteContradiction { text, sides: vec![id] });
     let values = [
         (Attribute::Title, input.title),
-        (Attribute::Dispute, input.dispute),
+        (Attribute::Dispute, dispute),
         (Attribute::ContributingFactor, input.contributing_factor),
         (Attribute::SupersededBy, input.superseded_by.map(String::from)),
         (Attribute::MergedInto, input.merge_into.map(String::from)),
@@ -92,7 +95,7 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
     let assignee = input.assignee.map(|name| find_assignee(&context, &name)).transpose()?;
     let assignment =
         assignee.map(|person| Command::set_attribute(Some(id), Attribute::Assignee, person));
-    let commands = [correction, build_pin(id, input.pinned)?, attributes, assignment];
+    let commands = [correction, build_pin(id, input.pinned)?, attributes, assignment, objection];
     let commands: Vec<Command> = commands.into_iter().flatten().collect();
     if commands.is_empty() && input.meaning.is_none() {
         return Err(Problem::invalid("give at least one field besides `id`"));

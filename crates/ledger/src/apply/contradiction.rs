@@ -3,6 +3,7 @@
 use super::links::{link, link_all, unlink_all};
 use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
+use crate::id::{AnyId, FindingId};
 use crate::state::{Contradiction, Explanation, Stamp, State};
 use std::sync::Arc;
 
@@ -42,4 +43,35 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         }
         _ => Ok(Touched::NOTHING),
     }
+}
+
+/// Once one side is retracted, the others can all be true.
+pub(super) fn end_by_retraction(state: &mut State, stamp: &Stamp, claim: AnyId) -> Touched {
+    end(state, stamp, &format!("{claim} was retracted."), |open| open.sides.contains(&claim))
+}
+
+/// A dispute is about a finding's words, so it ends with them.
+pub(super) fn end_by_amendment(state: &mut State, stamp: &Stamp, finding: FindingId) -> Touched {
+    let is_its_dispute = |open: &Contradiction| open.disputed_finding() == Some(finding);
+    end(state, stamp, &format!("{finding} was amended."), is_its_dispute)
+}
+
+fn end(
+    state: &mut State,
+    stamp: &Stamp,
+    reason: &str,
+    is_ended: impl Fn(&Contradiction) -> bool,
+) -> Touched {
+    let mut touched = Touched::NOTHING;
+    for contradiction in state.contradictions.values_mut() {
+        if contradiction.explained.is_none() && is_ended(contradiction) {
+            Arc::make_mut(contradiction).explained = Some(Explanation {
+                stamp: stamp.clone(),
+                text: reason.to_owned(),
+                cites: Vec::new(),
+            });
+            touched = Touched::CONTRADICTIONS | Touched::HYPOTHESES;
+        }
+    }
+    touched
 }

@@ -1,5 +1,6 @@
 //! Applies retractions and reaffirmations.
 
+use super::contradiction::end_by_retraction;
 use super::links::link;
 use super::{Touched, ensure_new, not_found};
 use crate::event::{AffirmedClaim, Event};
@@ -29,7 +30,12 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             for refuting in killed_by {
                 link(state, (*refuting).into(), (*retraction).into());
             }
-            Ok(Touched::FINDINGS | Touched::RETRACTIONS | Touched::EVIDENCE | Touched::MOMENTS)
+            let ended = end_by_retraction(state, stamp, *claim);
+            Ok(ended
+                | Touched::FINDINGS
+                | Touched::RETRACTIONS
+                | Touched::EVIDENCE
+                | Touched::MOMENTS)
         }
         Event::ClaimsAffirmed { claims, why } => {
             for AffirmedClaim { claim, despite } in claims {

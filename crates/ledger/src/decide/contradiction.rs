@@ -1,11 +1,11 @@
-//! Decides contradiction commands. A contradiction stays open until it is explained.
+//! Decides contradiction commands, which also dispute and uphold a finding.
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
 use crate::event::{CitationKind, Event};
 use crate::id::{AnyId, ContradictionId};
 use crate::refusal::Refusal;
-use crate::rules::{find_dismissal, find_support_conflict};
+use crate::rules::{find_dismissal, find_dispute, find_support_conflict};
 
 const MAX_SIDES: usize = 12;
 
@@ -41,7 +41,12 @@ pub(super) fn note(
             existing.push(*side);
         }
     }
-    if existing.len() < 2 || existing.len() > MAX_SIDES {
+    if let [finding @ AnyId::FindingId(_)] = existing.as_slice() {
+        if let Some(open) = find_dispute(context.state, *finding) {
+            let next_step = format!("Add your reason as a comment on {}.", open.id);
+            return Err(context.invalid(format!("{finding} is already disputed"), next_step));
+        }
+    } else if existing.len() < 2 || existing.len() > MAX_SIDES {
         let why = format!("{} distinct sides were given", existing.len());
         let next_step = format!("List the conflicting claims: at least 2, at most {MAX_SIDES}.");
         return Err(context.invalid(why, next_step));
@@ -51,7 +56,8 @@ pub(super) fn note(
 }
 
 /// An explanation must cite support, unless one of the sides has been retracted, or is a
-/// hypothesis that was ruled out or superseded.
+/// hypothesis that was ruled out or superseded. A second person upholds a disputed finding with a
+/// reason alone.
 pub(super) fn explain(
     context: &Context<'_>,
     contradiction: ContradictionId,
@@ -72,7 +78,17 @@ pub(super) fn explain(
         return Ok(Decision::default());
     }
     let has_dismissed_side = existing.sides.iter().any(|side| is_dismissed(context, *side));
-    if !has_dismissed_side && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
+    let disputed = existing.disputed_finding().and_then(|id| context.state.findings.get(&id));
+    if disputed.is_some() && existing.explained.is_some() {
+        let why = format!("the dispute {contradiction} has already ended");
+        return Err(context.invalid(why, "Open it to see how."));
+    }
+    let is_second_opinion =
+        disputed.is_some_and(|finding| finding.recorded.by != context.permit.actor().id);
+    if !has_dismissed_side
+        && !is_second_opinion
+        && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn)
+    {
         let next_step = "Cite evidence (E-17) or a finding (F-12) in the text, or retract the incorrect side first.";
         return Err(context.invalid("the explanation cites no supporting evidence", next_step));
     }

@@ -46,12 +46,16 @@ pub struct TestCount {
     pub total: usize,
     /// The supporting findings, which are not tests.
     pub findings: usize,
+    /// Whether a supporting finding is disputed.
+    has_dispute: bool,
 }
 
 impl fmt::Display for TestCount {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { passed, consistent, total, findings } = *self;
-        if passed == 0 && consistent + findings > 0 {
+        let Self { passed, consistent, total, findings, has_dispute } = *self;
+        if passed == 0 && has_dispute {
+            return formatter.write_str("Has not passed a test, and its support is disputed");
+        } else if passed == 0 && consistent + findings > 0 {
             return formatter.write_str("Fits the evidence, but has not passed a test");
         } else if total == 0 {
             return formatter.write_str("No tests");
@@ -84,8 +88,13 @@ pub fn count_tests(state: &State, hypothesis: &Hypothesis) -> TestCount {
         refuter.looks.iter().any(|test| test_result(state, hypothesis, test) == result)
     };
     let findings = backing_findings(state, hypothesis.id).len();
-    let mut count =
-        TestCount { total: hypothesis.refuters.len(), findings, ..TestCount::default() };
+    let has_dispute = super::find_dispute(state, hypothesis.id.into()).is_some();
+    let mut count = TestCount {
+        total: hypothesis.refuters.len(),
+        findings,
+        has_dispute,
+        ..TestCount::default()
+    };
     for refuter in &hypothesis.refuters {
         if has(refuter, TestResult::Passed) {
             count.passed += 1;

@@ -45,8 +45,8 @@ pub struct PredictionScore {
 pub struct Contradiction {
     pub id: ContradictionId,
     pub text: String,
-    /// The conflicting claims. There are at least two, unless an agent objects to a marked root
-    /// cause without citing anything.
+    /// The conflicting claims. There is only one if a finding is disputed, or if an agent objects
+    /// to a marked root cause without citing anything.
     pub sides: Vec<AnyId>,
     pub noted: Stamp,
     pub explained: Option<Explanation>,

@@ -3,8 +3,10 @@
 use crate::actor::Names;
 use crate::id::{ActionId, AnyId};
 use crate::retraction_impact::RetractionImpact;
+use crate::rules::{list_disputes, list_disputes_of};
 use crate::stale::check_pending_action;
 use crate::state::State;
+use crate::text::one_line;
 use crate::view::action_list::{
     describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions,
 };
@@ -15,7 +17,8 @@ use serde::{Deserialize, Serialize};
 pub struct Cautions {
     /// Grouped, because every page carries them and few suppliers have many items.
     supplied: Vec<SuppliedItems>,
-    /// The hypotheses and actions whose basis no longer holds, each with its warning.
+    /// The disputed findings, and the hypotheses and actions whose basis is in doubt, each with its
+    /// warning.
     flagged: Vec<(AnyId, String)>,
     pending: Vec<PendingAction>,
     #[serde(default)]
@@ -67,6 +70,7 @@ impl Cautions {
             .filter(|id| matches!(id, AnyId::HypothesisId(_) | AnyId::ActionId(_)));
         cautions.flagged =
             shown.filter_map(|id| Some((id, impact.for_item(id)?.describe()))).collect();
+        cautions.flag_disputes(state, names);
         for action in pending_actions(state) {
             // This warning also covers a hypothesis that was ruled out.
             if let Some(warning) = check_pending_action(state, &impact, action) {
@@ -102,9 +106,28 @@ impl Cautions {
         self.supplied.iter().find(|group| group.items.binary_search(&id).is_ok())
     }
 
-    /// For a hypothesis or an action, such as `Depends on a retracted claim: F-1`.
+    /// For a hypothesis or an action, such as `Depends on a retracted claim: F-1`. For a finding,
+    /// who disputes it and why.
     pub fn find_retraction_warning(&self, id: AnyId) -> Option<&str> {
         self.flagged.iter().find(|(item, _)| *item == id).map(|(_, warning)| warning.as_str())
+    }
+
+    fn flag_disputes(&mut self, state: &State, names: &Names) {
+        for dispute in list_disputes(state) {
+            let objector = names.0.get(&dispute.contradiction.noted.by);
+            let by = objector.map(|known| format!(" by {}", known.name)).unwrap_or_default();
+            let reason = one_line(&dispute.contradiction.text, usize::MAX);
+            self.flagged.push((dispute.finding.into(), format!("Disputed{by}: {reason}")));
+        }
+        for id in state.hypotheses.keys().copied().map(AnyId::from) {
+            for dispute in list_disputes_of(state, id) {
+                let warning = format!("{} is disputed", dispute.finding);
+                match self.flagged.iter_mut().find(|(item, _)| *item == id) {
+                    Some((_, earlier)) => *earlier = format!("{earlier}. {warning}"),
+                    None => self.flagged.push((id, warning)),
+                }
+            }
+        }
     }
 
     /// Items must be added in order.

@@ -7,7 +7,7 @@ use crate::event::Attribute;
 use crate::id::Slug;
 use crate::post_mortem::status_label;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::describe_objections;
+use crate::rules::{describe_objections, mark_dispute};
 use crate::stale::{Lapse, Purpose, describe_retractions, list_action_lapses, list_lapses};
 use crate::state::State;
 use crate::text::one_line;
@@ -104,6 +104,7 @@ fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<It
         let mut line = format!("{} ({}): {}", summary.status.label(), summary.id, flatten(&cause));
         line.push_str(impact.for_item(summary.id.into()).map_or("", |_| RETRACTION_WARNING));
         line.extend(describe_objections(state, hypothesis).map(|text| format!(" ({text})")));
+        line.extend(mark_dispute(state, summary.id.into()).map(|mark| format!(" ({mark})")));
         if summary.status.is_best() {
             line.extend(
                 steps.iter().map(|step| format!("\n  {}: {}", step.label, flatten(&step.text))),
@@ -131,7 +132,8 @@ fn list_findings(
         state.findings.iter().rev().filter(move |(id, _)| state.retraction_of(**id).is_none());
     active.map(move |(&id, finding)| {
         let warning = impact.for_item(id.into()).map_or("", |_| RETRACTION_WARNING);
-        format!("{id}: {}{warning} {url}/{id}", shorten(&finding.text))
+        let dispute = mark_dispute(state, id.into()).map_or("", |_| " (disputed)");
+        format!("{id}: {}{warning}{dispute} {url}/{id}", shorten(&finding.text))
     })
 }
 

@@ -7,7 +7,7 @@
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{explanations, is_candidate, root_causes};
+use crate::rules::{explanations, is_candidate, list_disputes_of, root_causes};
 use crate::stale::{
     Lapse, Purpose, StaleSummary, check_action, check_summary, find_elimination, list_lapses,
 };
@@ -146,7 +146,8 @@ fn draft_impact(state: &State, retractions: &RetractionImpact) -> Option<Draft> 
         return Some(Draft::filler(step.text));
     };
     let text = if step.text.is_empty() { skip_cited_lines(&finding.text) } else { &step.text };
-    Some(Draft::filler(cite(text, finding.id.into())))
+    let disputes = describe_disputes(state, finding.id.into()).map(Draft::filler);
+    Some(disputes.fold(Draft::filler(cite(text, finding.id.into())), Draft::join))
 }
 
 /// The explanation, what was ruled out, and the outcome of the latest action.
@@ -201,7 +202,15 @@ fn describe_explanation(
         }
     }
     sentences.extend(retractions.for_item(id).map(|warning| format!("{}.", warning.describe())));
+    sentences.extend(describe_disputes(state, id));
     Draft { text: sentences.join(" "), seq }
+}
+
+/// Each sentence cites its dispute, so that an accepted draft is out of date once that is settled.
+fn describe_disputes(state: &State, item: AnyId) -> impl Iterator<Item = String> {
+    list_disputes_of(state, item).map(|dispute| {
+        format!("A finding is disputed ({}, {}).", dispute.finding, dispute.contradiction.id)
+    })
 }
 
 /// `None` unless the lapse is that of a hypothesis which is no longer a candidate.

@@ -52,7 +52,8 @@ pub struct Message {
 pub enum Kind {
     AssignedAction,
     Decision,
-    /// Findings support a hypothesis that was ruled out.
+    /// The item is a disputed finding, an open contradiction, or a hypothesis that findings support
+    /// although it was ruled out.
     Contradiction,
     DisputedAnswer,
     Question,
@@ -78,6 +79,8 @@ pub enum Kind {
     Welcome,
     /// No message has this released kind. The People page shows solo mode.
     SoloStarted,
+    /// A disputed finding was amended or upheld.
+    DisputeEnded,
 }
 
 impl Kind {

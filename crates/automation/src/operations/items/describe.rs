@@ -192,6 +192,12 @@ pub(crate) fn describe_item(context: &Context, id: AnyId) -> Option<Item> {
         item.retracted_dependencies = rules::find_retraction_warning(state, id)
             .map(|warning| to_strings(warning.list_claims()));
     }
+    if let Some(dispute) = rules::find_dispute(state, id) {
+        let earlier = item.warning.take().map(|warning| warning + " ").unwrap_or_default();
+        let findings = to_strings(&dispute.sides).concat();
+        item.warning =
+            Some(format!("{earlier}{findings} is disputed in {}: {}", dispute.id, dispute.text));
+    }
     item.provenance = context.describe_provenance(id);
     item.title = state.title(id).map(str::to_owned).or(item.title);
     Some(Item { id: id.to_string(), stream: preview.stream.map(|stream| stream.key.0), ..item })

@@ -5,9 +5,10 @@ use crate::event::Attribute::{ContributingFactor, SupersededBy};
 use crate::event::IncidentState;
 use crate::id::{ActorId, AnyId, QuestionId};
 use crate::rules::{
-    TestOutcome, evaluate_test, explain_ruling_out, find_reopening, is_candidate, ruled_out_at,
+    TestOutcome, evaluate_test, explain_ruling_out, find_dispute, find_reopening, is_candidate,
+    ruled_out_at,
 };
-use crate::state::{Action, Hypothesis, LifecycleChange, Retraction, Stamp, State};
+use crate::state::{Action, Contradiction, Hypothesis, LifecycleChange, Retraction, Stamp, State};
 
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let state = inbox.state;
@@ -23,6 +24,7 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
         }
     }
     news.extend(state.retractions.values().filter_map(|one| announce_retraction(inbox, one)));
+    news.extend(state.contradictions.values().filter_map(|one| announce_dispute_end(inbox, one)));
     news.extend(announce_status(inbox));
     news.extend(announce_handover(inbox));
     news
@@ -140,6 +142,21 @@ fn announce_retraction(inbox: &Inbox<'_>, retraction: &Retraction) -> Option<Mes
     };
     let message = inbox.announce(kind, Some(retraction.claim), &retraction.stamp, heading)?;
     Some(message.with_detail("Reason", &retraction.why))
+}
+
+/// A retraction has its own announcement, and a new dispute overtakes the end of an earlier one.
+fn announce_dispute_end(inbox: &Inbox<'_>, dispute: &Contradiction) -> Option<Message> {
+    let finding = inbox.state.findings.get(&dispute.disputed_finding()?)?;
+    let item = AnyId::from(finding.id);
+    let end = dispute.explained.as_ref()?;
+    if inbox.state.retraction_of(item).is_some() || find_dispute(inbox.state, item).is_some() {
+        return None;
+    }
+    let is_amended = finding.amended.iter().any(|(stamp, ..)| stamp.seq == end.stamp.seq);
+    let verb = if is_amended { "Amended" } else { "Upheld" };
+    let heading = format!("{verb} by {} after a dispute", inbox.name(&end.stamp.by));
+    let message = inbox.announce(Kind::DisputeEnded, Some(item), &end.stamp, heading)?;
+    Some(if is_amended { message } else { message.with_detail("Reason", &end.text) })
 }
 
 fn announce_status(inbox: &Inbox<'_>) -> Option<Message> {

@@ -4,11 +4,9 @@ use super::{Inbox, Kind, Message};
 use crate::agents::list_queryable;
 use crate::event::Role;
 use crate::id::AnyId;
-use crate::rules::{
-    find_dismissal, list_open_contradictions, list_support_conflicts, root_causes, score_of,
-};
+use crate::rules::{find_dismissal, list_support_conflicts, root_causes, score_of};
 use crate::solo::is_idle_opener;
-use crate::state::{Action, Question, Stamp, State};
+use crate::state::{Action, Contradiction, Question, Stamp, State};
 use crate::view::action_list::pending_actions;
 use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
@@ -23,7 +21,7 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let mut tasks: Vec<Message> =
         pending_actions(state).filter_map(|action| find_action_task(inbox, action)).collect();
     tasks.extend(list_contradictions(inbox));
-    tasks.extend(list_objections(inbox));
+    tasks.extend(state.contradictions.values().filter_map(|noted| find_objection(inbox, noted)));
     tasks.extend(state.questions.values().filter_map(|asked| find_question_task(inbox, asked)));
     let repairs = list_repairs(inbox, &tasks);
     tasks.extend(repairs);
@@ -66,24 +64,32 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
     tasks
 }
 
-/// A contradiction of a root cause goes to the person who marked that cause, and to the coordinator.
-fn list_objections(inbox: &Inbox<'_>) -> Vec<Message> {
-    let mut tasks: Vec<Message> = Vec::new();
-    for cause in root_causes(inbox.state) {
-        let has_marked = cause.cause.as_ref().is_some_and(|(mark, _)| mark.by == *inbox.me);
-        if !(has_marked || inbox.coordinates()) {
-            continue;
-        }
-        for contradiction in list_open_contradictions(inbox.state, cause.id) {
-            let item = Some(contradiction.id.into());
-            if tasks.iter().all(|task| task.item != item) {
-                let author = inbox.name(&contradiction.noted.by);
-                let heading = format!("{author} objects to the root cause {}", cause.id);
-                tasks.push(inbox.address(Kind::Contradiction, item, &contradiction.noted, heading));
-            }
+/// An open contradiction of a root cause goes to the person who marked that cause, and one of a
+/// finding to its author, or the owner of that agent. Both also go to the coordinator.
+fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Message> {
+    let Contradiction { id, text, sides, noted, explained: None } = contradiction else {
+        return None;
+    };
+    let state = inbox.state;
+    let answers_for = |act: &Stamp| inbox.coordinates() || state.is_same_person(&act.by, inbox.me);
+    let objector = inbox.name(&noted.by);
+    let address =
+        |item: AnyId, heading| inbox.address(Kind::Contradiction, Some(item), noted, heading);
+    for cause in root_causes(state).into_iter().filter(|cause| sides.contains(&cause.id.into())) {
+        if cause.cause.as_ref().is_some_and(|(mark, _)| answers_for(mark)) {
+            let heading = format!("{objector} objects to the root cause {}", cause.id);
+            return Some(address((*id).into(), heading));
         }
     }
-    tasks
+    let mut findings = state.findings.values().filter(|found| sides.contains(&found.id.into()));
+    let finding = findings.find(|found| answers_for(&found.recorded))?;
+    if contradiction.disputed_finding().is_none() {
+        let heading = format!("{objector} flagged a contradiction with {}", finding.id);
+        return Some(address((*id).into(), heading));
+    }
+    let whose = if finding.recorded.by == *inbox.me { "your" } else { "a" };
+    let heading = format!("{objector} disputes {whose} finding");
+    Some(address(finding.id.into(), heading).with_detail("Reason", text))
 }
 
 /// A question goes to its stream's owner, or without one to everyone who may take the stream. A
