@@ -80,7 +80,7 @@ test("the inbox warns, and the dialogs that approve or log the action say what w
 
 test("exports say that the finding was retracted, not the action", async () => {
   const management = await retracted.exportAs("management");
-  assert.match(management, /^Restart the broker \(based on a finding that was later retracted\)\. \*\*\(Awaiting approval\)\*\*$/m);
+  assert.match(management, /^Restart the broker \(based on F-1 \(retracted\)\)\. \*\*\(Awaiting approval\)\*\*$/m);
   assert.match(management, /^Move the partitions \(based in part on a finding that was later retracted\) \*\*\(Awaiting approval\)\*\*$/m);
   assert.match(management, /^A broker was stopped \(based in part on a finding that was later retracted\)\./m);
   const internal = await retracted.exportAs("internal");

@@ -274,9 +274,13 @@ pub fn ids_of(document: &Document) -> Vec<AnyId> {
     cited_in(&document.sections).filter(|id| seen.insert(*id)).collect()
 }
 
-/// Whether the document is for the team. Those for other audiences cite no evidence by ID.
+/// Whether the document is for the team. A sentence may name evidence for any audience, so a
+/// post-mortem, which has a version, counts as internal only if it lists evidence.
 pub fn is_internal(document: &Document) -> bool {
-    cited_in(&document.sections).any(|id| matches!(id, AnyId::EvidenceId(_)))
+    let has_version = document.facts.iter().any(|(name, _)| name.starts_with(DRAFT.0));
+    let ids =
+        if has_version { list_row_ids(&document.sections) } else { ids_in(&document.sections) };
+    ids.iter().any(|id| matches!(id, AnyId::EvidenceId(_)))
 }
 
 fn cited_in(sections: &[Section]) -> impl Iterator<Item = AnyId> {

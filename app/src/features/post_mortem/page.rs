@@ -105,6 +105,7 @@ fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView
         <div class="stack">
             {move || render_status_notice(status.get()?, writes.get())}
             {move || preview.with(render_secret_warning)}
+            {move || preview.with(render_rewording_request)}
             <article class=class id=PREVIEW_ID inner_html=move || html.get()></article>
         </div>
     }
@@ -124,6 +125,18 @@ fn render_secret_warning(preview: &PostMortemPreview) -> Option<AnyView> {
     let redact = can_redact.then(|| dialog_button("Redact text", "link", "redact", &[]));
     let content = view! { {warning} " " {redact} };
     Some(view! { <div class="screen-only">{notice(Tone::Warning, content)}</div> }.into_any())
+}
+
+fn render_rewording_request(preview: &PostMortemPreview) -> Option<AnyView> {
+    if preview.texts_to_reword.is_empty() {
+        return None;
+    }
+    let request = format!(
+        "Readers of this version cannot look up IDs. Reword these texts, or put each ID in \
+         brackets to leave it out: {}",
+        preview.texts_to_reword.join("; ")
+    );
+    Some(view! { <div class="screen-only">{notice(Tone::Warning, request)}</div> }.into_any())
 }
 
 /// The margins of a printed page inherit only from the root element. No other page reads the

@@ -301,7 +301,7 @@ impl Resolver for Writer<'_> {
     fn render_citation(&self, citation: Citation) -> String {
         let id = citation.id;
         let warning = self.warn_if_retracted(id);
-        // In a report, an ID without a row is text that only looks like one.
+        // In a report, an ID without a row is one that the audience cannot open.
         let opens_item = self.incident_url.is_some() && self.numbering.is_none();
         if self.listed.contains(&id) || (opens_item && !is_ambiguous(id)) {
             format!("<a class=\"chip\" {}>{citation}</a>{warning}", self.link_to(id))

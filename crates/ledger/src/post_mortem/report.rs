@@ -1,7 +1,7 @@
 //! The post-mortem for one audience, as the preview and every export show it.
 //!
-//! Its texts cite items by ID. Once it is built, the only IDs before its appendices are those of
-//! its [`Report::references`], which are printed as numbers such as `[5]`.
+//! Its texts cite items by ID. Those of its [`Report::references`] are printed as numbers such as
+//! `[5]`, and any other as it was typed.
 
 mod contents;
 mod document;
@@ -36,7 +36,7 @@ pub struct Report {
     pub lint: Vec<Lint>,
     /// The text of all open points that the last appendix lists.
     pub open_points: Vec<String>,
-    /// Retracted items that the appendices mention.
+    /// Retracted items that the texts mention.
     pub retracted: Vec<AnyId>,
     /// Sequence number of the last event included.
     pub seq: u64,

@@ -62,6 +62,9 @@ pub struct PostMortemPreview {
     /// The open points about what page one leaves out or may overstate.
     #[serde(default)]
     pub gaps: Vec<String>,
+    /// The texts that name items which the audience cannot look up.
+    #[serde(default)]
+    pub texts_to_reword: Vec<String>,
 }
 
 /// A preview whose proofs are yet to be loaded.
@@ -115,6 +118,7 @@ impl<'a> PendingPreview<'a> {
         let html = report.render_article(ReportMedia { proofs, images: &images }, &url);
         let page_style = report.to_page_style();
         let secrets = report.describe_secrets();
+        let texts_to_reword = report.list_texts_to_reword(state);
         let outline = Document {
             title: report.title,
             facts: report.facts,
@@ -134,6 +138,7 @@ impl<'a> PendingPreview<'a> {
             customer_status: if is_for_customers { Some(CustomerStatus::of(state)) } else { None },
             customer_draft,
             secrets,
+            texts_to_reword,
             gaps: crate::post_mortem::list_gaps(state),
         }
     }

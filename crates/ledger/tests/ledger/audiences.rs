@@ -66,19 +66,13 @@ fn assert_contains(text: &str, expected: &str) {
 }
 
 #[test]
-fn ids_that_the_reader_cannot_look_up_are_removed() {
+fn asides_that_the_reader_cannot_look_up_are_removed() {
     let mut fixture = fixture();
     for (written, expected) in [
         ("It stalled (F-1, E-1). Twice (see E-1).", "It stalled. Twice."),
         ("It stalled. F-1 E-1", "It stalled."),
-        ("E-1 It stalled.", "It stalled."),
-        ("It stalled: E-1.", "It stalled."),
         ("It **stalled** (54 s, E-1).", "It **stalled** (54 s)."),
-        (
-            "E-1 and E-2 showed it, as noted in F-1.",
-            "Our data showed it, as noted in our analysis.",
-        ),
-        ("We tested H-1.", "We tested one hypothesis."),
+        ("We tested H-1 (E-1).", "We tested H-1."),
         ("P-99 rose on `E-1` ![graph](E-1)", "P-99 rose on `E-1`"),
     ] {
         write(&mut fixture, Part::Impact, written);
@@ -93,15 +87,12 @@ fn ids_that_the_reader_cannot_look_up_are_removed() {
 }
 
 #[test]
-fn aliases_apply_to_quoted_and_escaped_text() {
+fn aliases_apply_to_escaped_text() {
     let mut fixture = fixture();
-    write(&mut fixture, Part::Summary, "On db_main we tested H-1.");
+    write(&mut fixture, Part::Summary, "On db_main we tested it (H-1).");
     let alias = DocumentCommand::SetAlias { name: "db_main".into(), alias: "storage".into() };
     fixture.execute(&person("carla"), Command::Document(alias));
-    assert_contains(
-        &export(&fixture, Profile::Management),
-        "On storage we tested “The release broke storage”.",
-    );
+    assert_contains(&export(&fixture, Profile::Management), "On storage we tested it.");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Citations in the report: numbers for evidence, words for other items, and the open points.
+//! Citations in the report: numbers for evidence, rows for other items, and the open points.
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
@@ -41,7 +41,7 @@ fn retract(fixture: &mut Fixture, claim: AnyId) {
 }
 
 #[test]
-fn a_finding_becomes_its_evidence_and_other_ids_become_words() {
+fn an_aside_cites_only_evidence() {
     let mut fixture = investigate();
     for (typed, expected) in [
         ("It stalled (E-2, F-1).", "It stalled (E-2, E-1)."),
@@ -49,17 +49,51 @@ fn a_finding_becomes_its_evidence_and_other_ids_become_words() {
         ("It stalled (E-1). (F-1)", "It stalled (E-1). (E-2)"),
         ("It stalled (H-1).", "It stalled."),
         ("It stalled (54 s, F-1).", "It stalled (54 s (E-1, E-2))."),
-        ("It lost 500 (F-1, an estimate).", "It lost 500 (an estimate) (E-1, E-2)."),
-        ("It stalled E-1 E-1.", "It stalled (E-1)."),
+        ("It lost 500 (F-1, an estimate).", "It lost 500 (E-1, E-2; an estimate)."),
         ("It stalled. F-1 (H-1)", "It stalled. (E-1, E-2)"),
-        ("It stalled E-3 (F-1)", "It stalled (E-3, E-1, E-2)"),
-        ("For the details, see F-1.", "For the details, see E-1, E-2."),
-        ("H-1 is ruled out by E-4.", "“The cache leaks” is ruled out by E-4."),
-        ("This agrees with F-1.", "This agrees with “The disk is slow” (E-1, E-2)."),
-        ("P-99 rose in `F-1`.", "P-99 rose in `F-1`."),
     ] {
         assert_eq!(rewrite(&mut fixture, typed), expected);
     }
+}
+
+#[test]
+fn a_sentence_stays_as_it_was_typed() {
+    let mut fixture = investigate();
+    for typed in [
+        "Max disputes F-1 in H-1.",
+        "The hypothesis H-1 is ruled out by E-4.",
+        "The E-1 chart contradicts F-1.",
+        "It stalled (unlike F-1), twice (H-1 says why).",
+        "It is F-1 vs. H-1.",
+        "P-99 rose in `F-1`.",
+    ] {
+        assert_eq!(rewrite(&mut fixture, typed), typed);
+    }
+}
+
+#[test]
+fn a_named_item_has_a_row_and_so_have_the_items_that_it_names() {
+    let mut fixture = investigate();
+    fixture.execute(&person("max"), record("H-1 came later.", vec![EvidenceId(4)]));
+    write_impact(&mut fixture, "F-2 dates it (F-1).");
+    let report = build(&fixture, &[Appendix::Evidence], &NumberPoints::default());
+    let texts: Vec<&str> = report.texts().map(|text| text.0.as_str()).collect();
+    let finding = ["F-2", "Finding", "H-1 came later. (E-4)"];
+    let hypothesis = ["H-1", "Hypothesis", "The cache leaks (E-3)."];
+    assert!(texts.ends_with(&[finding, hypothesis].concat()), "{texts:?}");
+    assert!(!texts.contains(&"F-1"), "{texts:?}");
+}
+
+#[test]
+fn the_author_is_asked_to_reword_an_id_that_the_audience_cannot_look_up() {
+    let mut fixture = investigate();
+    write_impact(&mut fixture, "P-99 rose, as F-1 says (E-3).");
+    let list = |profile| {
+        let report = build_report(&fixture.state, &names(), profile, &[], &NumberPoints::default());
+        report.expect("the incident is open").list_texts_to_reword(&fixture.state)
+    };
+    assert_eq!(list(Profile::Management), ["F-1 in “P-99 rose, as F-1 says.”"]);
+    assert!(list(Profile::Internal).is_empty());
 }
 
 #[test]

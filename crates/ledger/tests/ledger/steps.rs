@@ -246,10 +246,6 @@ fn removing_an_id_leaves_a_correct_sentence() {
         ("The disk filled (H-1, high confidence).", "The disk filled (high confidence)."),
         ("The disk filled (an estimate, F-1).", "The disk filled (an estimate)."),
         ("The disk filled (see F-1; twice).", "The disk filled (twice)."),
-        ("H-1 and H-2 were tested.", "Several hypotheses were tested."),
-        ("We tested the hypothesis H-2 first.", "We tested one hypothesis first."),
-        ("Finding F-1 shows it.", "Our analysis shows it."),
-        ("It is on the E-1 chart.", "It is on the chart."),
     ] {
         let mut fixture = investigated();
         let accept = Command::set_attribute(None, Attribute::CustomerText, written);

@@ -8,7 +8,7 @@
 use super::{Lint, Place, list_gaps};
 use crate::event::{IncidentState, Milestone};
 use crate::id::AnyId;
-use crate::post_mortem::references::summarize_item;
+use crate::post_mortem::references::{name_kind, summarize_item};
 use crate::post_mortem::{Doubt, NumberPoints};
 use crate::state::{FollowUp, State};
 use crate::text::{escape_markdown, one_line};
@@ -104,22 +104,6 @@ fn find_excerpt(state: &State, id: AnyId) -> Option<String> {
         text = text.replace(&format!(" ({})", doubt.label()), "");
     }
     Some(one_line(&escape_markdown(&text), MAX_EXCERPT_CHARS))
-}
-
-fn name_kind(id: AnyId) -> &'static str {
-    match id {
-        AnyId::EvidenceId(_) => "Evidence",
-        AnyId::FindingId(_) => "Finding",
-        AnyId::HypothesisId(_) => "Hypothesis",
-        AnyId::QuestionId(_) => "Question",
-        AnyId::RetractionId(_) => "Retraction",
-        AnyId::ParagraphId(_) => "Note",
-        AnyId::MomentId(_) => "Timeline entry",
-        AnyId::PredictionId(_) => "Prediction",
-        AnyId::ContradictionId(_) => "Contradiction",
-        AnyId::ActionId(_) => "Action",
-        AnyId::FollowUpId(_) => "Follow-up",
-    }
 }
 
 /// A missing ticket or claim matters only to the editor.

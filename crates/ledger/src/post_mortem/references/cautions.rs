@@ -54,23 +54,13 @@ impl Rewriter<'_> {
         let marks_numbers = printed.iter().any(is_reported) && !ids.iter().any(is_by_agent);
         let supplied = if marks_numbers { printed } else { ids };
         let mut cautions = self.describe_supplies(supplied, is_in_sentence, scope);
-        let is_named = is_in_sentence && self.name_if_retracted(ids, scope).is_some();
-        if !scope.lists_retractions && !is_named {
-            cautions.extend(self.describe_retracted_support(ids, scope));
+        if !scope.lists_retractions {
+            // An ID in a sentence is printed, so the renderer marks it if it is retracted.
+            let mut unmarked = ids.to_vec();
+            unmarked.retain(|id| !(is_in_sentence && self.is_retracted(*id)));
+            cautions.extend(self.describe_retracted_support(&unmarked, scope));
         }
         cautions
-    }
-
-    /// The words that replace IDs in a sentence, if all of them are retracted.
-    pub(super) fn name_if_retracted(&self, ids: &[AnyId], scope: Scope) -> Option<String> {
-        if scope.lists_retractions
-            || ids.iter().any(|id| !self.is_retracted(*id) || self.keeps(*id))
-        {
-            return None;
-        }
-        let mut names: Vec<String> = ids.iter().map(|id| self.name_retracted(*id)).collect();
-        names.dedup();
-        Some(names.join(" and "))
     }
 
     /// An ID that starts a row must stay alone in its cell, so its cautions join the row's text.

@@ -15,7 +15,7 @@ use crate::state::State;
 use crate::text::citations;
 use std::collections::BTreeSet;
 
-/// Leaves only the IDs that a reader can look up, and fills in [`Report::references`] and
+/// Resolves the asides, lists the named items, and fills in [`Report::references`] and
 /// [`Report::retracted`]. Call it once, when the report has all its sections.
 pub(in crate::post_mortem) fn resolve(
     report: &mut Report,
@@ -23,7 +23,7 @@ pub(in crate::post_mortem) fn resolve(
     names: &Names,
     lists_evidence: bool,
 ) {
-    // A number would present retracted evidence like any other, so it is named in words.
+    // A number would present retracted evidence like any other, so an aside gets a caution instead.
     let evidence = state.evidence.keys().map(|id| AnyId::from(*id));
     let numbered: BTreeSet<AnyId> =
         evidence.filter(|id| lists_evidence && !state.fallen.contains_key(id)).collect();
@@ -37,6 +37,12 @@ pub(in crate::post_mortem) fn resolve(
         let listed = Some(if is_appendix { &listed_in_appendices } else { &numbered });
         Rewriter { state, names, profile: report.profile, listed, impact: &impact }
             .rewrite_section(section);
+    }
+    if lists_evidence {
+        let listed = Some(&listed_in_appendices);
+        let rewriter = Rewriter { state, names, profile: report.profile, listed, impact: &impact };
+        let named = rewriter.tabulate_named(report);
+        report.sections.push(named);
     }
     let mentioned = list_mentions(report, state);
     if lists_evidence {
