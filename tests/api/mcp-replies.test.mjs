@@ -87,7 +87,7 @@ test("a table is cited, checked, calculated on and exported", async () => {
   assert.match(proof, /web-1.*317/);
   assert.match(proof, /may be incomplete/);
   const report = await call("/exports/post-mortem?format=markdown");
-  assert.match(report, /Reply of the tool “run”/);
+  assert.match(report, /\*\*run \\?\{/);
   assert.match(report, /tools, tool run, called /);
 });
 

@@ -1,4 +1,4 @@
-// The post-mortems of records that agents wrote, and nobody tidied, have numbers and words where the record has IDs and queries.
+// The post-mortems of records that agents wrote, and nobody tidied, let a reader look up every number and ID.
 
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
@@ -10,7 +10,7 @@ import { inquest, scratchFolder } from "../support/operator.mjs";
 const listMatches = (text, pattern) => [...text.matchAll(pattern)].map(([, found]) => found);
 
 for (const name of ["connection-leak", "slow-tenant"]) {
-  test(`${name}: no ID, query or name precedes the appendix, and every number has a row`, async (context) => {
+  test(`${name}: every number and ID has a row, and management sees no query`, async (context) => {
     const data = await scratchFolder(context);
     const file = join(data, "bundle.json");
     await writeFile(file, gunzipSync(await readFile(new URL(`../samples/shop/records/${name}.bundle.json.gz`, import.meta.url))));
@@ -18,15 +18,17 @@ for (const name of ["connection-leak", "slow-tenant"]) {
     const { stdout } = inquest(["export", name, "--data", data, "--appendices", "evidence,uncited-evidence"]);
 
     const [account] = stdout.split("\n## Appendix");
-    assert.doesNotMatch(account, /\b[AEFHNQTU]-\d+\b|Participant \d|histogram_quantile|query_string/);
+    assert.doesNotMatch(account, /Participant \d/);
+    const named = listMatches(account, /\b([AFHNQTU]-\d+)\b/g);
+    assert.deepEqual(named.filter((id) => !stdout.includes(`\n| ${id} `)), []);
 
     const rows = listMatches(stdout, /^\| \[(\d+)\] \|/gm);
     const cited = listMatches(account.replaceAll(/```[^]*?```/g, ""), /\[([\d, ]+)\\?\]/g).flatMap((numbers) => numbers.split(", "));
     assert.ok(cited.length > 0);
     assert.deepEqual(cited.filter((number) => !rows.includes(number)), []);
 
-    const titles = [...listMatches(stdout, /^\| \[\d+\] \| (.*?) \|/gm), ...listMatches(stdout, /^\| E-\d+ \| \*\*(.*?)\*\*/gm)];
-    assert.ok(titles.length > 20);
-    assert.deepEqual(titles.filter((title) => /[{}="]|^git | AND /.test(title)), []);
+    const management = inquest(["export", name, "--data", data, "--profile", "management"]).stdout;
+    assert.match(management, /## Root cause/);
+    assert.doesNotMatch(management.replaceAll("\\", ""), /rate\(|histogram_quantile|query_string/);
   });
 }

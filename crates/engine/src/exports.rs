@@ -68,7 +68,8 @@ impl Exports for Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.title_references(&ledger, state, report).await;
         let requests = report.list_proof_requests();
-        Ok(self.load_proofs(&ledger, state, &requests, ProofOptions::default()).await)
+        let options = ProofOptions { needs_svg: false, audience: report.profile };
+        Ok(self.load_proofs(&ledger, state, &requests, options).await)
     }
 
     async fn load_post_mortem_excerpts(

@@ -1,69 +1,27 @@
-//! Titles evidence in words, for readers who do not know the query language.
+//! Titles evidence in a report with the title that someone gave it, or else with its query.
 //!
-//! A title that someone typed wins. Otherwise the query is read, and the title says only what the
-//! query certainly does. A query that is too complex for that gets a general title.
-//!
-//! For example, `sum by (route) (rate(http_requests_total{job="gateway"}[1m]))` is "HTTP requests
-//! per second, gateway, by route", and `1 - disk_free / disk_size` is "Calculation on disk free and
-//! disk size".
-//!
-//! The browser names queries with the smaller [`query_title`](evidence::display::query_title),
-//! which may repeat their text.
+//! No query is put into words here, because words that miss one operator describe another
+//! measurement. The engine prefers the catalog's title for a query that the catalog fully describes.
 
-mod logs;
-mod metrics;
-mod promql;
-mod statements;
-
-use crate::event::Material;
+use crate::event::Profile;
 use crate::id::EvidenceId;
 use crate::linked_runs::RunLink;
-use crate::state::{Evidence, EvidenceKind, Run, State};
-use evidence::query::{Ask, QueryKind};
+use crate::state::{Evidence, EvidenceKind, State};
+use evidence::display::shorten;
+use evidence::query::{Ask, DslOrigin, QueryKind, SCAN};
+use evidence::secrets::mask;
+use evidence::zero_fill::strip_zero_fill;
 
-/// Plain text without a query, ID or hash, except in what someone typed.
+/// This many characters fill two lines of a caption.
+const MAX_QUERY_CHARS: usize = 200;
+/// Stands for a query that the audience may not see.
+pub(crate) const UNTITLED: &str = "The measured metric";
+
+/// Plain text for the team. It may be a query, so other audiences need [`title_for_audience`].
 pub fn title_evidence(state: &State, record: &Evidence) -> String {
-    if let Some(title) = state.title(record.id) {
-        return describe_alert_chart(state, record, title).unwrap_or_else(|| title.to_owned());
+    if let Some(title) = find_given_title(state, record.id) {
+        return title.to_owned();
     }
-    match &record.what {
-        EvidenceKind::Run(run) => title_run(state, record, run),
-        EvidenceKind::Material { title, material, .. } => title_material(title, material),
-    }
-}
-
-/// What the query alone says about its result.
-pub fn title_query(ask: &Ask) -> String {
-    match ask.kind() {
-        QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. } => {
-            metrics::describe(ask).unwrap_or_else(|| metrics::describe_generally(ask.text()))
-        }
-        QueryKind::Lucene { text, .. } => logs::describe_query_string(text),
-        QueryKind::Dsl(dsl) => logs::describe_search(ask, dsl.text),
-        QueryKind::Statement(statement) => statements::describe(ask, statement),
-        _ => "Query of the logs".to_owned(),
-    }
-}
-
-/// Whether the evidence is one commit or one trace without a typed title. Its stored response has a
-/// better title than the ledger can give.
-pub fn is_named_by_response(state: &State, id: EvidenceId) -> bool {
-    let Some(run) = state.find_run(id).filter(|_| state.title(id).is_none()) else { return false };
-    matches!(run.query.ask.kind(), QueryKind::Statement(statement) if statements::asks_for_one(statement))
-}
-
-/// Inquest titles the chart of an alert with the alert's name, which does not say what it measures.
-fn describe_alert_chart(state: &State, record: &Evidence, title: &str) -> Option<String> {
-    let alert = state.alert()?;
-    if alert.chart != Some(record.id) || alert.name != title {
-        return None;
-    }
-    let measure = metrics::describe(&record.run()?.query.ask);
-    Some(measure.unwrap_or_else(|| format!("Metric of the alert {title}")))
-}
-
-fn title_run(state: &State, record: &Evidence, run: &Run) -> String {
-    let ask = &run.query.ask;
     if record.is_stored_rows()
         && let Some(RunLink::ProbeOf(result)) = state.find_link(record.id)
         && let Some(result) = state.evidence.get(&result)
@@ -71,70 +29,65 @@ fn title_run(state: &State, record: &Evidence, run: &Run) -> String {
     {
         return title_evidence(state, result);
     }
-    if record.is_calculation() && statements::find_comment(ask.text()).is_none() {
-        return title_calculation(state, record);
-    }
-    if record.summary().is_some_and(|summary| summary.series > 0)
-        && let Some(expression) = ask.find_tool_expression()
-        && let Some(title) = metrics::describe(&Ask::promql_instant(expression.as_str()))
-    {
-        return title;
-    }
-    if ask.is_promql()
-        && let Some(analysis) = state.find_analysis_run(record.id)
-    {
-        let name = analysis.analysis.replace(['_', '-'], " ");
-        return metrics::describe(ask).unwrap_or_else(|| format!("Metrics of the {name} analysis"));
-    }
-    title_query(ask)
-}
-
-fn title_calculation(state: &State, record: &Evidence) -> String {
-    match state.list_origins(record.id).as_slice() {
-        [] => "Calculation".to_owned(),
-        [input] if !input.is_stored_rows() => {
-            format!("Calculation on “{}”", title_evidence(state, input))
-        }
-        _ => "Calculation on other results".to_owned(),
+    match &record.what {
+        EvidenceKind::Run(run) => title_query(&run.query.ask),
+        EvidenceKind::Material { title, .. } => title.clone(),
     }
 }
 
-fn title_material(title: &str, material: &Material) -> String {
-    match material {
-        Material::File { name } if name == title => format!("File {name}"),
-        // Agents title the output of a command with the command.
-        Material::Paste | Material::File { .. } => {
-            let command = title.strip_prefix("git ").and_then(statements::describe_git);
-            command.unwrap_or_else(|| title.to_owned())
-        }
-        _ => title.to_owned(),
+/// The title of a chart or a measurement. Only the internal version may show a query.
+pub fn title_for_audience(state: &State, record: &Evidence, profile: Profile) -> String {
+    if profile == Profile::Internal {
+        return title_evidence(state, record);
+    }
+    find_given_title(state, record.id).unwrap_or(UNTITLED).to_owned()
+}
+
+/// The title from a person, an agent, a playbook or an alert. Each run of the alert's query shares
+/// the title of the alert's chart.
+pub fn find_given_title(state: &State, id: EvidenceId) -> Option<&str> {
+    state.title(id).or_else(|| {
+        let chart = state.find_alert_chart()?;
+        let (own, alerts) = (state.find_run(id)?, state.find_run(chart)?);
+        let is_same = own.source == alerts.source
+            && strip_zero_fill(own.query.ask.text()) == strip_zero_fill(alerts.query.ask.text());
+        state.title(chart).filter(|_| is_same)
+    })
+}
+
+/// The query on one line, with likely secrets masked. A task of the log explorer has the title that
+/// it was recorded with, and a calculation has its opening comment.
+pub fn title_query(ask: &Ask) -> String {
+    let text = ask.entered_text();
+    let title = match ask.kind() {
+        QueryKind::Lucene { .. } => format!("Logs matching {text}"),
+        QueryKind::Dsl(dsl) => match dsl.origin() {
+            DslOrigin::Explorer { task, .. } => task.title,
+            _ => format!("Logs matching {text}"),
+        },
+        _ if ask.is_calculation() => find_comment(&text).unwrap_or(&text).to_owned(),
+        _ if ask.language_key() == SCAN => "What changed in the metrics".to_owned(),
+        _ if ask.language_key() == "git" => format!("git {}", text.trim_start_matches("git ")),
+        _ => text.into_owned(),
+    };
+    // Masking comes first, because a secret that is cut may no longer look like one.
+    shorten(&mask(&title).split_whitespace().collect::<Vec<_>>().join(" "), MAX_QUERY_CHARS)
+}
+
+/// Whether the evidence is one commit or one trace without a typed title. Its stored response has
+/// the commit's subject or the trace's operation.
+pub fn is_named_by_response(state: &State, id: EvidenceId) -> bool {
+    let Some(run) = state.find_run(id).filter(|_| state.title(id).is_none()) else { return false };
+    let QueryKind::Statement(statement) = run.query.ask.kind() else { return false };
+    let text = statement.text.trim();
+    match statement.language {
+        "git" => text.trim_start_matches("git ").starts_with("show") && !text.contains(':'),
+        "traces" => !text.trim_start_matches("trace=").contains(['=', '*']),
+        _ => false,
     }
 }
 
-/// Makes the first letter a capital.
-pub(crate) fn capitalize(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
-}
-
-/// Such as `a, b and c`.
-fn join_words(words: &[String], conjunction: &str) -> String {
-    match words {
-        [] => String::new(),
-        [only] => only.clone(),
-        [rest @ .., last] => format!("{} {conjunction} {last}", rest.join(", ")),
-    }
-}
-
-/// The words of a label's or a field's name.
-fn spell_name(name: &str) -> String {
-    name.trim_end_matches(".keyword").replace(['_', '.'], " ").trim().to_owned()
-}
-
-/// Whether a value is a hash or a generated ID, which means nothing to a reader. Digits alone are a
-/// number.
-fn is_opaque(value: &str) -> bool {
-    value.contains(char::is_alphabetic)
-        && value.contains(|letter: char| letter.is_ascii_digit())
-        && evidence::code::is_hash(&value.replace('-', ""))
+fn find_comment(sql: &str) -> Option<&str> {
+    let comment = sql.lines().next()?.strip_prefix("--")?.trim();
+    Some(comment).filter(|comment| !comment.is_empty())
 }

@@ -20,7 +20,7 @@ use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, notice};
 use ledger::event::Profile;
-use ledger::id::Slug;
+use ledger::id::{EvidenceId, Slug};
 use ledger::post_mortem::Appendix;
 use ledger::view::post_mortem::{PostMortemPage, PostMortemPreview};
 use leptos::prelude::*;
@@ -106,6 +106,7 @@ fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView
             {move || render_status_notice(status.get()?, writes.get())}
             {move || preview.with(render_secret_warning)}
             {move || preview.with(render_rewording_request)}
+            {move || preview.read().untitled_chart.filter(|_| writes.get()).map(render_title_request)}
             <article class=class id=PREVIEW_ID inner_html=move || html.get()></article>
         </div>
     }
@@ -137,6 +138,13 @@ fn render_rewording_request(preview: &PostMortemPreview) -> Option<AnyView> {
         preview.texts_to_reword.join("; ")
     );
     Some(view! { <div class="screen-only">{notice(Tone::Warning, request)}</div> }.into_any())
+}
+
+fn render_title_request(chart: EvidenceId) -> AnyView {
+    let rename =
+        dialog_button("Give it a title", "link", "rename", &[("item", &chart.to_string())]);
+    let content = view! { "The chart has no title, and this version shows no queries. " {rename} };
+    view! { <div class="screen-only">{notice(Tone::Warning, content)}</div> }.into_any()
 }
 
 /// The margins of a printed page inherit only from the root element. No other page reads the

@@ -16,17 +16,19 @@ use crate::analyses::StoredEvidence;
 use crate::parsing::{hold_memory, track_reads};
 use analysis::proofs::{add_detail, format_window};
 use analysis::views::View;
+use ledger::event::Profile;
 use ledger::id::LedgerId;
 use ledger::proof::{Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::incident_start;
 use ledger::state::State;
 
-/// The default suits a page, or an export that is a single file. Proofs do not depend on the
-/// audience: its report decides which ones are requested.
+/// The default suits a page for the team, or an internal export that is a single file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct ProofOptions {
     /// Whether charts are also needed as SVG files.
     pub needs_svg: bool,
+    /// Only the internal audience gets a query as the title of a chart.
+    pub audience: Profile,
 }
 
 /// Identifies a proof, given the ledger and its [revision](revision).

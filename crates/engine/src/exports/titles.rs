@@ -1,16 +1,39 @@
-//! Improves the titles in the evidence appendix with what only a stored response holds: the subject
-//! of a commit, and the operation of a trace.
+//! Titles evidence with what the ledger does not hold: the catalog of instrumentation, the subject of
+//! a commit, and the operation of a trace.
 
 use super::proofs::ProofOptions;
 use crate::Engine;
-use ledger::evidence_title::is_named_by_response;
+use analysis::changes::find_catalog_title;
+use evidence::secrets::mask;
+use ledger::event::Profile;
+use ledger::evidence_title::{find_given_title, is_named_by_response, title_for_audience};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
-use ledger::state::State;
+use ledger::state::{Evidence, State};
 
 impl Engine {
-    /// A reference whose response cannot be read keeps its general title.
+    /// The given title, or else the catalog's, or else the query if `audience` may see queries.
+    pub(super) fn title_chart(
+        &self,
+        state: &State,
+        record: &Evidence,
+        audience: Profile,
+    ) -> String {
+        self.title_from_catalog(state, record.id)
+            .unwrap_or_else(|| mask(&title_for_audience(state, record, audience)).into_owned())
+    }
+
+    fn title_from_catalog(&self, state: &State, id: EvidenceId) -> Option<String> {
+        let ask = &state.find_run(id)?.query.ask;
+        if !ask.is_promql() || find_given_title(state, id).is_some() {
+            return None;
+        }
+        let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
+        find_catalog_title(&mask(ask.text()), &custom)
+    }
+
+    /// A reference whose response cannot be read keeps its query as its title.
     pub(super) async fn title_references(
         &self,
         ledger: &LedgerId,
@@ -24,6 +47,8 @@ impl Engine {
         for reference in &mut report.references {
             if let Some(proof) = proofs.get(&request_whole(reference.evidence)) {
                 reference.title.clone_from(&proof.title);
+            } else if let Some(title) = self.title_from_catalog(state, reference.evidence) {
+                reference.title = title;
             }
         }
     }

@@ -140,7 +140,13 @@ impl<'a> Outline<'a> {
             let mut until =
                 |end: &str| tokens.by_ref().take_while(|token| *token != end).collect::<Vec<_>>();
             match token {
-                "or" | "and" | "unless" => break,
+                "or" | "and" | "unless" => {
+                    // In `(errors or zero) / requests`, the first part is not what is measured.
+                    if outline.operator.is_none() && tokens.any(|later| later == "/") {
+                        return Self::default();
+                    }
+                    break;
+                }
                 "[" => drop(until("]")),
                 "{" => outline.add_matchers(&until("}")),
                 "histogram_quantile" => outline.quantile = until(",").last().copied(),
@@ -343,6 +349,7 @@ mod tests {
             (r#"calls{pod=~"web-.*",zone!~"a|b"}"#, "Calls (web-*, not a or b)"),
             ("predict_linear(free_bytes[1h], 86400)", "Free bytes, forecast"),
             ("free_bytes * on (instance) group_left (nodename) node_uname_info", "Free bytes"),
+            ("(rate(a[1m]) or vector(0)) / b", "(rate(a[1m]) or vector(0)) / b"),
             ("vector(1)", "vector(1)"),
             ("up{job=\"é", "Up (é)"),
         ] {

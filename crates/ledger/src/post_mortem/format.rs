@@ -9,13 +9,16 @@ use crate::text::tokens::{is_plain, tokenize_line};
 use crate::text::{citations, to_source};
 use evidence::time::Micros;
 
-pub(super) use crate::evidence_title::capitalize;
-
 pub(super) const DEPENDENCY_FLAG: &str = "**Depends on a retracted claim.**";
 
 /// Reduces Markdown to one line without blocks, so that it can be combined with other text.
 pub(super) fn single_line(text: &str) -> String {
     if is_plain(text) { text.to_owned() } else { to_source(&tokenize_line(text)) }
+}
+
+pub(super) fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 pub(super) fn join_ids(ids: impl IntoIterator<Item = impl ToString>) -> String {

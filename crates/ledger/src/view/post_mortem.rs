@@ -2,6 +2,7 @@
 
 use crate::actor::Names;
 use crate::event::{Part, Profile};
+use crate::evidence_title::UNTITLED;
 use crate::id::{ActorId, AnyId, EvidenceId, Slug};
 use crate::post_mortem::report::Report;
 use crate::post_mortem::{
@@ -65,6 +66,9 @@ pub struct PostMortemPreview {
     /// The texts that name items which the audience cannot look up.
     #[serde(default)]
     pub texts_to_reword: Vec<String>,
+    /// A chart that needs a title, because the audience may not see its query.
+    #[serde(default)]
+    pub untitled_chart: Option<EvidenceId>,
 }
 
 /// A preview whose proofs are yet to be loaded.
@@ -119,6 +123,7 @@ impl<'a> PendingPreview<'a> {
         let page_style = report.to_page_style();
         let secrets = report.describe_secrets();
         let texts_to_reword = report.list_texts_to_reword(state);
+        let untitled = proofs.values().find(|proof| proof.title == UNTITLED);
         let outline = Document {
             title: report.title,
             facts: report.facts,
@@ -139,6 +144,7 @@ impl<'a> PendingPreview<'a> {
             customer_draft,
             secrets,
             texts_to_reword,
+            untitled_chart: untitled.map(|proof| proof.evidence),
             gaps: crate::post_mortem::list_gaps(state),
         }
     }

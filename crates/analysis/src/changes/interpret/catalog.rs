@@ -16,6 +16,7 @@ pub(in crate::changes) mod health;
 mod index;
 #[cfg(test)]
 mod tests;
+mod title;
 
 pub(super) use condition::Condition;
 pub use custom::CustomEntries;
@@ -24,6 +25,7 @@ pub(in crate::changes) use entry::{Limit, Meaning, Unit};
 pub use file::CatalogError;
 pub(super) use file::can_have_type;
 pub(super) use index::escape_name;
+pub use title::find_catalog_title;
 
 use crate::changes::fetch::labels::Labels;
 use guess::Guesser;

@@ -10,7 +10,6 @@ use evidence::display::format_duration;
 use evidence::promql::{measure_lookback, parse};
 use evidence::query::{Ask, QueryKind};
 use evidence::time::Micros;
-use ledger::evidence_title::{title_evidence, title_query};
 use ledger::id::{ActionId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
 use ledger::state::State;
@@ -22,7 +21,8 @@ pub(super) async fn prove_with_chart(
     cited: &CitedEvidence,
 ) -> Result<Proof, ApiError> {
     let state = context.stored.state;
-    let title = title_evidence(state, state.evidence.get(&cited.id).ok_or(ApiError::Missing)?);
+    let record = state.evidence.get(&cited.id).ok_or(ApiError::Missing)?;
+    let title = context.engine.title_chart(state, record, context.options.audience);
     let mut options = FigureOptions::for_claim(state, &claim.text);
     options.at = claim.at;
     let figure = load_figure(context.stored, cited.id, options).await?;
@@ -35,15 +35,9 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let record = state.evidence.get(&id)?;
     let ask = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
-    let mut title = title_evidence(state, record);
+    let title = context.engine.title_chart(state, record, context.options.audience);
     if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
         options.threshold = alert.threshold.and_then(|threshold| threshold.parse().ok());
-        // The first pass names the chart after the alert, which does not say what is measured.
-        if let Some(ask) = ask
-            && title == alert.name
-        {
-            title = title_query(ask);
-        }
     } else {
         let cited = CitedEvidence::new(id, Vec::new());
         if let Some(proof) = Box::pin(prove_with_view(context, &Claim::default(), &cited)).await {
@@ -89,7 +83,11 @@ fn describe_lookback(ask: &Ask) -> Option<String> {
 }
 
 pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Option<Proof> {
-    Some(finish_chart(context, prove_effect(context.stored, id).await.ok()?))
+    let state = context.stored.state;
+    let mut proof = prove_effect(context.stored, id).await.ok()?;
+    let record = state.evidence.get(&proof.evidence)?;
+    proof.title = context.engine.title_chart(state, record, context.options.audience);
+    Some(finish_chart(context, proof))
 }
 
 /// Makes a chart's file stand alone, or drops it if none is needed.

@@ -6,7 +6,7 @@ use super::{
     Content, PlacedProof, Report, ReportSection, ReportStep, RetractedClaim, Statement, Tag,
     TimelineRow, VerdictRow,
 };
-use crate::evidence_title::title_evidence;
+use crate::evidence_title::title_for_audience;
 use crate::id::{AnyId, EvidenceId};
 use crate::post_mortem::evidence_list::tabulate_references;
 use crate::post_mortem::format::cite;
@@ -114,7 +114,8 @@ impl Converter<'_> {
         if !self.shown.insert(of) {
             return None;
         }
-        let title = title_evidence(self.state, self.state.evidence.get(&evidence)?);
+        let record = self.state.evidence.get(&evidence)?;
+        let title = title_for_audience(self.state, record, self.report.profile);
         let listed = self.report.references.iter().find(|listed| listed.evidence == evidence);
         let citation = cite(listed.map(|listed| listed.evidence));
         let mut caption = format!("**{}**{citation}", escape_markdown(&title));

@@ -2,7 +2,7 @@
 
 use super::section_text;
 use crate::event::{Attribute, Part, Profile};
-use crate::evidence_title::title_evidence;
+use crate::evidence_title::title_for_audience;
 use crate::post_mortem::format::{capitalize, cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
@@ -117,12 +117,7 @@ fn describe_values(state: &State, action: &Action) -> Option<String> {
     let record = state.evidence.get(&after.evidence)?;
     let unit = describe_result(state, record).headline.unit;
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
-    // A generated title respells the names in the query, so their aliases would not match.
-    let title = if state.aliases.is_empty() {
-        title_evidence(state, record)
-    } else {
-        "The measured metric".to_owned()
-    };
+    let title = title_for_audience(state, record, Profile::Management);
     if let Some(assessment) = state.find_assessment(action) {
         return Some(format!("{title}: {}.", assessment.describe_values()));
     }
