@@ -149,6 +149,16 @@ test("someone alone does not approve their own action in a second step", async (
   assert.match(readActions(await readPage(ada, "?tab=actions")), /Mark done/);
 });
 
+test("a to-do that nobody reviewed is not called approved", async () => {
+  const { send, readPage, adaId } = await openIncident("To do", { isAlone: true });
+  await send(ada, "add-action", { text: "Roll back", assignee: adaId });
+  for (const path of ["?tab=actions", "/A-1", "/post-mortem.html"]) {
+    const text = toText(findPart(await readPage(ada, path), "<main", "</main>"));
+    assert.match(text, /To do/, path);
+    assert.doesNotMatch(text, /approved/i, path);
+  }
+});
+
 test("a long decision is whole in the banner, its dialogs and the list", async () => {
   const { api, readPage } = await openIncident("Whole");
   await api.call("/actions", { text: LONG_ACTION });
@@ -166,7 +176,7 @@ test("an approved action returns to the banner when its hypothesis is ruled out,
   await api.call("/actions", { text: "Start the broker", hypothesis: "H-1" });
   await send(ada, "decide-action", { action: "A-1", approve: "true" });
   await api.call("/findings", { stream, text: "It answers.", evidence: ["E-2"], meaning: "rules_out", hypothesis: "H-1" });
-  assert.match(readBanner(await readPage(ada, "")), /Approved: Start the broker \(H-1\).*H-1 was ruled out.*Approve again/);
+  assert.match(readBanner(await readPage(ada, "")), /To do: Start the broker \(H-1\).*H-1 was ruled out.*Approve again/);
   assert.match(readDialog(await readPage(ada, "?dialog=decide-action&item=A-1")), /H-1 was ruled out/);
   assert.match((await api.call("/items/A-1")).warning, /H-1 was ruled out/);
   await send(ada, "decide-action", { action: "A-1", approve: "true" });

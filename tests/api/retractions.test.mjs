@@ -95,7 +95,7 @@ test("an action that was approved before the retraction returns to the banner un
   assert.doesNotMatch(await readPage(""), /aria-label="Decisions"/);
   await retract();
   const overview = await readPage("");
-  assert.match(readBanner(overview), /Approved: Restart the broker.*Depends on a retracted claim: F-1/);
+  assert.match(readBanner(overview), /To do: Restart the broker.*Depends on a retracted claim: F-1/);
   assert.match(readPart(overview, "Ben does", "</section>"), /Depends on a retracted claim/);
   await send("affirm-claims", { claims: "A-1 H-1", why: "The broker is still down." });
   assert.doesNotMatch(await readPage(""), /aria-label="Decisions"/);

@@ -40,7 +40,7 @@ test("an action is added, done and measured", async () => {
   await page.getByRole("tab", { name: "Actions" }).click();
   const list = page.getByRole("tabpanel", { name: "Actions" });
   const choose = (item) => chooseFromMenu(list, "Actions for A-1", item);
-  await list.getByText("Approved").waitFor();
+  await list.getByText("To do").waitFor();
   await choose("Mark done, with details");
   await dialog(page).getByLabel("Done by").fill("Ops");
   await submitDialog(dialog(page), "Mark done");

@@ -130,7 +130,7 @@ test("a decision is in the banner until it is made, and then becomes a task", as
   await page.getByRole("region", { name: "Who is doing what" }).getByText("Fetch stock levels in one batch").waitFor();
   assert.equal(await page.getByRole("region", { name: "Decisions" }).getByRole("listitem").count(), 1);
   const { hint } = await ada.send("resolve-incident", { slug: slugs["slow-tenant"], summary: "The tenant switched back." });
-  assert.equal(hint, "A-1 is approved but not done. A-2 still awaits a decision.");
+  assert.equal(hint, "A-1 is not done yet. A-2 still awaits a decision.");
 });
 
 test("a step's time of day is on the day of a past incident", async () => {

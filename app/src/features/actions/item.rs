@@ -99,14 +99,16 @@ fn render_notes(action: ActionSummary, chips: Signal<Chips>) -> AnyView {
 
 fn render_history(row: &ActionRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
     let was_proposed = row.done.as_ref().is_none_or(|done| done.recorded.at != row.proposed.at);
-    let decision = row.decided.clone().map(|(by, approved, text)| {
+    // Adding a to-do records the proposal and its approval at once, and nobody reviews it.
+    let is_to_do = matches!(&row.decided, Some((by, true, _)) if by.at == row.proposed.at);
+    let decision = row.decided.clone().filter(|_| !is_to_do).map(|(by, approved, text)| {
         view! {
             <dt>{if approved { "Approved" } else { "Declined" }}</dt>
             <dd>{render_author(&by)} <p class="meta"><InlineProse text chips/></p></dd>
         }
     });
     view! {
-        {was_proposed.then(|| render_step("Proposed", &row.proposed))}
+        {was_proposed.then(|| render_step(if is_to_do { "Added" } else { "Proposed" }, &row.proposed))}
         {decision}
         {row.done.as_ref().map(|done| render_completion(done, row.id, can_write))}
     }

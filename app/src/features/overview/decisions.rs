@@ -70,7 +70,7 @@ fn render_row(action: &ActionSummary, cautions: PageCautions, can_decide: bool) 
         <li>
             {id_chip(action.id)}
             <div class="grow">
-                {is_approved.then_some("Approved: ")} <b>{text}</b> " "
+                {is_approved.then_some("To do: ")} <b>{text}</b> " "
                 {render_assignee(action.id)} " " {render_retraction_flag(action.id)}
             </div>
             {buttons}

@@ -125,7 +125,7 @@ fn list_lines(work: &[Work], hidden: &[AnyId]) -> Vec<Line> {
 }
 
 fn render_action(id: ActionId, text: String, is_taken: bool) -> AnyView {
-    let progress = if is_taken { "In progress" } else { "Approved, not started" };
+    let progress = if is_taken { "In progress" } else { "Not started" };
     view! {
         <li class="row multiline">
             {id_chip(id)}

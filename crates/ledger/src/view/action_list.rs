@@ -36,7 +36,8 @@ impl ActionStatus {
     pub fn label(self) -> &'static str {
         match self {
             Self::Proposed => "Awaiting approval",
-            Self::Approved => "Approved",
+            // An action that its author added as a to-do has this status without any approval.
+            Self::Approved => "To do",
             Self::Declined => "Declined",
             Self::NotMeasured => "Effect not measured",
             Self::Improved => "Improved",
@@ -49,6 +50,14 @@ impl ActionStatus {
 
     pub fn is_done(self) -> bool {
         !matches!(self, Self::Proposed | Self::Approved | Self::Declined)
+    }
+}
+
+impl Action {
+    /// Whether one write recorded both the proposal and its approval, so that nobody reviewed it.
+    pub(crate) fn is_added_as_to_do(&self) -> bool {
+        matches!(&self.decided, Some((stamp, true, _))
+            if stamp.at == self.proposed.at && stamp.by == self.proposed.by)
     }
 }
 
@@ -119,7 +128,7 @@ pub fn describe_pending_actions(state: &State) -> Option<String> {
     let describe = |action: &Action| {
         let status = match action.decided {
             None => "still awaits a decision",
-            Some(_) => "is approved but not done",
+            Some(_) => "is not done yet",
         };
         let warning =
             impact.for_item(action.id.into()).map(|_| ", and depends on a retracted claim");

@@ -60,9 +60,14 @@ pub(super) fn recent_activity(context: &ViewContext<'_>) -> Vec<Activity> {
     for action in newest(&state.actions) {
         match &action.done {
             Some(done) => log.add_by(&done.recorded, action.id.into(), "logged a completed action"),
+            None if action.is_added_as_to_do() => {
+                log.add_by(&action.proposed, action.id.into(), "added an action");
+            }
             None => log.add_by(&action.proposed, action.id.into(), "proposed an action"),
         }
-        if let Some((stamp, is_approved, _)) = &action.decided {
+        if let Some((stamp, is_approved, _)) = &action.decided
+            && !action.is_added_as_to_do()
+        {
             let verb = if *is_approved { "approved an action" } else { "declined an action" };
             log.add_by(stamp, action.id.into(), verb);
         }

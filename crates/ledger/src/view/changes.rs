@@ -379,7 +379,7 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
             item_row(*action, label, &format_code(effect.ask.text()))
         }
         Event::ActionDecided { action, approved, why } => {
-            item_row(*action, if *approved { "approved" } else { "declined" }, why)
+            item_row(*action, if *approved { "to do" } else { "declined" }, why)
         }
         Event::ActionDone { action, at, .. } => {
             let text = context

@@ -116,7 +116,7 @@ fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<It
 
 fn list_actions(state: &State, impact: &RetractionImpact) -> impl Iterator<Item = String> {
     pending_actions(state).map(move |action| {
-        let status = if action.decided.is_some() { "Approved" } else { "Awaiting approval" };
+        let status = if action.decided.is_some() { "To do" } else { "Awaiting approval" };
         let warning = impact.for_item(action.id.into()).map_or("", |_| RETRACTION_WARNING);
         let lapses = describe_lapses(&list_action_lapses(state, action));
         format!("{status} ({}): {}{warning}{lapses}", action.id, flatten(&action.text))

@@ -42,7 +42,9 @@ fn find_action_task(inbox: &Inbox<'_>, action: &Action) -> Option<Message> {
     };
     let assignment = inbox.state.assignee(action.id).filter(|found| found.person == *inbox.me)?;
     let stamp = if assignment.stamp.seq > approval.seq { &assignment.stamp } else { approval };
-    let heading = "Approved, for you to do".to_owned();
+    let heading =
+        if action.is_added_as_to_do() { "For you to do" } else { "Approved, for you to do" }
+            .to_owned();
     let task = inbox.address(Kind::AssignedAction, item, stamp, heading);
     Some(task.with_detail(&inbox.name(&approval.by), why))
 }
