@@ -167,7 +167,7 @@ test("an internal version of release 0.1.0 still has all its appendices", async 
   assert.match(text, /\| E-1 \| `a80328ea8153` \| `1 to 7` \|/);
   assert.match(text, /\| E-14 \| `ed1699f5a507` \| `After A-1` \|/);
   assert.match(await read("version=1", "html"), /Result: 1 to 7/);
-  assert.doesNotMatch(await read(""), /\| SHA-256 \| Result \|/);
+  assert.doesNotMatch(await read(""), /SHA-256|a80328ea8153/);
 });
 
 test("an internal version of an earlier release still has every cited line, and 60 lines of a pasted text", async () => {

@@ -139,14 +139,12 @@ fn list_panels(
 fn render_raw(result: &ResultView) -> AnyView {
     let url = format!("{}/raw", item_url(result.evidence));
     let ellipsis = if (result.raw_head.len() as u64) < result.raw_bytes { "…" } else { "" };
-    let digest = result.sha256.as_ref().map(|digest| format!(" · SHA-256 {digest}"));
     view! {
         <pre class="code scroll-box" tabindex="0" role="group" aria-label="Raw response">
             {format!("{}{ellipsis}", result.raw_head)}
         </pre>
         <p class="meta">
             <a href=url rel="external">{format!("Download {} bytes", grouped(result.raw_bytes))}</a>
-            {digest}
         </p>
     }
     .into_any()

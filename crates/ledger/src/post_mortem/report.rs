@@ -253,7 +253,7 @@ pub struct Reference {
     /// Such as "203 hits". Only a version from an earlier release has it.
     #[serde(default)]
     pub result: String,
-    /// The start of the response's SHA-256, in hexadecimal.
+    /// The start of the response's SHA-256, in hexadecimal. It is printed only beside a result.
     pub hash: String,
     pub tags: Vec<Tag>,
 }

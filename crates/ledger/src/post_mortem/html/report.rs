@@ -173,11 +173,7 @@ impl<'a> ReportWriter<'a> {
                 let rows = (1..).zip(&self.report.references);
                 let rows: String =
                     rows.map(|(number, row)| self.render_reference(number, row)).collect();
-                render_table(
-                    "references",
-                    &["No.", "Title, source and query", "ID", "SHA-256"],
-                    &rows,
-                )
+                render_table("references", &["No.", "Title, source and query", "ID"], &rows)
             }
         }
     }
@@ -302,15 +298,17 @@ impl<'a> ReportWriter<'a> {
         };
         let result = match reference.result.as_str() {
             "" => String::new(),
-            result => format!("<div>Result: {}</div>", escape_html(result)),
+            result => format!(
+                "<div>Result: {}{}</div>",
+                escape_html(result),
+                render_meta(&reference.hash)
+            ),
         };
         format!(
-            "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}{result}</td><td>{item}</td>\
-             <td>{}</td></tr>\n",
+            "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}{result}</td><td>{item}</td></tr>\n",
             escape_html(&reference.title),
             render_meta(&reference.origin),
-            render_code(&reference.query),
-            render_code(&reference.hash)
+            render_code(if reference.query == reference.title { "" } else { &reference.query })
         )
     }
 }

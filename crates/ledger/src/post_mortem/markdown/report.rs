@@ -217,14 +217,14 @@ impl<'a> ReportWriter<'a> {
 
 fn render_reference_table(references: &[Reference]) -> String {
     let has_results = references.iter().any(|reference| !reference.result.is_empty());
-    let mut columns = vec!["No.", "Title", "Source", "Query", "ID", "SHA-256"];
+    let mut columns = vec!["No.", "Title", "Source", "Query", "ID"];
     if has_results {
-        columns.push("Result");
+        columns.extend(["SHA-256", "Result"]);
     }
     let rows = (1..).zip(references).map(|(number, reference)| {
         let mut cells = render_reference(number, reference);
         if has_results {
-            cells.push(render_code_cell(&reference.result));
+            cells.extend([code_span(&reference.hash), render_code_cell(&reference.result)]);
         }
         cells
     });
@@ -244,7 +244,6 @@ fn render_reference(number: usize, reference: &Reference) -> Vec<String> {
         escape_markdown(&reference.origin),
         render_code_cell(&reference.query),
         reference.evidence.to_string(),
-        code_span(&reference.hash),
     ]
 }
 
